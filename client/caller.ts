@@ -1,15 +1,15 @@
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import type { Engine } from "./engine-client.ts"
 
-/** Whoever follows a long operation and decides about it. */
+/** The user of a long operation, who sees its progress and answers its questions. */
 export interface User {
-  /** Progress and results. Bytes are what a container wrote, and need not be text. */
+  /** Writes progress and results. Bytes are what a container wrote, and need not be text. */
   out(text: string | Uint8Array): void
-  /** Warnings. */
+  /** Writes a warning. */
   err(text: string | Uint8Array): void
-  /** Resolves when `out` and `err` can take more. Absent: they always can. */
+  /** Resolves when `out` and `err` can take more. If this is absent, they always can. */
   readonly drained?: (() => Promise<void>) | undefined
-  /** Whether the user wants to go on. */
+  /** Asks the user whether to continue. */
   confirm(question: string): Promise<boolean>
   /** Calls back when the user wants to stop, until the returned function is called. */
   onInterrupt(act: () => void): () => void
@@ -27,7 +27,7 @@ export interface Caller extends User, Clock {
   /** The engine's address; "" if it has none. */
   readonly host: string
   readonly tls?: TlsOptions | undefined
-  /** Locates docker's configuration and registry credentials. */
+  /** The environment variables, which locate docker's configuration and registry credentials. */
   readonly env: Readonly<Record<string, string | undefined>>
   readonly cwd: string
 }

@@ -27,27 +27,29 @@ export interface StreamOptions extends RequestOptions {
  * reached. This is the transport: the functions of `api/` give responses their types.
  */
 export interface Engine {
-  /** The API level that the engine named with its last answer; undefined before the first. */
+  /** The API version in the engine's last response. Undefined before the first. */
   readonly apiVersion: string | undefined
-  /** How far the engine's clock is ahead of ours, as its last answer said: simulated time may pass faster than ours. */
+  /** How far the engine's clock was ahead of ours in its last response. Simulated time may pass faster than ours. */
   readonly clockOffset_ms?: number
-  /** Where requests may go to any manager: the engine at the first address, for what concerns that host. */
+  /** If requests may go to any manager: the engine at the first address, for requests about that host. */
   readonly named?: Engine
-  /** Where requests may go to any manager: the address of the one in use. */
+  /** If requests may go to any manager: the address of the one in use. */
   readonly host?: string
   get<A>(path: string, options?: RequestOptions): Promise<A>
   post<A = void>(path: string, options?: RequestOptions): Promise<A>
-  /** `body` is a stream of a tar archive, as for POST /build. */
+  /** Sends a PUT request. For an archive, `body` is a tar stream, as for POST /build. */
   put(path: string, options: RequestOptions): Promise<void>
   delete<A = void>(path: string, options?: RequestOptions): Promise<A>
-  /** What the response to HEAD says besides its status. */
+  /** Sends a HEAD request, and returns the headers of the response. */
   head(
     path: string,
     options?: RequestOptions,
   ): Promise<Readonly<Record<string, string | ReadonlyArray<string> | undefined>>>
   /** A stream in both directions, for attach and exec. */
   hijack(path: string, options?: RequestOptions): Promise<Duplex>
-  /** The body of a response as it comes, for what does not end by itself: events, logs that are followed. */
+  /**
+   * Yields the body of a response as it arrives, for responses that do not end by themselves: events and followed logs.
+   */
   stream(path: string, options: StreamOptions): AsyncGenerator<Buffer, void>
 }
 

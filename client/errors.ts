@@ -23,7 +23,7 @@ export class ResponseError extends CliError {
 
 /** The engine was not reached, or the connection broke: the request may or may not have taken effect. */
 export class ConnectionError extends CliError {
-  /** What happened, without the guess at why that follows it in the message. */
+  /** What happened, without the likely cause that the message adds. */
   readonly fact: string
   constructor(fact: string, addition = "") {
     super(fact + addition)
@@ -43,7 +43,7 @@ export class BuildKitOffError extends CliError {
 /** A project does not come up because of this service. */
 export class ServiceError extends CliError {
   readonly service: string
-  /** Its program exits, is unhealthy or never finishes. Otherwise its settings are wrong. */
+  /** True if its program exits, is unhealthy or never finishes. False if its settings are wrong. */
   readonly programFails: boolean
   constructor(service: string, message: string, programFails: boolean) {
     super(message)
@@ -59,16 +59,16 @@ export class UsageError extends Error {
 
 export const isNotFound = (error: unknown): boolean => error instanceof ResponseError && error.status === 404
 
-/* The Engine API has no codes for the next three errors, only Docker's words. */
+/* The Engine API has no codes for the next three errors, only Docker's messages. */
 
-/** The server lacks the route, as Docker and older releases of Drydock lack the newer ones. */
+/** Whether the server lacks the route, as Docker and older releases of Drydock lack the newer ones. */
 export const isUnknownRoute = (error: unknown): boolean =>
   isNotFound(error) && messageOf(error).endsWith("page not found")
 
-/** The object has changed since the version that the update names. */
+/** Whether the object has changed since the version that an update names. */
 export const isOutOfSequence = (error: unknown): boolean => messageOf(error).includes("update out of sequence")
 
-/** An update has tried to change the content of a secret or config. */
+/** Whether an update has tried to change the content of a secret or config. */
 export const isImmutable = (error: unknown): boolean => messageOf(error).includes("only updates to Labels are allowed")
 
 /** Text of anything that was thrown. */
@@ -92,7 +92,7 @@ export async function forEach<A>(items: ReadonlyArray<A>, act: (item: A) => Prom
   if (errors.length > 0) throw new CliError(errors.join("\n"))
 }
 
-/** Docker has status 500 for a lost leader, and also for these refusals. */
+/** Refusals that Docker reports with status 500, which is also the status for a lost leader. */
 const refusals = /code = ResourceExhausted|update out of sequence|too large|not found/
 
 /** Whether a request that failed in this way may have taken effect. */
@@ -100,18 +100,20 @@ export const isUncertain = (error: unknown): error is CliError =>
   error instanceof ConnectionError ||
   (error instanceof ResponseError && error.status >= 500 && error.status !== 501 && !refusals.test(error.message))
 
-/** The same without an engine's own refusals, which also have status 500, but do not come from the swarm. */
+/** Like `isUncertain`, but false for an engine's own refusals, which have status 500 and do not come from the swarm. */
 export const isManagerLost = (error: unknown): error is CliError =>
   isUncertain(error) &&
   !(error instanceof ResponseError && error.status === 500 && !/rpc error|leader|deadline exceeded/.test(error.message))
 
 export const isCliError = (error: unknown): error is CliError => error instanceof CliError
 
-/** An election, or an object that was removed between two requests. A command that polls asks again. */
+/**
+ * Whether an error may pass, as after an election or a removal between two requests. A command that polls asks again.
+ */
 export const isTemporary = (error: unknown): error is CliError =>
   error instanceof ConnectionError || (error instanceof ResponseError && (error.status >= 500 || error.status === 404))
 
-/** For details whose absence must not end the command. */
+/** The answer to a request, or undefined if it fails. For details whose absence must not end the command. */
 export const ifAnswered = <A>(answer: Promise<A>): Promise<A | undefined> =>
   answer.catch((error: unknown) => {
     if (error instanceof CliError) return undefined

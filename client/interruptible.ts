@@ -27,5 +27,5 @@ export async function interruptible(
   if (controller.signal.aborted) throw new CliError("", interrupted)
 }
 
-/** A signal that follows another, for one of many listeners: Node warns of more than ten on one. */
+/** A signal that aborts when `signal` does, for one of many listeners: Node warns of more than ten on one signal. */
 export const branchOf = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal])

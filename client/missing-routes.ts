@@ -3,7 +3,7 @@
 import { type Feature, releaseFor } from "../core/model/features.ts"
 import { CliError, isUnknownRoute } from "./errors.ts"
 
-/** The feature's release follows each. */
+/** The error for each missing feature. The release that has the feature is appended. */
 const refusals = {
   history: "this cluster keeps no history: that needs",
   volumes: "this cluster does not know where volumes are: that needs",
@@ -14,7 +14,9 @@ const refusals = {
   folders: "this cluster does not know what host folders hold: that needs",
 } as const satisfies Partial<Record<Feature, string>>
 
-/** Names the release that the server would need. Any other error stays as it is. */
+/**
+ * Turns the error about a missing route into one that names the release the server needs. Other errors are unchanged.
+ */
 export const explainMissingRoute = (feature: keyof typeof refusals, error: unknown): unknown =>
   isUnknownRoute(error) ? new CliError(`${refusals[feature]} ${releaseFor(feature)} or later`) : error
 

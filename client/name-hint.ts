@@ -7,7 +7,9 @@ import { ifAnswered, ResponseError } from "./errors.ts"
 
 const suggestions_max = 3
 
-/** What follows the error about an unknown name, which may be misspelt or lack its stack. Empty if no known name is near. */
+/**
+ * The hint after an error about an unknown name, which may be misspelt or lack its stack. Empty if no name is similar.
+ */
 export function nameHint(name: string, known: ReadonlyArray<string>): string {
   if (known.includes(name)) return ""
   // "web.2" is a replica of "web".

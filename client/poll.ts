@@ -8,7 +8,7 @@ import { type CliError, ConnectionError, isManagerLost, isNotFound, isUncertain,
 /** How long a command asks again while no manager answers. An election or the restart of a daemon takes less. */
 export const silence_ms_max = 60_000
 
-/** A read that takes this long shows a dead link, and is sent again. */
+/** How long a read may take before the link counts as dead and the read is sent again. */
 export const read_ms_max: number = silence_ms_max / 3
 
 export interface Limit {
@@ -25,19 +25,19 @@ export function limitAfter(clock: Pick<Clock, "now">, timeout_ms: number): Limit
 }
 
 export interface Polling {
-  /** The pause between two looks. Default: 200 ms. */
+  /** The pause between two polls. Default: 200 ms. */
   readonly every_ms?: number
   /** Which errors mean that no manager has answered. Others end the wait. Default: `isUncertain`. */
   readonly isLost?: (error: unknown) => error is CliError
   /** How long such errors may last. Default: a minute. */
   readonly silence_ms?: number
-  /** Called with the first of them in a row. */
+  /** Is called with the first such error in a row. */
   readonly onLost?: ((error: CliError) => void) | undefined
 }
 
 /**
- * Calls `look` until it returns something, and goes on through a restart or an election.
- * With a `limit`, it returns undefined once that is over. It throws the last error if no manager answers in time.
+ * Calls `look` until it returns a value, and continues through a restart or an election. With a `limit`, it returns
+ * undefined once that is over. It throws the last error if no manager answers in time.
  */
 export function poll<A>(clock: Clock, look: () => Promise<A | undefined>, options?: Polling): Promise<A>
 export function poll<A>(
@@ -67,7 +67,7 @@ export async function poll<A>(
 
 export type Waiter = Pick<Caller, "engine" | "err" | "now" | "sleep">
 
-/** The progress of most commands while they have no manager. */
+/** Prints that the command is waiting for a manager. Most commands use it as `onLost`. */
 export const reportLoss =
   (caller: Pick<Caller, "err">) =>
   (error: CliError): void =>
@@ -76,10 +76,13 @@ export const reportLoss =
 const withEngine = <C extends Waiter>(caller: C, requests: Partial<Engine>): C =>
   overlay(caller, { engine: overlay(caller.engine, requests) })
 
-/** The engines that `outlastingElections` has made. A deadline around their reads would cut their minute short. */
+/**
+ * The engines that `outlastingElections` has created. A deadline around their reads would shorten their minute of
+ * waiting.
+ */
 const patient = new WeakSet<Engine>()
 
-/** For the looks of a wait: a manager that hangs counts as lost. */
+/** A caller whose reads time out, for polling: a manager that hangs counts as lost. */
 export function withQuickReads<C extends Waiter>(caller: C): C {
   const { engine } = caller
   if (patient.has(engine)) return caller
@@ -100,8 +103,8 @@ export function withQuickReads<C extends Waiter>(caller: C): C {
 }
 
 /**
- * For the steps between the waits of a command that has begun to change the cluster. Reads and removals are safe to
- * repeat, and wait for a lost manager. Other writes are sent once.
+ * A caller whose reads and removals wait for a lost manager, since those are safe to repeat. Other writes are sent
+ * once. It is for the steps between the waits of a command that has begun to change the cluster.
  */
 export function outlastingElections<C extends Waiter>(caller: C): C {
   if (patient.has(caller.engine)) return caller
@@ -111,7 +114,7 @@ export function outlastingElections<C extends Waiter>(caller: C): C {
   async function repeated<A>(send: (isRepeat: boolean) => Promise<A>): Promise<A> {
     let attempts = 0
     const look = async () => ({ answer: await send(attempts++ > 0) })
-    // The minute counts once, however many requests follow.
+    // The command waits for a minute only once, however many requests follow.
     const silence_ms = hasGivenUp ? 0 : silence_ms_max
     try {
       const { answer } = await poll(caller, look, { isLost: isManagerLost, silence_ms, onLost: reportLoss(caller) })
@@ -128,7 +131,7 @@ export function outlastingElections<C extends Waiter>(caller: C): C {
     delete: <A>(path: string, options?: RequestOptions) =>
       repeated((isRepeat) =>
         engine.delete<A>(path, options).catch((error: unknown) => {
-          // The attempt whose answer was lost has removed it.
+          // The attempt whose answer was lost has removed the object.
           if (isRepeat && isNotFound(error)) return undefined as A
           throw error
         }),

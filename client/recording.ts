@@ -1,6 +1,6 @@
 import type { Engine, Query, RequestOptions } from "./engine-client.ts"
 
-/** A write as a plan takes it. */
+/** A write request, in the form that the managers' planner accepts. */
 interface Change {
   readonly Method: "POST" | "DELETE"
   readonly Path: string

@@ -2,7 +2,7 @@ import { type StreamFailure, streamError } from "../nodes/engine/client/stream-e
 import type { Engine, StreamOptions } from "./engine-client.ts"
 import { CliError } from "./errors.ts"
 
-/** A stream whose response has begun: it misses nothing that the caller causes from now on. */
+/** Opens a stream, and resolves once its response has begun, so that it misses nothing the caller causes afterwards. */
 export function subscribe(engine: Engine, path: string, options: StreamOptions): Promise<AsyncIterable<Buffer>> {
   return new Promise((resolve, reject) => {
     const onOpen = () => resolve(chunks())
@@ -34,7 +34,7 @@ export async function* frames(
   }
 }
 
-/** Which output, three zeros, the length in four bytes. */
+/** The size of a frame's header: the output stream, three zeros, and the length in four bytes. */
 const headerLength = 8
 
 /** Splits streamed text into lines, including an unfinished last one. */
@@ -49,12 +49,12 @@ export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<st
   if (rest !== "") yield rest
 }
 
-/** Objects that come a line each. Their type is the caller's word. */
+/** Parses a stream with one JSON object per line. Their type is not checked. */
 export async function* objectsOf<A>(chunks: AsyncIterable<Buffer>): AsyncGenerator<A, void> {
   for await (const line of linesOf(chunks)) if (line.trim() !== "") yield JSON.parse(line)
 }
 
-/** What the engine says while it pulls, pushes or builds. */
+/** A message of the engine while it pulls, pushes or builds. */
 export interface ProgressMessage extends StreamFailure {
   readonly id?: string
   readonly status?: string
@@ -64,7 +64,7 @@ export interface ProgressMessage extends StreamFailure {
   readonly stream?: string
 }
 
-/** The same until it ends. Throws CliError with the engine's words when it fails. */
+/** Yields the progress messages of a stream. Throws CliError with the engine's message if the operation fails. */
 export async function* progressOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<ProgressMessage, void> {
   for await (const message of objectsOf<ProgressMessage>(chunks)) {
     const error = streamError(message)

@@ -15,7 +15,7 @@ import { needing } from "./missing-routes.ts"
 import { poll, reportLoss, type Waiter } from "./poll.ts"
 import { linesOf } from "./tasks/output.ts"
 
-/** Undefined on Docker's swarm, and on a cluster that does not keep homes yet. */
+/** The cluster's volumes. Undefined on Docker's swarm, and on a cluster that does not keep homes yet. */
 export async function volumesIfKnown(
   caller: Pick<Caller, "engine">,
   stack?: string,
@@ -32,7 +32,10 @@ export async function findVolume(caller: Pick<Caller, "engine">, name: string): 
   return (await needing("volumes", api.listClusterVolumes(caller.engine, { query: { name } }))).Volumes[0]
 }
 
-/** A deploy calls some data by its path. Throws CliError for a path, with the volumes that have its data. */
+/**
+ * Throws CliError if `name` is a path, and lists the volumes that have its data. A deploy refers to some data by its
+ * path.
+ */
 export async function refusePath(caller: Pick<Caller, "engine">, name: string): Promise<void> {
   if (!/^\.*$|\//.test(name)) return
   const { Volumes } = await needing("archives", api.listClusterVolumes(caller.engine))
@@ -86,7 +89,7 @@ export function awaitImport(caller: Waiter, name: string, id: string): Promise<S
   return poll(caller, look, { isLost: isTemporary, onLost: reportLoss(caller) })
 }
 
-/** For a command that has started these services. */
+/** Warnings for those of these newly started services whose folder has lost its files. */
 export const resetWarnings = (
   known: ClusterVolumes | undefined,
   services: ReadonlyArray<string>,
@@ -99,7 +102,7 @@ export const resetWarnings = (
       ),
     )
 
-/** Call it when a service runs that was stopped, or scaled to 0. */
+/** Warns if a service has started on an empty folder. Call it when a service runs that was stopped, or scaled to 0. */
 export async function warnOfReset(caller: Pick<Caller, "engine" | "err">, spec: ServiceSpec): Promise<void> {
   if (!isOfProject(spec.Labels) || !usesOf(spec).some(({ folder }) => folder)) return
   caller.err(linesOf(resetWarnings(await ifAnswered(volumesIfKnown(caller, stackNameOf(spec))), [spec.Name])))

@@ -23,14 +23,14 @@ export async function getObject<A>(engine: Engine, path: string, options?: Reque
   throw unexpected("GET", path, "an object")
 }
 
-/** An empty response counts as an object without fields. */
+/** Sends a POST whose response is an object. An empty response counts as one without fields. */
 export async function postObject<A>(engine: Engine, path: string, options?: RequestOptions): Promise<A> {
   const body = (await engine.post<A | undefined>(path, options)) ?? ({} as A)
   if (typeof body === "object") return body
   throw unexpected("POST", path, "an object")
 }
 
-/** A response that is passed on without being read, as `inspect` does, or that the caller checks itself. */
+/** Gets a response that is passed on without being read, as `inspect` does, or that the caller checks itself. */
 export const getUnknown = (engine: Engine, path: string, options?: RequestOptions): Promise<unknown> =>
   engine.get(path, options)
 

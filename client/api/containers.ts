@@ -37,11 +37,11 @@ export interface InspectedContainer {
     readonly Destination: string
   }> | null
   readonly NetworkSettings: {
-    /** By name. */
+    /** The container's networks, by name. */
     readonly Networks: Readonly<
       Record<string, { readonly NetworkID?: string; readonly Aliases?: ReadonlyArray<string> | null }>
     >
-    /** By "80/tcp". */
+    /** The published ports, by container port, such as "80/tcp". */
     readonly Ports: Readonly<Record<string, GoList<{ readonly HostIp: string; readonly HostPort: string }>>> | null
   }
 }
@@ -61,7 +61,7 @@ export interface Processes {
   readonly Processes: GoList<List<string>>
 }
 
-/** `Kind`: 0 changed, 1 added, 2 deleted. */
+/** A change to a container's files. `Kind` is 0 for changed, 1 for added, and 2 for deleted. */
 export interface FileChange {
   readonly Kind: number
   readonly Path: string

@@ -28,7 +28,7 @@ export interface Examination {
 /** A simulated host, or a node in a container. `Port` is its API's port, if it has one. */
 export interface Machine {
   readonly Name: string
-  /** Empty for a host that belongs to no swarm. */
+  /** The host's role, or empty if it belongs to no swarm. */
   readonly Role: "manager" | "worker" | ""
   readonly State: "running" | "crashed"
   readonly Port?: number
@@ -50,7 +50,7 @@ export const explainTasks = (
 
 export const explainState = (engine: Engine, name: string): Promise<Why> => getObject(engine, at("drydock/why", name))
 
-/** Query: `since` (RFC 3339). */
+/** The last lines of a task's log. Query: `since` (RFC 3339). */
 export const getLastLines = (
   engine: Engine,
   taskId: string,
@@ -58,29 +58,29 @@ export const getLastLines = (
 ): Promise<{ readonly Lines: List<string>; readonly Line?: string; readonly IsError?: true }> =>
   getObject(engine, at("drydock/tasks", taskId, "/last-lines"), options)
 
-/** Query: `service`, `since` (seconds since 1970) and `limit`. */
+/** The cluster's history. Query: `service`, `since` (seconds since 1970) and `limit`. */
 export const listHistory = (engine: Engine, options?: RequestOptions): Promise<History> =>
   getObject(engine, "/drydock/history", options)
 
 export const restoreService = (engine: Engine, name: string, revision: number): Promise<object> =>
   postObject(engine, at("drydock/services", name, "/rollback"), { query: { to: revision } })
 
-/** `Run`: the number of the run that is in progress. */
+/** Runs, cancels or resumes a job with triggers. `Run` is the number of the run that is in progress. */
 export const controlJob = (engine: Engine, name: string, action: JobAction): Promise<{ readonly Run?: number }> =>
   postObject(engine, at("drydock/jobs", name, `/${action}`))
 
 export const listReleases = (engine: Engine, stack: string, options?: RequestOptions): Promise<StackHistory> =>
   getObject(engine, at("drydock/stacks", stack, "/releases"), options)
 
-/** Query: the fields of PlanOptions and ReleaseOptions. */
+/** Deploys a stack as a new release. Query: the fields of PlanOptions and ReleaseOptions. */
 export const deployRelease = (engine: Engine, stack: string, options: RequestOptions): Promise<Deployed> =>
   postObject(engine, at("drydock/stacks", stack, "/releases"), options)
 
-/** Query: `to`, and the fields of ReleaseOptions. */
+/** Rolls a stack back. Query: `to`, and the fields of ReleaseOptions. */
 export const rollBackStack = (engine: Engine, stack: string, options: RequestOptions): Promise<Deployed> =>
   postObject(engine, at("drydock/stacks", stack, "/rollback"), options)
 
-/** `body`: the bytes that POST /drydock/backup returned. */
+/** Restores a swarm from a backup. `body` has the bytes that POST /drydock/backup returned. */
 export const restoreSwarm = (engine: Engine, options: RequestOptions): Promise<Restored> =>
   postObject(engine, "/drydock/restore", options)
 
@@ -100,7 +100,10 @@ export const examineNetwork = (engine: Engine, id: string, options?: RequestOpti
 /** The last known CPU and memory use of every node. A request starts new measurements; it does not wait for them. */
 export const getClusterUsage = (engine: Engine): Promise<ClusterUsage> => getObject(engine, "/drydock/usage")
 
-/** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. Nodes before 0.12.0 ignore `taskIds`. */
+/**
+ * Measures the running tasks of a node for about a second. If `serviceIds` has any, only their tasks are measured.
+ * Nodes before 0.12.0 ignore `taskIds`.
+ */
 export const getTaskStats = (
   engine: Engine,
   nodeId: string,
@@ -112,36 +115,39 @@ export const getTaskStats = (
     query: { services: serviceIds.join(",") || undefined, tasks: taskIds.join(",") || undefined },
   })
 
-/** Daemons on real hosts only. */
+/** A daemon's report about its host. Only daemons on real hosts serve this. */
 export const inspectHost = (engine: Engine): Promise<HostReport> => getObject(engine, "/drydock/host")
 
-/** Only the relay of nodes in containers. */
+/** The hosts that are down or cut off. Only the relay of nodes in containers serves this. */
 export const getOutages = (relay: Engine): Promise<HostOutages> => getObject(relay, "/drydock/relay/outages")
 
-/** Only that relay: the published ports that are open on this host. */
+/** The published ports that are open on this host. Only that relay serves this. */
 export const listOpenPorts = (relay: Engine): Promise<List<number>> => getList(relay, "/drydock/relay/ports")
 
-/** By published TCP port: the port of 127.0.0.1 that leads there. */
+/** For each published TCP port, the port of 127.0.0.1 that forwards to it. */
 export type LocalPorts = Readonly<Record<number, number>>
 
 export const getLocalPorts = (relay: Engine): Promise<LocalPorts> => getObject(relay, "/drydock/relay/local-ports")
 
-/** Simulated clusters, and that relay. */
+/** Lists the hosts. Only simulated clusters and that relay serve this. */
 export const listMachines = (engine: Engine, options?: RequestOptions): Promise<List<Machine>> =>
   getList(engine, "/drydock/machines", options)
 
-/** Simulated clusters only. */
+/** Adds a host. Only simulated clusters serve this. */
 export const createMachine = (engine: Engine, options?: RequestOptions): Promise<Machine> =>
   postObject(engine, "/drydock/machines", options)
 
 export const listNodeVolumes = (engine: Engine, nodeId: string): Promise<List<NodeVolume>> =>
   getList(engine, at("drydock/nodes", nodeId, "/volumes"))
 
-/** Fails if the node or the manager runs a release before 0.8.0. */
+/** Inspects a volume's content on a node. Fails if the node or the manager runs a release before 0.8.0. */
 export const inspectNodeVolume = (engine: Engine, nodeId: string, name: string): Promise<VolumeContent> =>
   getObject(engine, at("drydock/nodes", nodeId, `/volumes/${encodeURIComponent(name)}`))
 
-/** Fails if the node's engine does not have the image. With `data`, a volume or folder, the last container that had it comes first. */
+/**
+ * Inspects an image on a node, and fails if its engine lacks it. With `data`, a volume or folder, the image of the last
+ * container that mounted that is preferred.
+ */
 export const inspectNodeImage = (engine: Engine, nodeId: string, name: string, data?: string): Promise<NodeImage> =>
   getObject(engine, at("drydock/nodes", nodeId, "/image"), { query: { name, data } })
 
@@ -156,7 +162,10 @@ export const pullOnNode = (
   slots: ReadonlyArray<number>,
 ): Promise<object> => postObject(engine, at("drydock/pulls", service), { query: { node, slots: slots.join() } })
 
-/** `body`: a tar archive. Query: `node`; `dryRun`, to choose the node only. The outcome is the volume's `LastImport`. */
+/**
+ * Imports the tar archive in `body` into a volume. Query: `node`, and `dryRun` to only choose the node. The outcome is
+ * the volume's `LastImport`.
+ */
 export const importVolume = (
   engine: Engine,
   name: string,

@@ -14,7 +14,7 @@ export interface InspectedImage {
   readonly Variant?: string
   readonly Size: number
   readonly Created: string
-  /** With `manifests=1`, from containerd's store since API 1.48. */
+  /** The image's manifests. containerd's store sends them with `manifests=1`, since API 1.48. */
   readonly Manifests?: ReadonlyArray<{
     readonly ID: string
     readonly Kind: string
@@ -77,7 +77,7 @@ export const removeImage = (engine: Engine, name: string, options?: RequestOptio
 export const searchImages = (engine: Engine, options?: RequestOptions): Promise<List<FoundImage>> =>
   getList(engine, "/images/search", options)
 
-/** What an image's registry says of it. */
+/** Looks an image up in its registry. */
 export const inspectDistribution = (engine: Engine, name: string, options?: RequestOptions): Promise<Distribution> =>
   getObject(engine, `/distribution/${encodeURI(name)}/json`, options)
 

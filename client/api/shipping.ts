@@ -17,7 +17,7 @@ export async function runPatchJob(
   return result
 }
 
-/** The manager reads the body, and drops it. */
+/** Sends a body that the manager only reads and drops. */
 export const sendProbe = (engine: Engine, options: RequestOptions): Promise<void> =>
   engine.post("/drydock/images/probe", options)
 

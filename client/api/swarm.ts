@@ -7,7 +7,7 @@ import { getList, getObject, type List, postObject } from "./call.ts"
 export const inspectSwarm = (engine: Engine, options?: RequestOptions): Promise<Swarm> =>
   getObject(engine, "/swarm", options)
 
-/** Returns the node's ID. */
+/** Creates a swarm, and returns the node's ID. */
 export const initSwarm = (engine: Engine, options?: RequestOptions): Promise<string> =>
   engine.post("/swarm/init", options)
 
@@ -38,7 +38,7 @@ export const listTasks = (engine: Engine, options?: RequestOptions): Promise<Lis
 export const inspectTask = (engine: Engine, name: string, options?: RequestOptions): Promise<Task> =>
   getObject(engine, at("tasks", name), options)
 
-/** Secrets and configs have the same endpoints. */
+/** A secret or a config, which have the same endpoints. */
 export type DataKind = "secret" | "config"
 
 export const listData = (engine: Engine, kind: DataKind, options?: RequestOptions): Promise<List<Secret | Config>> =>

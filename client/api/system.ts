@@ -3,7 +3,10 @@ import type { TlsInfo } from "../types.ts"
 import { type GoList, getList, getObject, type List, postObject } from "./call.ts"
 import type { RemovedImage } from "./images.ts"
 
-/** A daemon before 0.7.0 has it only among its other warnings. */
+/**
+ * The warning that the daemon's engine is in Docker's own swarm. A daemon before 0.7.0 has it only among its other
+ * warnings.
+ */
 export const swarmModeWarningOf = ({ SwarmModeWarning, Warnings }: Info): string | undefined =>
   SwarmModeWarning ?? Warnings?.find((text) => text.includes("own swarm mode"))
 
@@ -52,7 +55,7 @@ export interface Info {
   } | null
   readonly LiveRestoreEnabled?: boolean
   readonly Warnings?: ReadonlyArray<string> | null
-  /** Only from Drydock's daemon, if its engine is in Docker's own swarm. */
+  /** A warning that only Drydock's daemon sends, if its engine is in Docker's own swarm. */
   readonly SwarmModeWarning?: string
 }
 
@@ -130,7 +133,7 @@ export interface PruneReport {
   readonly ContainersDeleted?: GoList<string>
   readonly ImagesDeleted?: GoList<RemovedImage>
   readonly VolumesDeleted?: GoList<string>
-  /** From Drydock: the volumes that it has spared, and why. */
+  /** The volumes that Drydock has spared, and why. Docker does not send this. */
   readonly Warnings?: GoList<string>
   readonly NetworksDeleted?: GoList<string>
   readonly CachesDeleted?: GoList<string>

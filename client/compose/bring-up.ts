@@ -34,14 +34,14 @@ interface UpFlags {
   readonly pull?: string
   readonly "quiet-pull"?: boolean
   readonly "remove-orphans"?: boolean
-  /** SERVICE=NUM */
+  /** The values of `--scale`, each as SERVICE=NUM. */
   readonly scale?: ReadonlyArray<string>
-  /** The user is not asked to confirm. */
+  /** Whether to skip questions to the user. */
   readonly yes?: boolean
 }
 
 export interface BringUpOptions extends Partial<Selection> {
-  /** For what the named services depend on. */
+  /** When to recreate the containers of services that the named ones depend on. */
   readonly recreateDependencies?: RecreatePolicy | undefined
   /** Services whose containers are replaced in any case. */
   readonly forced?: ReadonlyArray<string>
@@ -55,11 +55,11 @@ export interface BringUpOptions extends Partial<Selection> {
 /** A project whose containers exist. */
 export interface CreatedProject extends OpenProject {
   readonly images: ProjectState["images"]
-  /** What is left to do until it runs. */
+  /** The operations that are left to start the project. */
   readonly starts: ReadonlyArray<PlannedOperation>
 }
 
-/** Brings a project to what its file says, as far as its options do not say otherwise. */
+/** Creates and starts a project as its file describes it, with the changes that the options ask for. */
 export async function bringUp(
   caller: Caller,
   opened: OpenProject,
@@ -71,7 +71,10 @@ export async function bringUp(
   return created
 }
 
-/** The first half of that: images, then networks, volumes and containers. Nothing starts unless all can be created. */
+/**
+ * The first half of `bringUp`: gets the images, then creates networks, volumes and containers. Nothing starts unless
+ * all can be created.
+ */
 export async function createProject(
   caller: Caller,
   given: OpenProject,
@@ -117,7 +120,7 @@ export async function createProject(
 
 export const notAService = (job: string): CliError => new CliError(`${job} is a job: use 'drydock compose run ${job}'`)
 
-/** The selected services. A job runs only for `compose run`, or for a service that waits for it. */
+/** The selected services without jobs, which run only for `compose run`, or for a service that waits for them. */
 function withoutIdleJobs(caller: Caller, project: Project, options: BringUpOptions): ReadonlyArray<string> {
   const keys = selectedServices(project, options)
   const jobs = triggeredJobs(project).filter((key) => keys.includes(key))
@@ -170,7 +173,7 @@ function withFlags({ project, env }: OpenProject, { scale = [], pull, build }: U
   }))
 }
 
-/** "web=3" */
+/** Parses a value of `--scale`, such as "web=3". */
 function readScale(project: Project, pair: string): readonly [string, number] {
   const [name = "", count] = pair.split("=")
   if (count === undefined) throw new CliError(`invalid --scale option ${JSON.stringify(pair)}. Should be SERVICE=NUM`)
@@ -193,7 +196,7 @@ function orphansToRemove(
   return []
 }
 
-/** External networks must be there, and the project's own must not be somebody else's. */
+/** Checks that external networks exist, and that the project's own do not belong to another project. */
 async function checkNetworks(caller: Caller, project: Project, { networks }: ProjectState): Promise<void> {
   for (const [key, { name = key, external }] of project.networks) {
     const found = networks.get(name) ?? [...networks.values()].find(({ id }) => id === name)
@@ -217,7 +220,7 @@ async function checkNetworks(caller: Caller, project: Project, { networks }: Pro
   }
 }
 
-/** Checks the project's volumes, and asks whether those that are not as the file says may lose their data. */
+/** Checks the project's volumes, and asks whether those that differ from the file may lose their data. */
 async function volumesToReplace(
   caller: Caller,
   project: Project,

@@ -13,7 +13,7 @@ import { dockerConfigFolder, type Environment } from "./environment.ts"
 
 type BuildxCaller = Pick<Caller, "engine" | "env" | "host" | "tls" | "cwd" | "onInterrupt">
 
-/** A page cannot. */
+/** Whether buildx can be run at all. The web page's version of this module says no. */
 export const canRunBuildx: boolean = true
 
 /** Whether docker and its buildx plugin are installed, in the places where docker looks. */
@@ -78,7 +78,7 @@ interface BuildxCall {
   readonly args: ReadonlyArray<string>
   readonly input: string
   readonly env: Environment
-  /** It has the terminal to itself. */
+  /** Whether buildx draws its progress directly on the terminal. */
   readonly isDrawn: boolean
 }
 
@@ -91,7 +91,7 @@ export const runBuildx = (caller: Caller, { args, input, env, isDrawn }: BuildxC
       stdio: ["pipe", "pipe", isDrawn ? "inherit" : "pipe"],
     })
     signal.addEventListener("abort", () => child.kill("SIGTERM"))
-    // It may have ended before it has read all.
+    // Ignore write errors: buildx may exit before it has read all its input.
     child.stdin?.on("error", () => {}).end(input)
     child.stdout?.setEncoding("utf8").on("data", caller.out)
     const failure: Array<string> = []

@@ -21,7 +21,10 @@ import { hashOf, type OpenProject } from "./open.ts"
 import { readText } from "./read-project.ts"
 import { projectContainers, stateOf, unless } from "./state.ts"
 
-/** Creates a service's container. One that it replaces goes once the new one is there, and leaves it its anonymous volumes and its name. */
+/**
+ * Creates a service's container. If it replaces another, it takes over that one's anonymous volumes and name, and the
+ * old one is removed once the new one exists.
+ */
 export async function createContainer(
   caller: Caller,
   opened: OpenProject,
@@ -54,17 +57,20 @@ export async function createContainer(
 interface CreateOptions {
   /** The container's name, also on its networks. */
   readonly name: string
-  /** What it is called while its predecessor exists. */
+  /** The container's name while its predecessor still exists. */
   readonly interimName?: string
   readonly labels: Readonly<Record<string, string>>
   readonly images: ProjectState["images"]
   /** The mounts of its predecessor. */
   readonly inherited?: ReadonlyArray<MountPoint>
-  /** For `run`. */
+  /** Set for a one-off container of `run`. */
   readonly oneOff?: { readonly noAliases: boolean; readonly autoRemove: boolean }
 }
 
-/** Creates a container of a service, with the project's labels, and the contents of its secrets and configs. Its ID. */
+/**
+ * Creates a container of a service, with the project's labels, and the contents of its secrets and configs. Returns its
+ * ID.
+ */
 export async function makeContainer(
   caller: Caller,
   opened: OpenProject,
@@ -109,17 +115,20 @@ export async function makeContainer(
       await caller.engine.post(at("networks", network, "/connect"), { body: { Container: Id, EndpointConfig } })
     await putContents(caller, opened, key, Id)
   } catch (error) {
-    // By its hash, the next `up` would take it for complete.
+    // Remove the container, or the next `up` would see its hash and take it for complete.
     await caller.engine.delete(at("containers", Id), { query: { force: 1 } })
     throw error
   }
   return Id
 }
 
-/** Asked once for all containers of a command. */
+/** The installed version of docker compose, looked up once for all containers of a command. */
 const composeVersions = new WeakMap<Caller["env"], Promise<string | undefined>>()
 
-/** Docker compose recreates a container unless this label is what it would write, which changed in 5.4. We accept both. */
+/**
+ * The value of the image label that the installed docker compose would write, which changed in 5.4. It recreates a
+ * container with any other value. Drydock accepts both.
+ */
 async function imageLabel(caller: Caller, service: Service, image: LocalImage | undefined): Promise<string> {
   if (image === undefined) return ""
   const digest = manifestDigest(image, service)
@@ -176,7 +185,10 @@ function withSeccompProfile({ directory }: OpenProject, option: string): string 
   }
 }
 
-/** Writes the secrets and configs of a service that are no files of this machine into its container: anew at each start. */
+/**
+ * Writes a service's secrets and configs into its container, except those that are mounted from this machine's files.
+ * This is repeated at each start.
+ */
 export async function putContents(
   caller: Caller,
   opened: OpenProject,

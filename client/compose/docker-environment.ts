@@ -18,7 +18,7 @@ import { type Relay, startRelay } from "../connection/relay.ts"
 
 export interface DockerEnvironment {
   readonly env: Env
-  /** To be named to buildx, which otherwise erases a selection that was made for another engine. */
+  /** The builder to name to buildx, which otherwise erases a selection that was made for another engine. */
   readonly builder: string
   close(): void
 }
@@ -27,7 +27,7 @@ export async function openDockerEnvironment({ host, tls }: Endpoint, env: Env): 
   const current = currentContext(env)
   const context = current && isDeepStrictEqual(findContext(env, current), { host, tls }) ? current : undefined
   const selected = env.BUILDX_BUILDER || selectedBuilder(env, host, context)
-  // These may describe the way to another engine.
+  // Clear these variables, because they may point to another engine.
   const plain = { ...env, DOCKER_HOST: "", DOCKER_CONTEXT: "", DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
 
   // docker finds a context's certificates itself.
@@ -45,7 +45,10 @@ export async function openDockerEnvironment({ host, tls }: Endpoint, env: Env): 
   }
 }
 
-/** By itself, buildx would log in for each of its connections, and would lack certificates that flags have named. */
+/**
+ * Starts a relay to an engine behind SSH or TLS. Without one, buildx would log in for each of its connections, and
+ * would lack certificates that flags have named.
+ */
 async function relayTo({ host, tls }: Endpoint): Promise<Relay | undefined> {
   if (host.startsWith("ssh://")) {
     const ssh = (await import("../ssh/host.ts")).parseSshAddress(host)

@@ -10,7 +10,7 @@ import { warn } from "./report.ts"
 import { builtImages, readImages, readState } from "./state.ts"
 
 export interface DownOptions {
-  /** Empty: the whole project. */
+  /** The services to remove. Empty means the whole project. */
   readonly services: ReadonlyArray<string>
   /** Which images are removed, too; "" for none. */
   readonly rmi: "" | "local" | "all"
@@ -53,7 +53,10 @@ export async function takeDownAll(caller: Caller, opened: OpenProject): Promise<
   )
 }
 
-/** For `--rmi`: what was built for the project's services, or for its orphans too; with "all", also what was pulled. */
+/**
+ * The images that `--rmi` removes: those built for the project's services, optionally for its orphans, and with "all"
+ * also the pulled ones.
+ */
 async function imagesToRemove(
   caller: Caller,
   { project }: OpenProject,

@@ -6,10 +6,10 @@ import type { Caller } from "../caller.ts"
 
 export type Environment = Readonly<Record<string, string>>
 
-/** A switch in a variable, as docker compose reads it. */
+/** Whether a variable's value means true, as docker compose reads it. */
 export const isTrue = (value = ""): boolean => /^(1|t|true|y)$/i.test(value.trim())
 
-/** NAME=VALUE of options. A name alone takes its value from `env`; null if that has none. */
+/** Parses NAME=VALUE options. A name alone takes its value from `env`, or null if that has none. */
 export const assignments = (given: ReadonlyArray<string>, env: Environment): ReadonlyMap<string, string | null> =>
   new Map(
     given.map((pair) => {
@@ -30,7 +30,7 @@ interface DockerSettings {
   readonly detachKeys?: string
 }
 
-/** What docker's config.json says; nothing if it cannot be read. */
+/** The settings in docker's config.json, or none if it cannot be read. */
 export function dockerSettings(caller: Pick<Caller, "env" | "host">): DockerSettings {
   // A rehearsal's engine has no address, and no settings.
   if (caller.host === "") return {}
@@ -40,7 +40,7 @@ export function dockerSettings(caller: Pick<Caller, "env" | "host">): DockerSett
   return Result.getOrUndefined(read) ?? {}
 }
 
-/** HTTP_PROXY and its like for containers and builds. */
+/** HTTP_PROXY and the other proxy variables that docker's configuration gives to containers and builds. */
 export function proxyVariables(caller: Pick<Caller, "env" | "host">): ReadonlyArray<readonly [string, string]> {
   const { proxies } = dockerSettings(caller)
   const own = proxies?.[caller.host] ?? proxies?.default

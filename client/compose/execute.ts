@@ -10,7 +10,10 @@ interface Words {
   readonly done?: string
 }
 
-/** What is said of an operation while it goes on, and when it is done. Those without words speak for themselves. */
+/**
+ * The progress messages of each operation, while it runs and when it is done. Operations without any report their own
+ * progress.
+ */
 const words: Readonly<Record<Operation["op"], Words>> = {
   "create network": { noun: "Network", doing: "Creating", done: "Created" },
   "create volume": { noun: "Volume", doing: "Creating", done: "Created" },
@@ -52,8 +55,8 @@ export function limiter(count = Number.POSITIVE_INFINITY): <A>(job: () => Promis
 }
 
 /**
- * Carries out a plan, at the same time what does not need each other. The first error, which is thrown, or the signal
- * ends all waiting and what has not begun.
+ * Carries out a plan, running independent operations at the same time. The first error or the signal ends all waits,
+ * and no further operation begins. That error is thrown.
  */
 export async function execute(
   caller: Caller,
@@ -80,7 +83,7 @@ export async function execute(
   }
   const running = new Map<string, Promise<void>>()
   for (const { key, operation, needs } of plan) {
-    // A wait takes no turn: it may last until something else has been done.
+    // A wait does not count against the limit, because it may last until another operation has run.
     const begin = () => (operation.op === "wait" ? carryOut(operation) : limited(() => carryOut(operation)))
     running.set(key, Promise.all(needs.map((other) => running.get(other))).then(begin))
   }

@@ -12,15 +12,15 @@ import { unless } from "./state.ts"
 import type { Deadline } from "./wait-for.ts"
 
 export interface ForegroundOptions {
-  /** Those on the command line: they alone are stopped in the end. Empty: all. */
+  /** The services named on the command line, which are the only ones stopped in the end. Empty means all. */
   readonly services: ReadonlyArray<string>
-  /** Whose output is shown. */
+  /** The services whose output is shown. */
   readonly attached: ReadonlyArray<string>
-  /** Gets the containers whose output is shown from the start. */
+  /** Creates the printer, given the containers whose output is shown from the start. */
   readonly printerFor: (containers: ReadonlyArray<LogSource>) => LogOutput
   readonly timeout: number | undefined
   readonly deadline: Deadline | undefined
-  /** The end, or the failure, of one container ends all. */
+  /** Whether the exit of one container, or only its failure, stops all of them. */
   readonly abortOn: "exit" | "failure" | undefined
   /** The service whose exit code becomes this command's, or "". */
   readonly exitCodeFrom: string
@@ -28,7 +28,7 @@ export interface ForegroundOptions {
   readonly meanwhile: ((signal: AbortSignal, started: Promise<unknown>) => Promise<void>) | undefined
 }
 
-/** Starts containers and shows what they write, until all have ended, one ends that must not, or the user interrupts. */
+/** Starts containers and shows what they write, until all have exited, one exit aborts them, or the user interrupts. */
 export async function runInForeground(
   caller: Caller,
   created: CreatedProject,
@@ -90,7 +90,7 @@ export async function runInForeground(
       Promise.all([started.then(() => monitor.ended()), options.meanwhile?.(signal, started)]),
     ])
     if (signal.aborted) {
-      // A start that is under way would come after its stop.
+      // Wait for starts that are under way, or they would come after the stop.
       await started.catch(
         (error) =>
           error === signal.reason || reportUnless("cannot start the containers", error, "AbortError", "CliError"),

@@ -8,7 +8,10 @@ import type { OpenProject } from "./open.ts"
 import { projectContainers, stateOf } from "./state.ts"
 import { deadlineIn } from "./wait-for.ts"
 
-/** A project that is known by its name alone has the services that have containers. */
+/**
+ * Throws unless the project has all these services. A project that is known only by its name has those that have
+ * containers.
+ */
 export function checkServices({ project }: OpenProject, services: ReadonlyArray<string>): void {
   const missing = services.find((key) => !project.services.has(key))
   if (missing !== undefined) throw new CliError(`no such service: ${missing}`)
@@ -17,7 +20,7 @@ export function checkServices({ project }: OpenProject, services: ReadonlyArray<
 export interface StartOptions {
   /** Also waits until the services are running or healthy. */
   readonly wait: boolean
-  /** In seconds. */
+  /** The timeout of that wait, in seconds. */
   readonly waitTimeout: number | undefined
 }
 
@@ -49,7 +52,7 @@ interface Act {
   readonly act: (container: ProjectContainer) => Promise<void>
 }
 
-/** Does one thing to containers, all at the same time, and tells of it. */
+/** Applies an action to all the containers at once, and reports its progress. */
 export async function onEach(
   { progress }: OpenProject,
   containers: ReadonlyArray<ProjectContainer>,

@@ -33,7 +33,7 @@ export interface MonitorOptions {
   readonly printer: LogOutput
   /** Whether a container's output is printed. */
   readonly shows: (container: LogSource) => boolean
-  /** Whether its end is told of, and waited for. */
+  /** Whether a container's exit is reported and waited for. */
   readonly follows: (container: LogSource) => boolean
   /** Which part of the existing logs is printed; without it, only what is written from now on. */
   readonly history?: Query
@@ -42,20 +42,20 @@ export interface MonitorOptions {
 
 interface Tracked {
   source: LogSource
-  /** "created": just now by somebody else, who is expected to start it. */
+  /** The container's state. "created" means that somebody else has just created it, and is expected to start it. */
   state: "stopped" | "created" | "running" | "restarting"
   hasRun: boolean
   /** The end of its last run, in seconds by the engine's clock. */
   since?: string
-  /** Until all is printed that is known of it. */
+  /** Resolves when all its known output is printed. */
   output: Promise<unknown>
-  /** Its next run is printed by a stream that was attached beforehand. */
+  /** Whether its next run is printed by a stream that was attached beforehand. */
   isAttached?: boolean
 }
 
-/** `docker restart` looks like a stop until the container starts again. */
+/** How long to wait for a signalled container to start again: until then, `docker restart` looks like a stop. */
 const restartGrace_ms = 1000
-/** For the last lines of a run. Its log does not end if it was opened when the next run had begun. */
+/** How long to wait for the last lines of a run. Its log does not end if it was opened after the next run had begun. */
 const lastLines_ms = 500
 
 /**
@@ -70,7 +70,7 @@ export class Monitor {
   readonly #waiting: Array<() => void> = []
   readonly #attached: Array<{ destroy(): void }> = []
   #failure: unknown
-  /** Somebody has signalled a container since the last look. */
+  /** Whether a container was sent a signal since the last check. */
   #wasSignalled = false
 
   constructor(caller: Caller, options: MonitorOptions) {
@@ -78,7 +78,7 @@ export class Monitor {
     this.#options = options
   }
 
-  /** Resolves once nothing can be missed. */
+  /** Subscribes to the project's events. Resolves once none can be missed. */
   async open(project: string): Promise<void> {
     const filters = [
       ["type", "container"],
@@ -96,7 +96,7 @@ export class Monitor {
     this.#wake()
   }
 
-  /** The caller has started a container, whose events may still be on their way. */
+  /** Records that the caller has started a container, whose events may still be on their way. */
   expect(name: string): void {
     for (const one of this.#tracked.values()) if (one.source.name === name && !one.hasRun) one.state = "running"
   }
@@ -119,7 +119,7 @@ export class Monitor {
     if (this.#failure !== undefined) throw this.#failure
   }
 
-  /** In steps, so that no timer keeps the process after `close`. */
+  /** Sleeps in short steps, so that no timer keeps the process alive after `close`. */
   async #pause(time_ms: number): Promise<void> {
     for (let left = time_ms; left > 0 && !this.#closed.signal.aborted; left -= 50) await this.#caller.sleep(50)
   }
@@ -184,7 +184,7 @@ export class Monitor {
       const isTerminal = inspected.Config.Tty === true
       if (history || !keepsNoLog(inspected))
         await printer.log(one.source, isTerminal, { until: history?.until, ...query, follow: 1 }, this.#closed.signal)
-      // Not waited for: if the run has just ended, the stream stays open for the next one.
+      // This is not awaited: if the run has just ended, the stream stays open for the next one.
       else
         this.#guard(
           unless(

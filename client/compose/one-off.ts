@@ -27,7 +27,9 @@ export interface OneOff {
   readonly detach: boolean
 }
 
-/** A job that runs once, and gets none of the service's requests. `nodeId`: where the service last ran. */
+/**
+ * The spec of a job that runs a service once, and gets none of its requests. `nodeId` is where the service last ran.
+ */
 export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string | undefined): ServiceSpec {
   const { ContainerSpec = {}, Placement, Networks = [], Resources, ...template } = service.TaskTemplate
   const { entrypoint, command, environment } = options

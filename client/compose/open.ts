@@ -10,23 +10,23 @@ import type { Environment } from "./environment.ts"
 import type { Progress } from "./progress.ts"
 import { type Labelled, projectContainers, serviceOf, stateOf, type WithEngine } from "./state.ts"
 
-/** A project that something is to be done with. */
+/** A loaded project that a command acts on. */
 export interface OpenProject {
   /** The selected services with their dependencies, and the networks and volumes that these use. */
   readonly project: EngineProject
   /** All that the files declare. */
   readonly whole: EngineProject
-  /** Services that are off by their profiles. */
+  /** The services whose profiles are not active. */
   readonly disabled: ReadonlyMap<string, Service>
   /** The merged files, for keys that docker compose keeps out of its model and its hashes. */
   readonly tree?: Node
-  /** What it was loaded from, if it has files. */
+  /** The input that the project was loaded from, if it has files. */
   readonly input?: ProjectInput
   /** The command's environment over that of `.env`. */
   readonly env: Environment
   /** What secrets and configs take from variables: by `secrets.NAME`, `configs.NAME`. */
   readonly variables: ReadonlyMap<string, string>
-  /** Absolute; none for a project that is known by its name alone. */
+  /** The absolute paths of the compose files. A project that is known only by its name has none. */
   readonly files: ReadonlyArray<string>
   readonly envFiles: ReadonlyArray<string>
   readonly directory: string
@@ -51,7 +51,7 @@ export const hashOf = (service: Service): string => digest(hashedService(service
 export const networkHashOf = (network: Network): string => digest(hashedNetwork(network))
 export const volumeHashOf = (volume: Volume): string => digest(hashedVolume(volume))
 
-/** A project as far as its containers, networks and volumes tell of it. */
+/** Reconstructs a project from its containers, networks and volumes. */
 export async function existingProject(caller: WithEngine, name: string): Promise<Project> {
   const filters = [["label", `${labels.project}=${name}`]] as const
   const [containers, networks, volumes] = await Promise.all([
@@ -79,7 +79,7 @@ export async function existingProject(caller: WithEngine, name: string): Promise
   }
 }
 
-/** "db:service_started:false,cache:service_healthy:true" */
+/** Parses the depends_on label, such as "db:service_started:false,cache:service_healthy:true". */
 const dependenciesOf = (label: string): ReadonlyMap<string, Dependency> =>
   new Map(
     label

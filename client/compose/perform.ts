@@ -20,22 +20,22 @@ import { unless } from "./state.ts"
 import { type Deadline, waitFor } from "./wait-for.ts"
 
 export interface PerformOptions {
-  /** Seconds that containers get to end; their own time if not given. */
+  /** The seconds that containers get to stop. By default, each has its own grace period. */
   readonly timeout?: number | undefined
-  /** The project's, for containers that are created. */
+  /** The project's images, for containers that are created. */
   readonly images?: ProjectState["images"]
   readonly signal?: AbortSignal
-  /** When waiting fails, and how long that was from the beginning. */
+  /** The time at which waiting fails, and the timeout that it came from. */
   readonly deadline?: Deadline | undefined
   readonly onStarted?: (container: string) => void
   /** Takes the lines that hooks write. */
   readonly onHookOutput?: (container: string, line: string) => void
 }
 
-/** What an operation may say instead of that it is done. */
+/** A message that an operation reports instead of its usual "done" status. */
 export type OperationNote = string | undefined
 
-/** Asks the engine for one thing, and waits until it is done. */
+/** Carries out one operation on the engine, and waits until it is done. */
 export async function perform(
   caller: Caller,
   opened: OpenProject,
@@ -76,7 +76,7 @@ export async function perform(
       await unless([404], engine.post(at("containers", operation.id, "/stop"), { query }))
       return
     case "remove":
-      // 409: one of `run --rm` is being removed already.
+      // 409 means that a container of `run --rm` is already being removed.
       await unless(
         [404, 409],
         engine.delete(at("containers", operation.id), { query: { force: 1, v: operation.volumes ? 1 : undefined } }),
@@ -114,7 +114,7 @@ export const requestOf = ({
   Env: [...environment].map(([name, value]) => (value === null ? name : `${name}=${value}`)),
 })
 
-/** Of a hook that fails, for its error. */
+/** How many of a failed hook's last lines its error quotes. */
 const hookLinesKept = 10
 
 /** Runs a service's hooks in its container, one after the other. Throws CliError when one fails. */
@@ -137,7 +137,10 @@ async function runHooks(
   }
 }
 
-/** A hook may run for long, and must not hold up ctrl-C: it ends with its container. */
+/**
+ * Waits for a hook until the signal aborts. A hook may run for long, and must not hold up Ctrl+C: it ends with its
+ * container.
+ */
 function untilAborted(signal: AbortSignal | undefined, work: Promise<undefined>): Promise<undefined> {
   if (signal === undefined) return work
   const own = branchOf(signal)
@@ -149,7 +152,10 @@ function untilAborted(signal: AbortSignal | undefined, work: Promise<undefined>)
   })
 }
 
-/** Moves a stopped container to a network that was created anew, with its names there: it still has the ID of the old one. */
+/**
+ * Reconnects a stopped container, with its aliases, to a network that was recreated. The container still has the old
+ * network's ID.
+ */
 async function reconnect(
   caller: Caller,
   { whole }: OpenProject,
@@ -167,7 +173,7 @@ async function reconnect(
   })
 }
 
-/** What somebody else uses stays. */
+/** Runs a removal, and returns a note instead of failing if the object is missing or still in use. */
 async function removeUnused(act: () => Promise<void>): Promise<OperationNote> {
   try {
     await act()

@@ -18,7 +18,7 @@ interface StepOptions {
   readonly onHookOutput?: (container: string, line: string) => void
 }
 
-/** Of a step that fails, for its error. */
+/** How many of a failed step's last lines its error quotes. */
 const linesKept = 10
 
 /**
@@ -48,7 +48,7 @@ interface Step {
   readonly key: string
   readonly hook: Hook
   readonly number: number
-  /** The name of the container whose volumes it gets. */
+  /** The name of the container whose volumes the step gets. */
   readonly container: string
 }
 
@@ -104,7 +104,10 @@ async function followOutput(
   return last
 }
 
-/** What a step has of its service: the same as in a stack (core/model/labels/values/init-step.ts). */
+/**
+ * The settings of a step's container. It inherits the same from its service as in a stack
+ * (core/model/labels/values/init-step.ts).
+ */
 function stepService(service: Service, { hook, container }: Step, ownImage: string): Service {
   const { image = ownImage, per_replica: _, ...own } = hook
   const { network_mode, networks } = own.network_mode || own.networks ? own : service
@@ -126,7 +129,7 @@ function stepService(service: Service, { hook, container }: Step, ownImage: stri
     dns_opt: both(service.dns_opt, own.dns_opt),
     dns_search: both(service.dns_search, own.dns_search),
     network_mode,
-    // Without the service's fixed addresses.
+    // The step joins the service's networks, but without its fixed addresses.
     networks: own.networks ?? (networks && new Map([...networks.keys()].map((network) => [network, null]))),
   })
 }

@@ -7,7 +7,7 @@ export interface ProgressLine {
   readonly id: string
   readonly text?: string
   readonly status?: string
-  /** Where it is done, it has ended this way. */
+  /** How the operation ended, once it has. */
   readonly end?: "done" | "failed" | "warned"
 }
 
@@ -15,20 +15,23 @@ export interface Progress {
   readonly isDry: boolean
   /** "tty", "plain", "json" or "quiet". */
   readonly mode: string
-  /** Operations at the same time; undefined: as many as there are. */
+  /** The most operations at the same time, or undefined for no limit. */
   readonly parallel: number | undefined
   readonly tell: (step: ProgressLine) => void
-  /** The same where containers write meanwhile: nothing is drawn over. */
+  /** Like `tell`, for when containers write meanwhile: it overwrites no earlier line. */
   readonly tellAmong: (step: ProgressLine) => void
-  /** Shows how the time passes, until something is done. */
+  /** Keeps the displayed times running until the work is done. */
   readonly during: <A>(work: Promise<A>) => Promise<A>
-  /** Something else is written now: what was drawn stays above it. */
+  /** Stops redrawing, because other output follows. What was drawn stays above it. */
   readonly leave: () => void
-  /** For containers' own output, which may have colours. */
+  /** Whether the containers' own output may have colours. */
   readonly hasColours: boolean
 }
 
-/** The same for when containers write to the terminal: in plain lines, or not at all. */
+/**
+ * A progress that does not redraw, for when containers write to the terminal. It prints plain lines, or nothing if
+ * `isSilent`.
+ */
 export const undrawn = (progress: Progress, isSilent = false): Progress => ({
   ...progress,
   mode: progress.mode === "tty" ? "plain" : progress.mode,
@@ -47,7 +50,7 @@ export function parallelLimit({ COMPOSE_PARALLEL_LIMIT: variable }: Environment,
   return limit > 0 ? limit : undefined
 }
 
-/** Progress for a log. */
+/** A progress of plain lines, for a log. */
 export function plainProgress(write: (text: string) => void, env: Environment): Progress {
   const tell = (line: ProgressLine): void => write(plainText(line))
   const parallel = parallelLimit(env)

@@ -18,7 +18,7 @@ import { fileReader, type ReadObserver } from "../files/read.ts"
 import { type Environment, isTrue } from "./environment.ts"
 import { sayRead, warn } from "./report.ts"
 
-/** Reading a project needs no engine. */
+/** What reading a project needs from its caller. That does not include an engine. */
 export interface ProjectReader extends Pick<Caller, "env" | "cwd" | "err" | "now">, ReadObserver {
   /** The content of the file "-", or a little more than `limit` bytes of it. */
   stdin(limit: number): Promise<Buffer>
@@ -36,9 +36,9 @@ export type LoadChoices = Omit<
   ProjectInput,
   "files" | "paths" | "directory" | "env" | "readFile" | "name" | "profiles"
 > & {
-  /** The files that were read are not told of. */
+  /** Whether to skip the message that names the files that were read. */
   readonly isQuiet?: boolean
-  /** They are named only if there are several, such as an override or a .env. */
+  /** Whether to name those files only if there are several, such as an override or a .env. */
   readonly isBrief?: boolean
 }
 
@@ -169,7 +169,7 @@ const shorter = (caller: ProjectReader, path: string): string => {
   return short.startsWith("..") ? path : short
 }
 
-/** In the order of preference. */
+/** The names of compose files, in the order of preference. */
 const names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
 const overrides = [
   "compose.override.yml",
@@ -184,7 +184,7 @@ const found = (candidates: ReadonlyArray<string>, directory: string): ReadonlyAr
   candidates.map((name) => join(directory, name)).filter(isFile)
 
 interface Discovered {
-  /** absolute, or "-" */
+  /** The files' absolute paths, or "-". */
   readonly paths: ReadonlyArray<string>
   readonly warnings: ReadonlyArray<string>
 }

@@ -55,7 +55,7 @@ export const numberOf = ({ Labels }: ContainerSummary): number => Number(Labels?
 
 export const isUp = (state: string): boolean => state === "running" || state === "paused" || state === "restarting"
 
-/** Links give a container further names, such as /web/db. */
+/** A container's own name. Links give it further ones, such as /web/db. */
 export const nameOf = ({ Names, Id }: ContainerSummary): string =>
   Names?.find((name) => name.lastIndexOf("/") === 0)?.slice(1) ?? Id
 
@@ -87,7 +87,7 @@ export async function readState(
   const [containers, networks, ...volumes] = await Promise.all([
     allContainers(caller, project.name),
     api.listNetworks(caller.engine),
-    // One by one: for a list, an engine asks all its plugins, which may take long.
+    // Inspect the volumes one by one, because a list makes the engine query all its plugins, which may be slow.
     ...[...project.volumes.keys()].map((key) =>
       unless([404], api.inspectVolume(caller.engine, volumeName(project, key))),
     ),

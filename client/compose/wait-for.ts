@@ -11,19 +11,25 @@ import { inspectContainer, nameOf, projectContainers } from "./state.ts"
 type Wait = Extract<Operation, { readonly op: "wait" }>
 
 export interface Deadline {
-  /** By the command's clock. */
+  /** When the wait ends, by the command's clock. */
   readonly at: number
   readonly seconds: number
 }
 
-/** `--wait-timeout`, from now on; 0 is none. */
+/** The deadline of `--wait-timeout`, counted from now. 0 means none. */
 export const deadlineIn = (caller: Caller, seconds: number | undefined): Deadline | undefined =>
   seconds !== undefined && seconds > 0 ? { at: caller.now() + seconds * 1000, seconds } : undefined
 
-/** What ends at once has ended by then: docker compose does not look earlier either. */
+/**
+ * The delay before the first check for readiness, by which a container that exits at once has done so. Docker compose
+ * does not check earlier either.
+ */
 const first_ms = 500
 
-/** Waits until a service's containers meet a condition, or the signal aborts. Throws CliError if they never will, and must. */
+/**
+ * Waits until a service's containers meet a condition, or the signal aborts. Throws CliError if they never will, and
+ * the wait is required.
+ */
 export async function waitFor(
   caller: Caller,
   { project, progress }: OpenProject,

@@ -4,12 +4,12 @@ import { setTimeout as pause } from "node:timers/promises"
 import { isWindows } from "../../core/platform/path.ts"
 import { CliError, messageOf } from "../errors.ts"
 
-/** Editors write a file in several steps. */
+/** How long the files must be quiet before a change is reported, because editors write in several steps. */
 const quiet_ms = 100
-/** A file that never rests does not hold up the others for longer than this many pauses. */
+/** The most pauses for which a file that keeps changing can hold up the others. */
 const pausesMax = 10
 
-/** What vanishes meanwhile, or may not be read, is passed over. */
+/** Whether an error means that a path has vanished or is unreadable. Such paths are skipped. */
 const isPassedOver = (error: unknown): boolean =>
   ["ENOENT", "ENOTDIR", "EACCES", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "")
 
@@ -28,9 +28,9 @@ export function pathsBelow(path: string, enters: (folder: string) => boolean): R
 }
 
 /**
- * What changes at or below some paths from now on, in batches of absolute paths, until the signal aborts. Folders are
- * watched, not files, from above each path: so a file may be replaced, as editors do, or come later. Node's recursive
- * mode would watch each file of an ignored node_modules.
+ * Yields the changes at or below some paths from now on, in batches of absolute paths, until the signal aborts. It
+ * watches folders, starting above each path, so that a file may be replaced, as editors do, or be created later. Node's
+ * recursive mode would watch each file of an ignored node_modules.
  */
 export function changesIn(
   roots: ReadonlyArray<string>,
@@ -68,7 +68,7 @@ export function changesIn(
     return true
   }
 
-  /** Paths that were there at the last look. One that came and went between two looks is no change. */
+  /** The paths that existed at the last scan. One that came and went between two scans is not a change. */
   const known = new Set<string>()
   const look = (path: string): ReadonlyArray<string> => {
     const found = pathsBelow(path, watchFolder)

@@ -30,18 +30,18 @@ interface WatchRule extends Trigger {
   readonly path: string
   /** Whether a change of this path counts. */
   readonly matches: (path: string) => boolean
-  /** Whether one may count below this folder. */
+  /** Whether a change below this folder may count. */
   readonly enters: (folder: string) => boolean
 }
 
 export interface WatchOptions {
-  /** Builds print nothing. */
+  /** Whether builds print nothing. */
   readonly quiet: boolean
-  /** A rebuild removes the images that it has replaced. */
+  /** Whether a rebuild removes the images that it has replaced. */
   readonly prune: boolean
 }
 
-/** Git's and editors' own files. */
+/** Matches the files of Git and of editors, which are never watched. */
 const scratch =
   /(^|\/)(\.git|\.idea)(\/|$)|(^|\/)(4913|\.#[^/]*|#[^/]*#|\.[^/]*\.(sw[pxon]|kate-swp))$|(~|___jb_(old|tmp)___|-go-tmp-umask)$/
 
@@ -72,7 +72,7 @@ function ruleOf(key: string, service: Service, trigger: Trigger): WatchRule {
     hasExceptions: /^\s*!/m.test(patterns),
   }))
   const isIncluded = trigger.include?.length ? matchedBy(path, trigger.include.join("\n")) : () => true
-  // To copy into a bind mount would change the source again.
+  // Skip the sources of bind mounts: copying into one would change the source again.
   const bound = syncs(trigger) ? mountSources(service, "bind").map(real) : []
   const isOwn = (file: string) =>
     isWithin(path, file) &&
@@ -106,8 +106,9 @@ const rulesOf = (caller: Caller, { project, tree }: OpenProject): ReadonlyArray<
   )
 
 /**
- * What keeps containers as their sources are, until its signal aborts: changes are copied into them, or have them
- * rebuilt or restarted. Changes before `started` wait for it. Throws CliError at once if there is nothing to watch.
+ * Returns a function that keeps containers in step with their sources until its signal aborts. A change is copied into
+ * them, or has them rebuilt or restarted. Changes before `started` wait for it. Throws CliError at once if there is
+ * nothing to watch.
  */
 export function projectWatcher(
   caller: Caller,
@@ -191,7 +192,7 @@ async function rebuild(
   caller.out(`Rebuilding ${named(services)} after changes were detected...\n`)
   await buildImages(caller, opened, services, { quiet, isToRun: true })
   caller.out(`${named(services)} successfully built\n`)
-  // Those that run the same image, or restart with these, follow.
+  // Also update the services that run the same image, or that restart with these.
   const images = services.map((key) => imageOf(opened.project, key))
   const users = [...opened.project.services.keys()].filter((key) => images.includes(imageOf(opened.project, key)))
   const project = withOnly(
@@ -203,10 +204,10 @@ async function rebuild(
     await unless([404, 409], caller.engine.delete(at("images", Id)))
 }
 
-/** Paths for one `rm`, well within what a command line may have. */
+/** The most paths for one `rm`, well within the limit of a command line. */
 const removedAtOnce = 500
 
-/** Copies paths into a service's containers, in one archive; those that are gone here go there, too. */
+/** Copies paths into a service's containers, in one archive. Paths that were deleted here are deleted there too. */
 async function sync(
   caller: Caller,
   opened: OpenProject,
@@ -229,7 +230,7 @@ async function sync(
   }
 }
 
-/** A folder that is a link in the container stays one, and its files go where it leads. */
+/** Copies files into a container. A folder that is a link there stays one, and its files go to the link's target. */
 async function putFiles(caller: Caller, id: string, files: Parameters<typeof packFiles>[0]): Promise<void> {
   const put = (chosen: typeof files, noOverwriteDirNonDir: boolean) =>
     caller.engine.put(at("containers", id, "/archive"), {

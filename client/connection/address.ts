@@ -1,7 +1,7 @@
 import type { Address, TlsOptions } from "../../nodes/engine/client/client.ts"
 import { CliError } from "../errors.ts"
 
-/** The way to an engine at any of docker's addresses. */
+/** Resolves any of docker's host addresses to one that can be dialled. */
 export const addressOf = async (host: string, tls?: TlsOptions, signal?: AbortSignal): Promise<Address> =>
   host.startsWith("ssh://") ? (await import("../ssh/address.ts")).sshAddress(host, signal) : parseHost(host, tls)
 
@@ -17,7 +17,7 @@ export function lazyAddress(host: string, tls?: TlsOptions): (signal?: AbortSign
   }
 }
 
-/** The same host, but never its daemon in place of its engine. */
+/** Makes an ssh:// address mean the host's engine, and never its Drydock daemon. Other addresses are unchanged. */
 export const exactHost = (host: string): string => (/^ssh:\/\/[^/]+$/.test(host) ? `${host}/` : host)
 
 /** Parses unix:///path, npipe:////./pipe/name, tcp://host:port, http://host:port and host:port. */
@@ -45,7 +45,9 @@ function split(host: string): readonly [string, string] {
   return at < 0 ? ["tcp", host] : [host.slice(0, at), host.slice(at + 3)]
 }
 
-/** The addresses in a list with commas. The path of a socket may have commas too, so a scheme must follow it. */
+/**
+ * Splits a comma-separated list of addresses. A socket's path may have commas too, so after one a scheme must follow.
+ */
 export const splitHosts = (list: string): ReadonlyArray<string> =>
   list
     .split(/,(?=\s*\w+:\/\/)/)

@@ -21,7 +21,7 @@ export interface Endpoint {
 /** The folder with the docker CLI's configuration. */
 export const dockerConfig = (env: Env): string => env.DOCKER_CONFIG || join(env[homeVariable] || homedir(), ".docker")
 
-/** Its name; undefined for the default context. */
+/** The name of the current docker context, or undefined for the default one. */
 export function currentContext(env: Env): string | undefined {
   const name = env.DOCKER_CONTEXT || valueAt(readJson(join(dockerConfig(env), "config.json")), "currentContext")
   return typeof name !== "string" || name === "" || name === "default" ? undefined : name
@@ -39,7 +39,7 @@ export function contextEndpoint(env: Env): Endpoint | undefined {
   throw new CliError(`context ${JSON.stringify(name)}: context not found. try: docker context ls`)
 }
 
-/** Docker files a context under the hash of its name. */
+/** The folder of a context, which Docker names after the hash of the context's name. */
 const contextFolder = (env: Env, part: "meta" | "tls", name: string): string =>
   join(dockerConfig(env), "contexts", part, createHash("sha256").update(name).digest("hex"))
 
@@ -58,7 +58,9 @@ export function findContext(env: Env, name: string): Endpoint | undefined {
   return { host, ...(others.length > 0 && { others }), tls: hasTls ? { ...files, rejectUnauthorized } : undefined }
 }
 
-/** Those of ca.pem, cert.pem and key.pem that a folder has. Files in `required` take their place, and must exist. */
+/**
+ * Reads whichever of ca.pem, cert.pem and key.pem a folder has. Files in `required` take their place, and must exist.
+ */
 export function readCertificates(
   folder: string,
   required: Partial<Record<"ca" | "cert" | "key", string | undefined>> = {},
@@ -75,7 +77,7 @@ export function readCertificates(
   return files
 }
 
-/** undefined for what is not there or no JSON. */
+/** Reads a JSON file. Returns undefined if it is missing or invalid. */
 export function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, "utf8"))

@@ -7,9 +7,9 @@ import { contextEndpoint, dockerConfig, type Endpoint, type Env, readCertificate
 /** When a command that names no cluster uses the servers of `drydock machine create`. */
 export type ServerUse = "if-only-cluster" | "unless-simulating"
 
-/** What a command line says about the way to the cluster, besides --host. Options that were not given are absent. */
+/** The command-line options for connecting to the cluster, besides --host. Options that were not given are absent. */
 export interface ConnectionOptions {
-  /** The command is about the cluster, so any manager can serve it. */
+  /** Whether the command is about the cluster, so any manager can serve it. */
   readonly anyManager?: boolean
   readonly usesServers?: ServerUse
   readonly config?: string

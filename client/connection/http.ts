@@ -15,11 +15,11 @@ import { CliError, ConnectionError, ResponseError } from "../errors.ts"
 import { isLoopback, isSocket, lazyAddress } from "./address.ts"
 import { upCommandFor } from "./up-folder.ts"
 
-/** What to do about a local host that refuses connections, if there is better advice than to start a cluster. */
+/** Returns advice for a local host that refuses connections, if there is any better than to start a cluster. */
 type Adviser = (host: string) => Promise<string | undefined>
 
 /**
- * An engine client over HTTP. `onPaused` is called for each request to a simulation whose clock stands.
+ * An engine client over HTTP. `onPaused` is called for each request to a simulation whose clock is paused.
  *
  * @example
  * const nodes = await api.listNodes(httpEngine("unix:///var/run/docker.sock", "my-tool"))
@@ -58,7 +58,7 @@ export function httpEngine(
     if (isPage(headers)) throw notAnEngine(host)
     return response
   }
-  // The type of a response is the caller's word (see Engine): decoding would cost more than the request.
+  // The caller declares a response's type (see Engine), because validating it would cost more than the request.
   const call = async <A>(
     method: "GET" | "POST" | "PUT" | "DELETE",
     path: string,
@@ -91,13 +91,16 @@ export function httpEngine(
   }
 }
 
-/** Dates are whole seconds: less than two of them say nothing. */
+/**
+ * How far the server's clock is ahead, by its Date header. That has whole seconds, so a difference below two counts as
+ * 0.
+ */
 function aheadOf(date = ""): number {
   const clockOffset_ms = Date.parse(date) - Date.now()
   return Math.abs(clockOffset_ms) >= 2_000 ? clockOffset_ms : 0
 }
 
-/** For people to read: whatever listens there is no engine. */
+/** Whether a response is an HTML page, which shows that the server is not an engine. */
 const isPage = (headers: IncomingHttpHeaders): boolean => /^text\/html\b/.test(headers["content-type"] ?? "")
 
 const notAnEngine = (host: string): CliError =>

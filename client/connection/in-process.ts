@@ -22,7 +22,7 @@ export function engineOf(handler: Handler, hijack: Engine["hijack"] = refuseHija
     const text = await response.text()
     throw new ResponseError(response.status, messageIn(text))
   }
-  // The type of a response is the caller's word, as for every engine.
+  // As for every engine, the caller declares a response's type.
   const call = async <A>(method: string, path: string, options?: RequestOptions): Promise<A> => {
     const text = await (await send(method, path, options)).text()
     return (text.trim() === "" ? undefined : jsonOr(text, text)) as A

@@ -24,7 +24,10 @@ export function findLocalDaemon(env: Env): string | undefined {
 
 const tcpSockets = (): string => (existsSync("/proc/net/tcp") ? readFileSync("/proc/net/tcp", "utf8") : "")
 
-/** State 0A is a listener, and port 0947 is 2375. */
+/**
+ * The user ID of whoever listens on port 2375, from /proc/net/tcp. There, state 0A is a listener, and 0947 is that
+ * port.
+ */
 const simulationOwner = (sockets: string): string | undefined =>
   /: (?:0100007F|00000000):0947 \S+ 0A \S+ \S+ \S+ +(\d+) /.exec(sockets)?.[1]
 
@@ -35,7 +38,7 @@ export function mayRunSimulation(): boolean {
   return /127\.0\.0\.1[.:]2375 +(\*\.\*|0\.0\.0\.0:0) /.test(String(stdout))
 }
 
-/** `sockets`: the text of /proc/net/tcp. */
+/** The daemon's address, or undefined if this user runs a simulation. `sockets` is the text of /proc/net/tcp. */
 export function daemonUnlessSimulated(daemon: string, sockets: string, uid: number | undefined): string | undefined {
   const owner = simulationOwner(sockets)
   if (owner === undefined) return daemon

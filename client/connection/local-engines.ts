@@ -5,7 +5,7 @@ import { isSocket, splitHosts } from "./address.ts"
 import { currentContext, type Env, findContext } from "./context.ts"
 import { dockerSocket } from "./endpoint.ts"
 
-/** Where this computer may have an engine, the user's own choice first. `cluster`: the addresses of the managers. */
+/** Where this computer may have an engine, the user's own choice first. `cluster` has the addresses of the managers. */
 export function localEngines(env: Env, cluster: ReadonlyArray<string>): ReadonlyArray<string> {
   const hostOf = (context: string | undefined) => splitHosts((context && findContext(env, context)?.host) ?? "")
   const named = [...splitHosts(env.DOCKER_HOST ?? ""), ...hostOf(env.DOCKER_CONTEXT)]

@@ -7,12 +7,15 @@ import { disconnected, reportUnless } from "../../core/unexpected.ts"
 import { createSocketFolder } from "./socket-folder.ts"
 
 export interface Relay {
-  /** unix://PATH */
+  /** The relay's address, as unix://PATH. */
   readonly host: string
   close(): void
 }
 
-/** Lends a child process our way to an engine, as a private socket. Undefined where there are no Unix sockets. */
+/**
+ * Gives a child process a private socket that forwards to our connection to an engine. Returns undefined where there
+ * are no Unix sockets.
+ */
 export async function startRelay(dial: () => Duplex): Promise<Relay | undefined> {
   const folder = createSocketFolder()
   if (folder === undefined) return undefined

@@ -1,7 +1,10 @@
 /** Answers a request to a host's API, without a network. */
 export type Handler = (request: Request) => Promise<Response>
 
-/** A request with a JSON body, if there is one, and the length that says so: browsers let nobody set it, since they do when they send. */
+/**
+ * Makes a request with an optional body, and its Content-Length. Browsers do not let code set that header, so the
+ * headers are replaced.
+ */
 export function requestOf(method: string, path: string, body?: unknown, more: RequestInit = {}): Request {
   const text = body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body)
   const url = new URL(path, "http://localhost")

@@ -7,7 +7,7 @@ import { shellWord } from "../../core/shell-word.ts"
 
 export const daemonsFile = "cluster.json"
 
-/** With `--containers`, in place of `daemonsFile`. */
+/** The state file with `--containers`, in place of `daemonsFile`. */
 export const containersFile = "containers.json"
 
 /** The socket of the whole cluster, without ".sock". Only `up -- COMMAND` has it. */
@@ -19,13 +19,13 @@ export const defaultStateFolder = (env: Readonly<Record<string, string | undefin
 export const hasCluster = (folder: string): boolean =>
   [daemonsFile, containersFile].some((file) => existsSync(join(folder, file)))
 
-/** The folder, if `host` is a socket in one. */
+/** The state folder that contains the socket `host`, if any. */
 export function upFolderOf(host: string): string | undefined {
   const folder = dirname(host.slice("unix://".length))
   return host.startsWith("unix:///") && hasCluster(folder) ? folder : undefined
 }
 
-/** If `host` is a socket in such a folder: the command that starts its cluster again. */
+/** The command that starts the cluster again, if `host` is a socket in a state folder. */
 export function upCommandFor(host: string): string | undefined {
   const folder = upFolderOf(host)
   if (folder === undefined) return undefined

@@ -92,7 +92,10 @@ async function build(caller: Builder, outer: OuterEngine, tag: string, body: unk
   }).catch(explained(() => ["cannot build the image of the nodes:", ...lines.slice(-10)].join("\n")))
 }
 
-/** Node's own builds for Linux need only glibc and GCC's libraries. Those of distributions need their other libraries too. */
+/**
+ * Whether the running Node can be copied into the image. Node's own builds for Linux need only glibc and GCC's
+ * libraries, but those of distributions need others too.
+ */
 function canCopyNode({ Architecture = "" }: api.Info): boolean {
   if (process.platform !== "linux" || process.arch.replace("x64", "amd64") !== architecture({ Architecture }))
     return false
@@ -124,7 +127,10 @@ function packageFiles(): ReadonlyArray<Packed> {
   return ["package.json", ...needed].flatMap((name) => filesAt(join(root, name), `package/${name}`))
 }
 
-/** Node 20 has no SQLite of its own. A package carries one for it, and a clone has better-sqlite3. */
+/**
+ * The files of SQLite to copy for Node 20, which has none built in. A package carries its own, and a clone has
+ * better-sqlite3.
+ */
 function sqliteFiles(): ReadonlyArray<Packed> {
   if (isBuiltin("node:sqlite")) return []
   buildInClone("sqlite")

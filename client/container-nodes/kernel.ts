@@ -44,7 +44,10 @@ export function hasMysqlProfile({ KernelVersion = "", SecurityOptions }: Info, p
   return /^[^#\n]*\{/m.test(read(profile)?.toString() ?? "")
 }
 
-/** Nothing is known of a kernel other than this host's. Its nodes say what they lack once they run. */
+/**
+ * Reads a kernel's configuration and modules. Nothing is known of a kernel other than this host's: its nodes report
+ * what they lack once they run.
+ */
 export function readKernel(version: string): Kernel {
   if (!isOwnKernel(version)) return {}
   const packed = read("/proc/config.gz")
@@ -57,7 +60,7 @@ export function readKernel(version: string): Kernel {
   }
 }
 
-/** Only those that are known to be missing. */
+/** The needed modules that a kernel is known to lack. */
 export function missingModules({ config, modules }: Kernel): ReadonlyArray<string> {
   return Object.entries(needed).flatMap(([name, option]) => {
     if (config?.includes(`\nCONFIG_${option}=y`)) return []

@@ -14,11 +14,11 @@ export interface NodeContainer {
 
 export class UnknownMachine extends CliError {}
 
-/** The power and the links of a cluster's nodes. It finds containers only by their labels, never by a name. */
+/** Crashes, starts and cuts off the nodes of a cluster. It finds their containers only by label, never by name. */
 export class ContainerMachines {
   readonly engine: Engine
   readonly #cluster: ClusterId
-  /** Pairs of names, in both orders. */
+  /** The links that are cut, as pairs of names in both orders. */
   readonly #cuts = new Set<string>()
 
   constructor(engine: Engine, cluster: ClusterId) {
@@ -63,7 +63,7 @@ export class ContainerMachines {
     if (this.#cuts.size > 0) await this.#applyCuts()
   }
 
-  /** Without `other`, from all other nodes. */
+  /** Cuts a node off from `other`, or without `other` from all other nodes. */
   async cut(name: string, other?: string): Promise<void> {
     await this.find(name)
     if (other === name) throw new CliError(`cannot cut ${name} off from itself`)
@@ -77,7 +77,7 @@ export class ContainerMachines {
     await this.#applyCuts()
   }
 
-  /** Whether it is cut off from all others. */
+  /** Whether a node is cut off from all others. */
   isIsolated(name: string, all: ReadonlyArray<NodeContainer>): boolean {
     return all.length > 1 && this.#cutFrom(name, all).length === all.length - 1
   }
@@ -89,7 +89,7 @@ export class ContainerMachines {
     return { code, output: output() }
   }
 
-  /** The end of what its dockerd and its daemon have logged. */
+  /** The last lines that a node's dockerd and daemon have logged. */
   async log({ id }: NodeContainer): Promise<string> {
     const { output, ...writers } = collector()
     const options = { query: { stdout: true, stderr: true, tail: 8 }, signal: new AbortController().signal }
@@ -101,7 +101,7 @@ export class ContainerMachines {
     return all.filter((peer) => this.#cuts.has(`${name} ${peer.name}`))
   }
 
-  /** Each node drops what it receives, so that the sender notices nothing. */
+  /** Writes the cuts into each node's firewall. The receiver drops the packets, so the sender notices nothing. */
   async #applyCuts(): Promise<void> {
     const all = await this.list()
     const apply = async (node: NodeContainer): Promise<void> => {

@@ -6,7 +6,7 @@ import * as api from "../api/index.ts"
 import { at, type Engine, type RequestOptions } from "../engine-client.ts"
 import { CliError, ifAnswered, ResponseError, unlessGone } from "../errors.ts"
 
-/** The commands have different labels, so that a rehearsal can never take a node of `up` for a leftover. */
+/** The label of each command's objects. They differ, so a rehearsal never takes a node of `up` for a leftover. */
 export const ownerLabels = { up: "drydock.up", rehearsal: "drydock.rehearsal" } as const
 export const nodeLabel = "drydock.node"
 export const addressLabel = "drydock.node.address"
@@ -38,7 +38,7 @@ export const dataVolumeOf = (cluster: ClusterId, node: string): string => `${pre
 export interface NodeOptions {
   readonly names: ReadonlyArray<string>
   readonly image: string
-  /** Nothing in the nodes can reach anything but the nodes. */
+  /** Whether the nodes can reach nothing but each other. */
   readonly isClosed: boolean
   /** Variables for the daemons, as NAME=VALUE. */
   readonly env: ReadonlyArray<string>
@@ -88,12 +88,13 @@ export async function createNodes(engine: Engine, cluster: ClusterId, options: N
 
 const attempts_max = 10
 
-/** Overlay networks count on this between the nodes. */
+/** The MTU that overlay networks expect between the nodes. */
 const usualMtu = 1_500
 
 /**
- * A node must keep its address through a restart, and engines allow fixed addresses only in a subnet
- * that the user has named. So the engine first chooses one, and the network is then created again with it.
+ * Creates the network of the nodes. A node must keep its address through a restart, and engines allow fixed addresses
+ * only in a subnet that the user has named. So the engine first chooses one, and the network is then created again with
+ * it.
  */
 async function createNetwork(
   engine: Engine,

@@ -21,7 +21,7 @@ export interface OuterEngine {
 const answer_ms = 30_000
 
 export function connectTo(name: string, env: Env): Engine {
-  // These variables describe the way to DOCKER_HOST.
+  // These variables apply only to a TCP address, such as that in DOCKER_HOST.
   const own = name.startsWith("tcp://") ? env : { ...env, DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
   const { host, tls } = namedEndpoint(name, own)
   return httpEngine(host, "drydock", tls)
@@ -29,7 +29,10 @@ export function connectTo(name: string, env: Env): Engine {
 
 const askInfo = (engine: Engine): Promise<api.Info> => api.getInfo(engine, { signal: AbortSignal.timeout(answer_ms) })
 
-/** `named`: the value of --engine, or "". DOCKER_HOST and the current context may be production, so they do not count. */
+/**
+ * Finds the engine that hosts the nodes. `named` is the value of --engine, or "". DOCKER_HOST and the current context
+ * may be production, so they are not used.
+ */
 export async function findOuterEngine(named: string, env: Env): Promise<OuterEngine> {
   if (named.startsWith("sim:")) throw new CliError("nodes in containers need a real engine, not sim:", 125)
   const reasons: Array<string> = []
@@ -46,10 +49,10 @@ export async function findOuterEngine(named: string, env: Env): Promise<OuterEng
   throw new CliError(`${reasons.join("; ")}. Start Docker, or name an engine with --engine.${ignored}`)
 }
 
-/** What an idle manager needs, with its dockerd. */
+/** The memory that an idle manager needs, including its dockerd. */
 const nodeMemory_bytes = 350 * 1024 ** 2
 
-/** Why an engine cannot host this many nodes, with what to do about it. `modules`: those that its kernel lacks. */
+/** Why an engine cannot host this many nodes, with what to do about it. `modules` are missing from its kernel. */
 export function obstacleOf(info: api.Info, nodes: number, modules: ReadonlyArray<string>): string | undefined {
   const { OSType, SecurityOptions, MemTotal = 0 } = info
   if (OSType !== "linux") return "it does not run Linux containers. Switch it to Linux containers"
@@ -76,7 +79,10 @@ export async function checkOuterEngine(outer: OuterEngine, nodes: number, env: E
 
 const isMember = ({ Swarm }: api.Info): boolean => !["", "inactive"].includes(Swarm?.LocalNodeState ?? "")
 
-/** An engine does not know that a Drydock daemon uses it. The daemon does, and so do the objects that it creates. */
+/**
+ * The evidence that an engine belongs to a cluster, if there is any. An engine does not know that a Drydock daemon uses
+ * it, so this also asks the local daemons and looks for objects that a daemon creates.
+ */
 async function membershipOf({ engine, info }: OuterEngine, env: Env): Promise<string | undefined> {
   if (isMember(info)) return "it is a node of a swarm"
 

@@ -43,7 +43,7 @@ export async function removeRehearsal(engine: Engine, cluster: ClusterId): Promi
   }
 }
 
-/** Removes what killed rehearsals have left, and returns their number. */
+/** Removes the objects of rehearsals that were killed, and returns the number of those rehearsals. */
 export async function removeLeftovers(engine: Engine): Promise<number> {
   const options = { query: { all: true }, filters: [["label", ownerLabels.rehearsal]] } as const
   const objects = await Promise.all([
@@ -66,7 +66,7 @@ async function isDead(engine: Engine, cluster: ClusterId): Promise<boolean> {
   try {
     return (await api.inspectContainer(engine, ownerOf(cluster))).State.Status === "exited"
   } catch (error) {
-    // A prune removes it once it has exited.
+    // A prune removes the owner once it has exited.
     if (isNotFound(error)) return true
     throw error
   }

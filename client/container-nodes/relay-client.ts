@@ -17,7 +17,9 @@ export function relayOf(host: string): Engine | undefined {
   return existsSync(join(folder, containersFile)) ? relayIn(folder) : undefined
 }
 
-/** Undefined unless the ports of `host`'s cluster are reached through a relay. */
+/**
+ * The local port for each published port of `host`'s cluster. Undefined unless the ports are reached through a relay.
+ */
 export async function localPortsOf(host: string): Promise<api.LocalPorts | undefined> {
   const folder = upFolderOf(host)
   if (folder === undefined || !existsSync(relaySocket(folder))) return undefined

@@ -2,7 +2,9 @@
 
 export const nodeProgram = "/opt/drydock/node"
 
-/** The packages come first, so that another build of Drydock does not install them again. */
+/**
+ * The Dockerfile of a node's image. Packages come first, so that a new build of Drydock does not install them again.
+ */
 export const dockerfile = (base: string): string => `FROM ${base}
 USER root
 COPY install.sh /opt/drydock/
@@ -27,7 +29,7 @@ major=$(dockerd --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/')
 [ "$major" -ge 23 ] || { echo "A node needs Docker 23 or later, and the base image has $(dockerd --version)"; exit 1; }
 `
 
-/** The copy of the user's Node is tried first, and then the base image's own. */
+/** A script that chooses the image's Node: the copy of the user's if it works, and otherwise the base image's own. */
 export const chooseNodeScript = `set -eu
 cd /opt/drydock
 for library in $(ldd ./copied-node 2>/dev/null | sed -n 's/ => not found//p'); do
@@ -43,7 +45,10 @@ echo "This image has no Node with SQLite. Name a base image with Node 22.13 or l
 exit 1
 `
 
-/** For Node. Its arguments are a container's process and paths in it. Mount points, links and devices are left out. */
+/**
+ * A script for Node that describes files. Its arguments are a container's process ID and paths in that container. Mount
+ * points, links and devices are left out.
+ */
 export const describeFilesScript = String.raw`
 const [pid, ...paths] = process.argv.slice(1)
 const unescaped = (text = "") => text.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(parseInt(code, 8)))
@@ -68,7 +73,7 @@ function describe(path) {
 console.log(JSON.stringify(paths.flatMap(describe)))
 `
 
-/** A node's first process. Its arguments are the subnet of the nodes, and then those of the daemon. */
+/** The script that is a node's first process. Its arguments are the nodes' subnet, and then the daemon's arguments. */
 export const bootScript = `set -eu
 subnet=$1
 shift

@@ -10,7 +10,7 @@ import type { OuterEngine } from "./outer-engine.ts"
 type Variables = ReadonlyArray<readonly [name: string, value: string]>
 type Described = Pick<OuterEngine, "name" | "info">
 
-/** Why a container cannot use the proxy as the engine reports it. */
+/** Why a container cannot use the proxy that the engine reports, or undefined if it can. */
 function proxyObstacle({ HttpProxy = "", HttpsProxy = "" }: api.Info): string | undefined {
   const urls = [HttpProxy, HttpsProxy]
   if (urls.some((url) => url.includes("@"))) return "the engine hides its password"
@@ -28,7 +28,10 @@ export function proxyOf({ name, info }: Described, env: Env): Variables {
   )
 }
 
-/** Warns of the differences that remain, and returns the nodes' variables as NAME=VALUE. */
+/**
+ * Returns the proxy variables for the nodes as NAME=VALUE, and warns of a proxy or AppArmor profile that gets in the
+ * way.
+ */
 export function inheritFrom(
   outer: Described,
   { env, err }: Pick<Caller, "env" | "err">,

@@ -1,9 +1,9 @@
-/** HTTP/2's default windows of 64 kB would make the upload of an image wait for thousands of round trips. */
+/** A tunnel's flow-control window. With HTTP/2's 64 kB, the upload of an image would take thousands of round trips. */
 export const tunnelWindow_bytes = 16 * 1024 ** 2
 
 export const tunnelOptions = {
   settings: { initialWindowSize: 1024 ** 2 },
-  /** In megabytes. Past it, new connections are refused. */
+  /** In megabytes. Above this, new connections are refused. */
   maxSessionMemory: 256,
   peerMaxConcurrentStreams: 10_000,
 }

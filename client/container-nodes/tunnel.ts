@@ -2,7 +2,10 @@ import type { ClientHttp2Session, ClientHttp2Stream } from "node:http2"
 import type { Duplex } from "node:stream"
 import { CliError } from "../errors.ts"
 
-/** An HTTP/2 server ends a session after a burst of 1,000 reset streams, and Node 20 has no option for that. */
+/**
+ * How many streams of a tunnel may be reset. An HTTP/2 server ends a session after a burst of 1,000 resets, and Node 20
+ * has no option to change that.
+ */
 const resets_max = 900
 
 /** One HTTP/2 session with a node, in which each stream is a connection. */
@@ -22,12 +25,12 @@ export class Tunnel {
     session.then((opened) => opened.on("error", spend).on("goaway", spend).on("close", spend), spend)
   }
 
-  /** New connections need another tunnel. This one ends with the last of its own. */
+  /** Whether new connections need another tunnel. This one ends when its last connection does. */
   get isSpent(): boolean {
     return this.#isSpent
   }
 
-  /** `target`: a port on the node's loopback address, or the path of a socket. */
+  /** Opens a connection to `target`: a port on the node's loopback address, or the path of a socket. */
   async dial(target: number | string): Promise<Duplex> {
     // Any open connection may still be reset.
     if (++this.#open + this.#resets >= resets_max) this.#isSpent = true

@@ -31,7 +31,7 @@ export class Tunnels {
     this.#machines = machines
   }
 
-  /** `target`: a port on the node's loopback address, or the path of a socket. */
+  /** Opens a connection to `target`: a port on the node's loopback address, or the path of a socket. */
   dial(node: string, target: number | string): Promise<Duplex> {
     const known = this.#tunnels.get(node)
     const tunnel = known && !known.isSpent ? known : new Tunnel(node, this.#open(node))
@@ -55,7 +55,7 @@ export class Tunnels {
     await listenPrivately(server, path)
   }
 
-  /** The tunnels themselves end with their nodes. */
+  /** Stops serving the APIs. The tunnels themselves end with their nodes. */
   close(): void {
     for (const server of this.#servers) server.close()
   }

@@ -8,26 +8,26 @@ import { describeFilesScript, nodeProgram } from "./scripts.ts"
 
 interface Described {
   readonly path: string
-  /** Only of a folder: how many entries it has, without hidden ones such as .gitkeep. */
+  /** For a folder: the number of its entries, without hidden ones such as .gitkeep. */
   readonly entries?: number
   readonly size_bytes: number
   readonly modifiedAt: number
-  /** The first bytes of a file, one in each character. */
+  /** The first bytes of a file, as one character each. */
   readonly head: string
 }
 
 export interface WrittenFile extends Omit<Described, "modifiedAt"> {
-  /** The image does not have it. */
+  /** Whether the image does not have the file. */
   readonly isNew: boolean
 }
 
-/** Those nearest to the root are read. */
+/** How many paths are read at most. Those nearest to the root come first. */
 const paths_max = 10_000
 const pathsPerCommand = 1_000
 
 const [added, deleted] = [1, 2]
 
-/** Regular files and their folders. `engine`: that of `node`. */
+/** The regular files that a container has written, and their folders. `engine` is the engine of `node`. */
 export async function readWrittenFiles(
   { machines, node, engine }: { machines: ContainerMachines; node: string; engine: Engine },
   container: string,
@@ -49,7 +49,7 @@ export async function readWrittenFiles(
     const described: ReadonlyArray<Described> = JSON.parse(output)
     for (const { modifiedAt, ...file } of described) {
       const isNew = kinds.get(file.path) === added
-      // The engine also lists a file of the image that has only got another owner.
+      // The engine also lists a file of the image of which only the owner has changed.
       if (isNew || file.entries !== undefined || modifiedAt >= Date.parse(StartedAt)) files.push({ ...file, isNew })
     }
   }

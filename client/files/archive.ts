@@ -24,14 +24,14 @@ export function contextFiles(
   const list = lists.find(existsSync)
   const patterns = list === undefined ? "" : readFileSync(list, "utf8")
   const isLeftIn = patterns === "" ? () => true : matcher(patterns)
-  // Below a folder that is left out, only exceptions and the Dockerfile can be left in.
+  // Below an excluded folder, only exceptions (`!pattern`) and the Dockerfile can be included.
   const isEntered = (name: string): boolean =>
     isLeftIn(name) || /^\s*!/m.test(patterns) || dockerfile.name.startsWith(`${name}/`)
   const files = [...filesBelow(context, "", isEntered)].filter(({ name }) => isLeftIn(name) || name === dockerfile.name)
   return { files, patterns: list === undefined ? undefined : patterns }
 }
 
-/** The folder that an image is built from, without what its .dockerignore leaves out. `dockerfile` may lie elsewhere. */
+/** Packs a build context, without what its .dockerignore excludes. `dockerfile` may be outside the context. */
 export async function packContext(
   context: string,
   dockerfile: { readonly name: string; readonly content?: string },
@@ -42,9 +42,9 @@ export async function packContext(
   return packFiles(files, addedDockerfile(dockerfile.name, content, patterns))
 }
 
-/** Whether a path is not left out. Patterns are those of a .dockerignore. */
+/** Returns a test for whether a path is included, given the patterns of a .dockerignore. */
 export function matcher(patterns: string): (name: string) => boolean {
-  // Its types name a default export, which it has only for bundlers.
+  // The package's types declare a default export, which exists only for bundlers.
   const make = dockerignore as unknown as (options: object) => Ignore
   const ignored = make({ ignorecase: false }).add(patterns)
   return (name) => name === "" || !ignored.ignores(name)
@@ -67,7 +67,7 @@ export function isFolder(path: string): boolean {
   return lstatSync(path).isDirectory()
 }
 
-/** A file or folder with all that is in it, called `name` in the archive; "" for only what is in a folder. */
+/** Packs a file, or a folder with its contents, as `name`. With "" as the name, only a folder's contents are packed. */
 export const packPath = (path: string, name: string, keepOwners = false): Readable =>
   packFiles([...filesBelow(path, name)], [], keepOwners)
 
@@ -98,7 +98,7 @@ async function add(archive: tar.Pack, { path, name }: Packed, keepOwners: boolea
   else if (stat.isFile()) {
     const { size } = stat
     if (size === 0) archive.entry({ ...header, size }, "")
-    // A file that grows meanwhile is taken as long as it was.
+    // Of a file that grows meanwhile, only the original length is read.
     else await pipeline(createReadStream(path, { end: size - 1 }), archive.entry({ ...header, size }))
   }
 }

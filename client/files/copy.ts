@@ -13,13 +13,13 @@ import { unpackTo } from "./unpack.ts"
 type Copier = Pick<Caller, "cwd" | "out" | "err" | "drained"> & { readonly engine: ArchiveEngine }
 
 export interface CopyOptions {
-  /** A link stands for what it leads to. */
+  /** Copy the target of a symbolic link instead of the link. */
   readonly followLink?: boolean
   /** Files keep their owners. */
   readonly keepOwners?: boolean
-  /** The archive for a container names the owners here, not root. */
+  /** The archive that is sent to a container has the local owners of the files, not root. */
   readonly sendOwners?: boolean | undefined
-  /** Gets the size of each piece of the archive. */
+  /** Is called with the size of each chunk of the archive. */
   readonly onBytes?: (count: number) => void
 }
 

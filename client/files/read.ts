@@ -2,10 +2,12 @@ import * as Result from "effect/Result"
 import { closeSync, constants, fstatSync, openSync, readSync } from "../../core/platform/files.ts"
 import { messageOf } from "../errors.ts"
 
-/** No file that a stack needs is larger; what is (a device that never ends, a dump) is not read to its end. */
+/**
+ * The largest file that is read. No stack needs a larger one, and a dump or an endless device is not read to its end.
+ */
 const bytesMax = 16 * 1024 * 1024
 
-/** How long a pipe may keep silent, in milliseconds. */
+/** How long to wait for data from a pipe, in milliseconds. */
 const silenceMax = 800
 const pollMs = 10
 
@@ -24,7 +26,7 @@ const pause = (): void => {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pollMs)
 }
 
-/** Reads what there is, without waiting for long where nothing comes (a pipe that nobody writes to). */
+/** Reads to the end of a file, but gives up soon on a pipe that nobody writes to. */
 const readAll = (descriptor: number): Result.Result<Buffer, string> => {
   const chunks: Array<Buffer> = []
   let total = 0

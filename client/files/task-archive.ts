@@ -6,7 +6,9 @@ import { runInTask, type TaskRequest } from "../tasks/task-exec.ts"
 /** The requests of `docker cp`. */
 export type ArchiveEngine = Pick<Engine, "head" | "put" | "stream">
 
-/** Sends them to the container of a task on any node, whichever container their paths name. */
+/**
+ * An engine that sends those requests to the container of a task on any node. It ignores the container in their paths.
+ */
 export function taskArchive(engine: Engine, taskId: string): ArchiveEngine {
   async function* exchange(
     Method: "HEAD" | "GET" | "PUT",

@@ -22,13 +22,14 @@ import { CliError } from "../errors.ts"
 export interface UnpackOptions {
   /** The name of the file or folder when it is put into a folder. */
   readonly name: string
-  /** Without the folder itself: only what is in it. */
+  /** Whether to unpack only the folder's contents, without the folder itself. */
   readonly isContent: boolean
 }
 
 /**
- * Unpacks an archive of one file or folder to a path, or into it where that is a folder. The archive is a stranger's: nothing but that file or
- * folder is written, whatever names and links it has. What docker would put elsewhere is refused. Returns what was left out: devices and pipes.
+ * Unpacks an archive of one file or folder to a path, or into it if the path is a folder. The archive is not trusted:
+ * nothing but that file or folder is written, whatever names and links it has. What docker would put elsewhere is
+ * refused. Returns the skipped entries: devices and pipes.
  */
 export async function unpackTo(
   chunks: AsyncIterable<Buffer>,
@@ -41,10 +42,10 @@ export async function unpackTo(
   archive.on("error", (error) => extract.destroy(error))
   archive.pipe(extract)
   const leftOut: Array<string> = []
-  /** Folders get their mode and time at the end: until then files are put into them. */
+  /** The folders whose mode and time are set at the end, because files are put into them until then. */
   const folders: Array<readonly [path: string, header: tar.Headers]> = []
   let root: string | undefined
-  /** Path below the root of the archive, which is named by its first entry. */
+  /** An entry's path below the root of the archive. The first entry names that root. */
   const innerOf = (name: string): ReadonlyArray<string> => {
     const parts = partsOf(name)
     root ??= parts[0] ?? ""
@@ -99,7 +100,7 @@ interface Target {
   /** The folder that links may lead to: the one that was named, or the one in which a new file or folder is made. */
   readonly folder: string
   readonly isFile: boolean
-  /** The path ends in a slash, and there is nothing. */
+  /** Whether the path ends in a slash and does not exist. */
   readonly isFolderWanted: boolean
 }
 
@@ -119,7 +120,7 @@ function targetOf(path: string, { name, isContent }: UnpackOptions): Target {
   }
 }
 
-/** Links that one path may lead through, as in Linux. */
+/** How many symbolic links one path may lead through, as in Linux. */
 const links_max = 40
 
 /** Resolves the links in a path, even if its target does not exist. */
@@ -143,7 +144,10 @@ const partsOf = (name: string): ReadonlyArray<string> =>
 const isBelow = (folder: string, path: string): boolean =>
   path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep)
 
-/** The path of an entry, whose folders are made. A link on the way, of the archive or older, is followed only if it stays below the root. */
+/**
+ * Creates the folders of an entry, and returns its path. A link on the way, whether from the archive or older, is
+ * followed only if it stays below the root.
+ */
 function placeIn(root: string, inner: ReadonlyArray<string>, name: string): string {
   const outside = () => new CliError(`${JSON.stringify(name)} is outside of ${JSON.stringify(root)}`)
   let at = root

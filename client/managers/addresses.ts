@@ -19,7 +19,7 @@ export function usableHost(named: string, status: ClusterStatus): string {
   const own = managers.find(({ host }) => port(host) === port(named))
   if (own === undefined || withQuorum.includes(own)) return named
   const best = withQuorum.find(({ role }) => role === "leader") ?? withQuorum[0]
-  // Without a quorum, a manager that runs can at least say so.
+  // Without a quorum, a running manager can at least report that.
   return (best ?? (own.running ? own : managers.find(({ running }) => running)))?.host ?? named
 }
 
@@ -29,7 +29,7 @@ export interface RemoteManager {
 }
 
 /**
- * Where the other managers serve their API. A simulation says so. No real manager knows that of the others. But if
+ * The API addresses of the other managers. A simulation reports them, but a real manager does not know them. But if
  * `host` contains the name or the address of the manager that sent `status`, theirs are put in its place:
  * tcp://10.0.0.1:2376, tcp://manager1.example.com:2376, unix:///dir/manager1.sock. SSH is left out, because it may ask
  * for a password on the terminal that the screen has taken over.

@@ -5,14 +5,16 @@ import type { Engine, RequestOptions } from "../engine-client.ts"
 import { ConnectionError, ResponseError } from "../errors.ts"
 import type { Managers } from "./managers.ts"
 
-/** A request that is not answered by then makes the client check its manager. A slow one that passes is waited for. */
+/**
+ * After a read has taken this long, the client checks its manager. If the manager is only slow, the client waits on.
+ */
 const slowRead_ms = 1_000
-/** Longer, because giving up on a write leaves its outcome unknown. */
+/** The same for a write. It is longer, because giving up on a write leaves its outcome unknown. */
 const slowWrite_ms = 3_000
-/** A swarm has at most seven managers. */
+/** How many managers a request tries. A swarm has at most seven. */
 const attempts_max = 7
 
-/** These control a simulation. Any of its hosts answers them, even a crashed one. */
+/** The routes that control a simulation. Any of its hosts answers them, even a crashed one. */
 const simulationRoute = /^\/drydock\/(machines|network\/(cut|heal)|time|sim)(\/|$)/
 
 /** Whether another manager might not have this error. Docker has status 500 for a lost quorum. */
@@ -40,7 +42,7 @@ export function failoverEngine(managers: Managers, machines?: Engine): Engine {
       return managers.client().clockOffset_ms ?? 0
     },
     get: <A>(path: string, options?: RequestOptions) =>
-      // The type of a response is the caller's word, as for every engine.
+      // The caller declares the type of the response, as with every engine.
       path === "/info"
         ? (requests.info(options) as Promise<A>)
         : requests.read((to, all): Promise<A> => to.get(path, all), path, options),
@@ -70,7 +72,7 @@ class Requests {
     this.#managers = managers
   }
 
-  /** A worker answers this too, and so does a manager without a quorum. */
+  /** GET /info from a manager that serves requests. Workers and managers without a quorum answer it too. */
   info(options: RequestOptions = {}): Promise<api.Info> {
     return this.#repeat(api.getInfo, options, (host, info) => this.#managers.judge(host, info) === "serves")
   }

@@ -11,13 +11,13 @@ import { type Standing, searchManager } from "./search.ts"
 import { isStatus } from "./status.ts"
 
 export interface ManagersOptions {
-  /** As the user named them, the preferred one first. */
+  /** The addresses that the user has named, the preferred one first. */
   readonly hosts: readonly [string, ...ReadonlyArray<string>]
   readonly connect: (host: string) => Engine
   readonly onSwitch?: (from: string, to: string) => void
 }
 
-/** One search for all requests that wait for a manager. It ends with the last of them. */
+/** A search for a manager, shared by all requests that wait for one. It ends when none waits any more. */
 interface Search {
   readonly done: Promise<void>
   readonly stop: AbortController
@@ -67,7 +67,10 @@ export class Managers {
     return this.#clusterId === Swarm.Cluster?.ID ? "serves" : "unusable"
   }
 
-  /** For a screen: a manager serves its status even without a quorum, so no request fails. Call `close` at the end. */
+  /**
+   * Switches managers according to a status, for screens: a manager serves its status even without a quorum, so no
+   * request fails. Call `close` at the end.
+   */
   observe(status: ClusterStatus): void {
     this.#learn(status)
     if (status.simulation) this.#switchTo(usableHost(this.#host, status))
@@ -110,7 +113,10 @@ export class Managers {
     this.#switchTo((await searchManager(hosts, probe, signal)) ?? this.#host)
   }
 
-  /** A simulated host serves the status even after its crash. In the demo it also passes a probe, but has no engine. */
+  /**
+   * Asks whether the host is simulated, and learns the other managers from its status, which it serves even after a
+   * crash. In the demo, a crashed host also passes a probe, but has no engine.
+   */
   async #askSimulation(signal: AbortSignal): Promise<void> {
     const status = await api.getUnknown(this.client(), "/drydock/status", { signal }).catch((error: unknown) => {
       if (!(error instanceof CliError || signal.aborted)) reportUnless("cannot ask the host for its status", error)

@@ -3,12 +3,12 @@ export type Standing = "serves" | "no quorum" | "unusable"
 
 /** The next address is tried after this time, while the earlier ones may still answer. */
 const headStart_ms = 1_000
-/** Long enough for an election or a slow login with ssh. */
+/** How long a search may take: enough for an election or a slow login with ssh. */
 const search_ms_max = 15_000
 
 /**
- * The first host that serves requests; failing that, a manager that can at least say that it has no quorum. The first
- * of `hosts` is the one in use. No probe outlives the search.
+ * Finds the first host that serves requests, or else a manager that can at least report that it has no quorum. The
+ * first of `hosts` is the one in use. No probe outlives the search.
  */
 export function searchManager(
   hosts: ReadonlyArray<string>,
@@ -36,7 +36,7 @@ export function searchManager(
     }
     const ticks = setInterval(() => {
       if (waiting.length > 0) void tryNext()
-      // Any answer is better than the silence of the host in use. The next search waits for those that are electing.
+      // Any answer is better than none from the host in use. The next search waits for managers that are electing.
       else if (fallback() !== undefined && fallback() !== hosts[0]) finish(fallback())
     }, headStart_ms)
     const limit = setTimeout(() => finish(fallback()), search_ms_max)

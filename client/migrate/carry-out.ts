@@ -6,11 +6,11 @@ import { goBack, goForward } from "./run-steps.ts"
 
 export const noWayBack = "After --finish there is no way back."
 
-/** How far to go. */
+/** How far a migration is to go. */
 export interface Goal {
-  /** After so many steps. */
+  /** Stop after this many steps. */
   readonly end: number
-  /** Also take the steps from which there is no way back. */
+  /** Also take the steps that cannot be undone. */
   readonly finish: boolean
 }
 
@@ -21,7 +21,10 @@ export function stepsUntil({ steps }: Migration, stack: string): number {
   return end
 }
 
-/** Goes on from where the journal is. Returns what has been checked of the result, or undefined if it has paused before the end. */
+/**
+ * Continues a migration from its journal. Returns the checks of the result, or undefined if it has paused before the
+ * end.
+ */
 export async function carryOut(
   context: MigrationContext,
   migration: Migration,

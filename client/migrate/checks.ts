@@ -31,7 +31,7 @@ export interface CheckInput {
 
 type Sentences = Generator<string, void>
 
-/** All that can be known to go wrong before anything is changed. */
+/** Finds every problem that can be known before anything is changed. */
 export function checkMigration(input: CheckInput): Objections {
   const moves = input.plan.groups.flatMap(({ services }) => services)
   const ofServices = (check: (service: Service, move: ServiceMove, input: CheckInput) => Sentences) =>
@@ -102,7 +102,10 @@ function* objectRefusals({ inventory, plan, surveys, newSubnets }: CheckInput): 
 
 const containerName = ({ Names: [name = ""] }: ContainerSummary): string => name.slice(1)
 
-/** Only tasks show which subnet a network was asked to have. Without one, a subnet is known to be fixed if the swarm would not have chosen it. */
+/**
+ * The subnet that a network was created with, if any. Only tasks show it. Without a task, a subnet is known to be fixed
+ * if the swarm would not have chosen it.
+ */
 function fixedSubnet({ Name, IPAM }: ListedNetwork, { tasks, attachments, swarm }: Inventory): string | undefined {
   const asked = [...tasks, ...attachments]
     .flatMap(({ NetworksAttachments = [] }) => NetworksAttachments)
@@ -167,7 +170,7 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     yield "Drydock's routing mesh does not forward SCTP"
   const mounts = input.surveys.flatMap((survey) => containersOf(survey, move)).flatMap(({ Mounts }) => Mounts ?? [])
   const paths = new Set(mounts.filter(({ Name = "" }) => isAnonymous(Name)).map(({ Destination }) => Destination))
-  // The spec tells of some also where the host is not reached.
+  // The spec shows some anonymous volumes even if the host cannot be reached.
   for (const { isVolume, mount } of move.hosts.length > 0 ? usesOf(Spec) : [])
     if (isVolume && !mount.Source) paths.add(mount.Target ?? "")
   if (paths.size > 0 && !input.discardAnonymousVolumes)
@@ -181,7 +184,9 @@ export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(vo
 const containersOf = ({ containers }: HostSurvey, { id }: ServiceMove): HostSurvey["containers"] =>
   containers.filter(({ Labels }) => Labels?.[serviceIdLabel] === id)
 
-/** What belongs to a host is found again only if the scheduler has no choice. */
+/**
+ * Refuses a service with data or a port on its host, unless the scheduler has no choice but to place it there again.
+ */
 function* placementRefusals(
   service: Service,
   { hosts, name, getsHomes }: ServiceMove,

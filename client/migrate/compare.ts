@@ -43,7 +43,7 @@ export interface Difference {
 /** Names an object in the journal and in messages. */
 export const objectKey = (kind: ObjectKind, name = ""): string => `${kind} ${name}`.trim()
 
-/** Writes to the journal what these objects of the old swarm are now, before they are copied. */
+/** Records digests of these objects of the old swarm in the journal, before they are copied. */
 export function recordCopies({ journal }: SwarmContext, old: Inventory, keys: ReadonlyArray<string>): void {
   if (keys.length === 0) return
   const digests = { ...journal.records.digests }
@@ -117,7 +117,7 @@ function comparables(inventory: Inventory): ReadonlyMap<string, Comparable> {
   return new Map(all.map((object) => [objectKey(object.kind, object.name), object]))
 }
 
-/** The settings of a swarm that the new one gets. */
+/** The settings that are copied to the new swarm. */
 export function copiedSettings({ Labels, Orchestration, Raft, Dispatcher, TaskDefaults, CAConfig }: ClusterSpec) {
   const { [originLabel]: _, ...own } = Labels ?? {}
   const { NodeCertExpiry } = CAConfig
@@ -160,7 +160,7 @@ function comparableService(service: Service, { nodes, networkNames }: Inventory)
   return { kind: "service", name: Name, fields, createdAt: service.CreatedAt, changedAt }
 }
 
-/** Whether its last update is one of the two with which the migration stops a service. */
+/** Whether a service's last update is one of the two with which the migration stops a service. */
 function wasOnlyStopped({ Spec, PreviousSpec }: Service): boolean {
   if (PreviousSpec === undefined) return false
   return [isStopped, isRetired].some((holds) => holds(Spec) && !holds(PreviousSpec))
@@ -171,7 +171,10 @@ function intendedSpec(spec: ServiceSpec): ServiceSpec {
   return spec.Mode?.Replicated?.Replicas ? { ...resumed(spec), Mode: spec.Mode } : resumed(spec)
 }
 
-/** Specs may hold passwords. The key, which only the swarm knows, keeps a reader of the journal from guessing them. */
+/**
+ * A digest of each field. Specs may hold passwords, so the digests use a key that only the swarm knows: a reader of the
+ * journal cannot guess them.
+ */
 function digestFields({ fields }: Comparable, { swarm }: Inventory): Readonly<Record<string, string>> {
   const digests: Record<string, string> = {}
   for (const field of Object.keys(fields)) {
@@ -188,7 +191,7 @@ const unordered = ["Env", "Mounts", "Ports", "Networks", "Secrets", "Configs", "
 const canonicalText = (fields: Comparable["fields"], field: string): string | undefined =>
   JSON.stringify(canonical(fields[field], field))
 
-/** With sorted keys and without zero values, which clients add and drop as they like. */
+/** A value with sorted keys and without zero values, which clients add and drop as they like. */
 function canonical(value: unknown, name: string): unknown {
   if (Array.isArray(value)) {
     const items = value.map((item) => JSON.stringify(canonical(item, "") ?? ""))

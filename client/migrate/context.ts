@@ -6,7 +6,7 @@ import type { SwarmClient } from "./swarm-client.ts"
 /** A client for an address or a docker context. */
 export type Connect = (target: string) => Engine
 
-/** What steps work with. */
+/** The clients and settings that the steps of a migration use. */
 export interface MigrationContext extends Waiting {
   readonly connect: Connect
   /** The headers with the user's password for the registry of an image. */
@@ -32,7 +32,7 @@ export interface SwarmContext extends MigrationContext {
 /** A plan, ready to be carried out. */
 export interface Migration {
   readonly steps: ReadonlyArray<MigrationStep>
-  /** The remaining steps, which cannot be undone. */
+  /** The steps of --finish, which cannot be undone. */
   readonly finalSteps: ReadonlyArray<MigrationStep>
   /**
    * Throws if a change since planning makes this direction unsafe. Returns the changes that the user has to confirm.
@@ -40,7 +40,10 @@ export interface Migration {
   verify(way: "forward" | "back" | "finish"): Promise<ReadonlyArray<string>>
   /** Stops the originals of moved services that were started again, and throws if there were any. */
   stopSecondWriters(): Promise<void>
-  /** If the new swarm no longer exists, goes back without the steps, which need it. Returns whether it did. */
+  /**
+   * If the new swarm no longer exists, returns to the old one without undoing the steps, which need the new one.
+   * Returns whether it did.
+   */
   returnIfDissolved?(): Promise<boolean>
   /** Checks the result once all steps are done, and returns a list of what is known and what is not. */
   checkResult(): Promise<string>

@@ -11,7 +11,7 @@ import { isStopped, unpaused } from "./specs.ts"
 import { awaitNoContainer } from "./stack-steps.ts"
 import { resumeInOldSwarm } from "./start-services.ts"
 
-/** The way back from a new swarm that has lost its managers: the user makes its daemons leave, and this does the rest. */
+/** Returns to the old swarm after the new one has lost its managers. The user first makes the daemons leave. */
 export async function returnIfDissolved(context: SwarmContext): Promise<boolean> {
   const { plan, docker, drydock, connect, user } = context
   if (await isInSwarm(drydock.engine)) return false
@@ -34,7 +34,10 @@ export async function returnIfDissolved(context: SwarmContext): Promise<boolean>
   return true
 }
 
-/** A spec that someone has restored meanwhile would start on any host, or not at all if its swarm has given up. */
+/**
+ * Stops a service again whose spec someone has restored meanwhile. It would otherwise start on any host, or not at all
+ * if its swarm has given up.
+ */
 async function stopIfRestored(context: SwarmContext, name: string): Promise<void> {
   const { docker } = context
   const service = await docker.service(name)

@@ -21,11 +21,11 @@ export interface ProjectStack {
   readonly ignored: LoadedStack["ignored"]
   /** The services on which others depend. */
   readonly needed: ReadonlySet<string>
-  /** Too short to try passwords against. */
+  /** A digest of the specs, too short to try passwords against. */
   readonly digest: string
 }
 
-/** What a project's migration needs besides. */
+/** The functions that a project's migration needs in addition to the context. */
 export interface ProjectTools {
   /** Reads the project as the stack of the same name, whose volumes therefore have the same names, too. */
   readStack(source: ProjectSource, target: StackTarget): Promise<ProjectStack>
@@ -39,7 +39,7 @@ export async function projectContainers(engine: Engine, project: string): Promis
     filters: [["label", `${projectLabel}=${project}`]],
   })
   const found: Array<ProjectContainer> = []
-  // Tasks have the label, too, if compose has built their image.
+  // Tasks have the project's label, too, if compose has built their image.
   for (const { Id, Labels } of listed)
     if (Labels?.["com.docker.compose.config-hash"]) found.push(withoutNulls(await api.inspectContainer(engine, Id)))
   return found
@@ -51,7 +51,7 @@ interface ProjectOptions {
   readonly discardAnonymousVolumes: boolean
 }
 
-/** Looks at a project of docker compose, through the daemon beside its engine, and changes nothing. */
+/** Plans the migration of a docker compose project, through the daemon beside its engine. It changes nothing. */
 export async function planProject(
   { connect }: MigrationContext,
   { readStack }: ProjectTools,
@@ -120,7 +120,7 @@ export async function planProject(
   return { plan, text, ...checkProject({ ...options, stack, containers, networks, swarm, report }) }
 }
 
-/** Tasks pull their tag, and a newer database may not read the volume. */
+/** A container's image by digest, or else by ID. Tasks pull their tag, and a newer database may not read the volume. */
 async function exactImage(engine: Engine, { Image, Config }: ProjectContainer): Promise<string> {
   const { RepoDigests = [] } = withoutNulls(await api.inspectImage(engine, Image))
   const [name = ""] = Config.Image.split("@")

@@ -19,13 +19,13 @@ import { describePlugin, missingPlugins, requiredPlugins } from "./plugins.ts"
 import { eligibleNodes, nodeIdInConstraint, parked, parking, translate } from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
 
-/** What `drydock snapshot` has written of a swarm's objects. Networks are named, not identified. */
+/** A swarm's objects as `drydock snapshot` has written them. Networks are referred to by name, not by ID. */
 export interface SnapshotObjects {
   readonly networks: ReadonlyArray<NetworkCreate>
   readonly secrets: ReadonlyArray<string>
   readonly configs: ReadonlyArray<string>
   readonly services: ReadonlyArray<ServiceSpec>
-  /** Only a complete snapshot has them. Secrets are without their data. */
+  /** The specs of secrets (without their data) and configs. Only a complete snapshot has them. */
   readonly files?: { readonly secrets: ReadonlyArray<SecretSpec>; readonly configs: ReadonlyArray<ConfigSpec> }
 }
 
@@ -33,7 +33,9 @@ interface SnapshotOptions extends Pick<SwarmMigration, "secretFiles" | "withRegi
   readonly target: string
 }
 
-/** What `drydock snapshot` wrote, for another swarm. The plan only adds what is missing there, so it needs no journal. */
+/**
+ * Plans to create a snapshot's objects in another swarm. It only adds what is missing there, so it needs no journal.
+ */
 export async function planSnapshot(
   context: MigrationContext,
   snapshot: SnapshotObjects,

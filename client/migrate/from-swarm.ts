@@ -23,7 +23,7 @@ export interface SwarmOptions
     Pick<SwarmMigration, "secretFiles" | "withRegistryAuth"> {
   /** Address or context of the manager that is asked. */
   readonly engine: string
-  /** How the nodes' engines and daemons are reached, the asked manager first. */
+  /** Returns the addresses of the nodes' engines and daemons, with the manager that is asked first. */
   readonly locateHosts: (nodes: Inventory["nodes"], ownId: string) => SwarmMigration["hosts"]
   readonly pool?: string | undefined
 }
@@ -33,7 +33,7 @@ export interface SwarmProposal extends Objections {
   readonly inventory: Inventory
 }
 
-/** Looks at a swarm and its hosts, and changes nothing. */
+/** Plans the migration of a swarm and its hosts. It changes nothing. */
 export async function planSwarm({ connect }: MigrationContext, options: SwarmOptions): Promise<SwarmProposal> {
   const engine = connect(options.engine)
   const ownId = await managerId(engine, options.engine)
@@ -82,7 +82,7 @@ async function managerId(engine: Engine, target: string): Promise<string> {
   return NodeID
 }
 
-/** A misspelt --stop-first must not pass in silence. */
+/** Throws if an option names an unknown service or secret: a misspelt --stop-first must not go unnoticed. */
 function checkNames(
   { services, secrets }: Inventory,
   { startFirst, stopFirst, anyHost, secretFiles }: SwarmOptions,

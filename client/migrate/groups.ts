@@ -10,15 +10,18 @@ import type { PlannedPort, ServiceMove, StackGroup } from "./plan.ts"
 import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
 import { digestOf, eligibleNodes, isEngineSocket, isHostPort, portsOf, writesData } from "./specs.ts"
 
-/** What the user knows of services, and their specs do not tell. */
+/** The user's choices for services, which cannot be derived from their specs. */
 export interface ServiceChoices {
   readonly startFirst: ReadonlyArray<string>
   readonly stopFirst: ReadonlyArray<string>
-  /** Any host will do for them. */
+  /** The services that may start on any host. */
   readonly anyHost: ReadonlyArray<string>
 }
 
-/** The services in groups that can move by themselves. Those without an outage come first: they show cheaply whether the new swarm works. */
+/**
+ * Divides the services into groups that can move independently. Groups without an outage come first: they show cheaply
+ * whether the new swarm works.
+ */
 export function planGroups(
   inventory: Inventory,
   choices: ServiceChoices,
@@ -127,7 +130,7 @@ function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices,
 const hasFixedHostPort = (service: Service): boolean =>
   portsOf(service).some((port) => isHostPort(port) && Boolean(port.PublishedPort))
 
-/** "" if old and new tasks can run at once. */
+/** Why a service must stop before its new tasks start, or "" if old and new tasks can run at once. */
 function whyStopFirst(
   service: Service,
   inventory: Inventory,

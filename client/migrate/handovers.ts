@@ -30,7 +30,7 @@ export const handoversOf = (
     }),
   )
 
-/** Tells the daemons, host by host. Without moves, ports are ordinary ones again. */
+/** Sends the handovers of ports to the daemons, host by host. With no moves, the ports become ordinary ones again. */
 export async function handOver(
   context: SwarmContext,
   moves: ReadonlyArray<ServiceMove>,

@@ -7,7 +7,7 @@ import type { Inventory } from "./inventory.ts"
 import { currentTasks, localSources, slotHosts } from "./slots.ts"
 import { eligibleNodes } from "./specs.ts"
 
-/** Whether the homes of its volumes can keep a service on its hosts, which its constraints leave open. */
+/** Whether a service that may run on several hosts can be kept on its own by giving its volumes homes. */
 export function canGetHomes(service: Service, inventory: Inventory): boolean {
   const sources = localSources(service)
   const claims = claimsOfSpec(service.Spec).filter(({ label }) => label !== "per-node")
@@ -22,7 +22,7 @@ export function canGetHomes(service: Service, inventory: Inventory): boolean {
   return sharers.length === 1 || nodes.size === 1
 }
 
-/** A running task's node becomes the home, and the task is not restarted. */
+/** Adds the label that gives volumes homes. A running task's node becomes the home, and the task is not restarted. */
 export const withHomes = (spec: ServiceSpec): ServiceSpec => ({
   ...spec,
   Labels: { [volumeLabel]: "stay", ...spec.Labels },

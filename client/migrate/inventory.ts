@@ -6,7 +6,7 @@ import { type WithoutNulls, withoutNulls } from "../without-nulls.ts"
 
 export type ListedNetwork = WithoutNulls<NetworkSummary>
 
-/** What the specs of services refer to. */
+/** The objects that the specs of services refer to. */
 export interface SwarmObjects {
   readonly nodes: ReadonlyArray<Node>
   readonly networks: ReadonlyArray<ListedNetwork>
@@ -14,15 +14,15 @@ export interface SwarmObjects {
   readonly configs: ReadonlyArray<Config>
 }
 
-/** All that a manager tells of its swarm. */
+/** Everything that a manager reports about its swarm. */
 export interface Inventory extends SwarmObjects {
   readonly swarm: Swarm
   readonly services: ReadonlyArray<Service>
   readonly tasks: ReadonlyArray<Task>
-  /** Of containers that are no tasks, on the swarm's networks. */
+  /** The attachments of containers that are not tasks to the swarm's networks. */
   readonly attachments: ReadonlyArray<Task>
   readonly plugins: ReadonlyArray<Service>
-  /** By ID, also of "host" and "bridge", which are not listed. */
+  /** The names of networks by ID, including "host" and "bridge", which are not in `networks`. */
   readonly networkNames: ReadonlyMap<string, string>
 }
 
@@ -58,7 +58,7 @@ export const networksOf = ({ Spec }: Pick<Service, "Spec">): ReadonlyArray<strin
 export const isRunning = ({ Status, DesiredState }: Task): boolean =>
   Status.State === "running" && DesiredState === "running"
 
-/** "" for an unknown node. */
+/** The hostname of a node, or "" for an unknown one. */
 export const hostnameOf = (nodes: ReadonlyArray<Node>, id: string | undefined): string =>
   nodes.find(({ ID }) => ID === id)?.Description.Hostname ?? ""
 

@@ -7,13 +7,16 @@ import { CliError, messageOf } from "../errors.ts"
 import { MoveRecords, ProjectMigration, SwarmMigration } from "./plan.ts"
 import type { Progress } from "./run-steps.ts"
 
-/** `done` counts the steps that follow from the plan: other steps need another format. */
+/**
+ * The version of the journal's format. `done` counts the steps that follow from the plan, so other steps need a new
+ * one.
+ */
 const format = 2
 const schema = Schema.Struct({
   format: Schema.Literal(format),
   release: Schema.String,
   done: Schema.Int.check(Schema.isGreaterThanOrEqualTo(0)),
-  /** A step has begun from which there is no way back. */
+  /** Whether a step has begun that cannot be undone. */
   isFinishing: Schema.Boolean,
   /** The options and files from which the plan was made. */
   choices: Schema.Array(Schema.String),
@@ -25,7 +28,7 @@ const schema = Schema.Struct({
 const isOfFormat1 = Schema.is(Schema.Struct({ ...schema.fields, format: Schema.Literal(1) }))
 
 const migrations = {
-  /** A swarm's migration got one more step, before those from which there is no way back. */
+  /** Format 2 adds a step to a swarm's migration, before those that cannot be undone. */
   1: (content: object): object =>
     isOfFormat1(content)
       ? { ...content, format: 2, done: content.done + Number(content.isFinishing && content.plan.kind === "swarm") }
@@ -95,7 +98,10 @@ function orRefuse<A>(act: () => A): A {
   }
 }
 
-/** Keeps a second process from a journal, by an abstract socket: that ends with its process, however that ends. Only Linux has them. */
+/**
+ * Runs `act` while no other process can use the journal. The lock is an abstract socket, which closes however its
+ * process ends. Only Linux has those.
+ */
 export async function exclusively(path: string, act: () => Promise<void>): Promise<void> {
   if (process.platform !== "linux") return await act()
   const lock = createServer((socket) => socket.destroy())

@@ -23,7 +23,7 @@ export async function leaveSwarm(engine: Engine): Promise<void> {
   if (await isInSwarm(engine)) await engine.post("/swarm/leave", { query: { force: true } })
 }
 
-/** The daemons form a swarm with the same roles and labels. */
+/** The steps in which the daemons form a swarm with the same roles and labels as the old one. */
 export function joinSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
   const { plan, drydock } = context
   return plan.hosts.map((host, index) => ({
@@ -43,7 +43,10 @@ export function joinSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
   }))
 }
 
-/** Whatever is then deployed to the old swarm waits there, and does not become a second writer of a volume. */
+/**
+ * The step that pauses the old swarm's nodes, so that a service deployed there later cannot become a second writer of a
+ * volume.
+ */
 export function pauseStep(context: SwarmContext): MigrationStep {
   const { docker, plan } = context
   return {
@@ -59,7 +62,7 @@ export function pauseStep(context: SwarmContext): MigrationStep {
   }
 }
 
-/** The engines leave their swarm: workers first, the manager that is asked last. */
+/** The steps in which the engines leave their swarm: workers first, and the manager that is asked last. */
 export function leaveSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
   const { plan, docker } = context
   return plan.hosts
@@ -95,7 +98,9 @@ async function found(context: SwarmContext, host: PlannedHost): Promise<void> {
   await drydock.engine.post("/swarm/init", { body })
 }
 
-/** As a worker, to be promoted: a printed token then opens less. */
+/**
+ * Joins a host as a worker, to be promoted later: if the token has to be printed, a worker's token gives less access.
+ */
 async function join({ user, plan, drydock, connect }: SwarmContext, host: PlannedHost): Promise<void> {
   if ((await drydock.node(host.name))?.Status.State === "ready") return
   const JoinToken = (await api.inspectSwarm(drydock.engine)).JoinTokens.Worker
@@ -115,7 +120,7 @@ async function join({ user, plan, drydock, connect }: SwarmContext, host: Planne
   })
 }
 
-/** A host leaves a swarm that goes on. `target`: its API there; without one, `command` is typed. */
+/** Makes a host leave a swarm that continues. `target` is its API. Without one, the user is asked to type `command`. */
 async function leave(
   context: SwarmContext,
   swarm: SwarmClient,

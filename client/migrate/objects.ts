@@ -25,7 +25,7 @@ export async function copyObjects(context: SwarmContext): Promise<void> {
     ...secrets.map(({ Spec }) => objectKey("secret", Spec.Name)),
   ])
   await copyNetworksAndConfigs(drydock.engine, from, to)
-  // One that an interruption has left.
+  // An interrupted run may have left the service behind.
   await docker.removeAfterReaping(secretReader)
   const unread = secrets.filter(({ Spec }) => plan.secretFiles[Spec.Name] === undefined)
   try {
@@ -48,7 +48,7 @@ export async function copyNetworksAndConfigs(engine: Engine, from: SwarmObjects,
 const lackingNetworks = (from: SwarmObjects, to: SwarmObjects): SwarmObjects["networks"] =>
   from.networks.filter((network) => !network.Ingress && !to.networks.some(({ Name }) => Name === network.Name))
 
-/** Where the task can run through which secrets are read. */
+/** A host that can run the task through which secrets are read. */
 export const readerHost = (hosts: ReadonlyArray<PlannedHost>, nodes: SwarmObjects["nodes"]): PlannedHost | undefined =>
   hosts.find(
     ({ nodeId, engine }) => engine && nodes.some(({ ID, Spec }) => ID === nodeId && Spec.Availability === "active"),
@@ -70,7 +70,10 @@ export function readSecretFile(path: string): Buffer {
   }
 }
 
-/** The API never shows what is in a secret. A task has them in memory, and the output of an exec is in no log. */
+/**
+ * Starts a task with the secrets, and returns a function that reads one. The API never shows a secret's content, but a
+ * task has it in memory, and the output of an exec is in no log.
+ */
 async function startReader(
   { docker, plan, connect, helperImage }: SwarmContext,
   { nodes }: SwarmObjects,

@@ -3,7 +3,10 @@ import type { Engine } from "../engine-client.ts"
 import { isRunning } from "./inventory.ts"
 import type { Awaited, SwarmClient } from "./swarm-client.ts"
 
-/** Waits until the tasks of these services run, and says what that shows and what it does not. `engines`: those that are reached. */
+/**
+ * Waits until the tasks of these services run, and reports what that proves and what it does not. `engines` are those
+ * that can be reached.
+ */
 export async function checkRunning(
   swarm: SwarmClient,
   services: ReadonlyArray<Awaited>,

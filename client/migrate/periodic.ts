@@ -4,10 +4,13 @@ import type { Service, Task } from "../types.ts"
 import { isRunning } from "./inventory.ts"
 import { currentTasks } from "./slots.ts"
 
-/** With a shorter delay, a running task whose predecessor succeeded is more likely a server that has restarted. */
+/**
+ * The shortest restart delay of a periodic job. With a shorter one, a running task whose predecessor succeeded is more
+ * likely a server that has restarted.
+ */
 const longDelay_ns = 60e9
 
-/** All that a spec alone shows. */
+/** Whether a service may be a periodic job, as far as its spec shows. */
 export const mayBePeriodic = ({ TaskTemplate }: ServiceSpec): boolean =>
   (TaskTemplate.RestartPolicy?.Delay ?? 0) >= longDelay_ns
 

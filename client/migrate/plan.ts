@@ -10,7 +10,7 @@ const names = Schema.Array(Schema.String)
  */
 export const PlannedHost = Schema.Struct({
   name: Schema.String,
-  /** In the old swarm. */
+  /** Its ID in the old swarm. */
   nodeId: Schema.String,
   role: Schema.Literals(["manager", "worker"]),
   address: Schema.String,
@@ -35,7 +35,10 @@ export type PlannedPort = typeof PlannedPort.Type
 export const ServiceMove = Schema.Struct({
   id: Schema.String,
   name: Schema.String,
-  /** `idle`: it has no tasks. `parked`: it has done its work, and is kept from doing it again. */
+  /**
+   * How the old tasks are replaced. `idle`: it has no tasks. `parked`: it has done its work, and is kept from doing it
+   * again.
+   */
   order: Schema.Literals(["start-first", "stop-first", "idle", "parked"]),
   /** Why it stops first. */
   reason: Schema.String,
@@ -48,7 +51,7 @@ export const ServiceMove = Schema.Struct({
   ports: Schema.Array(PlannedPort),
   /** A digest of the parts of its spec that the plan depends on. */
   digest: Schema.String,
-  /** Of an idle one: its tasks succeed and restart after a long delay, so it keeps its replicas. */
+  /** For an idle service: its tasks succeed and restart after a long delay, so it keeps its replicas. */
   isPeriodic: Schema.optionalKey(Schema.Literal(true)),
   /** Its replicas differ by slot and keep data on their hosts. The move fails unless each slot stays on its host. */
   keepsSlots: Schema.optionalKey(Schema.Literal(true)),
@@ -73,7 +76,7 @@ export const SwarmMigration = Schema.Struct({
   pool: Schema.String,
   subnetSize: Schema.Number,
   groups: Schema.Array(StackGroup),
-  /** Paths by the names of secrets. */
+  /** The path of each secret's file, by the secret's name. */
   secretFiles: Schema.Record(Schema.String, Schema.String),
   withRegistryAuth: Schema.Boolean,
 })
@@ -83,19 +86,19 @@ export const ProjectMigration = Schema.Struct({
   kind: Schema.Literal("project"),
   daemon: Schema.String,
   source: Schema.Struct({ name: Schema.String, files: names, envFiles: names, profiles: names }),
-  /** Of the stack that the files make. */
+  /** A digest of the stack that the files describe. */
   digest: Schema.String,
-  /** Of the swarm to be founded; absent if there is one. */
+  /** The address pool of the swarm to be created. Absent if a swarm exists. */
   pool: Schema.optionalKey(Schema.String),
-  /** Exactly what runs, by service. */
+  /** The exact image that each service runs. */
   images: Schema.Record(Schema.String, Schema.String),
-  /** What it takes to bring the project back, in the order of its dependencies. */
+  /** The project's containers in the order of their dependencies, with what is needed to restore them. */
   containers: Schema.Array(
     Schema.Struct({
       id: Schema.String,
       isRunning: Schema.Boolean,
       restartPolicy: Schema.Struct({ Name: Schema.String, MaximumRetryCount: Schema.Number }),
-      /** By network. */
+      /** The container's aliases, by network. */
       aliases: Schema.Record(Schema.String, names),
     }),
   ),

@@ -13,7 +13,7 @@ export function requiredPlugins(spec: ServiceSpec): ReadonlyArray<Plugin> {
   return named.filter(({ Type, Name }) => !["", "none", ...pluginsOf(Type)].includes(Name))
 }
 
-/** Those of them that a node does not report. */
+/** The required plugins that a node does not report. */
 export const missingPlugins = (spec: ServiceSpec, { Description }: Node): ReadonlyArray<Plugin> =>
   requiredPlugins(spec).filter(
     ({ Type, Name }) =>

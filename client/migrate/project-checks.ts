@@ -15,7 +15,7 @@ export const projectLabel = "com.docker.compose.project"
 
 export type ProjectContainer = WithoutNulls<InspectedContainer>
 
-/** The name of its service in the stack. */
+/** The name that a container's service has in the stack. */
 export const serviceOf = ({ Config: { Labels } }: ProjectContainer): string =>
   `${Labels[projectLabel]}_${Labels["com.docker.compose.service"]}`
 
@@ -23,14 +23,14 @@ interface ProjectCheckInput {
   readonly source: ProjectMigration["source"]
   readonly stack: { readonly specs: StackSpecs; readonly ignored: LoadedStack["ignored"] }
   readonly containers: ReadonlyArray<ProjectContainer>
-  /** The engine's that have the names of the stack's. */
+  /** The engine's networks that have the same names as the stack's. */
   readonly networks: ReadonlyArray<{ readonly Name: string; readonly Containers?: object }>
   readonly swarm: Inventory | undefined
   readonly report: HostReport
   readonly discardAnonymousVolumes: boolean
 }
 
-/** Keys that a swarm leaves out without making a running container another one. */
+/** Keys that a swarm ignores without any effect on the running container. */
 const harmless = [
   "attach",
   "build",
@@ -102,7 +102,10 @@ function* projectRefusals({
       yield `containers of other projects are on the network ${Name}, and would lose it`
 }
 
-/** The files must say what runs: another .env or a forgotten override would start it on empty volumes. */
+/**
+ * Refuses a container that differs from the files: another .env or a forgotten override would start it on empty
+ * volumes.
+ */
 function* containerRefusals(container: ProjectContainer, input: ProjectCheckInput): Generator<string> {
   const { services } = input.stack.specs
   const { Config, Mounts = [] } = container
@@ -134,7 +137,7 @@ function* containerRefusals(container: ProjectContainer, input: ProjectCheckInpu
     yield `${caller.Name} names the container ${name}: make that an alias of its service on their network`
 }
 
-/** A container's name, unless its service is found by it, too. */
+/** A container's name if it will no longer resolve, because it is neither its service's name nor an alias. */
 function lostName(container: ProjectContainer, services: ReadonlyArray<ServiceSpec>): string | undefined {
   const name = container.Name.slice(1)
   const spec = services.find(({ Name }) => Name === serviceOf(container))

@@ -26,7 +26,9 @@ interface ProjectContext extends MigrationContext {
   readonly swarm: SwarmClient
 }
 
-/** A project's containers stop and stay, so that they can come back, until the migration is finished. */
+/**
+ * The migration of a compose project. Its containers are stopped but kept until --finish, so that they can be restored.
+ */
 export function projectMigration(outer: MigrationContext, tools: ProjectTools, plan: ProjectMigration): Migration {
   const engine = outer.connect(plan.daemon)
   const swarm = new SwarmClient(engine, outer)
@@ -97,7 +99,7 @@ const localNetworks = (engine: Engine) => api.listNetworks(engine, { filters: [[
 
 async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
   for (const { id } of plan.containers.toReversed()) {
-    // With "always" it would come back with the engine, beside its task.
+    // With "always" the container would restart with the engine, beside its task.
     await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: { Name: "no" } } })
     await engine.post(at("containers", id, "/stop"))
     // A container that has not run since it was connected knows its network only by name. That name will mean the stack's
@@ -106,12 +108,16 @@ async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
     for (const { Name } of plan.networks.filter(({ Name }) => Name in Networks && !Networks[Name]?.NetworkID))
       await engine.post(at("networks", Name, "/disconnect"), { body: { Container: id, Force: true } })
   }
-  // The stack's networks need their names. The containers still have their IDs, so the engine refuses to start them by mistake.
+  // The stack's networks need these names. The containers keep the old IDs, so the engine refuses to start them by
+  // mistake.
   for (const { Id, Name } of await localNetworks(engine))
     if (plan.networks.some((network) => network.Name === Name)) await engine.delete(at("networks", Id))
 }
 
-/** No step leaves a container running beside its task: somebody has started it. */
+/**
+ * Stops containers that run beside their tasks, and throws if there were any. No step leaves one so: somebody started
+ * it.
+ */
 async function stopSecondWriters({ engine, plan }: ProjectContext): Promise<void> {
   const running = await api.listContainers(engine)
   const twice = (await projectContainers(engine, plan.source.name)).filter(
@@ -154,7 +160,7 @@ async function startServices(context: ProjectContext): Promise<void> {
   const { tools, engine, plan, swarm, settle_ms } = context
   const { specs, needed, digest } = await tools.readStack(plan.source, hostTarget(await api.inspectHost(engine)))
   if (digest !== plan.digest) throw new CliError("the files or their variables have changed since the plan was made")
-  // Somebody may have started them since an interruption.
+  // Somebody may have started the containers since an interruption.
   await stopContainers(context)
   const there = new Set((await swarm.services()).map(({ Spec }) => Spec.Name))
   const services = specs.services
@@ -175,7 +181,7 @@ async function startServices(context: ProjectContext): Promise<void> {
   const running = specs.services.filter(({ Name }) => Name in plan.images).map(({ Name }) => onThisHost(Name))
   for (const service of running) {
     await swarm.resume(service.name)
-    // What it needs without saying so in depends_on may come after it.
+    // A dependency that is not declared in depends_on may start after this service.
     await (needed.has(service.name) ? swarm.awaitRunning([service]) : swarm.awaitCreated([service]))
   }
   await swarm.awaitRunning(running, settle_ms)

@@ -2,16 +2,22 @@ import type { Clock, User } from "../caller.ts"
 import { CliError, ConnectionError, interrupted } from "../errors.ts"
 import { limitAfter, poll } from "../poll.ts"
 
-/** `run` and `undo` look at what is there and do what is missing, so either may follow a part of either. */
+/**
+ * A step of a migration. `run` and `undo` check the current state and do only what is missing, so either may follow an
+ * interrupted run of either.
+ */
 export interface MigrationStep {
   readonly title: string
-  /** Of which stacks' move it is a part. Such a move is not left half done: it is finished on ctrl-C, and undone on a failure. */
+  /**
+   * The stacks that this step helps to move. A move is never left half done: it is finished on ctrl-C, and undone on a
+   * failure.
+   */
   readonly stacks?: ReadonlyArray<string>
   run(): Promise<unknown>
   undo?(): Promise<unknown>
 }
 
-/** So many steps are done. Of the next one, any part may be. */
+/** How many steps are done. The next one may be partly done. */
 export interface Progress {
   readonly done: number
   record(done: number): void
@@ -74,7 +80,7 @@ export async function goBack(
 
 const attempts_max = 3
 
-/** A connection that breaks once is no reason to turn round. */
+/** Runs a step, and retries it if the connection breaks: a single failure is no reason to undo a move. */
 async function persistently({ user, clock }: Waiting, act: () => Promise<unknown>): Promise<unknown> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -87,12 +93,12 @@ async function persistently({ user, clock }: Waiting, act: () => Promise<unknown
   }
 }
 
-/** The client's advice is about simulations. */
+/** An error's message without the client's advice, which is about simulations. */
 export const withoutAdvice = (message: string): string => message.replace(/: is [\w ]+\? try: drydock.*/, "")
 
 const titleOf = ({ title, stacks }: MigrationStep): string => (stacks ? `${stacks.join(", ")}: ${title}` : title)
 
-/** Waiting longer will not help. */
+/** An error that waiting longer will not cure. */
 export class PermanentError extends CliError {}
 
 export const ranTwice = (services: ReadonlyArray<string>, where: string): CliError =>
@@ -109,7 +115,7 @@ export interface Waiting {
 const poll_ms = 250
 const report_ms = 20_000
 
-/** Asks until nothing is missing. Failed requests are tried again: a leader may change, or a daemon restart. */
+/** Polls until `missing` returns nothing. Failed requests are retried: a leader may change, or a daemon restart. */
 export async function waitFor(
   { user, clock, timeout_ms }: Waiting,
   missing: () => Promise<string | undefined>,

@@ -5,7 +5,7 @@ import type { Service, Task } from "../types.ts"
 import { hostnameOf, type Inventory } from "./inventory.ts"
 import { eligibleNodes, isOnFileServer } from "./specs.ts"
 
-/** A task's name contains its slot. */
+/** Matches a template that uses the slot. A task's name contains its slot. */
 const slotTemplate = /\.Task\.(Slot|Name)/
 
 /** Whether a program can tell the replicas apart by their slot: through a template in the spec, a config or a secret. */

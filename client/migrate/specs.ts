@@ -15,19 +15,22 @@ import type { Node, Service } from "../types.ts"
 import { type Inventory, networksOf, type SwarmObjects } from "./inventory.ts"
 import type { ServiceMove } from "./plan.ts"
 
-/** No node meets it. */
+/** A constraint that no node meets. */
 export const parking = "node.labels.drydock.parked==true"
-/** On a service that was stopped for the move: how many replicas it had, or "global". It changes with them in one update, so it is never lost. */
+/**
+ * The label of a service that was stopped for the move: how many replicas it had, or "global". It is set in the same
+ * update as the replicas, so the number is never lost.
+ */
 export const stoppedLabel = "drydock.migrate.stopped"
-/** Holds the name of a retired service's stack, or nothing. */
+/** The label that holds the name of a retired service's stack, or "". */
 const stackLabel = "drydock.migrate.stack"
-/** On a service whose slots are being placed one by one: its own placement, as JSON. */
+/** The label that holds a service's own placement, as JSON, while its slots are placed one by one. */
 const placementLabel = "drydock.migrate.placement"
-/** On the new swarm: the ID of the old one. */
+/** The label of the new swarm that holds the ID of the old one. */
 export const originLabel = "drydock.migrate.from"
-/** On a node of the old swarm that was active. */
+/** The label of a node in the old swarm that was active until the migration paused it. */
 const pausedLabel = "drydock.migrate.paused"
-/** Begins the names of services that exist only during the move. */
+/** The prefix of the names of services that exist only during the move. */
 export const helperPrefix = "drydock-migrate-"
 
 export const isStopped = ({ Labels }: ServiceSpec): boolean => Labels?.[stoppedLabel] !== undefined
@@ -57,8 +60,8 @@ export function stopped(given: ServiceSpec): ServiceSpec {
 }
 
 /**
- * Stopped so that habit does not start it beside its successor: `service scale` finds no node for it, and `stack deploy` takes it
- * for a stranger that has its name, and fails.
+ * A spec that is stopped so that habitual commands cannot start it beside its successor: `service scale` finds no node
+ * for it, and `stack deploy` fails because a service outside the stack has its name.
  */
 export function retired(given: ServiceSpec): ServiceSpec {
   const spec = stopped(given)
@@ -68,8 +71,9 @@ export function retired(given: ServiceSpec): ServiceSpec {
 }
 
 /**
- * With only its first slots, which may not run on the excluded nodes and not two on one. If all but one of the other nodes have a task, the scheduler
- * has one choice for the next slot. Running tasks are not replaced when only the placement changes.
+ * A spec with only its first slots, at most one per node and none on the excluded nodes. If all but one of the other
+ * nodes have a task, the scheduler has one choice for the next slot. Running tasks are not replaced when only the
+ * placement changes.
  */
 export function withFirstSlots(given: ServiceSpec, Replicas: number, excludedIds: ReadonlyArray<string>): ServiceSpec {
   const spec = resumed(given)
@@ -83,7 +87,7 @@ export function withFirstSlots(given: ServiceSpec, Replicas: number, excludedIds
   }
 }
 
-/** As it was before it was stopped, retired or partly placed. */
+/** A service's spec as it was before it was stopped, retired or partly placed. */
 export function resumed(given: ServiceSpec): ServiceSpec {
   const { [stoppedLabel]: replicas, [stackLabel]: stack, [placementLabel]: placement, ...others } = given.Labels ?? {}
   if (replicas === undefined) return given
@@ -102,7 +106,7 @@ export const paused = (spec: NodeSpec): NodeSpec =>
     ? { ...spec, Availability: "pause", Labels: { ...spec.Labels, [pausedLabel]: "true" } }
     : spec
 
-/** As it was before the migration paused it. */
+/** A node's spec as it was before the migration paused it. */
 export function unpaused(spec: NodeSpec): NodeSpec {
   const { [pausedLabel]: isOwn, ...Labels } = spec.Labels ?? {}
   return isOwn ? { ...spec, Labels, ...(spec.Availability === "pause" && { Availability: "active" }) } : spec
@@ -117,7 +121,7 @@ export const markedAsMoved = (spec: ServiceSpec): ServiceSpec => ({
   Labels: { ...spec.Labels, [movedLabel]: "true" },
 })
 
-/** Without the labels that only the new swarm's services and nodes get. */
+/** A spec without the labels that only the new swarm's services and nodes get. */
 export function withoutMarks<Spec extends ServiceSpec | NodeSpec>(spec: Spec): Spec {
   const labels = Object.entries(spec.Labels ?? {}).filter(
     ([key]) => key !== movedLabel && !key.startsWith(slotLabelPrefix),
@@ -125,15 +129,18 @@ export function withoutMarks<Spec extends ServiceSpec | NodeSpec>(spec: Spec): S
   return spec.Labels ? { ...spec, Labels: Object.fromEntries(labels) } : spec
 }
 
-/** Volumes of plugins count as the host's own: some are. */
+/** Whether a mount is an NFS or CIFS volume. Volumes of plugins count as local, because some are. */
 export const isOnFileServer = ({ VolumeOptions }: Mount): boolean =>
   /^(nfs4?|cifs)$/.test(VolumeOptions?.DriverConfig?.Options?.type ?? "")
 
-/** Where the scheduler may put its tasks, as far as constraints say. */
+/** The active nodes that meet a service's constraints. */
 export const eligibleNodes = ({ Spec }: Pick<Service, "Spec">, nodes: ReadonlyArray<Node>): ReadonlyArray<Node> =>
   nodes.filter((node) => node.Spec.Availability === "active" && nodeMatches(constraintsOf(Spec.TaskTemplate), node))
 
-/** Changes when the service would have been planned otherwise, but not with its image or environment. */
+/**
+ * A digest of what the plan depends on: a service's mounts, ports, networks and constraints, but not its image or
+ * environment.
+ */
 export function digestOf(given: ServiceSpec): string {
   const Spec = resumed(given)
   const parts = [
@@ -151,7 +158,7 @@ export function digestOf(given: ServiceSpec): string {
     .slice(0, 16)
 }
 
-/** With the numbers that the swarm chose: clients know them by now. */
+/** A service's ports, with the numbers that the swarm has chosen, because clients know those by now. */
 export const portsOf = ({ Spec, Endpoint }: Pick<Service, "Spec" | "Endpoint">): ReadonlyArray<PortConfig> => {
   const asked = Spec.EndpointSpec?.Ports ?? []
   return asked.some(({ PublishedPort, PublishMode }) => !PublishedPort && PublishMode !== "host")
@@ -208,7 +215,10 @@ export function translate(
 
 export const standInName = ({ id }: ServiceMove): string => helperPrefix + id
 
-/** The same containers behind ports of the routing mesh. Nobody is to find them by name or label, and the service itself has the reservations. */
+/**
+ * The spec of a stand-in: the same containers behind ports of the routing mesh. It has no aliases or labels by which it
+ * could be found, and no reservations, which the service itself has.
+ */
 export function standIn({ TaskTemplate, Mode }: ServiceSpec, move: ServiceMove): ServiceSpec {
   const { Reservations: _, ...Resources } = TaskTemplate.Resources ?? {}
   const Networks = (TaskTemplate.Networks ?? []).map(({ Aliases: _, ...network }) => network)
@@ -223,7 +233,7 @@ export function standIn({ TaskTemplate, Mode }: ServiceSpec, move: ServiceMove):
   }
 }
 
-/** Without subnets and VXLAN IDs, which the old swarm still has. */
+/** A network's spec without its subnets and VXLAN IDs, which the old swarm still uses. */
 export function networkSpec(network: NetworkCreate): NetworkCreate {
   const { Name, Driver = "overlay", Labels = {}, Attachable = false, Internal = false, EnableIPv6 = false } = network
   const { [vxlanIds]: _, ...Options } = network.Options ?? {}

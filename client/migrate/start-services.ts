@@ -12,7 +12,9 @@ import { describePlugin, missingPlugins } from "./plugins.ts"
 import { localSources, slotHosts } from "./slots.ts"
 import { isStopped, markedAsMoved, parked, standIn, translate, withoutHostPorts, writesData } from "./specs.ts"
 
-/** The specs with which services begin in the new swarm, from what they are in the old one now. Records what it has read. */
+/**
+ * The initial specs of services in the new swarm, from their current specs in the old one. Records what it has read.
+ */
 export async function prepareSpecs(
   context: SwarmContext,
   moves: ReadonlyArray<ServiceMove>,
@@ -33,7 +35,7 @@ export async function prepareSpecs(
     const spec = translate(originalOf(move, from), from, to)
     if (hasStandIn(move)) return [withoutHostPorts(spec), standIn(spec, move)]
     if (move.order === "stop-first" && writesData(spec)) return [markedAsMoved(spec)]
-    // One that has run once is not to run again, and a scheduler can scale it up.
+    // A service that has run once must not run again. An external scheduler can still scale it up.
     if (move.order === "idle" && !move.isPeriodic && spec.Mode?.Replicated)
       return [{ ...spec, Mode: { Replicated: { Replicas: 0 } } }]
     return [move.order === "parked" ? parked(spec) : spec]
@@ -46,7 +48,7 @@ function originalOf({ id, name }: ServiceMove, { services }: Inventory): Service
   return service
 }
 
-/** Not taken from the plan: the old swarm may have rescheduled tasks since then. */
+/** Records the current host of each slot. The plan may be outdated: the old swarm may have rescheduled tasks since. */
 function recordSlots({ journal }: SwarmContext, move: ServiceMove, from: Inventory): void {
   const service = originalOf(move, from)
   if (isStopped(service.Spec) || hasStandIn(move) || (!move.keepsSlots && localSources(service).length === 0)) return
@@ -72,7 +74,7 @@ export async function startInNewSwarm(context: SwarmContext, specs: ReadonlyArra
   }
 }
 
-/** The labels are on the nodes, because the next deploy replaces those of the service. */
+/** Pins each slot to its host with node labels. Labels of the service would be replaced by the next deploy. */
 async function pinSlots({ plan, drydock }: SwarmContext, service: string, slots: ReadonlyArray<string>): Promise<void> {
   const label = slotLabelPrefix + service
   for (const { name } of plan.hosts) {
@@ -84,7 +86,7 @@ async function pinSlots({ plan, drydock }: SwarmContext, service: string, slots:
   }
 }
 
-/** Call it once their tasks run where they ran in the old swarm. */
+/** Gives the services' volumes their homes. Call it once the tasks run on the same hosts as in the old swarm. */
 export async function giveHomes({ drydock }: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
   for (const { name, getsHomes } of moves) if (getsHomes) await drydock.update(name, withHomes)
 }
@@ -93,7 +95,7 @@ export async function resumeInOldSwarm(context: SwarmContext, moves: ReadonlyArr
   for (const { name } of moves) await context.docker.resume(name, recordedSlots(context, name))
 }
 
-/** Replicas that fail at the same moment may come back on each other's hosts, in either swarm. */
+/** Throws if a slot has changed its host. In either swarm, replicas that fail at the same moment may swap hosts. */
 export async function verifySlots(context: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
   for (const { name } of moves.filter(({ keepsSlots, getsHomes }) => keepsSlots ?? getsHomes)) {
     const before = recordedSlots(context, name)
@@ -105,7 +107,10 @@ export async function verifySlots(context: SwarmContext, moves: ReadonlyArray<Se
   }
 }
 
-/** Before anything stops: a task whose plugin the new swarm does not know of would stay pending. */
+/**
+ * Throws if a node of the new swarm lacks a plugin, without which a task would stay pending. Call it before anything
+ * stops.
+ */
 export async function verifyPlugins(
   { docker, drydock }: SwarmContext,
   moves: ReadonlyArray<ServiceMove>,

@@ -12,12 +12,12 @@ import { withoutAdvice } from "./run-steps.ts"
 
 export const serviceIdLabel = "com.docker.swarm.service.id"
 
-/** What a host's engine and daemon say, as far as they are reached. */
+/** What a host's engine and daemon report, if they can be reached. */
 export interface HostSurvey {
   readonly host: PlannedHost
   readonly report?: HostReport
   readonly problems: ReadonlyArray<string>
-  /** Of running tasks. */
+  /** The containers of running tasks. */
   readonly containers: ReadonlyArray<ContainerSummary & { readonly memory_bytes: number }>
   /** The running containers that are not tasks. */
   readonly others?: ReadonlyArray<ContainerSummary>
@@ -73,7 +73,7 @@ async function withMemory(
   const found: Array<HostSurvey["containers"][number]> = []
   for (const container of containers) {
     const query = { stream: false, "one-shot": true }
-    // It may have ended meanwhile.
+    // The container may have ended meanwhile.
     const used = await api
       .getStats(engine, container.Id, { query })
       .catch(reporting("cannot measure a container", 404, 409))

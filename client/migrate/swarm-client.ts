@@ -13,7 +13,7 @@ import { PermanentError, type Waiting, waitFor } from "./run-steps.ts"
 import { currentTasks } from "./slots.ts"
 import { isBeingPlaced, isStopped, resumed, retired, stopped, withFirstSlots } from "./specs.ts"
 
-/** A service that is to run. `hosts` tells how many tasks a global one has. */
+/** A service to wait for. For a global service, `hosts` gives the number of its tasks. */
 export interface Awaited {
   readonly name: string
   readonly hosts: ReadonlyArray<string>
@@ -22,12 +22,12 @@ export interface Awaited {
 /** Host names in the order of the slots. */
 type SlotHosts = ReadonlyArray<string>
 
-/** So often a slot's tasks may be rejected, for a missing image or mount, before that counts as its fate. */
+/** How often a slot's tasks may be rejected, for a missing image or mount, before the wait fails. */
 const rejections_max = 3
 
 const headStart_ms = 60_000
 
-/** A manager of either swarm. Every change may be asked for twice. */
+/** A client for a manager of either swarm. Every change is safe to repeat. */
 export class SwarmClient {
   readonly engine: Engine
   readonly #waiting: Waiting
@@ -41,7 +41,7 @@ export class SwarmClient {
     return withoutNulls(await api.listServices(this.engine))
   }
 
-  /** By its whole name: the API would also take it for the beginning of an ID. */
+  /** Finds a service by its exact name. The API would also match the name against the beginning of an ID. */
   async service(name: string): Promise<Service | undefined> {
     const found = withoutNulls(await api.listServices(this.engine, { filters: [["name", name]] }))
     return found.find(({ Spec }) => Spec.Name === name)
@@ -55,13 +55,13 @@ export class SwarmClient {
     return withoutNulls(await api.listNodes(this.engine))
   }
 
-  /** Of a host that joined twice, the node that is ready. */
+  /** Finds a node by its hostname. If the host has joined twice, the node that is ready is preferred. */
   async node(name: string): Promise<Node | undefined> {
     const nodes = (await this.nodes()).filter((node) => node.Description?.Hostname === name)
     return nodes.find(({ Status }) => Status.State === "ready") ?? nodes[0]
   }
 
-  /** `slots`: the host of each slot, where that is not left to the scheduler. */
+  /** Creates or resumes a service. `slots` gives the host of each slot, unless the scheduler may choose. */
   async start(spec: ServiceSpec, headers: Readonly<Record<string, string>> = {}, slots?: SlotHosts): Promise<void> {
     if (await this.service(spec.Name)) return await this.resume(spec.Name, slots)
     await this.engine.post("/services/create", { body: slots ? stopped(spec) : spec, headers })
@@ -101,7 +101,7 @@ export class SwarmClient {
     await this.#awaitEnd(services)
   }
 
-  /** Until the nodes have said that no task of them is left. */
+  /** Waits until the nodes report that no task of these services is left. */
   async #awaitEnd(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
     for (const { name } of services) {
       const service = await this.service(name)
@@ -138,14 +138,14 @@ export class SwarmClient {
     }
   }
 
-  /** Where the slots of a service are now. */
+  /** The current host of each slot of a service. */
   async slotHosts(name: string): Promise<SlotHosts> {
     const service = await this.service(name)
     const nodes = await this.nodes()
     return currentTasks(await this.tasks(service), service?.ID ?? "").map(({ NodeID }) => hostnameOf(nodes, NodeID))
   }
 
-  /** Stops them first: nobody tells when the tasks of a removed service have ended. */
+  /** Stops services and then removes them, because nothing reports when the tasks of a removed service have ended. */
   async remove(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
     await this.stop(services)
     for (const { name } of services) {
@@ -155,8 +155,8 @@ export class SwarmClient {
   }
 
   /**
-   * As `remove`, for Docker's swarm. dockerd (seen in 28.5) panics if it reaps a task of a service while it removes that
-   * service, so this waits until the stopped tasks have been reaped.
+   * Like `remove`, for Docker's swarm. dockerd (seen in 28.5) panics if it reaps a task of a service while it removes
+   * that service, so this waits until the stopped tasks have been reaped.
    */
   async removeAfterReaping({ name }: Pick<Awaited, "name">): Promise<void> {
     await this.stop([{ name }])
@@ -169,18 +169,23 @@ export class SwarmClient {
     if (service) await this.engine.delete(at("services", service.ID))
   }
 
-  /** Until all their tasks run, and the same ones have for `steady_ms`. */
+  /** Waits until all tasks of the services run, and the same ones have done so for `steady_ms`. */
   awaitRunning(services: ReadonlyArray<Awaited>, steady_ms = 0): Promise<void> {
     return this.#await(services, wellTasks, steady_ms)
   }
 
-  /** Until their containers have been made, so that images and mounts are there. They may yet wait for others. */
+  /**
+   * Waits until the services' containers are created, so their images and mounts exist. They may still wait for others.
+   */
   awaitCreated(services: ReadonlyArray<Awaited>): Promise<void> {
     const states = ["starting", "running", "failed", "complete"]
     return this.#await(services, (tasks) => tasks.filter(({ Status }) => states.includes(Status.State)))
   }
 
-  /** The same, and then for a while until they run: the further they have come, the shorter is the outage that follows. */
+  /**
+   * Like `awaitCreated`, and then waits a limited time for the tasks to run: the further they get, the shorter the
+   * outage that follows.
+   */
   async awaitHeadStart(services: ReadonlyArray<Awaited>): Promise<void> {
     await this.awaitCreated(services)
     const { clock } = this.#waiting
@@ -200,7 +205,7 @@ export class SwarmClient {
     return true
   }
 
-  /** Until the rolling update is over that gives host ports to a service's tasks, or takes them away. */
+  /** Waits for the end of the rolling update that gives host ports to a service's tasks, or takes them away. */
   async awaitHostPorts(service: Awaited, areHeld: boolean): Promise<void> {
     const isUpdated = (task: Task): boolean =>
       isRunning(task) && Boolean(task.Status.PortStatus?.Ports?.length) === areHeld
@@ -248,7 +253,7 @@ export class SwarmClient {
   }
 }
 
-/** One task for each replica that runs. Only what ran is moved, so one that has exited has not arrived. */
+/** The running task of each replica. Only services that ran are moved, so a task that has exited does not count. */
 function wellTasks(tasks: ReadonlyArray<Task>, service: Service): ReadonlyArray<Task> {
   const facts = { now: Number.POSITIVE_INFINITY, isDown: () => false, isCurrent: () => true }
   return complete(conditionOf(service, tasks, facts)).slots.flatMap(({ state, task }) =>

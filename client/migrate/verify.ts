@@ -13,7 +13,7 @@ import { runningMoves, type SwarmMigration, stoppedMoves } from "./plan.ts"
 import { ranTwice } from "./run-steps.ts"
 import { digestOf, helperPrefix, isStopped, originLabel, parking } from "./specs.ts"
 
-/** Throws if the swarms have changed since the plan was made, so that it would do harm to go this way. */
+/** Throws if the swarms have changed since the plan was made, so that going in this direction would do harm. */
 export async function verifySwarms(
   context: SwarmContext,
   way: Parameters<Migration["verify"]>[0],
@@ -32,7 +32,7 @@ export async function verifySwarms(
   return []
 }
 
-/** Services that have yet to move would start with outdated secrets, configs, networks or node labels. */
+/** Throws if services that have yet to move would start with outdated secrets, configs, networks or node labels. */
 async function verifyCopies({ drydock, journal }: SwarmContext, old: Inventory): Promise<void> {
   const changes = lostChanges(journal.records, old, await readInventory(drydock.engine))
   refuseChanges(
@@ -53,7 +53,10 @@ function refuseChanges(changes: ReadonlyArray<Difference>): void {
   )
 }
 
-/** No step leaves a service that stops first with tasks in both swarms: somebody else has started it, and that cannot wait for an answer. */
+/**
+ * Stops the old copy of a stop-first service that has tasks in both swarms, and throws. No step leaves it so: somebody
+ * else has started it, and there is no time to ask the user.
+ */
 export async function stopSecondWriters(context: SwarmContext): Promise<void> {
   const { docker, plan } = context
   const twice: Array<{ readonly name: string }> = []
@@ -94,7 +97,7 @@ function verifyUnchanged({ groups }: SwarmMigration, { services }: Inventory): v
   }
 }
 
-/** Whatever only the new swarm has would end with it. */
+/** Throws if going back would lose a service or an image that only the new swarm has. */
 async function verifyReturn({ drydock, plan }: SwarmContext, old: Inventory): Promise<void> {
   const planned = new Set(plan.groups.flatMap(({ services }) => services.map(({ id }) => id)))
   for (const { Spec } of await drydock.services()) {
@@ -110,7 +113,10 @@ async function verifyReturn({ drydock, plan }: SwarmContext, old: Inventory): Pr
   }
 }
 
-/** Whatever only the old swarm has would end with it. A removal may be meant for the old swarm alone, so it is only reported. */
+/**
+ * Throws if finishing would lose something that only the old swarm has. A removal may be meant for the old swarm alone,
+ * so it is only reported.
+ */
 async function verifyMoved({ drydock, plan, journal }: SwarmContext, old: Inventory): Promise<ReadonlyArray<string>> {
   const names = new Set((await drydock.services()).map(({ Spec }) => Spec.Name))
   const running = runningMoves(plan)
@@ -131,13 +137,13 @@ async function verifyMoved({ drydock, plan, journal }: SwarmContext, old: Invent
     )
   const objects = await readInventory(drydock.engine)
   refuseChanges(lostChanges(journal.records, old, objects))
-  // The migration does not turn it on, because only an operator who does so is sure to have the new key.
+  // The migration does not turn autolock on, because only an operator who does so is sure to have the new key.
   if (old.swarm.Spec.EncryptionConfig.AutoLockManagers && !objects.swarm.Spec.EncryptionConfig.AutoLockManagers)
     throw new CliError(
       `only the old swarm has autolock: run 'docker swarm update --autolock=true' at ${plan.hosts[0]?.daemon} and keep its key, or turn it off in the old swarm`,
     )
 
-  // Those that services have were copied with them, and somebody has removed them since.
+  // Secrets that services use were copied with them, so somebody has removed those on purpose.
   const used = old.services.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Secrets ?? [])
   const secret = lacking(old.secrets, objects.secrets).find(({ ID }) => !used.some(({ SecretID }) => SecretID === ID))
   if (secret)

@@ -5,14 +5,14 @@ import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
 
-/** The task's node may be down. */
+/** How long to wait for a log. The task's node may be down. */
 const timeout_ms = 10_000
 
-/** The header of a log frame: stream, three zeros and length. */
+/** Removes the header of each log frame: its stream, three zeros and its length. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what frames begin with
 const withoutFrames = (body: string): string => body.replace(/[\0-\x02]\0\0\0[\s\S]{4}/g, "")
 
-/** Undefined if the task's log cannot be read, or may contain secrets. */
+/** The last lines of a task's log. Undefined if the log cannot be read, or may contain secrets. */
 export async function quoteLog(engine: Engine, taskId: string, since?: string): Promise<Quote | undefined> {
   const signal = AbortSignal.timeout(timeout_ms)
   try {
@@ -27,7 +27,10 @@ export async function quoteLog(engine: Engine, taskId: string, since?: string): 
   }
 }
 
-/** For Docker's swarm, and for managers before 0.7.0. A client cannot read secrets, so it could not remove them. */
+/**
+ * Quotes a log in the client, for Docker's swarm and managers before 0.7.0. It skips tasks with secrets, which a client
+ * cannot read and so could not redact.
+ */
 async function readHere(engine: Engine, taskId: string, signal: AbortSignal): Promise<Quote | undefined> {
   const [task] = await api.listTasks(engine, { filters: [["id", taskId]], signal })
   if (task === undefined || task.Spec.ContainerSpec?.Secrets?.length) return undefined
@@ -42,17 +45,17 @@ export async function readQuotes(engine: Engine, problem: Problem): Promise<Quot
   return quotesFor(problem, await Promise.all(quotes))
 }
 
-/** Problems whose logs a screen reads. More do not fit on it. */
+/** How many problems' logs a screen reads. More do not fit on it. */
 const problems_max = 10
 
-/** How long a new problem may hold up a frame, so that it appears together with its line. */
+/** How long a new problem may delay a frame, so that it appears together with its log line. */
 const wait_ms = 1_500
 
 /** Attempts to read one task's log. A busy node may not answer in time, and an engine may not have the last lines yet. */
 const attempts_max = 5
 
 interface Reading {
-  /** Which logs, as JSON. */
+  /** The logs to be read, as JSON. */
   readonly logs: string
   readonly attempt: number
   state: "pending" | "failed" | "done"
@@ -62,14 +65,14 @@ interface Reading {
 /** Adds last lines to the problems of a cluster that is polled. A task's log is read once, unless no line comes. */
 export class LastLines {
   readonly #engine: Engine
-  /** By the ID of the problem. */
+  /** The reading of each problem's logs, by the problem's ID. */
   #readings = new Map<string, Reading>()
 
   constructor(engine: Engine) {
     this.#engine = engine
   }
 
-  /** `mayRead` is false without a quorum, when no log can be read. */
+  /** Returns the problems with their last lines. `mayRead` is false without a quorum, when no log can be read. */
   async addTo(problems: ReadonlyArray<Problem>, mayRead: boolean): Promise<ReadonlyArray<Problem>> {
     const wanted = problems.filter((problem) => logsWantedBy(problem).length > 0).slice(0, problems_max)
     this.#readings = new Map([...this.#readings].filter(([id]) => wanted.some(({ ID }) => ID === id)))
@@ -81,7 +84,7 @@ export class LastLines {
       const attempt = before?.logs === logs ? before.attempt + 1 : 1
       const isRetry = before?.state === "failed" && attempt <= attempts_max
       if (before?.state === "pending" || (before?.logs === logs && !isRetry)) continue
-      // In a crash loop, the line of the task before stays until the next has arrived.
+      // In a crash loop, the previous task's line stays until the next one has arrived.
       const reading: Reading = { logs, attempt, state: "pending", quotes: before?.quotes }
       this.#readings.set(problem.ID, reading)
       const done = this.#read(problem, reading)

@@ -43,7 +43,10 @@ interface ApiLists {
   readonly tasks: ReadonlyArray<Task>
 }
 
-/** The Engine API does not show the versions of specs. `isCurrent`: whether a task has its service's present one. */
+/**
+ * Diagnoses the lists of the Engine API. That does not show the versions of specs, so `isCurrent` says whether a task
+ * has its service's current spec.
+ */
 export function problemsInLists(
   lists: ApiLists,
   now: Instant,

@@ -5,7 +5,7 @@ import type { Engine } from "../engine-client.ts"
 import { readQuotes } from "./last-lines.ts"
 import { problemsIn } from "./listed.ts"
 
-/** Root causes come first, and the logs of so many problems are read. */
+/** How many problems' logs are read. Root causes come first. */
 const quoted_max = 20
 
 /** The problems of a status, with the lines of the logs that they refer to. Without a quorum, no log can be read. */

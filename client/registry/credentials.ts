@@ -20,7 +20,7 @@ interface StoredAuth extends AuthConfig {
 
 type Owner = Pick<Caller, "env" | "err">
 
-/** Warnings that were printed already, by environment: a project asks once for each of its images. */
+/** Warnings that were printed already, by environment: a project looks up credentials for each of its images. */
 const said = new WeakMap<Caller["env"], Set<string>>()
 
 function warn({ env, err }: Owner, text: string): void {
@@ -30,7 +30,7 @@ function warn({ env, err }: Owner, text: string): void {
   texts.add(text)
 }
 
-/** Under this name docker keeps what belongs to Docker Hub. */
+/** The name under which docker stores the credentials for Docker Hub. */
 const hub = "https://index.docker.io/v1/"
 
 /** A registry's key in docker's configuration. */
@@ -44,7 +44,7 @@ export function credentialsOf(caller: Owner, domain: string): AuthConfig | undef
   if (own !== undefined) return own
   const kept = entryOf(config.auths, registry)
   const helper = config.credHelpers?.[registry] ?? config.credsStore
-  // Without its helper, docker goes on with what the file has.
+  // If the helper fails, docker continues with the credentials in the file.
   return helper ? askHelper(caller, helper, registry, kept) : kept
 }
 
@@ -77,10 +77,10 @@ function readConfig(caller: Owner): DockerConfig {
   }
 }
 
-/** The message of `JSON.parse` quotes the text around the error, which may be a password. */
+/** The reason for an error. The message of `JSON.parse` is not used: it quotes nearby text, which may be a password. */
 const reasonOf = (error: unknown): string => (error instanceof SyntaxError ? "it is not valid JSON" : messageOf(error))
 
-/** DOCKER_AUTH_CONFIG is JSON like config.json, and comes first. */
+/** The credentials in DOCKER_AUTH_CONFIG, which is JSON like config.json and takes precedence. */
 function fromEnvironment(caller: Owner): NonNullable<DockerConfig["auths"]> {
   const text = caller.env.DOCKER_AUTH_CONFIG
   if (!text) return {}
@@ -92,7 +92,9 @@ function fromEnvironment(caller: Owner): NonNullable<DockerConfig["auths"]> {
   }
 }
 
-/** Programs that fill such a file write null for what they have not, and an empty file is none. */
+/**
+ * Parses docker's configuration. Programs that write it use null for missing values, and an empty file counts as none.
+ */
 function objectIn(text: string): DockerConfig {
   if (text.trim() === "") return {}
   const read: DockerConfig | null = JSON.parse(text)
@@ -108,7 +110,9 @@ function objectIn(text: string): DockerConfig {
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
-/** Old configurations have addresses in place of names: "https://host:5000/v1/". */
+/**
+ * A registry's credentials in `auths`. Old configurations have addresses in place of names: "https://host:5000/v1/".
+ */
 function entryOf(given: DockerConfig["auths"], registry: string): AuthConfig | undefined {
   const auths = given ?? {}
   const key =
@@ -128,7 +132,7 @@ const hostnameOf = (name: string): string => name.replace(/^[^:/]+:\/\//, "").re
 const withoutEmpty = (auth: Readonly<Record<keyof AuthConfig, string | undefined> | object>): AuthConfig =>
   Object.fromEntries(Object.entries(auth).filter(([, value]) => typeof value === "string" && value !== ""))
 
-/** `docker-credential-NAME get`. `kept`: what the file has for the registry. */
+/** Gets credentials with `docker-credential-NAME get`. `kept` is what the file has for the registry. */
 function askHelper(
   caller: Owner,
   helper: string,
@@ -144,7 +148,7 @@ function askHelper(
   return Object.keys(auth).length === 0 ? undefined : { ...auth, serveraddress: registry }
 }
 
-/** Runs a credential helper: {} if it has nothing; undefined, with a warning, if it fails. */
+/** Runs a credential helper. Returns {} if it has no credentials, and undefined, with a warning, if it fails. */
 function run(caller: Owner, helper: string, action: "get" | "list", input: string): Record<string, string> | undefined {
   const program = `docker-credential-${helper}`
   // No timeout: the helper may ask its user for a passphrase.

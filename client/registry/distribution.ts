@@ -11,13 +11,13 @@ import type { UpdatedService } from "../types.ts"
 
 export interface PreparedSpec {
   readonly spec: ServiceSpec
-  /** The image whose digest no registry told: to be said once the service is there. */
+  /** The image whose digest no registry returned. The warning is printed once the service exists. */
   readonly unpinned?: string
 }
 
 /**
- * The spec with a tagged image and, with `query`, the registry's digest, so that all nodes run the same image. Prints a
- * warning if the registry cannot be reached. `headers`: say who asks the registry.
+ * The spec with a tagged image and, with `query`, the registry's digest, so that all nodes run the same image. If the
+ * registry cannot be reached, `unpinned` is set. `headers` carry the login for the registry.
  */
 export async function prepareImage(
   caller: Pick<Caller, "engine">,
@@ -31,12 +31,15 @@ export async function prepareImage(
   return { spec: withImageOf(spec, found), ...(found === undefined && { unpinned: image }) }
 }
 
-/** "missing" includes a private image without a login: registries do not tell the two apart. */
+/**
+ * The result of asking a registry for an image. "missing" includes a private image without a login: registries do not
+ * tell the two apart.
+ */
 export type Lookup =
   | { readonly state: "found"; readonly found: api.Distribution }
   | { readonly state: "missing" | "unanswered"; readonly found?: undefined; readonly reason: string }
 
-/** If the registry refuses the login, it asks once more without. */
+/** Asks the registry for an image. If the registry refuses the login, this asks once more without it. */
 export async function lookUpImage(
   caller: Pick<Caller, "engine">,
   image: string,
@@ -87,7 +90,7 @@ export const withImage = (spec: ServiceSpec, image: string): ServiceSpec =>
         TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...spec.TaskTemplate.ContainerSpec, Image: image } },
       }
 
-/** The platforms that the image is made for bind its tasks to nodes of these. */
+/** Restricts a spec's tasks to nodes of the platforms that its image supports. */
 function withPlatforms(spec: ServiceSpec, { Platforms: platforms }: api.Distribution): ServiceSpec {
   if (platforms === undefined || platforms === null || platforms.length === 0) return spec
   const Platforms = platforms.map(({ architecture = "", os = "" }) => ({ Architecture: architecture, OS: os }))
@@ -103,7 +106,10 @@ const digestWarning = (image: string): string =>
   `its digest. Each node will access ${image} independently,\n` +
   "possibly leading to different nodes running different\nversions of the image.\n"
 
-/** The engine's warnings about a spec that it has taken, and one for each field that it is too old for: it drops those silently. */
+/**
+ * The engine's warnings about a spec that it has accepted, and one for each field that it is too old for and drops
+ * silently.
+ */
 export function specWarnings(
   { engine }: Pick<Caller, "engine">,
   spec: ServiceSpec,

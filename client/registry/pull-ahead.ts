@@ -1,4 +1,4 @@
-// Has nodes pull a service's images before they get its tasks. They use the login that the service has.
+// Makes nodes pull a service's images before they get its tasks. They use the service's login.
 
 import { refusedLogin } from "../../core/registry-errors.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -14,7 +14,7 @@ export interface PullFailure {
   readonly isUntried: boolean
 }
 
-/** Tries the nodes in turn, until one has the images. `slots`: the replicas that should go there in a drain. */
+/** Tries the nodes in turn, until one has the images. `slots` are the replicas that a drain would move there. */
 export async function pullAhead(
   deadline: Deadline,
   spec: Service["Spec"],

@@ -6,7 +6,7 @@ import { registryAuth } from "./registry-auth.ts"
 
 type Puller = Pick<Caller, "engine" | "env" | "err" | "onInterrupt">
 
-/** Downloads an image, the latest if none is named. */
+/** Pulls an image, with the tag "latest" if the name has none. */
 export const pullImage = (
   caller: Puller,
   name: string,
@@ -22,7 +22,7 @@ interface PullOptions {
   readonly onProgress?: ((message: ProgressMessage) => void) | undefined
 }
 
-/** Downloads what a full reference names. `name`, as the user gave it, selects the credentials. */
+/** Pulls an image by its full reference. `name`, as the user gave it, selects the credentials. */
 export async function pull(
   caller: Puller,
   reference: string,

@@ -12,12 +12,12 @@ export function tagImage({ engine }: Pick<Caller, "engine">, image: string, name
 }
 
 export interface PushOptions {
-  /** Every tag of the repository. */
+  /** Push every tag of the repository. */
   readonly allTags?: boolean
   readonly onProgress?: ((message: ProgressMessage) => void) | undefined
 }
 
-/** Uploads an image, the latest if no tag is named. Throws CliError with the engine's reason. */
+/** Pushes an image, with the tag "latest" if the name has none. Throws CliError with the engine's reason. */
 export function pushImage(
   caller: Pick<Caller, "engine" | "env" | "err" | "onInterrupt">,
   image: string,

@@ -5,13 +5,13 @@ import { CliError, isUnknownRoute } from "../errors.ts"
 import { isOver } from "../tasks/task-states.ts"
 import type { Service, Task } from "../types.ts"
 
-/** Tasks that are named for one kind of failure. With a hundred replicas, the others would say the same. */
+/** How many tasks are named for one kind of failure. With a hundred replicas, the others would only repeat it. */
 const tasksPerCause_max = 3
 
 /** Follows the cluster's history while a command waits for a service, to report what goes wrong as it happens. */
 export class CauseFeed {
   readonly #engine: Engine
-  /** When the change that is waited for was made, by the managers' clock. */
+  /** When the awaited change was made, by the managers' clock. */
   #since: string | undefined
   /** What the service's tasks looked like when the history was last read. */
   #seen = ""
@@ -25,7 +25,7 @@ export class CauseFeed {
     this.#engine = engine
   }
 
-  /** Returns the new causes. `tasks`: those of the service's present spec. */
+  /** Returns the new causes. `tasks` are those with the service's current spec. */
   async read(service: Service, tasks: ReadonlyArray<Task>): Promise<ReadonlyArray<ShownEvent>> {
     this.#since ??= service.UpdateStatus?.StartedAt ?? service.UpdatedAt
     // Most deploys go well, and need no further request.
@@ -40,7 +40,7 @@ export class CauseFeed {
     return failures.filter((event) => this.#isNew(event))
   }
 
-  /** Undefined if the cluster does not say. The wait goes on without causes then. */
+  /** The service's events, or undefined if the cluster does not report them. The wait then continues without causes. */
   async #events(service: string, since: string): Promise<ReadonlyArray<ShownEvent> | undefined> {
     try {
       const query = { service, since: (Date.parse(since) / 1_000).toFixed(3) }
@@ -62,7 +62,7 @@ export class CauseFeed {
   }
 }
 
-/** Changes whenever a task is given up or an update fails. Empty while nothing has gone wrong. */
+/** A text that changes whenever a task is given up or an update fails. Empty while nothing has gone wrong. */
 function troubleIn({ UpdateStatus }: Service, tasks: ReadonlyArray<Task>): string {
   // A task that waits in "ready" replaces another one, which the cluster may not have kept.
   const replaced = tasks.filter(({ DesiredState }) => isOver(DesiredState) && DesiredState !== "complete")

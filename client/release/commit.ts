@@ -7,7 +7,10 @@ import { linesOf } from "../tasks/output.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
 import { exitCodes } from "./exit-codes.ts"
 
-/** Docker and earlier releases do not know the route. A cluster that is being upgraded answers 501. */
+/**
+ * Whether an error means that the cluster keeps no releases. Docker and earlier versions of Drydock lack the route, and
+ * a cluster that is being upgraded answers 501.
+ */
 export const lacksReleases = (error: unknown): error is ResponseError =>
   error instanceof ResponseError && (error.status === 404 || error.status === 501)
 
@@ -23,15 +26,15 @@ export async function lastRelease(caller: ReleaseCaller, stack: string): Promise
 
 const retry_ms = 500
 
-/** Asks until a manager answers, as the commit that follows would. */
+/** Requests a preview until a manager answers, as the commit that follows would. */
 export async function askForPreview(deadline: Deadline, send: () => Promise<Deployed>): Promise<Deployed> {
   const isLost = (error: unknown): error is CliError => isUncertain(error) && !deadline.isOver
   return poll(deadline.caller, send, { every_ms: retry_ms, isLost })
 }
 
 /**
- * Sends a release until a manager accepts or refuses it. Managers recognise one that they have committed.
- * They hold one that removes a service for as long as a migration runs.
+ * Sends a release until a manager accepts or refuses it. Managers recognise a release that they have already committed.
+ * They hold back one that removes a service for as long as a migration runs.
  */
 export async function commit(deadline: Deadline, stack: string, send: () => Promise<Deployed>): Promise<Deployed> {
   const { caller } = deadline

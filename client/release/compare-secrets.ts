@@ -6,7 +6,7 @@ import { at } from "../engine-client.ts"
 import { isImmutable, isOutOfSequence } from "../errors.ts"
 import type { ReleaseCaller } from "./deadline.ts"
 
-/** Gives each version the data of its file if it has that content, and empty data if it has another. */
+/** Returns the secrets, each with the data of its file if it has that content, and with empty data if it differs. */
 export async function comparedSecrets(
   caller: ReleaseCaller,
   secrets: ReadonlyArray<Secret>,
@@ -21,7 +21,10 @@ export async function comparedSecrets(
   return compared
 }
 
-/** A manager checks an update's content before its version. No object has version 0, so nothing is written. */
+/**
+ * Whether a secret has this content. It sends an update for version 0, which no object has: a manager checks the
+ * content before the version, and writes nothing.
+ */
 export async function hasData({ engine }: ReleaseCaller, { ID, Spec }: Secret, Data: string): Promise<boolean> {
   try {
     await engine.post(at("secrets", ID, "/update"), { query: { version: "0" }, body: { ...Spec, Data } })

@@ -3,19 +3,19 @@ import type { Engine, RequestOptions } from "../engine-client.ts"
 import { CliError, ConnectionError, interrupted } from "../errors.ts"
 import { read_ms_max } from "../poll.ts"
 
-/** What it takes to send a release and to wait for it. */
+/** The parts of a caller that are needed to send a release and to wait for it. */
 export type ReleaseCaller = Pick<Caller, "engine" | "env" | "err" | "now" | "sleep" | "onInterrupt">
 
 export const timeout_ms_default: number = 10 * 60_000
 
-/** Every request gets this long, so that a deploy which has timed out can still ask why. */
+/** The least time that a request gets, so that a deploy which has timed out can still ask why. */
 const request_ms_min = 5_000
-/** A timer cannot be set further ahead. */
+/** The longest delay that a timer supports. */
 const timer_ms_max = 2 ** 31 - 1
 
 /** The end of a command that waits: its `--timeout`, or ctrl-C. Both also end requests that get no answer. */
 export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
-  /** The caller's, with an engine that observes the deadline. */
+  /** The caller, with an engine that observes the deadline. */
   readonly caller: C
   readonly #outer: C
   readonly #timeout_ms: number
@@ -23,7 +23,7 @@ export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
   #request_ms_max = Number.POSITIVE_INFINITY
   readonly #requests = new Set<AbortController>()
   #isInterrupted = false
-  /** A request has used up its time, so later ones do not wait again. */
+  /** Whether a request has timed out. Later ones then do not wait again. */
   #isSilent = false
 
   private constructor(caller: C, timeout_ms: number) {
@@ -38,7 +38,7 @@ export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
     this.caller = overlay(caller, { engine: new Proxy(engine, { get }) })
   }
 
-  /** `timeout_ms`: 0 for no limit. */
+  /** Runs `act` with a deadline. A `timeout_ms` of 0 means no limit. */
   static async within<C extends ReleaseCaller, A>(
     caller: C,
     timeout_ms: number,
@@ -66,7 +66,7 @@ export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
     return this.#isInterrupted || this.#isSilent || this.caller.now() >= this.#end
   }
 
-  /** Whole milliseconds, at least 1; 0 if there is no limit. */
+  /** The time left in whole milliseconds, at least 1. It is 0 if there is no limit. */
   get left_ms(): number {
     return this.#timeout_ms > 0 ? Math.max(1, Math.ceil(this.#end - this.caller.now())) : 0
   }
@@ -76,7 +76,7 @@ export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
     if (this.#timeout_ms > 0) this.#end = this.caller.now() + this.#timeout_ms
   }
 
-  /** For a wait that has a limit of its own, and does not count towards this one. */
+  /** Runs a wait that has a timeout of its own, and does not count towards this deadline. */
   async aside<A>(timeout_ms: number, act: (deadline: Deadline<C>) => Promise<A>): Promise<A> {
     this.checkInterrupt()
     const start = this.caller.now()
@@ -87,12 +87,15 @@ export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
     }
   }
 
-  /** From now on the command only polls, so a request that takes long shows a dead link, and may be sent again. */
+  /**
+   * Shortens the timeout of requests, for when the command only polls: a slow request then means a dead link, and may
+   * be sent again.
+   */
   expectQuickAnswers(): void {
     this.#request_ms_max = read_ms_max
   }
 
-  /** Call it before a request that changes something. */
+  /** Throws if the user has interrupted. Call it before a request that changes something. */
   checkInterrupt(): void {
     if (this.#isInterrupted) throw new CliError("interrupted")
   }

@@ -10,17 +10,17 @@ export interface WatchedService {
   readonly name: string
   readonly condition?: ServiceCondition<Task>
   readonly isCheck?: boolean
-  /** For its verdict, or for the lack of one. */
+  /** The reason for its verdict, or for the lack of one. */
   readonly reason?: string | undefined
 }
 
 /** A service and its tasks, at one poll. */
 export interface Observation {
   readonly service: Service
-  /** Those that have its present spec. */
+  /** The tasks that have the service's current spec. */
   readonly tasks: ReadonlyArray<Task>
   readonly nodes: ReadonlyArray<Node>
-  /** By the cluster's clock. */
+  /** The time of the poll, by the cluster's clock. */
   readonly now: number
 }
 
@@ -30,21 +30,21 @@ export interface Undoing {
   readonly restores: number | undefined
   readonly steps: ReadonlyArray<ShownStep>
   readonly copies: NonNullable<ShownRelease["Copies"]>
-  /** One that has to end first. */
+  /** A migration that has to end first. */
   readonly migration: { readonly Name: string; readonly Reason: string } | undefined
 }
 
 /** What happens to a committed release. The first four describe a state, and may repeat it at each poll. */
 export type ReleaseEvent =
   | { readonly type: "service-progress"; readonly service: WatchedService; readonly seen: Observation }
-  /** `isRoutine`: nothing is wrong with what it waits for. */
+  /** A service waits. `isRoutine` means that nothing is wrong with what it waits for. */
   | {
       readonly type: "service-waits"
       readonly service: WatchedService
       readonly reason: string
       readonly isRoutine: boolean
     }
-  /** A later poll may revoke it. */
+  /** A service has a verdict, which a later poll may revoke. */
   | { readonly type: "service-verdict"; readonly service: WatchedService; readonly verdict: DeployVerdict }
   | { readonly type: "undoing"; readonly undoing: Undoing }
   /** New failures in the cluster's history. */
@@ -52,7 +52,7 @@ export type ReleaseEvent =
   /** `report`: lines with new problems that keep the command waiting. */
   | { readonly type: "wait-causes"; readonly report: string }
   | { readonly type: "pull-retried"; readonly name: string }
-  /** `report`: lines with its problems, their evidence and what to do. */
+  /** A service has failed. `report` has lines with its problems, their evidence and what to do. */
   | { readonly type: "service-failed"; readonly name: string; readonly verdict: DeployVerdict; readonly report: string }
   | { readonly type: "verdict"; readonly verdict: DeployVerdict; readonly converged: number; readonly services: number }
 

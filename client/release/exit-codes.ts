@@ -1,6 +1,9 @@
 import type { ServiceFailure } from "../../core/model/stack.ts"
 
-/** How a deploy or rollback ends. Exit code 1 is none of these: it means that nothing was changed. */
+/**
+ * The exit code for each way in which a deploy or rollback ends. Code 1 is not among them: it means that nothing was
+ * changed.
+ */
 export const exitCodes = {
   converged: 0,
   completed: 0,
@@ -16,7 +19,7 @@ export const exitCodes = {
 /** Outcome of a deploy, for one service or the whole stack. */
 export type DeployVerdict = keyof typeof exitCodes
 
-/** The worst comes first. */
+/** The verdicts from worst to best. */
 const order: ReadonlyArray<DeployVerdict> = [
   "superseded",
   "failed",
@@ -33,7 +36,7 @@ const order: ReadonlyArray<DeployVerdict> = [
 export const worst = (verdicts: ReadonlyArray<DeployVerdict>): DeployVerdict =>
   order.find((verdict) => verdicts.includes(verdict)) ?? "converged"
 
-/** The services of such a release have converged. */
+/** Whether only a release's checks have failed, so that its services have converged. */
 export const failsOnlyChecks = (failures: ReadonlyArray<ServiceFailure> = []): boolean =>
   failures.length > 0 && failures.every(({ IsCheck }) => IsCheck)
 

@@ -27,15 +27,15 @@ export async function explain(caller: ReleaseCaller, followed: Followed): Promis
     return head(cause ?? followed.reason) + (await logOf(caller, task?.NodeID ? task.ID : undefined))
   }
 
-  // The problem of a check says the same.
+  // The problem of a check already states the reason.
   let text = head(first.Kind === "check" ? undefined : followed.reason)
-  // A rollback of the service and of its release tell of the same crash.
+  // The rollbacks of the service and of its release describe the same crash.
   for (const problem of [first, ...others.filter(({ Kind }) => Kind !== "release")])
     text += `${shownLine(problem.Cause)}\n${await bodyOf(caller, problem)}`
   return text
 }
 
-/** The jobs that may be why a rollback has not repaired its stack. */
+/** Describes the skipped jobs that may be why a rollback has not repaired its stack. */
 export async function explainSkippedJobs(caller: ReleaseCaller, stack: string): Promise<string> {
   const problems = (await ifAnswered(api.explainState(caller.engine, stack)))?.Problems ?? []
   return problems
@@ -44,7 +44,7 @@ export async function explainSkippedJobs(caller: ReleaseCaller, stack: string): 
     .join("")
 }
 
-/** For Docker's swarm, and for managers before 0.7.0. */
+/** Diagnoses a service in the client, for Docker's swarm and managers before 0.7.0. */
 async function diagnoseHere(caller: ReleaseCaller, { id, name }: Followed): Promise<ReadonlyArray<Problem>> {
   const { engine } = caller
   const { problemsInLists } = await import("../problems/listed.ts")

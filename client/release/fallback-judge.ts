@@ -29,7 +29,10 @@ export class FallbackJudge {
     return verdicts
   }
 
-  /** The Engine API does not show that a health check or a reboot made a task exit with 0. Drydock's managers know it. */
+  /**
+   * Confirms that a service has completed. The Engine API does not show that a health check or a reboot made a task
+   * exit with 0, but Drydock's managers know it.
+   */
   async #confirm(completed: ServiceVerdict): Promise<ServiceVerdict> {
     const { ID } = completed
     const why = await api.explainState(this.#caller.engine, ID).catch(unlessNotFound)

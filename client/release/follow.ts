@@ -31,28 +31,30 @@ export interface Followed extends Outcome {
   readonly isCheck: boolean
 }
 
-/** The leader has the same timeout, but has started it later. */
+/**
+ * How long to wait for the leader's verdict after the timeout. The leader has the same timeout, but started it later.
+ */
 const verdict_ms_max = 3_000
 
 interface Watched {
   readonly id: string
   readonly name: string
   readonly causes: CauseFeed
-  /** Only to show its progress, and to explain its verdict. */
+  /** The service's condition, used only to show its progress and to explain its verdict. */
   condition?: ServiceCondition<Task>
   isCheck?: boolean
   isRetryShown?: boolean
-  /** As of the last look. */
+  /** The verdict at the last poll. */
   verdict?: DeployVerdict | undefined
   reason?: string | undefined
 }
 
 const removed = { Verdict: "superseded", Reason: "it was removed" } as const
 
-/** Asks the leader for its verdicts on a release, and reports how the services get on. */
+/** Asks the leader for its verdicts on a release, and reports the progress of the services. */
 class StackWatch {
   readonly services: ReadonlyArray<Watched>
-  /** As of the last look, if its outcome counts. */
+  /** The release at the last poll, if its outcome counts. */
   release: ShownRelease | undefined
   readonly #caller: ReleaseCaller
   readonly #deployed: Deployed
@@ -86,7 +88,7 @@ class StackWatch {
     return WaitsFor.length > 0 && verdicts.every((verdict) => verdict && exitCodes[verdict] === 0)
   }
 
-  /** Each look may revoke a verdict. */
+  /** Polls once. Each poll may revoke a verdict. */
   async look(): Promise<void> {
     const { Release: number = 0, Services } = this.#deployed
     const { stack, failsFast = false } = this.#options
@@ -137,7 +139,7 @@ class StackWatch {
     const wait = this.release?.WaitsFor?.find(({ Name }) => Name === name)
     if (wait && kindOfWait(wait) === "one-shot") return this.#reportWait(watched, wait.Reason, false)
 
-    // Its node holds the container back, or lets it go on although its health check fails.
+    // The node holds the container back, or keeps it running although its health check fails.
     const held = condition?.slots.find(({ next }) => next?.Status.State === "starting" && next.Status.Err)?.next
     if (held?.Status.Err) return this.#reportWait(watched, held.Status.Err, false)
 
@@ -173,7 +175,7 @@ export interface FollowedRelease {
 export async function follow(deadline: Deadline, deployed: Deployed, options: FollowOptions): Promise<FollowedRelease> {
   const { caller } = deadline
   const stack = new StackWatch(caller, deployed, options)
-  /** `rest`: for the services that have no outcome. */
+  /** Builds the result. `rest` is the outcome of the services that have none. */
   const end = (rest: Outcome): FollowedRelease => ({
     release: stack.release,
     followed: stack.services.map(({ id, name, verdict, reason, causes, condition, isCheck = false }) => ({
@@ -198,7 +200,7 @@ export async function follow(deadline: Deadline, deployed: Deployed, options: Fo
     return stack.isOver || isLate ? end({ verdict: "timed out" }) : undefined
   }
 
-  // The release goes on without its client, so any error may pass: there may be an election, or another manager.
+  // The release continues without its client, so every error is retried: there may be an election, or another manager.
   const isLost = (error: unknown): error is CliError => isCliError(error) && !deadline.isOver
   return poll(caller, look, { isLost }).catch((error: unknown) => {
     if (!isCliError(error)) throw error

@@ -24,7 +24,9 @@ export const loginHeader = (logins: Logins, service: string): Readonly<Record<st
 
 const imageOf = ({ TaskTemplate }: ServiceSpec): string => TaskTemplate.ContainerSpec?.Image ?? ""
 
-/** A shell that is not logged in sends nothing, so that the service keeps the login that it has. */
+/**
+ * The registry logins for a stack's services. If the user is not logged in, none is sent, so a service keeps its login.
+ */
 export function loginsFor(caller: ReleaseCaller, { Services }: WantedStack): Logins {
   const logins = Services.flatMap((spec) => {
     const known = pulledImagesOf(spec.TaskTemplate).flatMap((image) => {
@@ -40,7 +42,7 @@ export function loginsFor(caller: ReleaseCaller, { Services }: WantedStack): Log
 /** How long a project waits for a registry. That does not count towards `--timeout`. */
 export const lookup_ms_max = 20_000
 
-/** A long silence is no answer. If that is the manager's, the next request fails. */
+/** Looks up an image, and counts a timeout as "unanswered". If the manager is what hangs, the next request fails. */
 export const lookUpBriefly = (
   deadline: Deadline,
   image: string,
@@ -90,7 +92,7 @@ export async function resolveImages(
     const hasFailed = isWanted && found.get(image) === undefined
     // To drop the digest would restart the service just when its image cannot be pulled.
     const earlier = hasFailed && before && imageOf(before).startsWith(`${image}@`) ? distributionOf(before) : undefined
-    // A project is told only once that a tag is not pinned.
+    // For a project, the warning that a tag is not pinned is printed only once.
     const isKnown = isProject && before !== undefined && imageOf(before) === image
     if (hasFailed && !isKnown) (earlier ? kept : unpinned).add(image)
     Services.push(withImageOf(spec, isWanted ? (found.get(image) ?? earlier) : undefined))
@@ -103,7 +105,7 @@ export async function resolveImages(
   return { ...stack, Services }
 }
 
-/** What the registry said when this spec was deployed. */
+/** The digest and platforms that the registry reported when this spec was deployed. */
 const distributionOf = (spec: ServiceSpec): api.Distribution => ({
   Descriptor: { digest: imageOf(spec).replace(/^.*@/, "") },
   Platforms: (spec.TaskTemplate.Placement?.Platforms ?? []).map(({ Architecture = "", OS = "" }) => ({

@@ -11,7 +11,7 @@ const askSimulation = async (caller: ReleaseCaller, stack: string): Promise<Why>
 const isNote = ({ IsPlaceholder, MovedPort }: WhyStatement): boolean =>
   IsPlaceholder === true || MovedPort !== undefined
 
-/** What a simulated cluster assumes of the stacks or services with these names. Nothing on a real one. */
+/** What a simulated cluster assumes about the stacks or services with these names. Empty on a real cluster. */
 export async function readPlaceholders(
   caller: Pick<ReleaseCaller, "engine">,
   names: ReadonlyArray<string>,

@@ -16,7 +16,7 @@ export interface ViewedService extends Subject<Task> {
 /** The services of a release with their tasks, as the Engine API shows them. */
 export class StackView {
   nodes: ReadonlyArray<Node> = []
-  /** By ID, without those that were removed. */
+  /** The services by ID, without those that were removed. */
   readonly services = new Map<string, ViewedService>()
   readonly #caller: ReleaseCaller
   readonly #stack: string
@@ -31,7 +31,7 @@ export class StackView {
     this.#stack = stack
   }
 
-  /** Takes three requests, or none if the cluster's log still has the same `index`. */
+  /** Reads the stack again with three requests, or with none if the cluster's log still has the same `index`. */
   async refresh(released: ReadonlyArray<ReleasedService>, index: number | undefined): Promise<Look> {
     const caller = this.#caller
     this.#managerAhead_ms ??= (Date.parse((await api.getInfo(caller.engine)).SystemTime ?? "") || 0) - caller.now()
@@ -54,7 +54,7 @@ export class StackView {
     const ofStack = stackFilter(this.#stack)
     this.nodes = await api.listNodes(engine)
     const all = await api.listTasks(engine, { filters: [["_up-to-date", "true"], ofStack] })
-    // After the tasks: if a spec is still the release's, they were compared with that one.
+    // Services are read after the tasks: if a spec is still the release's, the tasks were compared with that spec.
     const listed = await api.listServices(engine, { filters: [ofStack] })
 
     const now = this.#caller.now()

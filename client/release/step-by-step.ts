@@ -105,7 +105,7 @@ async function readState(
 }
 
 async function isStuck(caller: ReleaseCaller, service: Service): Promise<boolean> {
-  // Of other services only a paused update is tried again, and that shows without their tasks.
+  // Other services are retried only if their update is paused, which shows without their tasks.
   const tasks = service.JobStatus ? await api.listTasks(caller.engine, { filters: [["service", service.ID]] }) : []
   const { state } = complete(
     conditionOf(service, tasks, { now: caller.now(), isDown: () => false, isCurrent: () => true }),
@@ -113,7 +113,7 @@ async function isStuck(caller: ReleaseCaller, service: Service): Promise<boolean
   return outlooks[state] === "stuck"
 }
 
-/** Docker's swarm cannot predict them. */
+/** The predicted effects of these changes. Undefined in Docker's swarm, which cannot predict them. */
 async function effectsOf(caller: ReleaseCaller, Changes: ReadonlyArray<object>): Promise<Plan | undefined> {
   try {
     return await api.planChanges(caller.engine, { body: { Changes } })

@@ -23,7 +23,7 @@ import { type Logins, loginHeader } from "./images.ts"
 
 export interface SenderOptions extends Pick<ClusterState, "files"> {
   readonly stack: string
-  /** As the plan saw them. */
+  /** The services as they were when the plan was made. */
   readonly services: ReadonlyArray<Service>
   readonly logins: Logins
   /** Absent in a dry run, whose requests are only recorded. */
@@ -60,7 +60,10 @@ export class StepSender {
     return this.#hasChanged
   }
 
-  /** Secrets cannot be read. An update that changes nothing tells whether one still has the file's content. */
+  /**
+   * Throws if a secret no longer has its file's content. Secrets cannot be read, so this sends an update that changes
+   * nothing.
+   */
   async checkSecrets(steps: ReadonlyArray<Step>): Promise<void> {
     for (const step of steps) {
       if (step.Kind !== "secret" || step.Action === "create" || step.Action === "remove") continue
@@ -71,14 +74,14 @@ export class StepSender {
     }
   }
 
-  /** Returns a service as the step leaves it. */
+  /** Sends one step. For a step about a service, returns the service as it is afterwards. */
   async send(step: Step): Promise<Service | undefined> {
     const { engine } = this.#caller
     if (step.Kind === "service" && step.Action !== "remove") return this.#putService(step)
     this.#announce(step)
     if (step.Action === "remove") await engine.delete(at(`${step.Kind}s`, step.ID))
     else if (step.Kind === "network") {
-      // From 1.44 on, engines refuse a second network of a name by themselves.
+      // From API version 1.44 on, engines themselves refuse a second network with the same name.
       const check = isOlder(engine.apiVersion ?? "1.44", "1.44") && { CheckDuplicate: true }
       const { Warning } = await api.createNetwork(engine, { body: { ...step.Spec, ...check } })
       if (Warning) this.#caller.err(`WARNING: ${Warning}\n`)
@@ -114,7 +117,7 @@ export class StepSender {
     }
     this.#announce(step)
     if (present && step.Action === "keep" && !this.#renewsLogin(present)) {
-      // As in docker, so that its rollback does not undo an earlier deploy.
+      // As in docker, an unchanged service is updated too, so that its rollback does not undo an earlier deploy.
       if (this.#options.isChange && isAtRest(present)) await this.#update(present, this.#withIds(step.Spec), {})
       return present
     }
@@ -131,8 +134,8 @@ export class StepSender {
   }
 
   /**
-   * A service's login cannot be read, and only an update renews it. That forgets the previous spec, so it is left out
-   * while an update is under way, and it would run a job again.
+   * Whether to update a service only to renew its login, which cannot be read. An update forgets the previous spec and
+   * runs a job again, so this is false for jobs and while an update is under way.
    */
   #renewsLogin(service: Service): boolean {
     return (this.#options.logins[service.Spec.Name] ?? noLogin) !== noLogin && isAtRest(service)
@@ -145,7 +148,7 @@ export class StepSender {
     return Result.getOrThrow(serviceWithIds(spec, stack, { secret: idOf("secret"), config: idOf("config") }))
   }
 
-  /** The last task of a replaced service must not run beside the first of the new one. */
+  /** Removes a service and waits for its tasks, which must not run beside those of the service that replaces it. */
   async #removeFirst(id: string): Promise<void> {
     const { deadline, stack } = this.#options
     await this.#caller.engine.delete(at("services", id))
@@ -161,7 +164,10 @@ export class StepSender {
       throw new CliError("it was removed, and its tasks have not stopped yet")
   }
 
-  /** Managers write to a service too, as its update proceeds. Only a change of its spec outdates the plan. */
+  /**
+   * Updates a service, and retries on a newer version, because managers write to a service too as its update proceeds.
+   * Only a change of its spec outdates the plan.
+   */
   async #update(planned: Service, spec: ServiceSpec, headers: Readonly<Record<string, string>>) {
     const { engine } = this.#caller
     let service = planned

@@ -28,11 +28,11 @@ export interface SubmitOptions
   readonly isManagerChecked?: boolean
   /** Services whose tag is not resolved again, each with the deployed spec whose digest it gets. */
   readonly held?: ReadonlyMap<string, ServiceSpec>
-  /** Sends the client's logins for the registries along. */
+  /** Sends the client's registry logins with the stack. */
   readonly registryAuth?: boolean
-  /** Gets the steps as they are taken. */
+  /** Is called with the steps as they are taken. */
   readonly onSteps?: OnSteps
-  /** Is called before anything is changed. `onSteps` then gets nothing of a release that is sent in one request. */
+  /** Is called before anything is changed. `onSteps` is then not called for a release that is sent in one request. */
   readonly onPlan?: (preview: (kind: "steps" | "effects") => Promise<Deployed>) => Promise<void>
 }
 

@@ -9,7 +9,7 @@ import { WaitCauses } from "./wait-causes.ts"
 
 export interface Undone {
   readonly verdict: DeployVerdict
-  /** Follows "Release 2 has failed, and". */
+  /** The end of the sentence "Release 2 has failed, and". */
   readonly ending: string
 }
 

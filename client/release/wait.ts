@@ -21,7 +21,7 @@ export interface WaitOptions extends FollowOptions {
   readonly specs?: ReadonlyArray<ServiceSpec>
 }
 
-/** Follows a release that was committed, and throws the exit code of a bad verdict. From here on that is never 1. */
+/** Follows a committed release, and throws with the exit code of a bad verdict. From here on, that code is never 1. */
 export async function waitForRelease(deadline: Deadline, deployed: Deployed, options: WaitOptions): Promise<void> {
   const { caller } = deadline
   const { stack, detach } = options
@@ -31,7 +31,7 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
   await ifAnswered(warnOfPausedNodes(caller, deployed, specs))
   if (detach) return warnOfLeftData(caller, stack, specs)
 
-  // The web page begins with a detached deploy, and does not load these for it.
+  // The web page begins with a detached deploy, and need not load this module for it.
   const { follow } = await import("./follow.ts")
   const { followed, release } = await follow(deadline, deployed, options)
   const verdict = await conclude(deadline, options, specs, followed, release)
@@ -45,7 +45,7 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
   if (exitCodes[verdict] !== 0) throw new CliError("", exitCodes[verdict])
 }
 
-/** A paused node gets no new task, so a global service converges without it. */
+/** Warns of paused nodes: they get no new task, so a global service converges without them. */
 async function warnOfPausedNodes(
   caller: ReleaseCaller,
   { Steps }: Deployed,
@@ -81,7 +81,7 @@ async function conclude(
   const unwell = followed.filter((service) => exitCodes[service.verdict] !== 0)
 
   const isUndone = release?.Outcome?.Undo !== undefined
-  // The rollback has cut the others short.
+  // The rollback has interrupted the other services, so only those that failed are explained.
   const isBlamed = ({ name }: Followed): boolean =>
     release?.Outcome?.Failures?.some(({ Name }) => Name === name) ?? false
   for (const service of isUndone ? unwell.filter(isBlamed) : unwell) {
@@ -116,7 +116,7 @@ async function conclude(
   return verdict
 }
 
-/** Its tasks and their logs are those of an earlier release. */
+/** Whether a check has not started in this release, so that its tasks and their logs belong to an earlier one. */
 function isUnstartedCheck({ isCheck, verdict, condition }: Followed, release: ShownRelease | undefined): boolean {
   if (!isCheck || verdict === "failed" || release === undefined) return false
   return (condition?.slots ?? []).every(({ task }) => Date.parse(task.CreatedAt) < Date.parse(release.At))
@@ -138,7 +138,7 @@ async function warnOfLeftData(
     for (const { Service, Message } of volumes.flatMap(({ WithoutData = [] }) => WithoutData))
       if (specs.some(({ Name }) => Name === Service)) caller.err(`Warning: ${shownLine(Message)}\n`)
   } catch (error) {
-    // The deploy has its outcome, which this must not change.
+    // The deploy already has its outcome, which this error must not change.
     if (!(error instanceof CliError)) throw error
     caller.err(`Warning: could not check whether the services have their data: ${shownLine(error.message)}\n`)
   }

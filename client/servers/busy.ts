@@ -10,9 +10,10 @@ export interface Installer {
 }
 
 /**
- * systemd has a job for cloud-init's last stage from the start of the boot until that stage ends. `cloud-init status`
- * is no substitute: it may report an error while later stages run, or "running" after they were stopped.
- * F_GETLK tests a lock without taking it, so that no other program fails because of this one.
+ * A script that detects running installers. systemd has a job for cloud-init's last stage from the start of the boot
+ * until that stage ends. `cloud-init status` is no substitute: it may report an error while later stages run, or
+ * "running" after they were stopped. F_GETLK tests a lock without taking it, so that no other program fails because of
+ * this one.
  */
 const script = `
 is_locked() {
@@ -35,7 +36,7 @@ export interface InstallerOptions {
   readonly withCloudInit: boolean
 }
 
-/** Undefined if none runs. */
+/** The installer that is running on a server, or undefined if none is. */
 export const findInstaller = async (
   server: Server,
   { withCloudInit }: InstallerOptions,

@@ -15,7 +15,7 @@ export interface ClusterView {
 
 export const withTimeout = (): { readonly signal: AbortSignal } => ({ signal: AbortSignal.timeout(60_000) })
 
-/** Also tries workers, which may have been promoted. Throws CliError. */
+/** Finds a manager that serves the cluster. It also tries workers, which may have been promoted. Throws CliError. */
 export async function viewCluster({ context, servers }: SavedCluster): Promise<ClusterView> {
   const reasons: Array<string> = []
   for (const server of servers.toSorted((a, b) => a.role.localeCompare(b.role))) {
@@ -40,7 +40,9 @@ export const nameOf = (node: Node): string => node.Description?.Hostname ?? node
 export const labelOf = (node: Node | undefined, label: string): string =>
   node?.Description?.Engine?.Labels?.[label] ?? ""
 
-/** A join that is under way or was interrupted has an entry without a name, an address or a vote. */
+/**
+ * Whether a node has finished joining. Until then, or if that was interrupted, its entry has no name, address or vote.
+ */
 export const hasJoined = (node: Node): boolean => addressOfNode(node) !== "" || Boolean(node.Description?.Hostname)
 
 export const isManager = (node: Node): boolean => node.Spec.Role === "manager"
@@ -52,13 +54,16 @@ export const isWell = (node: Node): boolean => node.Status.State === "ready" && 
 export const addressOfNode = ({ ManagerStatus, Status }: Node): string =>
   ManagerStatus?.Addr?.replace(/:\d+$/, "") ?? Status.Addr ?? ""
 
-/** With the roles that its servers have now. */
+/** The cluster with the roles that its servers have now. */
 export const withRoles = (cluster: SavedCluster, nodes: ReadonlyArray<Node>): SavedCluster => ({
   ...cluster,
   servers: cluster.servers.map((server) => ({ ...server, role: nodeOf(server, nodes)?.Spec.Role ?? server.role })),
 })
 
-/** Nodes that are down lose nothing by a restart. Then come workers, followers and the leader. */
+/**
+ * A node's place in the order of an upgrade: first nodes that are down, which lose nothing by a restart, then workers,
+ * followers and the leader.
+ */
 export function upgradeRank(node: Node): number {
   if (!isWell(node)) return 0
   if (!isManager(node)) return 1

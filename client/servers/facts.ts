@@ -5,17 +5,17 @@ import { fieldOf, type Server } from "./server.ts"
 /** What a host has before anything is changed. */
 export interface Facts {
   readonly system: string
-  /** In Debian's words, such as amd64. */
+  /** The architecture as Debian names it, such as amd64. */
   readonly architecture: string
   readonly addresses: ReadonlyArray<string>
   readonly hasDocker: boolean
-  /** Debian 13 has it in another package than the engine. */
+  /** Whether the docker command is installed. In Debian 13, it is not in the engine's package. */
   readonly hasDockerCommand: boolean
   readonly isInDockerSwarm: boolean
-  /** Of the Debian package; empty unless it is completely installed. */
+  /** The version of Drydock's Debian package. Empty unless that is completely installed. */
   readonly version: string
   readonly isRunning: boolean
-  /** It has the identity of a node on its disk. */
+  /** Whether it has the identity of a node on its disk. */
   readonly isNode: boolean
   readonly mayUseSocket: boolean
   readonly dataDir: string
@@ -54,7 +54,7 @@ quote == "" && !goesOn {
   else if (!goesOn) print "export " name "=\047" value "\047"
 }`
 
-/** Gives a script the daemon's options, and its data directory as $data. */
+/** A piece of a script that exports the daemon's options, and sets $data to its data directory. */
 export const readOptions = `
 if [ -f /etc/default/drydock ]; then eval "$(awk '${environmentAsExports}' /etc/default/drydock)"; fi
 data=$(realpath -m "\${DRYDOCK_DATA_DIR:-/var/lib/drydock}")`
@@ -82,7 +82,7 @@ echo "data=$data"
 echo copies=$(ls -d "$data".before-* | sed 's/.*before-//')
 echo "groups=$(id -Gn "$1")"`
 
-/** Throws CliError for a host that the Debian package does not serve. */
+/** Reads the facts of a host. Throws CliError for a host that the Debian package does not support. */
 export async function readFacts(server: Server): Promise<Facts> {
   const output = await server.run("check the host", script, [server.user])
   const field = (name: string): string => fieldOf(output, name)

@@ -9,7 +9,7 @@ export interface SavedServer {
   /** ssh://[USER@]HOST[:PORT] */
   readonly ssh: string
   readonly nodeId: string
-  /** As it was last seen. */
+  /** Its role when it was last seen. */
   readonly role: Role
 }
 
@@ -18,7 +18,7 @@ export const savedFormat = 1
 
 export const apiAddress = ({ ssh }: Pick<SavedServer, "ssh">): string => ssh + daemonSocket
 
-/** The servers in a context's meta.json. Other contexts than those of `drydock machine` have none. */
+/** The servers in a context's meta.json. Only the contexts of `drydock machine` have any. */
 export function serversIn(content: unknown): ReadonlyArray<SavedServer> {
   const { Name, Metadata } = Object(content)
   if (!Metadata?.drydock) return []

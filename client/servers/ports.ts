@@ -20,7 +20,7 @@ export interface Path {
   readonly port: number
 }
 
-/** VPNs such as Tailscale use the range of carrier-grade NAT. */
+/** Whether an address is public. The range of carrier-grade NAT is not, because VPNs such as Tailscale use it. */
 export const isPublic = (address: string): boolean =>
   !["private", "carrierGradeNat", "linkLocal", "loopback"].includes(parseAddress(address)?.range() ?? "")
 
@@ -43,7 +43,10 @@ function pathsTo(to: Peer, from: Peer, vxlanPort: number): ReadonlyArray<Path> {
   return paths
 }
 
-/** A port that is taken has a listener already. A raw socket sees what the firewall lets in, even at VXLAN's port. */
+/**
+ * A Perl program that listens on a port under test. If the port is taken, it has a listener already. For UDP, a raw
+ * socket sees what the firewall lets in, even at VXLAN's port.
+ */
 const receiver = `
   ($protocol, $port, $mark) = @ARGV; $| = 1; alarm 120;
   if ($protocol eq "tcp") { $s = IO::Socket::INET->new(LocalPort => $port, Listen => 5, ReuseAddr => 1) }

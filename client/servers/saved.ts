@@ -18,7 +18,7 @@ export interface SavedCluster {
   readonly servers: ReadonlyArray<SavedServer>
 }
 
-/** The cluster that `drydock machine` is about. It has no servers before the first is created. */
+/** The cluster that `drydock machine` acts on. It has no servers before the first is created. */
 export function savedCluster(env: Env, hostOption = ""): SavedCluster {
   const host = hostOption || env.DOCKER_HOST
   const withHost = host && allClusters(env).find(({ servers }) => servers.map(apiAddress).includes(host))
@@ -48,7 +48,7 @@ export function checkOwnContext(env: Env, { context, servers }: SavedCluster): v
     )
 }
 
-/** The context is removed with its last server. */
+/** Saves a cluster as a context. Without servers, the context is removed. */
 export function saveCluster(env: Env, { context, servers }: SavedCluster): void {
   const file = contextFile(env, context)
   const first = servers.find(({ role }) => role === "manager") ?? servers[0]

@@ -16,7 +16,7 @@ export const userAgent = `Drydock-Client/${drydockVersion} (${process.platform})
 
 type Destination = Pick<SavedServer, "name" | "ssh">
 
-/** A login's startup files may print other lines. */
+/** The value of a NAME=VALUE line in a script's output. A login's startup files may print other lines. */
 export const fieldOf = (output: string, name: string): string =>
   new RegExp(`^${name}=(.*)$`, "m").exec(output)?.[1]?.trim() ?? ""
 
@@ -49,7 +49,7 @@ export class Server {
     this.engine = httpEngine(apiAddress(destination), userAgent, undefined, async () => address)
   }
 
-  /** `askPassword` is called if sudo needs one. Throws CliError. */
+  /** Logs in to a server. `askPassword` is called if sudo needs a password. Throws CliError. */
   static async logIn(destination: Destination, askPassword: () => Promise<string>): Promise<Server> {
     const server = new Server(destination)
     const login = await server.#describeLogin()
@@ -68,7 +68,10 @@ export class Server {
     return server
   }
 
-  /** Cloud images let root's key in only to print which user to log in as. Some of them then exit with 0. */
+  /**
+   * Returns the login's user, access and connection. Cloud images accept root's key only to print which user to log in
+   * as, and some of them then exit with 0.
+   */
   async #describeLogin(): Promise<string> {
     const stream = this.#startScript(describeLogin, []).setEncoding("utf8")
     let output = ""

@@ -5,7 +5,10 @@ import { fieldOf, type Server } from "./server.ts"
 
 const uploaded = "/var/cache/drydock.deb"
 
-/** Without NEEDRESTART_SUSPEND, Ubuntu restarts other services after an installation. */
+/**
+ * A piece of a script that defines install_packages. Without NEEDRESTART_SUSPEND, Ubuntu restarts other services after
+ * an installation.
+ */
 const apt = `
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 install_packages() {
@@ -14,7 +17,7 @@ install_packages() {
     -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"
 }`
 
-/** Copies the package to the host, and returns its version. Throws CliError unless it fits there. */
+/** Copies the package to the host, and returns its version. Throws CliError unless it suits the host. */
 export async function uploadPackage(server: Server, facts: Facts, content: Buffer): Promise<string> {
   const script = `
     cat >${uploaded}
@@ -60,7 +63,7 @@ export async function installRequirements(server: Server, { hasDocker, hasDocker
   await server.change("install packages", script, ["iproute2", "nftables", "conntrack", "rsync"])
 }
 
-/** The package restarts a daemon that runs, unless the host's policy-rc.d forbids that. */
+/** Installs the uploaded package. The package restarts a running daemon, unless the host's policy-rc.d forbids that. */
 export async function installPackage(server: Server, { restarts }: { readonly restarts: boolean }): Promise<void> {
   const script = `${apt}
     invocation() { systemctl show --property InvocationID drydock; }

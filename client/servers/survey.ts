@@ -28,9 +28,11 @@ async function ask(server: SavedServer): Promise<Answer> {
   }
 }
 
-/** Only a manager can be locked. */
+/** Whether an answer is from a manager. Only a manager can be locked. */
 export const isFromManager = ({ state }: Answer): boolean => state === "manager" || state === "locked"
 
-/** Whether it is also still the node that was saved. A locked one does not say, so it counts. */
+/**
+ * Whether an answer is from a manager that is still the saved node. A locked one does not report its ID, so it counts.
+ */
 export const isFromOwnManager = (answer: Answer): boolean =>
   answer.state === "manager" ? answer.nodeId === answer.server.nodeId : answer.state === "locked"

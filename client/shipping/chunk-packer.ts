@@ -4,13 +4,16 @@ import { limits } from "../../core/limits.ts"
 import { freeBuffer } from "../../core/platform/buffers.ts"
 import type { OnChunk } from "./describe.ts"
 
-/** Node has four threads for zlib. */
+/** How many chunks are compressed at once. Node has four threads for zlib. */
 const parallel_max = 4
 const sample_bytes = 4_096
-/** A second compression often takes a few percent off a gzip file, which is not worth its time. */
+/**
+ * A chunk is compressed only if that shrinks it below this share. A second compression often takes a few percent off a
+ * gzip file, which is not worth the time.
+ */
 const packedShare_max = 0.9
 
-/** Takes a gzipped chunk. `size` is that of its content. */
+/** Stores a gzipped chunk. `size` is the size of its content. */
 type Store = (hash: string, packed: Uint8Array, size: number) => Promise<unknown>
 
 /** Compresses chunks and stores them, a few at a time. */
@@ -22,7 +25,7 @@ export class ChunkPacker {
     this.#usesThreads = usesThreads
   }
 
-  /** Stores the chunks that `read` hands out. */
+  /** Compresses and stores the chunks that `read` produces. */
   async packAll(read: (onChunk: OnChunk) => Promise<void>, store: Store): Promise<void> {
     const storing = new Set<Promise<unknown>>()
     const failures: Array<unknown> = []
@@ -43,7 +46,7 @@ export class ChunkPacker {
   async #packAndStore(hash: string, content: Uint8Array, store: Store): Promise<void> {
     const packed = await this.#pack(content)
     await store(hash, packed, content.length)
-    // A simulated manager may keep the very bytes.
+    // A simulated manager may keep this same buffer.
     if (this.#usesThreads) freeBuffer(packed)
   }
 
@@ -61,7 +64,10 @@ export class ChunkPacker {
   }
 }
 
-/** Data that is compressed already is the slowest to deflate, and gains little. Samples from all over the chunk tell. */
+/**
+ * Whether a chunk is worth compressing, judged by samples from all over it. Data that is already compressed is the
+ * slowest to deflate, and gains little.
+ */
 function isCompressible(content: Uint8Array): boolean {
   const starts = Array.from({ length: 8 }, (_, at) => (at * limits.chunkBytes) / 8)
   const sample = Buffer.concat(starts.map((start) => content.subarray(start, start + sample_bytes)))

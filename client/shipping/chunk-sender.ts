@@ -7,14 +7,14 @@ import type { OnChunk } from "./describe.ts"
 
 export interface SenderOptions {
   readonly manager: Engine
-  /** Compresses chunks in other threads. They end in any order, so a simulation would not repeat. */
+  /** Compress chunks in other threads. Those finish in any order, so a simulation would not be repeatable. */
   readonly usesThreads?: boolean
   readonly signal?: AbortSignal
 }
 
 /** Uploads chunks, and counts them. */
 export class ChunkSender {
-  /** Before compression. In a dry run, what would be sent. */
+  /** The bytes sent, before compression. In a dry run, the bytes that would be sent. */
   bytesSent = 0
   /** The chunks that a dry run has counted. */
   readonly assumed = new Set<string>()
@@ -32,7 +32,7 @@ export class ChunkSender {
     return this.#options.manager.post("/drydock/images/announce", { ...this.#request, body: image })
   }
 
-  /** Returns the batch's name. */
+  /** Announces a batch of chunks, and returns its name. */
   async announceBatch(repository: string, chunks: ReadonlyArray<string>): Promise<string> {
     const batch = batchOf(repository, chunks)
     await this.announce(batch)
@@ -44,7 +44,7 @@ export class ChunkSender {
     return (await getUploadStatus(this.#options.manager, { ...this.#request, body: { Name: "", Chunks } })).Missing
   }
 
-  /** Sends the chunks that `read` hands out, which belong to an announced image. */
+  /** Sends the chunks that `read` produces, which belong to an announced image. */
   send(image: string, read: (onChunk: OnChunk) => Promise<void>, onSent?: () => void): Promise<void> {
     return this.#packer.packAll(read, async (hash, body, size) => {
       await this.#options.manager.put(`/drydock/images/chunks/${hash}`, { ...this.#request, query: { image }, body })
@@ -53,7 +53,7 @@ export class ChunkSender {
     })
   }
 
-  /** Sends chunks that belong to no image yet, as far as the manager lacks them. */
+  /** Sends chunks that belong to no image yet, except those that the manager already has. */
   async sendBatch(
     repository: string,
     chunks: ReadonlyArray<string>,
@@ -68,7 +68,7 @@ export class ChunkSender {
     await this.send(name, handOut, onSent)
   }
 
-  /** For a dry run: so many bytes would bring these chunks to the manager. */
+  /** For a dry run: counts these chunks as sent, with `bytes` in total. */
   assumeSent(chunks: ReadonlyArray<string>, bytes: number): void {
     for (const hash of chunks) this.assumed.add(hash)
     this.bytesSent += bytes

@@ -6,18 +6,18 @@ import type { Engine } from "../engine-client.ts"
 import { ByteReader, joined } from "./tar-stream.ts"
 
 const silence_ms_max = 30_000
-/** HTTP/2's default of 64 KiB would make a remote builder wait for each round trip. */
+/** The flow-control window. With HTTP/2's default of 64 KiB, a remote builder would wait for each round trip. */
 const window_bytes = 4 * 2 ** 20
-/** A gRPC message follows a flag for compression and its length. */
+/** The size of a gRPC message's prefix: a flag for compression, and the length. */
 const prefix_bytes = 5
 /** The fields of ReadContentRequest and ReadContentResponse (containerd api/services/content/v1/content.proto). */
 const fields = { digest: 1, data: 2 }
 
 export const absentBlob = /^gRPC status 5:/
-/** An engine or a proxy without the service, and a blob that BuildKit lacks. */
+/** The expected errors: an engine or a proxy without the service, and a blob that BuildKit lacks. */
 export const noContent: ReadonlyArray<Expected> = [400, 403, 404, 501, /^gRPC status 12:/, absentBlob]
 
-/** Undefined if the store cannot be opened. */
+/** Calls `use` with the engine's content store. Returns undefined if the store cannot be opened. */
 export async function withContentStore<A>(
   engine: Engine,
   signal: AbortSignal | undefined,
@@ -46,7 +46,7 @@ export class ContentStore {
     })
   }
 
-  /** It is open until the signal is aborted. */
+  /** Opens the store, which stays open until the signal is aborted. */
   static async open(engine: Engine, signal: AbortSignal): Promise<ContentStore> {
     const socket = await engine.hijack("/grpc", { headers: { Upgrade: "h2c" }, signal })
     const settings = { initialWindowSize: window_bytes }
@@ -58,7 +58,7 @@ export class ContentStore {
     return new ContentStore(session)
   }
 
-  /** A small blob, checked against its digest. */
+  /** Reads a small blob, and checks it against its digest. */
   async whole(digest: string): Promise<Buffer> {
     const content = await joined(this.read(digest))
     if (`sha256:${hashOf(content)}` !== digest) throw new Error(`the content of ${digest} has another digest`)

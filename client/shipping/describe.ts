@@ -6,7 +6,7 @@ import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import { hasPieces, type OnPiece, readPieces } from "./patches/pieces.ts"
 import { type Bytes, joined, observed, tarEntries } from "./tar-stream.ts"
 
-/** Gets each chunk. Its bytes are overwritten once this has finished. */
+/** Is called with each chunk. Its bytes are overwritten once the call has finished. */
 export type OnChunk = (hash: string, content: Uint8Array) => void | Promise<void>
 
 /** Cuts a stream into chunks. */
@@ -54,7 +54,7 @@ export async function describePart(source: Bytes, onChunk: OnChunk): Promise<Ima
   return chunker.end()
 }
 
-/** Reads the uncompressed tar archive of a layer once. */
+/** Describes a layer by reading its uncompressed tar archive once. */
 export async function describeLayer(source: Bytes, onChunk: OnChunk, onPiece?: OnPiece): Promise<ShippedLayer> {
   const chunker = new Chunker(onChunk)
   const Fingerprint = await layerFingerprint(
@@ -95,7 +95,8 @@ async function layerFingerprint(archive: Bytes, onPiece: OnPiece | undefined): P
       hash.update(withoutTimes(await joined(read())))
       continue
     }
-    // The modification time and the checksum. GNU tar has two more times where POSIX has the start of a long name.
+    // Clear the modification time and the checksum. GNU tar has two more times where POSIX has the start of a long
+    // name.
     header.fill(0, 136, 156)
     if (header.toString("latin1", 257, 263) === "ustar ") header.fill(0, 345, 369)
     hash.update(header)
@@ -105,7 +106,7 @@ async function layerFingerprint(archive: Bytes, onPiece: OnPiece | undefined): P
   return hash.digest("hex")
 }
 
-/** The records of a PAX header are "LENGTH KEY=VALUE\n", where the value may be binary. */
+/** A PAX header without its times. Its records are "LENGTH KEY=VALUE" and a line feed, and a value may be binary. */
 function withoutTimes(records: Buffer): Buffer {
   const kept: Array<Buffer> = []
   for (let at = 0; at < records.length; ) {
@@ -126,7 +127,7 @@ export interface ImageConfig {
   readonly rootfs: { readonly type: string; readonly diff_ids?: ReadonlyArray<string> | null }
 }
 
-/** Equal for two builds that differ only in times and history. */
+/** A hash that is equal for two builds that differ only in times and history. */
 export function imageFingerprint(image: ImageConfig, layers: ReadonlyArray<ShippedLayer>): string {
   // The classic builder writes the parent's ID here, which depends on its time.
   const { Image: _, ...settings } = image.config ?? {}

@@ -9,7 +9,10 @@ interface EarlyUploadOptions {
   readonly sender: ChunkSender
 }
 
-/** The first batch is small, so that the link has work at once. Each later one waits for twice as many, up to a full one. */
+/**
+ * The size of the first batch, which is small so that the upload starts at once. Each later batch waits for twice as
+ * many chunks, up to a full batch.
+ */
 const firstBatch_chunks = 4
 
 /** Uploads batches from the spool while the image is still being read. Reading never waits for it. */
@@ -25,7 +28,7 @@ export class EarlyUpload {
     this.#options = options
   }
 
-  /** The spool has got this chunk. */
+  /** Queues a chunk that has been added to the spool. */
   add(hash: string): void {
     this.#waiting.push(hash)
     if (this.#hasWork) this.#running ??= this.#run()

@@ -24,7 +24,7 @@ import {
 import type { Spool } from "./spool.ts"
 import { joined } from "./tar-stream.ts"
 
-/** What a patch of a layer needs. It is noted during the first reading, so that nothing is hashed twice. */
+/** What a patch of a layer needs. It is recorded while the layer is first read, so that nothing is hashed twice. */
 export interface PatchNotes {
   readonly pieces: Array<Piece>
   /** The plain archive, if the layer is a gzip file. */
@@ -35,9 +35,9 @@ export interface PatchNotes {
 export interface LocalImage {
   readonly image: ShippedImage
   readonly platform: ImagePlatform
-  /** Hands out each of these chunks once. */
+  /** Calls `onChunk` once with each of these chunks. */
   readonly read: (hashes: ReadonlyArray<string>, onChunk: OnChunk) => Promise<void>
-  /** By the digest of each layer that was read with `takesNotes`. */
+  /** The notes of each layer that was read with `takesNotes`, by its digest. */
   readonly notes: ReadonlyMap<string, PatchNotes>
   /** The same image, with plain archives in place of some gzip files. */
   readonly withLayers: (layers: ReadonlyArray<ShippedLayer>) => LocalImage
@@ -50,7 +50,7 @@ interface Origin extends Pick<ReadOptions, "spool" | "readAgain"> {
 
 const rebuild = "remove it, and build it again with 'docker build --pull'"
 
-/** Containerd's store can save an image without its layers, and report no error. */
+/** The error for an image without all its layers. Containerd's store can save such an image, and report no error. */
 const incomplete = (): CliError => new CliError(`the engine saved the image without all its layers: ${rebuild}`)
 
 /** An image that has been described already. It is read only if chunks are missing. */
@@ -76,11 +76,13 @@ export interface ReadOptions {
    * that the source can supply any chunk that is missing, or if the source has no file for the layer at all.
    */
   readonly compressed?: ReadonlyArray<ShippedLayer> | undefined
-  /** Gets the new chunks. Those that it does not keep are read again for the upload. */
+  /** Receives the new chunks. Those that it does not keep are read again for the upload. */
   readonly spool?: Spool | undefined
-  /** Tried before the source. Returns the config if it has found all layers that were lacking. */
+  /**
+   * Reads only the new layers, and is tried before the source. Returns the config if it has found all missing layers.
+   */
   readonly readNew?: ((sink: LayerSink) => Promise<Buffer | undefined>) | undefined
-  /** Tried last for chunks that the upload needs: reads layers that the source leaves out. */
+  /** Reads layers that the source leaves out. It is the last resort for chunks that the upload needs. */
   readonly readAgain?: ((sink: LayerSink) => Promise<unknown>) | undefined
   readonly listing?: FileListing | undefined
   readonly takesNotes?: boolean
@@ -122,7 +124,7 @@ export async function readImage(
     add: async (part) => {
       const candidates = [...layers.values(), ...(compressed ?? [])]
       const layer = candidates.find((candidate) => describes(candidate, part)) ?? (await describe(part))
-      // The cluster may have it as a plain archive. That one stays, and learns the path.
+      // The cluster may have the layer as a plain archive. That archive is kept, and gets the path as `SavedAs`.
       const plain = known.find(({ Digest }) => Digest === layer.DiffID)
       layers.set(diffIdOf(layer), plain ? { ...plain, SavedAs: blobPath(layer) } : layer)
     },
@@ -174,7 +176,7 @@ const isFileOf = (layer: ShippedLayer, { savedAs }: SourceLayer): boolean => blo
 const describes = (layer: ShippedLayer, part: SourceLayer): boolean =>
   isFileOf(layer, part) || (part.savedAs !== undefined && part.savedAs === layer.SavedAs)
 
-/** Returns the config. */
+/** Passes all layers of the source to the sink, and returns the config. */
 async function readAll(source: ImageSource, sink: LayerSink): Promise<Buffer> {
   let config: Buffer | undefined
   for await (const part of source()) {

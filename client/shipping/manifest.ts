@@ -17,7 +17,10 @@ interface Manifest {
   readonly layers?: ReadonlyArray<Descriptor> | null
 }
 
-/** The image of this platform, with these layers if they are given. An index also lists attestations, and the images of other platforms. */
+/**
+ * Finds the config and the layers of the image for this platform, and with these diff IDs if they are given. An index
+ * also lists attestations, and the images of other platforms.
+ */
 export async function findManifest(
   store: ContentStore,
   image: Pick<api.InspectedImage, "Os" | "Architecture" | "RootFS">,

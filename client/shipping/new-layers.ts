@@ -15,20 +15,28 @@ import { unzstdStream } from "./zstd.ts"
 export interface EngineImage {
   readonly engine: Engine
   readonly image: api.InspectedImage
-  /** Those of its layers that the cluster has. */
+  /** The image's layers that the cluster has. */
   readonly known: ReadonlyArray<ShippedLayer>
   /** Whether the engine runs on this host. */
   readonly isLocal: boolean
   readonly signal: AbortSignal | undefined
 }
 
-/** A push compresses up to five layers at once, each slower than a save. It pays only if this little of an image is new. */
+/**
+ * The largest new share of an image for which a push is faster than a save. A push compresses up to five layers at
+ * once, each more slowly than a save.
+ */
 const pushedShare_max = 0.1
 
-/** The last is from an engine with a loopback of its own. */
+/**
+ * The errors of engines that cannot supply single layers. The last is from an engine with its own loopback interface.
+ */
 const unsupported: ReadonlyArray<Expected> = [...noContent, /connection refused/]
 
-/** Gives the sink the layers that it lacks, and returns the image's config. Undefined: the image has to be saved. */
+/**
+ * Gives the sink the layers that it lacks, and returns the image's config. Undefined means that the image has to be
+ * saved.
+ */
 export async function readNewLayers(from: EngineImage, sink: LayerSink): Promise<Buffer | undefined> {
   const ended = new AbortController()
   const signal = from.signal ? AbortSignal.any([from.signal, ended.signal]) : ended.signal
@@ -69,11 +77,14 @@ async function fromContainerd(from: EngineImage, sink: LayerSink, signal: AbortS
   return image.RootFS?.Layers?.some(sink.lacks) ? undefined : found.config
 }
 
-/** Gives the sink those layers of the image that an export leaves out, as far as other images have them. */
+/** Gives the sink the layers that an export of the image leaves out, if other images have them. */
 export const readBorrowedLayers = (from: EngineImage, sink: LayerSink): Promise<unknown> =>
   withContentStore(from.engine, from.signal, (store) => borrowLayers(from, store, sink))
 
-/** Containerd's store pulls no blob for a layer that it has unpacked already. Another image then has a blob of it. */
+/**
+ * Reads missing layers from other images. Containerd's store pulls no blob for a layer that it has already unpacked,
+ * and another image then has that blob.
+ */
 async function borrowLayers({ engine, image }: EngineImage, store: ContentStore, sink: LayerSink): Promise<void> {
   const diffIds = image.RootFS?.Layers ?? []
   const lacks = (diffId: string): boolean => diffIds.includes(diffId) && sink.lacks(diffId)
@@ -91,7 +102,7 @@ async function borrowLayers({ engine, image }: EngineImage, store: ContentStore,
   }
 }
 
-/** Skips the blobs that the store does not have. */
+/** Gives the sink the blobs that it lacks, and skips those that the store does not have. */
 async function readBlobs(
   store: ContentStore,
   { RootFS }: api.InspectedImage,

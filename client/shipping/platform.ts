@@ -8,13 +8,13 @@ import type { ImageConfig } from "./describe.ts"
 import { findManifest } from "./manifest.ts"
 
 export interface PlatformImage extends api.InspectedImage {
-  /** Selects it among the images with this ID, if it is not the engine's default. */
+  /** The query that selects this platform among the images with this ID, if it is not the engine's default. */
   readonly selector?: Query
 }
 
 /**
- * Containerd's store keeps several platforms under one name, and describes the engine's own unless it is asked for
- * another. If the image lacks `platform`, this returns the one that it has.
+ * Inspects an image for a platform. Containerd's store keeps several platforms under one name, and describes the
+ * engine's own unless it is asked for another. If the image lacks `platform`, this returns the one that it has.
  */
 export async function inspectForPlatform(
   engine: Engine,
@@ -47,7 +47,10 @@ async function selectPlatform(
   }
 }
 
-/** Before Docker 29.1.2, containerd's store shows no config for an image that lacks the blob of a layer. */
+/**
+ * Adds the config from the content store. Before Docker 29.1.2, containerd's store shows no config for an image that
+ * lacks the blob of a layer.
+ */
 async function withHiddenConfig(
   engine: Engine,
   image: api.InspectedImage,

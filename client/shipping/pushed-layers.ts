@@ -11,7 +11,7 @@ import type { Engine } from "../engine-client.ts"
 import { progressOf } from "../stream.ts"
 import type { LayerSink } from "./source.ts"
 
-/** Has an engine on this host push an image to this process, until no layer is lacking. The image must have a tag. */
+/** Makes an engine on this host push an image to this process, until no layer is missing. The image must have a tag. */
 export async function readPushedLayers(
   engine: Engine,
   { Id, RootFS }: api.InspectedImage,
@@ -52,13 +52,16 @@ export async function readPushedLayers(
   }
 }
 
-/** The uploads of the distribution API, for a registry that keeps nothing. */
+/** A request handler for the uploads of the distribution API, as a registry that stores nothing. */
 function registryFor(
   repository: string,
   receive: (upload: IncomingMessage) => Promise<void>,
 ): (request: IncomingMessage, response: ServerResponse) => Promise<void> {
   const blobs = `/v2/${repository}/blobs/`
-  /** The engine asks for each blob that it has uploaded. Sizes would matter only for the manifest, which never comes. */
+  /**
+   * The blobs received. The engine asks for each after its upload. Sizes would matter only for the manifest, which
+   * never comes.
+   */
   const received = new Set<string>()
 
   return async (request, response) => {

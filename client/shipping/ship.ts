@@ -28,9 +28,9 @@ export interface ShipOptions extends UploadOptions {
   readonly name: string
   /** Whether the engine that has the image runs on this host. */
   readonly isLocal?: boolean
-  /** Asked only if a patch is possible. On a fast link, it would only cost time. */
+  /** Whether the link is so fast that a patch would only cost time. It is called only if a patch is possible. */
   readonly isLinkFast?: () => Promise<boolean>
-  /** Those that were fetched during the build. */
+  /** The indexes that were fetched during the build. */
   readonly indexes?: BaseIndexes
 }
 
@@ -38,9 +38,9 @@ export interface Shipped {
   /** drydock.invalid/STACK/NAME:DIGEST */
   readonly image: string
   readonly platform: ImagePlatform
-  /** Before the compression of chunks. In a dry run, what would be sent. */
+  /** The bytes sent, before the compression of chunks. In a dry run, the bytes that would be sent. */
   readonly bytesSent: number
-  /** The cluster has kept an image that differs at most in its times, and `image` is that one. */
+  /** Whether the cluster already had an image that differs at most in its times. `image` is then that one. */
   readonly isUnchanged: boolean
 }
 
@@ -59,7 +59,7 @@ export async function shipImage(
   reference: string,
   options: ShipOptions & { readonly platform?: Platform },
 ): Promise<Shipped> {
-  // By its ID, because another build may move the tag between two readings.
+  // The image is read by its ID, because another build may move the tag between two reads.
   const inspected = await inspectForPlatform(source, reference, options.platform, options.signal)
   return ship(() => savedImage(source, inspected.Id, options.signal, inspected.selector), options, {
     engine: source,
@@ -67,7 +67,7 @@ export async function shipImage(
   })
 }
 
-/** The same for an image whose only layer is this tar archive. */
+/** Like `shipImage`, for an image whose only layer is this tar archive. */
 export function shipFiles(
   tar: Uint8Array,
   options: ShipOptions & { readonly platform?: ImagePlatform },

@@ -6,10 +6,15 @@ import type { ImageConfig } from "./describe.ts"
 import { type Bytes, joined, prepended, tarEntries } from "./tar-stream.ts"
 import { isZstd, unzstdStream } from "./zstd.ts"
 
-/** `savedAs`: a path that is derived from its content. A layer need not be read. */
+/**
+ * A layer as the source provides it. `savedAs` is a path that is derived from its content. A layer may be left unread.
+ */
 export type SourceLayer =
   | { readonly type: "layer"; readonly content: Bytes; readonly savedAs?: string }
-  /** A file of the engine's store, which is the same at each reading. Not zstd, which some engines cannot load. */
+  /**
+   * A gzip file of the engine's store, which is the same each time it is read. zstd is not kept, because some engines
+   * cannot load it.
+   */
   | { readonly type: "gzip"; readonly content: AsyncIterable<Uint8Array>; readonly savedAs: string }
 
 export type SourcePart = SourceLayer | { readonly type: "config"; readonly content: Bytes }
@@ -48,7 +53,7 @@ export function filesImage(tar: Uint8Array, { OS, Architecture, Variant }: Image
   ]
 }
 
-/** Larger JSON files are attestations. */
+/** The largest JSON file that is read. Larger ones are attestations. */
 const json_bytes_max = 4 * 2 ** 20
 
 /** The parts of `docker save`. Its manifest comes last, so files are told apart by their first bytes. */

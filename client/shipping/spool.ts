@@ -6,7 +6,10 @@ import { limits } from "../../core/limits.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
 
 const memory_bytes_max = 8 * 2 ** 20
-/** Other programs need the temporary folder too, and a manager may have its log on the same disk. */
+/**
+ * The free space that the spool leaves. Other programs need the temporary folder too, and a manager may have its log on
+ * the same disk.
+ */
 const free_bytes_min = 2 * 2 ** 30
 
 /** Keeps an image's new chunks until they are uploaded: a few in memory, and the rest in a file, while there is room. */
@@ -22,7 +25,7 @@ export class Spool {
     return this.#inMemory.has(hash) || this.#inFile.has(hash)
   }
 
-  /** Returns whether the chunk is new, and was kept. */
+  /** Adds a chunk. Returns whether it is new and was kept. */
   add(hash: string, content: Uint8Array): boolean {
     if (this.#isFull || this.has(hash)) return false
     if (this.#memory_bytes + content.length <= memory_bytes_max) {
@@ -47,7 +50,7 @@ export class Spool {
     }
   }
 
-  /** Those of these chunks that it has. A chunk's bytes are overwritten by the next. */
+  /** Yields those of these chunks that the spool has. A chunk's bytes are overwritten by the next. */
   *read(hashes: Iterable<string>): Generator<readonly [hash: string, content: Uint8Array]> {
     const buffer = Buffer.allocUnsafe(limits.chunkBytes)
     for (const hash of hashes) {
@@ -58,7 +61,7 @@ export class Spool {
     }
   }
 
-  /** The same for a reader that reads ahead. */
+  /** Like `read`, but yields copies, for a reader that reads ahead. */
   async *stream(hashes: Iterable<string>): AsyncGenerator<Uint8Array> {
     for (const [, content] of this.read(hashes)) {
       yield Buffer.from(content)
@@ -73,7 +76,7 @@ export class Spool {
   }
 }
 
-/** Nothing is left of it, even if the process is killed. */
+/** Opens a temporary file without a name, so that nothing is left even if the process is killed. */
 function openUnnamedFile(): number {
   const path = join(tmpdir(), `drydock-layers-${randomUUID()}`)
   const file = openSync(path, "wx+", 0o600)

@@ -59,7 +59,7 @@ export interface TarEntry {
   readonly name: string
   readonly type: string
   readonly size: number
-  /** Of its content in the archive. */
+  /** The offset of its content in the archive. */
   readonly position: number
   /** The next bytes of its content; by default, all that are left. What is not read is skipped. */
   readonly read: (length?: number) => AsyncIterable<Uint8Array>

@@ -10,7 +10,7 @@ import type { ChunkSender, SenderOptions } from "./chunk-sender.ts"
 import type { OnChunk } from "./describe.ts"
 import type { LocalImage } from "./local-image.ts"
 
-/** Bytes are counted before compression. A total of 0 is unknown. */
+/** The progress of an upload. Bytes are counted before compression. A total of 0 means that it is unknown. */
 export interface ShipProgress {
   readonly phase: "save" | "upload" | "replicate"
   readonly bytes: number
@@ -27,7 +27,7 @@ const attempts_max = 8
 const retry_ms = 500
 /** The upload is announced again after so many chunks or polls, so that a slow one is not cleaned up. */
 const announceEvery = 100
-/** A poll takes a second. Managers get this long to copy an image, and two more seconds for each chunk. */
+/** How many polls, of a second each, the managers get to copy an image. They get two more for each chunk. */
 const polls_min = 120
 
 /** Repeats an action after an election or a lost manager. A client with failover then uses the next manager. */
@@ -44,7 +44,7 @@ export async function retrying<A>(signal: AbortSignal | undefined, act: () => Pr
   }
 }
 
-/** Brings images onto a majority of the managers, with the chunks of one local image. */
+/** Stores images on a majority of the managers, using the chunks of one local image. */
 export class Upload {
   readonly #sender: ChunkSender
   readonly #local: LocalImage
@@ -63,7 +63,9 @@ export class Upload {
         this.#sizes.set(hash, Math.min(limits.chunkBytes, Size - at * limits.chunkBytes))
   }
 
-  /** False: the image lacks chunks that the local one does not have. */
+  /**
+   * Uploads what the managers lack of an image. Returns false if it lacks chunks that the local image does not have.
+   */
   complete(image: ShippedImage): Promise<boolean> {
     return retrying(this.#options.signal, () => this.#complete(image))
   }

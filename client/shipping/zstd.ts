@@ -14,7 +14,7 @@ export async function* unzstdStream(source: Bytes): AsyncGenerator<Uint8Array> {
 
   // The decoder cannot wait for input. Each of its steps takes at most one piece, so it runs only while one is ready.
   const ready: Array<Uint8Array> = []
-  // It does not report invalid data, but stops advancing. A valid step without output uses up at least a byte.
+  // The decoder does not report invalid data, but stops advancing. A valid step without output uses up at least a byte.
   let emptyStepsLeft = 0
   function* input(): Generator<Uint8Array> {
     for (let piece = ready.shift(); piece; piece = ready.shift()) {

@@ -15,12 +15,15 @@ declare module "http" {
 type Dialer = Pick<SshHost, "dial" | "canShareLogin">
 
 const turns_max = 4
-/** A request without a response may be waiting for a later one, as `wait` does for `start`. */
+/**
+ * How long a request holds its turn without a response. It may be waiting for a later request, as `wait` does for
+ * `start`.
+ */
 const turn_ms_max = 5_000
 /** A response that takes longer counts as a stream, and keeps its connection. */
 const body_ms_max = 200
 
-/** Keeps connections between requests. Idle ones do not keep the command from ending. */
+/** An HTTP agent over ssh that keeps connections between requests. Idle ones do not keep the command from ending. */
 export class SshAgent extends Agent {
   readonly #host: Dialer
   readonly #socket: string | undefined
@@ -46,7 +49,7 @@ export class SshAgent extends Agent {
     else void this.#addInTurn(request, options)
   }
 
-  /** Where each connection is a login, a burst of requests takes turns on a few. */
+  /** Queues a request if each connection needs a login, so that a burst of requests shares a few connections. */
   async #addInTurn(request: ClientRequest, options: RequestOptions): Promise<void> {
     while (this.#turns.size >= turns_max && !request.destroyed) await Promise.race(this.#turns)
     if (request.destroyed) return request.onSocket(undefined, new Error("the request was aborted"))

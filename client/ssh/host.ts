@@ -10,9 +10,14 @@ import { errorOf, exitOf, timeouts } from "./process.ts"
 import { type Channel, SshStream } from "./stream.ts"
 import { findUsersMaster } from "./users-master.ts"
 
-/** Below sshd's default MaxSessions of 10, which also counts those that are closing. */
+/**
+ * The most sessions of a login. It is below sshd's default MaxSessions of 10, which also counts those that are closing.
+ */
 const sessions_max = 8
-/** Below sshd's default MaxStartups of 10: ssh logs in for each command that cannot share a connection. */
+/**
+ * The most commands that start at once. It is below sshd's default MaxStartups of 10: ssh logs in for each command that
+ * cannot share a connection.
+ */
 const starting_max = 8
 /** A command without output counts as started after this time. */
 const start_ms_max = 10_000
@@ -44,12 +49,15 @@ export class SshHost {
     this.#destination = destination
   }
 
-  /** If not, as with OpenSSH for Windows, each stream logs in. */
+  /** Whether streams can share a login. If not, as with OpenSSH for Windows, each stream logs in. */
   get canShareLogin(): boolean {
     return this.#canShareLogin
   }
 
-  /** A command's standard input and output. Unless it exits with 0, the stream fails with its standard error. */
+  /**
+   * Runs a command, and returns its standard input and output. Unless it exits with 0, the stream fails with its
+   * standard error.
+   */
   run(command: ReadonlyArray<string>): SshStream {
     return new SshStream(() => this.#openSession(command))
   }
@@ -61,7 +69,7 @@ export class SshHost {
     return new SshStream(async () => (await this.#openForward(socket)) ?? this.#openSession(command))
   }
 
-  /** A forwarded connection needs no process, and does not count towards MaxSessions. */
+  /** Connects through a forwarded socket, which needs no process and does not count towards MaxSessions. */
   async #openForward(remote: string): Promise<Channel | undefined> {
     // ssh -L interprets other characters.
     if (!/^[\w./@-]+$/.test(remote)) return undefined
@@ -109,7 +117,9 @@ export class SshHost {
     }
   }
 
-  /** A login with room for so many more sessions. Undefined: each ssh connects as the user has configured it. */
+  /**
+   * A login with room for this many more sessions. If it is undefined, each ssh connects as the user has configured it.
+   */
   async #reserve(sessions: number): Promise<Login | undefined> {
     if (!this.#canShareLogin) return undefined
     this.#searched ??= this.#addUsersMaster()

@@ -6,8 +6,8 @@ import { connect } from "../../nodes/engine/client/client.ts"
 import { type Exit, errorOf, exitOf, sshFailed, timeouts } from "./process.ts"
 
 /**
- * Runs ssh until standard input closes, so that not even SIGKILL leaves a login behind. It ignores Ctrl-C, after which
- * a command still needs the connection to clean up.
+ * A script that runs ssh until standard input closes, so that not even SIGKILL leaves a login behind. It ignores
+ * Ctrl-C, after which a command still needs the connection to clean up.
  */
 const supervisor = `folder=$1; shift; trap '' INT; exec 3<&0
 (trap '' HUP TERM; read -r line <&3; kill $$; command -p rm -rf "$folder") >/dev/null 2>&1 &
@@ -17,7 +17,7 @@ const poll_ms = 10
 
 /** One login that many streams share: OpenSSH's ControlMaster. It does not keep this process alive. */
 export interface Login {
-  /** With these, ssh uses it. */
+  /** The options with which ssh uses this login. */
   readonly options: ReadonlyArray<string>
   /** Resolves after the login, or to false if this ssh cannot share one. Rejects if the login fails. */
   readonly ready: Promise<boolean>
@@ -42,7 +42,7 @@ export class Master implements Login {
   readonly #forwards = new Map<string, Promise<string | undefined>>()
   #exit: Exit | undefined
 
-  /** It removes `folder` when it exits. */
+  /** `folder` holds the sockets, and is removed when ssh exits. */
   constructor(destination: ReadonlyArray<string>, folder: string) {
     this.controlPath = join(folder, "ssh")
     this.options = ["-o", "ControlMaster=no", "-o", "ClearAllForwardings=yes", "-S", this.controlPath]
@@ -64,7 +64,7 @@ export class Master implements Login {
 
   async failure(): Promise<Error | undefined> {
     if (!this.isLost && existsSync(this.controlPath)) return undefined
-    // If it does not exit, something has only cleaned the temporary folder.
+    // If ssh does not exit, something has only cleaned the temporary folder.
     const exit = await Promise.race([this.#exited, delay(2_000, undefined, { ref: false })])
     // Earlier lines are banners, and errors of single streams.
     return exit && errorOf({ ...exit, message: exit.message.split("\n").at(-1) ?? "" })
@@ -95,7 +95,7 @@ export class Master implements Login {
   }
 }
 
-/** sshd refuses a forward only when it is used. */
+/** Whether a forwarded socket works. sshd refuses a forward only when it is used. */
 function responds(socketPath: string): Promise<boolean> {
   const socket = connect({ socketPath }).unref()
   socket.write("GET /_ping HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")

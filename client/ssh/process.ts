@@ -5,7 +5,7 @@ import { disconnected, reporting } from "../../core/unexpected.ts"
 export const keepAlive_s = 15
 export const keepAlivesMissed_max = 2
 
-/** With these, ssh exits after 45 seconds of silence. */
+/** The options with which ssh exits after 45 seconds of silence. */
 export const timeouts: ReadonlyArray<string> = [
   ...["-o", "ConnectTimeout=30"],
   ...["-o", `ServerAliveInterval=${keepAlive_s}`],
@@ -21,7 +21,9 @@ export interface Exit {
   readonly message: string
 }
 
-/** A ProxyCommand may outlive ssh, and hold its standard error open. */
+/**
+ * How long to wait for output after ssh has exited. A ProxyCommand may outlive ssh, and hold its standard error open.
+ */
 const lastOutput_ms = 1_000
 
 /** Waits for ssh to exit, without keeping this process alive. */

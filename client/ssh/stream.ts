@@ -4,7 +4,7 @@ import { Duplex, type Readable, type Writable } from "node:stream"
 export interface Channel {
   readonly input: Writable
   readonly output: Readable
-  /** Called when the output has ended: the reason, unless that is its regular end. */
+  /** The reason why the output has ended, or undefined if it ended normally. */
   failure(): Promise<Error | undefined>
   close(): void
 }
@@ -12,7 +12,7 @@ export interface Channel {
 /** A channel as a socket. It can be written to and destroyed while ssh still logs in. */
 export class SshStream extends Duplex {
   readonly #channel: Promise<Channel | undefined>
-  /** Logins are shared, so only the streams in use keep this process alive. */
+  /** A timer that keeps this process alive while the stream is in use. Logins are shared, so they do not. */
   readonly #keepAlive = setInterval(() => {}, 2 ** 30)
 
   constructor(open: () => Promise<Channel>) {
@@ -26,7 +26,7 @@ export class SshStream extends Duplex {
   #attach(channel: Channel): Channel {
     const { output } = channel
     const finish = async (broken?: Error): Promise<void> => {
-      // Nobody reads the end of an idle one, and the next request would wait on it for ever.
+      // Nobody reads the end of an idle stream, and the next request would wait on it for ever.
       if (!this.#keepAlive.hasRef()) return void this.destroy()
       const error = (await channel.failure()) ?? broken
       if (error || !this.#keepAlive.hasRef()) return void this.destroy(error)
@@ -50,7 +50,7 @@ export class SshStream extends Duplex {
     void this.#channel.then((channel) => channel?.output.resume())
   }
 
-  // The channel's failure says more than a broken pipe.
+  // Errors of a write are ignored: the channel's failure says more than a broken pipe.
   override _write(chunk: Buffer, _: string, done: () => void): void {
     void this.#channel.then((channel) => this.destroyed || channel?.input.write(chunk, () => done()))
   }

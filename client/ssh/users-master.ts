@@ -20,7 +20,10 @@ export async function findUsersMaster(destination: ReadonlyArray<string>): Promi
   return (await check()).code === 0 ? new UsersMaster(destination) : undefined
 }
 
-/** It may have no keepalives, and ssh cannot add them later. So this runs `true` over it now and then. */
+/**
+ * The user's own ControlMaster. It may have no keepalives, and ssh cannot add them later, so this runs `true` over it
+ * now and then.
+ */
 export class UsersMaster implements Login {
   readonly options = ["-o", "ControlMaster=no"]
   readonly ready = Promise.resolve(true)
@@ -41,7 +44,7 @@ export class UsersMaster implements Login {
     return this.#error
   }
 
-  /** A forward would outlive this process. */
+  /** Never forwards a socket, because the forward would outlive this process. */
   async forward(): Promise<undefined> {
     return undefined
   }

@@ -5,7 +5,7 @@ import { at } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 import { printStream } from "./output.ts"
 
-/** The body of POST /containers/ID/exec, as far as it is the user's choice. */
+/** The fields of POST /containers/ID/exec that the user chooses. */
 export interface ExecRequest {
   readonly Cmd: ReadonlyArray<string>
   readonly Env?: ReadonlyArray<string>
@@ -19,7 +19,7 @@ export interface ExecRequest {
 export interface ExecOptions {
   /** Does not wait for the command. */
   readonly detach?: boolean
-  /** Stops waiting for it, with an error. */
+  /** Aborting stops waiting for the command, with an error. */
   readonly signal?: AbortSignal
   /** Takes over the command's input and output until it ends. `resize` is the API path for its terminal's size. */
   readonly converse?: ((stream: Duplex, resize: string) => Promise<void>) | undefined

@@ -8,7 +8,7 @@ import { CliError, ifAnswered, isNotFound, ResponseError } from "../errors.ts"
 import { findHint } from "../name-hint.ts"
 import type { Service, Task } from "../types.ts"
 
-/** What a name given to `exec` or `stats` stands for. `tasks` have running containers, and are never none. */
+/** What a name given to `exec` or `stats` refers to. `tasks` is never empty, and each has a running container. */
 export type Target =
   | { readonly type: "container"; readonly id: string }
   | { readonly type: "tasks"; readonly tasks: ReadonlyArray<Task> }
@@ -45,14 +45,14 @@ const noSuchContainer = (name: string, { message }: ResponseError): CliError => 
 
 /** The tasks that have a running container, also those that are not healthy yet. */
 export async function listLiveTasks(engine: Engine, filters: Filters = []): Promise<ReadonlyArray<Task>> {
-  // Jobs are to be "complete", so no filter on the desired state will do.
+  // The desired state of jobs is "complete", so no filter on the desired state would work.
   return (await api.listTasks(engine, { filters })).filter((task) => isLive(task) && !isReplaced(task))
 }
 
 const isLive = ({ Status }: Task): boolean =>
   (Status.State === "running" || Status.State === "starting") && Boolean(Status.ContainerStatus?.ContainerID)
 
-/** Such a task is stopping, or its node is down and cannot report that it has stopped. */
+/** Whether a task was replaced. It is then stopping, or its node is down and cannot report that it has stopped. */
 const isReplaced = ({ DesiredState }: Task): boolean => DesiredState === "shutdown" || DesiredState === "remove"
 
 async function findInService(engine: Engine, name: string): Promise<ReadonlyArray<Task> | undefined> {
@@ -92,7 +92,10 @@ async function matchComposeName(engine: Engine, name: string) {
   })
 }
 
-/** For a command that takes only this engine's containers. If the name is a deployed service's, the error says what takes that. */
+/**
+ * Adds a hint to the error of a command that takes only this engine's containers. If the name is that of a deployed
+ * service, the hint names the command to use.
+ */
 export async function withComposeHint<A>(
   engine: Engine,
   name: string,
@@ -111,7 +114,7 @@ export async function withComposeHint<A>(
   }
 }
 
-/** `which`: a slot, a node, or what follows the service in the name of a task's container. */
+/** Selects tasks by `which`: a slot, a node, or what follows the service in the name of a task's container. */
 async function select(engine: Engine, tasks: ReadonlyArray<Task>, which: string): Promise<ReadonlyArray<Task>> {
   const named = tasks.filter(({ Slot, NodeID, ID }) => [`${Slot ?? NodeID}`, `${Slot ?? NodeID}.${ID}`].includes(which))
   // A number is a slot, and must not match the beginning of a node's ID.
@@ -127,7 +130,10 @@ const byPreference = (a: Task, b: Task): number =>
 const noTask = (name: string, { Spec }: Service): CliError =>
   new CliError(`${name} has no running task: see drydock service ps ${Spec.Name}${exportHint(Spec)}`)
 
-/** A shorter prefix is more likely a misspelled name, and must not select an unrelated task. */
+/**
+ * The shortest prefix of a task's ID. A shorter one is more likely a misspelled name, and must not select an unrelated
+ * task.
+ */
 const idPrefix_min = 6
 
 async function findById(engine: Engine, id: string): Promise<ReadonlyArray<Task> | undefined> {

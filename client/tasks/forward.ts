@@ -14,12 +14,15 @@ import { runInTask } from "./task-exec.ts"
 type Forwarder = Pick<Caller, "engine" | "err">
 
 export interface Forwarding {
-  /** On 127.0.0.1. */
+  /** The local port, on 127.0.0.1. */
   readonly port: number
   close(): void
 }
 
-/** Leads a local port, or with 0 a free one, to a port of a task. `name`: as for `exec`. Rejects if it cannot listen. */
+/**
+ * Forwards a local port (a free one if it is 0) to a port of a task. `name` is as for `exec`. Rejects if it cannot
+ * listen.
+ */
 export async function forwardPort(
   forwarder: Forwarder,
   name: string,
@@ -54,7 +57,7 @@ export async function findTask(engine: Engine, name: string): Promise<string> {
   return ID
 }
 
-/** Each connection finds its task again, so the port outlasts deploys and restarts. */
+/** Forwards one connection. Each looks up its task again, so the port outlasts deploys and restarts. */
 async function forward({ engine, err }: Forwarder, name: string, port: number, socket: Socket): Promise<void> {
   const closed = new AbortController()
   const { signal } = closed

@@ -3,7 +3,7 @@ import type { User } from "../caller.ts"
 import { CliError } from "../errors.ts"
 import { frames } from "../stream.ts"
 
-/** Prints what a process writes, as logs, attach and exec bring it. */
+/** Prints the output of a process, from the stream of logs, attach or exec. */
 export async function printStream(
   user: Pick<User, "out" | "err" | "drained">,
   body: AsyncIterable<Buffer>,

@@ -13,7 +13,10 @@ import { CliError, ConnectionError } from "../errors.ts"
 import { explainMissingRoute } from "../missing-routes.ts"
 import type { ExecRequest } from "./exec.ts"
 
-/** A command, the container's own process, its files, or a connection to one of its ports. */
+/**
+ * What a session with a task is for: a command, the container's own process, its files, or a connection to one of its
+ * ports.
+ */
 export type TaskRequest =
   | ExecRequest
   | { readonly Attach: true; readonly Tty: boolean }
@@ -95,11 +98,11 @@ async function openSession(engine: Engine, taskId: string): Promise<Duplex> {
   const stream = await engine.hijack(at("drydock/tasks", taskId, "/exec")).catch((error: unknown) => {
     throw explainMissingRoute("remote-tasks", error)
   })
-  // Reading finds out about a broken connection.
+  // The reader notices a broken connection.
   return stream.on("error", () => undefined)
 }
 
-/** Ends when the connection does, for whatever reason. */
+/** Yields the frames of a session until the connection ends, for whatever reason. */
 async function* readFrames(stream: Duplex): AsyncGenerator<ExecFrame, void> {
   const reader = new ExecFrameReader()
   try {
@@ -116,7 +119,7 @@ function sendInput(input: Readable, stream: Duplex): () => void {
     if (!stream.write(encodeExecFrame({ type: "stdin", data }))) input.pause()
   }
   const onEnd = (): void => void stream.write(encodeExecFrame({ type: "stdin-end" }))
-  // The command must not take input that broke off for the whole.
+  // The command must not mistake truncated input for complete input.
   const onError = (): void => void stream.destroy()
   const onDrain = (): void => void input.resume()
   if (input.readableEnded) onEnd()

@@ -5,16 +5,16 @@ import { resolve } from "../../../core/platform/path.ts"
 import { withValues } from "../environment.ts"
 
 export interface BuildOptions {
-  /** The builder's output is not shown. */
+  /** Whether to hide the builder's output. */
   readonly quiet?: boolean
   readonly noCache?: boolean
   readonly pull?: boolean
   readonly push?: boolean
-  /** The Dockerfiles are checked, and nothing is built. */
+  /** Whether to only check the Dockerfiles, and build nothing. */
   readonly check?: boolean
-  /** The bake file is printed, and nothing is built. */
+  /** Whether to only print the bake file, and build nothing. */
   readonly print?: boolean
-  /** NAME=VALUE, over those of the file. */
+  /** Build arguments as NAME=VALUE, which override those of the file. */
   readonly args?: ReadonlyArray<string>
   /** Bytes of memory for the containers that build. */
   readonly memory?: number | undefined
@@ -22,7 +22,7 @@ export interface BuildOptions {
   readonly builder?: string
   readonly provenance?: string
   readonly sbom?: string
-  /** The images are for this engine's containers: one platform is enough. */
+  /** Whether the images are for this engine's containers, so that one platform is enough. */
   readonly isToRun?: boolean
   /** Leaves out compose's labels, so that equal sources give one image, whatever the service or Drydock's version. */
   readonly isUnlabelled?: boolean
@@ -52,7 +52,7 @@ const buildKitKeys: ReadonlyArray<readonly [keyof Build, string]> = [
   ),
 ]
 
-/** What of a build only BuildKit can do: by the keys, or by what the Dockerfile asks for. */
+/** The first feature of a build that needs BuildKit, from its keys or its Dockerfile. */
 export function buildKitFeature(build: Build, dockerfile: string): string | undefined {
   if ((build.platforms?.length ?? 0) > 1) return "multi-arch build"
   const syntax =

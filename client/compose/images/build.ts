@@ -30,7 +30,10 @@ import {
 } from "./bake.ts"
 import { pushImages } from "./registry.ts"
 
-/** A service that is built, for DOCKER_DEFAULT_PLATFORM unless it names a platform. This counts for its hash. */
+/**
+ * Gives a service that is built the platform of DOCKER_DEFAULT_PLATFORM, unless it names one. The platform is part of
+ * its hash.
+ */
 export function withPlatform(
   service: Service,
   key: string,
@@ -64,7 +67,7 @@ export async function buildImages(
   if (!options.check) for (const { image } of targets) progress.tell({ id: image, status: "Built", end: "done" })
 }
 
-/** One service of those that build the same image from the same sources. */
+/** Keeps one service of each group that builds the same image from the same sources. */
 function distinctBuilds(project: EngineProject, keys: ReadonlyArray<string>): ReadonlyArray<string> {
   const identity = (key: string): string => {
     const { build, platform } = project.services.get(key) ?? {}
@@ -113,8 +116,8 @@ function targetOf(caller: Caller, { whole, env }: OpenProject, key: string, opti
 }
 
 /**
- * BuildKit where buildx is installed, as docker compose does. A simulated engine builds most of it sooner without, and
- * cannot pass the result of one build to another.
+ * Chooses the builder: BuildKit where buildx is installed, as docker compose does. A simulated engine is faster without
+ * it for most builds, and cannot pass the result of one build to another.
  */
 async function builderFor(
   caller: Caller,
@@ -158,11 +161,11 @@ async function buildWithBake(
         ...permissions,
         ...(options.builder ? [`--builder=${options.builder}`] : []),
       ],
-      // On standard input, build arguments are not there for every user of the host to read.
+      // The file goes to standard input, so that other users of the host cannot read the build arguments.
       input: bakeFile(whole, targets, options),
       env: {
         ...Object.fromEntries(secrets),
-        // An attestation has the time of its build, and would make an unchanged image another one.
+        // An attestation has the time of its build, and would give an unchanged image a new digest.
         ...(options.isToRun && { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" }),
       },
       isDrawn,
@@ -183,7 +186,7 @@ async function buildWithBake(
   await bake([])
 }
 
-/** An old buildx would silently ignore some keys, so those are refused. */
+/** Refuses the keys that an old buildx would silently ignore. */
 function checkForOldBuildx(targets: ReadonlyArray<BuildTarget>, { check }: BuildOptions): void {
   if (check) throw new CliError("--check needs a newer buildx: upgrade it")
   for (const { key, build } of targets) {
@@ -196,7 +199,7 @@ function checkForOldBuildx(targets: ReadonlyArray<BuildTarget>, { check }: Build
   }
 }
 
-/** Each after those that it depends on, or is built from. */
+/** Orders the targets so that each comes after those that it depends on, or is built from. */
 function inOrder(project: Project, targets: ReadonlyArray<BuildTarget>): ReadonlyArray<BuildTarget> {
   const byKey = (key: string) => targets.filter((target) => target.key === key)
   const before = (key: string) => [
@@ -226,7 +229,7 @@ async function buildClassically(
   )
 }
 
-/** POST /build: the engine's classic builder. */
+/** Builds with the engine's classic builder, through POST /build. */
 async function buildOnEngine(
   caller: Caller,
   { image, build, dockerfile: content }: BuildTarget,

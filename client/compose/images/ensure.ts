@@ -9,7 +9,10 @@ import type { BuildOptions } from "./bake.ts"
 import { buildImages } from "./build.ts"
 import { mountPulls, type Pull, pullImages } from "./registry.ts"
 
-/** Pulls and builds what the services' policies ask for, each image once; without `build`, nothing is built. The images that are there then. */
+/**
+ * Pulls and builds what the services' policies ask for, each image once; without `build`, nothing is built. Returns the
+ * images that the engine has afterwards.
+ */
 export async function ensureImages(
   caller: Caller,
   opened: OpenProject,
@@ -45,7 +48,7 @@ function neededPulls(
   const all = [...project.services].flatMap(([key, service]) => {
     const own = { id: key, image: imageOf(project, key), platform: service.platform }
     const mounted = mountPulls(key, service).filter(({ image }) => !images.has(image))
-    // Of an image that can be built, the service that builds it says whether it is pulled.
+    // If an image can be built, only the service that builds it decides whether it is pulled.
     const isPulled = mustPull(service, images.get(own.image)) && (service.build !== undefined || !canBuild(own))
     return [...(isPulled ? [own] : []), ...mounted.filter((pull) => !canBuild(pull))]
   })

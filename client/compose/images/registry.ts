@@ -9,7 +9,7 @@ import type { OpenProject } from "../open.ts"
 import type { Progress } from "../progress.ts"
 
 export interface Pull {
-  /** Under which name it is told of. */
+  /** The name under which the pull's progress is reported. */
   readonly id: string
   readonly image: string
   readonly platform?: string | undefined
@@ -19,7 +19,7 @@ export interface Pull {
 export const mountPulls = (key: string, service: Service): ReadonlyArray<Pull> =>
   mountSources(service, "image").map((image, index) => ({ id: `${key}:volume ${index}`, image }))
 
-/** Pulls images at the same time, and tells of it. Those that failed, with their errors. */
+/** Pulls images in parallel, and reports their progress. Returns the pulls that failed, with their errors. */
 export async function pullImages(
   caller: Caller,
   { progress, env }: OpenProject,
@@ -63,7 +63,7 @@ export async function pushImages(
   })
 }
 
-/** As many at a time as `--parallel` allows; after an error no further one begins. */
+/** Runs `act` for each item, as many at a time as `--parallel` allows. After an error, no further one begins. */
 async function eachImage<A>(
   { parallel, during }: Progress,
   all: ReadonlyArray<A>,
@@ -81,7 +81,7 @@ async function eachImage<A>(
   if (errors.length > 0) throw errors[0]
 }
 
-/** The engine's refusal, if any. An interruption is thrown. */
+/** Runs `act`, and returns the engine's error, if any. An interruption is thrown. */
 async function failureOf({ isDry }: Progress, act: () => Promise<void>): Promise<CliError | undefined> {
   try {
     if (!isDry) await act()

@@ -6,14 +6,20 @@ import { findShippedImages, runPatchJob } from "../../api/shipping.ts"
 import type { Engine } from "../../engine-client.ts"
 import { retrying } from "../upload.ts"
 
-/** A single chunk is uploaded sooner than a layer is rebuilt. */
+/** The fewest chunks of a layer that is worth a patch. A single chunk is uploaded faster than a layer is rebuilt. */
 export const chunks_min = 2
-/** A build that changes nothing has mostly ended by then, and costs the manager nothing. */
+/**
+ * How long a build runs before indexes are fetched. One that changes nothing has usually ended by then, and costs the
+ * manager nothing.
+ */
 const ahead_ms = 1_000
-/** Of all indexes that are fetched ahead. */
+/** The most characters of all indexes that are fetched during a build. */
 const ahead_chars_max = 4 * 2 ** 20
 
-/** The layers that an image with these diff IDs would replace. Undefined: there is nothing to patch, or the manager cannot. */
+/**
+ * The layers that an image with these diff IDs would replace. Undefined if there is nothing to patch, or the manager
+ * cannot apply patches.
+ */
 export function findBases(known: KnownImages, diffIds: ReadonlyArray<string>): IndexRequest | undefined {
   const [previous] = known.Images
   if (previous === undefined || known.PatchFormat !== patchFormat) return undefined
@@ -36,7 +42,7 @@ export function likelyBases(known: KnownImages): ReadonlyArray<IndexRequest> {
 /** Fetches the encoded indexes of bases from a manager, some of them while the images are still being built. */
 export class BaseIndexes {
   readonly #manager: Engine
-  /** By the digest of the base. Undefined: that request has failed. */
+  /** The indexes fetched during the build, by the digest of the base. Undefined means that the request has failed. */
   readonly #ahead = new Map<string, Promise<string | undefined>>()
   readonly #built = new AbortController()
   #running: { readonly digest: string; readonly cancel: () => void } | undefined
@@ -56,7 +62,7 @@ export class BaseIndexes {
     return build.finally(() => this.#built.abort())
   }
 
-  /** One for each base. */
+  /** Returns the index of each base. */
   async of({ Image, Layers }: IndexRequest, signal: AbortSignal): Promise<ReadonlyArray<string>> {
     if (!Layers.some(({ Digest }) => Digest === this.#running?.digest)) this.close()
     signal.addEventListener("abort", () => this.close())
@@ -73,12 +79,15 @@ export class BaseIndexes {
     return Layers.map(({ Digest }, at) => ahead[at] ?? fresh.get(Digest) ?? again.get(Digest) ?? "")
   }
 
-  /** Cancels the request that has outlasted the build. */
+  /** Cancels a request that is still running after the build. */
   close(): void {
     this.#running?.cancel()
   }
 
-  /** One layer at a time, so that a base that is needed never waits for one that is not. */
+  /**
+   * Fetches the indexes of the likely bases one at a time, so that a base that is needed never waits for one that is
+   * not.
+   */
   async #listAhead(repositories: ReadonlyArray<string>, isLinkFast: () => Promise<boolean>): Promise<void> {
     const { signal } = this.#built
     await pause(ahead_ms, undefined, { signal })

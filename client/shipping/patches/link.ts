@@ -5,8 +5,9 @@ import type { Engine } from "../../engine-client.ts"
 import { isTemporary } from "../../errors.ts"
 
 /**
- * What a near link of 50 Mbit/s manages. From about that rate, a layer of code is uploaded sooner than a manager rebuilds it.
- * The probes grow, so that a distant link wastes no bytes, and a slow one few. The last outlasts the burst of a rate limit.
+ * The probes that a nearby link of 50 Mbit/s passes. From about that rate, a layer of code is uploaded faster than a
+ * manager rebuilds it. The probes grow, so that a distant link wastes no bytes, and a slow one few. The last outlasts
+ * the burst of a rate limit.
  */
 const probes = [
   { bytes: 0, ms_max: 25 },
@@ -25,7 +26,7 @@ export async function measureLink(
   const signal = AbortSignal.any([closed, AbortSignal.timeout(patience_ms)])
   try {
     for (const { bytes, ms_max } of probes) {
-      // Random, because ssh may compress them.
+      // The bytes are random, because ssh may compress them.
       const body = randomBytes(bytes)
       const began = now()
       await sendProbe(manager, { body, signal })
@@ -40,7 +41,7 @@ export async function measureLink(
 }
 
 export interface LinkMeter {
-  /** Measures at the first call. */
+  /** Whether the link is fast. The first call measures it. */
   readonly isFast: () => Promise<boolean>
   /** Cancels a measurement in progress. */
   readonly close: () => void

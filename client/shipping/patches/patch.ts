@@ -13,7 +13,7 @@ export interface Copy {
   readonly length: number
 }
 
-/** The copies go forwards in both archives, and do not overlap. */
+/** Finds the pieces that can be copied from the base. The copies go forwards in both archives, and do not overlap. */
 export function planCopies(pieces: ReadonlyArray<Piece>, base: PieceIndex): ReadonlyArray<Copy> {
   const copies: Array<Copy> = []
   let reached = 0
@@ -26,7 +26,7 @@ export function planCopies(pieces: ReadonlyArray<Piece>, base: PieceIndex): Read
   return copies
 }
 
-/** Reads the layer's plain archive to its end. */
+/** Yields the patch for a layer. It reads the layer's plain archive to its end. */
 export async function* writePatch(archive: Bytes, copies: ReadonlyArray<Copy>): AsyncGenerator<Uint8Array> {
   const layer = new ByteReader(archive)
   let reached = 0
@@ -37,12 +37,15 @@ export async function* writePatch(archive: Bytes, copies: ReadonlyArray<Copy>): 
     reached = from + length
   }
 
-  // A step without lengths is the last, and all that follows it belongs to the layer.
+  // A step whose lengths are all 0 is the last, and everything after it belongs to the layer.
   yield encodeStep(0, 0, 0)
   yield* layer.upTo(Number.POSITIVE_INFINITY)
 }
 
-/** The caller must check the result's digest: another base, or a patch that is cut short, gives other bytes. */
+/**
+ * Rebuilds a layer from its base and a patch. The caller must check the result's digest: another base, or a truncated
+ * patch, gives other bytes.
+ */
 export async function* applyPatch(baseArchive: Bytes, steps: Bytes): AsyncGenerator<Uint8Array> {
   const base = new ByteReader(baseArchive)
   const patch = new ByteReader(steps)

@@ -19,16 +19,19 @@ import { type BaseIndexes, chunks_min } from "./bases.ts"
 import { type Copy, planCopies, writePatch } from "./patch.ts"
 import { decodeIndex, type Piece } from "./pieces.ts"
 
-/** A smaller share of a layer is uploaded sooner than the layer is rebuilt. Its other chunks may be those of its base. */
+/**
+ * The least missing share of a layer that is worth a patch. A smaller share is uploaded faster than the layer is
+ * rebuilt. Its other chunks may be those of its base.
+ */
 const missingShare_min = 0.05
-/** A patch is used if it has at most this share of what would be uploaded without it. */
+/** A patch is used only if its size is at most this share of what would be uploaded without it. */
 const patchShare_max = 0.75
 
 interface PatcherOptions extends UploadOptions {
   readonly bases: IndexRequest
   readonly indexes: BaseIndexes
   readonly isLinkFast?: () => Promise<boolean>
-  /** Has the new layers, and gets their patches. */
+  /** Holds the new layers, and receives their patches. */
   readonly spool: Spool
   readonly sender: ChunkSender
 }
@@ -40,7 +43,7 @@ interface Plan {
 
 const totalLength = (parts: ReadonlyArray<Copy | Piece>): number => parts.reduce((sum, { length }) => sum + length, 0)
 
-/** Has the manager rebuild the new layers of one image from patches. See README.md. */
+/** Makes the manager rebuild the new layers of one image from patches. See README.md. */
 export class Patcher {
   readonly #options: PatcherOptions
   readonly #closed = new AbortController()
@@ -50,7 +53,7 @@ export class Patcher {
     this.#options = options
   }
 
-  /** One for each base. An early call lets the manager read them while the client reads the image. */
+  /** Fetches the index of each base. An early call lets the manager read the bases while the client reads the image. */
   fetchIndexes(): Promise<ReadonlyArray<string>> {
     if (this.#indexes) return this.#indexes
     this.#indexes = this.#options.indexes.of(this.#options.bases, this.#signal)
@@ -59,7 +62,10 @@ export class Patcher {
     return this.#indexes
   }
 
-  /** Returns the image with the layers in the form in which they were rebuilt. The others are still to be uploaded. */
+  /**
+   * Patches the layers for which that pays, and returns the image with them in their rebuilt form. The others still
+   * have to be uploaded.
+   */
   async patch(local: LocalImage): Promise<LocalImage> {
     const { Layers } = local.image
     const rebuilt = new Map<ShippedLayer, ShippedLayer>()
@@ -134,7 +140,9 @@ export class Patcher {
     if (!spool.has(hash)) throw new CliError("the temporary folder has no room")
   }
 
-  /** Puts these chunks of a gzip file's plain archive, given in their order, where the upload finds them. */
+  /**
+   * Adds these chunks of a gzip file's plain archive to the spool, where the upload finds them. They must be in order.
+   */
   async #spoolUnpacked(layer: ShippedLayer, { Chunks }: ImagePart, wanted: ReadonlyArray<string>): Promise<void> {
     const archive = new ByteReader(this.#readArchive(layer))
     for (const hash of wanted) {

@@ -5,31 +5,34 @@ import type { TarEntry } from "../tar-stream.ts"
 
 /** The content of a file in a layer, or a part of a large one. */
 export interface Piece {
-  /** A hash of the file's path, the place in the file, and the bytes. It is short, because the diff ID has the last word. */
+  /**
+   * A hash of the file's path, the offset in the file, and the bytes. It can be short, because the diff ID is checked
+   * in the end.
+   */
   readonly key: string
-  /** In the plain archive. */
+  /** Its offset in the plain archive. */
   readonly position: number
   readonly length: number
 }
 
 export type OnPiece = (piece: Piece) => void
 
-/** The positions in a base of the pieces with each key, in order. A header cuts long names short, so keys can repeat. */
+/** For each key, the positions of its pieces in a base, in order. A header truncates long names, so keys can repeat. */
 export type PieceIndex = Map<string, Array<number>>
 
-/** For each image, which bounds memory. Further files count as changed. */
+/** The most pieces of an image, which bounds memory. Further files count as changed. */
 export const pieces_max = 250_000
 
 const piece_bytes = 256 * 1024
-/** A smaller file costs less to send than to list and copy. */
+/** The smallest file that gets pieces. A smaller one costs less to send than to list and copy. */
 const file_bytes_min = 64
 const key_bytes = 8
-/** A key, and the position in blocks. */
+/** The size of an index record: a key, and the position in blocks. */
 const record_bytes = key_bytes + 4
 
 export const hasPieces = ({ type, size }: TarEntry): boolean => type === "0" && size >= file_bytes_min
 
-/** Reads all of an entry's content. */
+/** Reads all of an entry's content, and reports its pieces. */
 export async function readPieces(
   { header, size, position, read }: TarEntry,
   onPiece: OnPiece,

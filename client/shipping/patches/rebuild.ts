@@ -12,7 +12,7 @@ import { encodeIndex, hasPieces, type Piece, pieces_max, readPieces } from "./pi
 
 /** A manager's gzipped chunks. */
 export interface StoredChunks {
-  /** Undefined if it is lost. */
+  /** Returns a chunk, or undefined if it is lost. */
   readonly get: (image: string, hash: string) => Promise<Uint8Array | undefined>
   readonly put: (image: string, hash: string, packed: Uint8Array) => Promise<unknown>
 }
@@ -34,7 +34,10 @@ export async function indexLayers(
   return indexes
 }
 
-/** Throws unless the patch gives exactly the layer. No chunk is stored that the layer does not have. */
+/**
+ * Rebuilds a layer from a patch, and stores its missing chunks. Throws unless the result is exactly the layer, and
+ * stores no chunk that the layer does not have.
+ */
 export async function rebuildLayer(request: RebuildRequest, chunks: StoredChunks): Promise<void> {
   const { Image, Base, Patch, Layer, Batch } = request
   const missing = new Set(request.Missing)
