@@ -28,27 +28,27 @@ export interface Choice {
   readonly spec: () => ServiceSpec
 }
 
-/** A seed draws from some of these groups. */
+/** The groups of draws. A seed uses some of them. */
 export const drawGroups = ["machines", "engines", "users", "membership", "conditions"] as const
 export type DrawGroup = (typeof drawGroups)[number]
 
 /** One way in which seeds draw a row. Saved schedules contain its name, so what it picks must not change. */
 export interface Draw<Action> {
   readonly group: DrawGroup
-  /** How often it comes, beside the others of its group. */
+  /** How often it is drawn, relative to the others of its group. */
   readonly weight: number
   readonly pick: (choice: Choice) => Action | ReadonlyArray<Action> | undefined
 }
 
 /** A fault of a cluster, or an action of its operator. */
 export interface ClusterRow<A, Drawn> extends Row<A> {
-  /** Changes nothing itself: only inputs do, so that a recording has them. */
+  /** Returns the inputs that carry out the action. It changes nothing itself, so that a recording has every change. */
   readonly apply: (action: A, world: World) => Planned
-  /** For a fault that lasts: the inputs that end it on these hosts, however it came about. */
+  /** For a lasting fault: the inputs that end it on these hosts, whatever caused it. */
   readonly undo?: (hosts: ReadonlyArray<Host>) => ReadonlyArray<Input>
   /** The action that ends just this fault, for a step with `for_ms`. */
   readonly ending?: (action: A) => Drawn
-  /** Default: the words for its inputs, as in the cluster's events. */
+  /** Describes the action. Default: the description of its inputs, as in the cluster's events. */
   readonly describe?: (action: A) => string
   readonly draws?: Readonly<Record<string, Draw<Drawn>>>
 }

@@ -7,10 +7,10 @@ import { type RegistryCondition, registryConditions } from "../docker/engine/ima
 import { type Choice, type ClusterRows, draw, nth, type OnHost, type Planned, undoWhere } from "./cluster-row.ts"
 import { flag, host, integer, number, oneOf, optional, text } from "./fields.ts"
 
-/** The running containers that match all that is given. */
+/** Selects the running containers that match every field given. */
 interface OnContainers extends Partial<OnHost> {
   readonly service?: string
-  /** Its name, the start of its ID, or its service. */
+  /** A container's name, the start of its ID, or its service. */
   readonly container?: string
 }
 

@@ -1,8 +1,11 @@
 import { checkNames, shown } from "../cluster/arguments.ts"
 
-/* Steps are also written by hand. A misspelt one that did nothing would let a regression test pass. */
+/*
+ * Checks the fields of steps, which are also written by hand. A misspelt step that did nothing would let a regression
+ * test pass.
+ */
 
-/** What a step may name. Absent: anything. */
+/** The hosts and members that a step may name. Where a field is absent, any name is allowed. */
 export interface Scope {
   readonly hosts?: ReadonlyArray<string>
   /** The highest ID of a group's members. */
@@ -14,7 +17,7 @@ export interface Field {
   /** Throws a TypeError that begins with `what`. */
   readonly check: (value: unknown, what: string, scope: Scope) => void
   readonly isOptional?: boolean
-  /** What it names. Properties draw such fields from the hosts or members that there are. */
+  /** The kind of thing that it names. Property tests draw such fields from the existing hosts or members. */
   readonly names?: "host" | "manager" | "member"
 }
 
@@ -80,7 +83,7 @@ export const recordOf = (fields: Readonly<Record<string, Field>>): Field => ({
 export const someOf = (fields: Readonly<Record<string, Field>>): Field =>
   recordOf(Object.fromEntries(Object.entries(fields).map(([name, one]) => [name, optional(one)])))
 
-/** Refuses unknown, missing and wrong fields. `title` names the object where one is missing. */
+/** Throws on unknown, missing and wrong fields. `title` names the object in the message about a missing one. */
 export function checkFields(
   given: unknown,
   fields: Readonly<Record<string, Field>>,

@@ -21,7 +21,7 @@ export function drawGroup(choice: GroupChoice): ReadonlyArray<MemberId> {
   return group.length > 0 ? group : [drawMember(choice)]
 }
 
-/** Mostly valid changes: spares join, voters leave. The leader refuses the others. */
+/** Draws changes of membership, mostly valid ones: spares join, voters leave. The leader refuses the others. */
 export function drawChanges(choice: GroupChoice): ReadonlyArray<ConfigurationChange> {
   const { random, members, voters } = choice
   return Array.from({ length: random.pick([1, 1, 1, 2, 3]) ?? 1 }, () => {

@@ -67,7 +67,7 @@ export const hostRows: ClusterRows<HostActions> = {
   "shut-down": {
     fields: { host },
     apply: ({ host }) => [{ type: "shut-down", host }],
-    // Plans add it by a rule of their own: see `withShutdowns`.
+    // Plans add this step by a rule of their own: see `withShutdowns`.
     draws: { "shut down": draw("machines", 0, ({ host }) => ({ do: "shut-down", host })) },
     ending: ({ host }) => ({ do: "start", host }),
   },

@@ -63,7 +63,7 @@ export const linkRows: ClusterRows<LinkActions> = {
     fields: { ...messageRow.fields, message: oneOf(["any", ...messageTypes, "request"]) },
     apply: (fault) => [{ type: "messages", ...fault }],
     draws: {
-      // Plans add it by a rule of their own: see `withRepeatedRequests`.
+      // Plans add this step by a rule of their own: see `withRepeatedRequests`.
       "repeat requests": draw("conditions", 0, ({ n }) => ({
         do: "messages",
         message: "request",

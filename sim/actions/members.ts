@@ -27,13 +27,13 @@ export interface MemberGroup {
   leader(): Member | undefined
 }
 
-/** A fault of a group. Groups have no recordings, so it acts at once. */
+/** A fault of a group. Groups have no recordings, so `apply` changes the group directly. */
 export interface GroupRow<A, Group extends MemberGroup> extends Row<A> {
   readonly apply: (fault: A, group: Group) => void
   readonly describe: (fault: A) => string
-  /** For a fault that lasts: ends it in the whole group, however it came about. */
+  /** For a lasting fault: ends it in the whole group, whatever caused it. */
   readonly undo?: (group: Group) => void
-  /** The same for a fault of one member. */
+  /** Like `undo`, for a fault of one member. */
   readonly undoOn?: (member: Group["members"][number]) => void
   /** The action that ends just this fault, for a step with `for_ms`. */
   readonly ending?: (fault: A) => MemberFault
@@ -51,7 +51,10 @@ export const groupRow = <Arguments, Group extends MemberGroup>(
   fault: { readonly type: keyof Arguments },
 ): GroupRow<object, Group> => rows[fault.type] as unknown as GroupRow<object, Group>
 
-/** Ends every lasting fault, from the last row to the first, so that a member is repaired before it runs. Those in `down` crash. */
+/**
+ * Ends every lasting fault, from the last row to the first, so that a member is repaired before it runs. The members in
+ * `down` are crashed, and all others started.
+ */
 export function undoGroupFaults<Group extends MemberGroup>(
   rows: Readonly<Record<string, Pick<GroupRow<never, Group>, "undo" | "undoOn">>>,
   group: Group,
@@ -92,7 +95,7 @@ export interface MemberActions {
   /** Ends a `cut`. */
   reconnect: OnLink
   heal: NoArguments
-  /** The member's process stands still until `resume`, as under a debugger. */
+  /** The member's process is frozen until `resume`, as under a debugger. */
   pause: OnMember
   resume: OnMember
   /** Conditions for one direction between two members, until everything is healed. */

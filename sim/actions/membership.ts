@@ -24,11 +24,13 @@ export interface MembershipActions {
 
 type Action = Tagged<"do", MembershipActions>
 
-/** The operator reads from the manager that gets the request, which may be behind. */
+/** The store that the operator reads: that of the manager that gets the request, which may be behind. */
 const storeAt = (world: World, { at = "" }: Requested): ClusterStore | undefined =>
   world.host(at)?.manager?.store ?? world.bestStore()
 
-/** `at` is a member of the Raft group, and `node` the ID of a node that it knows. */
+/**
+ * A draw of a membership change. `pick` gets a member of the Raft group as `at`, and the ID of a node that it knows.
+ */
 const drawChange = (
   weight: number,
   pick: (choice: Choice, at: string, node: string | undefined) => Action | undefined,

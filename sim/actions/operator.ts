@@ -60,7 +60,7 @@ function updateService(
   return send(world, action, { op: "service.update", name, version: Version.Index, spec: change(service), rollback })
 }
 
-/** Seeds send their requests to any manager that is up, also to one that is cut off. */
+/** A draw of a request. Seeds send it to any manager that is up, even one that is cut off. */
 const drawRequest = (weight: number, pick: Draw<Action>["pick"]): Draw<Action> =>
   draw("users", weight, (choice) => {
     const { world, m } = choice
@@ -83,7 +83,7 @@ function attachmentsOn(world: World, nodeId: string): ReadonlyArray<AttachmentRe
   }))
 }
 
-/** Somebody also puts a standalone container on one of the networks that exist. */
+/** Creates a network, and also attaches a standalone container to one of the existing networks. */
 function pickNewNetwork({ world, n, m, network: Name }: Choice): ReadonlyArray<Action> {
   const create: Action = {
     do: "request",
@@ -101,7 +101,7 @@ function pickNewNetwork({ world, n, m, network: Name }: Choice): ReadonlyArray<A
   return [{ do: "attach", host: host.name, attachments }, create]
 }
 
-/** Its standalone containers are taken off it first. */
+/** Removes a network, after detaching its standalone containers. */
 function pickRemovalOfNetwork({ world, network: name }: Choice): ReadonlyArray<Action> {
   const id = world.bestStore()?.find("networks", "name", name)[0]?.ID
   if (id === undefined) return []

@@ -8,7 +8,7 @@ import { type Field, manager, optional } from "./fields.ts"
 
 /** An operator's request. A schedule does not wait for the response, and goes on if it is refused. */
 export interface Requested {
-  /** The manager that gets it. Default: the first one that is up and reaches a majority. */
+  /** The manager that gets the request. Default: the first one that is up and reaches a majority. */
   readonly at?: HostReference | undefined
 }
 
@@ -16,7 +16,7 @@ export const at: Field = optional(manager)
 
 export const noManager: Planned = { skipped: "no manager is up" }
 
-/** The first manager that is up and, while the network is cut, on the side that can decide. */
+/** The first manager that is up and, while the network is cut, on the side with a majority. */
 export function managerToAsk({ managers, network }: World): Host | undefined {
   const running = managers.filter((host) => host.running && !host.conditions.isFrozen)
   const reaches = (a: Host, b: Host): boolean => network.connected(a.name, b.name) && network.connected(b.name, a.name)

@@ -14,10 +14,10 @@ export const faultKinds = [
   "partial-partition",
 ] as const
 
-/** Each of these is a sequence of steps. */
+/** The kinds of routines, each of which is a sequence of steps. */
 export const routineKinds = ["create", "maintenance", "replace-node"] as const
 
-/** These change what the user has deployed, so a cluster's schedules have them only if `faults` lists them. */
+/** The kinds that change what the user has deployed. A cluster's schedules have them only if `faults` lists them. */
 export const operatorKinds = [
   "drain",
   "pause",
@@ -42,9 +42,12 @@ export interface Row<A> {
   readonly fields: Fields<A>
   /** Optional fields of which at least one must be given. */
   readonly needsOneOf?: ReadonlyArray<string>
-  /** Properties draw the row if their `faults` have this kind. */
+  /** Property tests draw the row if their `faults` include this kind. */
   readonly kind?: FaultKind
-  /** How often they draw it. Default: 1. Drawn faults end by themselves, so a row that only ends one has 0. */
+  /**
+   * How often property tests draw the row. Default: 1. Drawn faults end by themselves, so a row that only ends one has
+   * 0.
+   */
   readonly weight?: number
   /** The values that are drawn, the simplest first. Fields that name a host or member need none. */
   readonly samples?: { readonly [Name in keyof A]?: ReadonlyArray<A[Name]> }
@@ -60,7 +63,10 @@ export type Tagged<Tag extends string, Arguments> = {
   [Name in keyof Arguments]: Readonly<Record<Tag, Name>> & Arguments[Name]
 }[keyof Arguments]
 
-/** Throws a TypeError unless the step is an action of these rows. `more`: fields that each step has, such as its wait. */
+/**
+ * Throws a TypeError unless the step is an action of these rows. `more` are the fields that every step has, such as its
+ * wait.
+ */
 export function checkAction(
   rows: AnyRows,
   tag: string,

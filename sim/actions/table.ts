@@ -42,7 +42,7 @@ type Arguments = Record<string, unknown>
 // TypeScript cannot tell that a row and an action of the same name fit together.
 const rowFor = (action: Action) => clusterRows[action.do] as unknown as ClusterRow<Arguments, Action>
 
-/** The action that ends the fault of a step. Undefined if there is none, or the step is no row. */
+/** The action that ends the fault of a step. Undefined if there is none, or the step is not in this table. */
 export const clusterEnding = (step: { readonly do: string }): Action | undefined =>
   step.do in clusterRows ? rowFor(step as Action).ending?.(step) : undefined
 
@@ -59,7 +59,7 @@ function resolveArguments(world: World, action: Action): Arguments | undefined {
   return resolved
 }
 
-/** What an action means in the world as it is now. Changes nothing. */
+/** The inputs that an action needs in the current world. It changes nothing. */
 export function planAction(world: World, action: Action): Planned {
   const resolved = resolveArguments(world, action)
   if (resolved !== undefined) return rowFor(action).apply(resolved, world)
