@@ -4,19 +4,21 @@ import { decodeEntry, decodeSnapshotMetadata, encodeEntry, encodeSnapshotMetadat
 import { checksum, type Entry, type PersistentState, type Snapshot } from "../../raft/index.ts"
 
 /**
- * - flipped bit: one bit of one record reads as the other one.
- * - misdirected write: a record lies where another one should, and its own place has what was there before: nothing.
+ * A kind of damage to a disk.
+ *
+ * - flipped bit: one bit of one record is inverted.
+ * - misdirected write: a record is written in place of another one, and its own place stays empty.
  */
 export type Damage = "flipped bit" | "misdirected write"
 
 export const damages: ReadonlyArray<Damage> = ["flipped bit", "misdirected write"]
 
-/** Places on a disk, and the bytes that lie there. */
+/** The bytes at each place on a disk. */
 type Records = Map<string, Uint8Array>
 
 /**
- * Damages a copy of what is stored, and reads it as a storage does. Returns what is wrong if that gives something else
- * than was written.
+ * Damages a copy of what is stored, and reads it as a storage does. Returns a message if the damage goes unnoticed and
+ * changes what is read.
  */
 export function undetectedDamage(stored: PersistentState, damage: Damage, random: Random): string | undefined {
   const records = write(stored)
@@ -43,8 +45,8 @@ function damageRecord(records: Records, damage: Damage, random: Random): string 
 }
 
 /**
- * As storages do it: what must be there stands in a record of its own; entries and snapshots carry where they belong,
- * and checksums.
+ * Writes a state as storages do: one record says what must exist, and entries and snapshots carry their place and a
+ * checksum.
  */
 function write({ hardState, snapshot, entries }: PersistentState): Records {
   const last = entries.at(-1)?.index ?? snapshot?.index ?? 0
@@ -82,7 +84,7 @@ function readSnapshot(records: Records): Snapshot | "damaged" | undefined {
   return metadata.ok && data !== undefined ? { ...metadata.value, data } : "damaged"
 }
 
-/** With a checksum of the bytes and of where they belong. */
+/** Appends a checksum of the bytes and of their place. */
 function withChecksum(place: string, bytes: Uint8Array): Uint8Array {
   const record = new Uint8Array(bytes.length + 4)
   record.set(bytes)

@@ -6,7 +6,7 @@ export interface DiskConditions {
   /** How long one fsync takes, in milliseconds, both ends included. */
   readonly fsync_ms_min: number
   readonly fsync_ms_max: number
-  /** Probability that a crash leaves a prefix of what was not yet durable, rather than nothing of it. */
+  /** Probability that a crash keeps a prefix of the writes that were not yet durable, rather than none of them. */
   readonly torn: number
 }
 
@@ -51,7 +51,7 @@ export class Disk<Stored> {
     return this.#syncing.length + this.#waiting.length
   }
 
-  /** Calls `durable` when the record is; never, if a crash comes first. */
+  /** Writes a record, and calls `durable` once it is durable. It is never called if a crash comes first. */
   write(record: Stored, durable: () => void): void {
     this.counts.writes++
     this.#waiting.push({ record, durable })
@@ -59,7 +59,8 @@ export class Disk<Stored> {
   }
 
   /**
-   * The process dies: what is not durable is lost, or, torn, a prefix of it becomes durable without anybody being told.
+   * Simulates a crash: what is not durable is lost. In a torn write, a prefix of it survives, but no callback is
+   * called.
    */
   crash(): void {
     const unsynced = [...this.#syncing, ...this.#waiting]
@@ -87,8 +88,7 @@ export class Disk<Stored> {
     this.counts.fsyncs++
     for (const { record } of done) this.#medium(record)
     for (const { durable } of done) {
-      // Whoever is told may write more, which waits for the next fsync, or crash, after which nobody is left to be
-      // told.
+      // A callback may write more, which waits for the next fsync, or crash, which cancels the other callbacks.
       durable()
       if (this.#fsync !== fsync) return
     }

@@ -1,20 +1,23 @@
 import { type ChangeSet, decodeChangeSet } from "../../core/store/change.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 
-/** Entries that are kept for managers that may be down. */
+/** How many decoded entries are kept for managers that may be down. */
 const kept_max = 8
 
 /**
- * Reads each entry of the log once for two managers. Both then hold the very same objects, which never change; a
- * large cluster takes a third less memory.
+ * Decodes each log entry once for two managers. Both then hold the same objects, which never change, so a large cluster
+ * takes a third less memory.
  */
 export class SharedEntries {
   readonly #read = new Map<Uint8Array, ChangeSet>()
 
-  /** The last snapshot, and the entry up to which it goes. */
+  /** The last snapshot, and the last entry that it covers. */
   #snapshot: { readonly last: Uint8Array; readonly data: Uint8Array } | undefined
 
-  /** Managers that have applied the same entry have the same objects (Raft's log matching), and so the same snapshot. */
+  /**
+   * Encodes a snapshot, or reuses the last one: managers that have applied the same entry have the same objects (Raft's
+   * log matching).
+   */
   readonly encode = (store: ClusterStore, last: Uint8Array | undefined): Uint8Array => {
     if (last && this.#snapshot?.last === last) return this.#snapshot.data
     const data = store.encode()
