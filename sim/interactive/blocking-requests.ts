@@ -20,7 +20,7 @@ export class BlockingRequests extends ClusterRequests {
     this.session = {
       apply: (input, callbacks = {}) => {
         let isAnswered = false
-        // As a replay will read it.
+        // The input passes through JSON, as it will in a replay.
         cluster.apply(JSON.parse(JSON.stringify(input)), {
           ...callbacks,
           answer: (answer) => {

@@ -22,13 +22,13 @@ const longestStep_ms = 60_000
 export interface ApiListener {
   /** "tcp://127.0.0.1:2375"; undefined while there is none. */
   readonly hostOf: (host: Host) => string | undefined
-  /** A new host is to be reached from now on. */
+  /** Starts to serve a new host's API. */
   readonly open: (host: Host) => Effect.Effect<void, ApiError>
-  /** A host is gone. */
+  /** Stops serving the API of a host that was removed. */
   readonly close: (name: string) => Effect.Effect<void>
 }
 
-/** What answers the Engine APIs of a simulated cluster, however they are reached. */
+/** Answers the Engine APIs of a simulated cluster, however they are reached. */
 export class ClusterApis {
   readonly #paced: PacedCluster
   readonly #listener: ApiListener
@@ -59,13 +59,13 @@ export class ClusterApis {
     })
   }
 
-  /** The nodes' use of CPU and memory, as the best informed manager can ask them for it. */
+  /** The nodes' use of CPU and memory, as the best informed manager can collect it. */
   usage(): ClusterUsage {
     const manager = this.#paced.cluster.world.mostUpToDateManager()
     return (manager && this.gateway(manager).nodes?.usage()) ?? {}
   }
 
-  /** Of one host. */
+  /** The gateway of one host. */
   gateway(host: Host): SimulatedGateway {
     return this.#gateways.gateway(host)
   }
@@ -168,7 +168,7 @@ export class ClusterApis {
     })
   }
 
-  /** The host of this name, at the present moment. */
+  /** The host with this name, after the clock has caught up. */
   #find(name: string): Effect.Effect<Host, ApiError> {
     return Effect.andThen(this.#paced.catchUp, () => {
       const { hosts } = this.#paced.cluster.world

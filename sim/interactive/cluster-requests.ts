@@ -15,13 +15,16 @@ import type { Input } from "../cluster/input.ts"
 import type { EngineRequest } from "../docker/engine/engine-request.ts"
 import type { LiveSession } from "../session/live-session.ts"
 
-/** A real engine answers a start when the program has run for a moment, and clients count on its first lines being in the log. */
+/**
+ * How long the response to a start is delayed. A real engine responds when the program has run for a moment, and
+ * clients expect its first lines to be in the log.
+ */
 const afterStart_ms = 20
 
-/** About thirty years. */
+/** The longest grace period of a stop: about thirty years. */
 const longestGrace_ms = 1e12
 
-/** Takes the inputs that requests become. */
+/** The part of a session that receives the inputs made from requests. */
 export type RequestSession = Pick<LiveSession, "apply" | "newReader" | "recordMoment">
 
 /** Turns the requests of API clients into inputs of a simulated cluster. A subclass decides how time passes. */
@@ -54,7 +57,7 @@ export abstract class ClusterRequests {
       store: () => host.node?.manager?.store,
       restore: (request, bytes) => {
         const backup = Buffer.from(bytes).toString("base64")
-        // Inputs know their answers only as bodies to be sent on.
+        // The answers to inputs are untyped, since they are usually only passed on.
         return this.#ask(host, { type: "restore", host: name, request, backup }) as Effect.Effect<Restored, ApiError>
       },
     }

@@ -18,14 +18,14 @@ import { localViewOf } from "./local-view.ts"
 import { SimulatedNodes } from "./simulated-nodes.ts"
 import { withPlaceholders } from "./why-placeholders.ts"
 
-/** What stands behind the Engine API of each simulated host. */
+/** The gateways behind the Engine APIs of the simulated hosts. */
 export class HostGateways {
   readonly #world: World
   readonly #requests: ClusterRequests
   readonly #nodes: SimulatedNodes
   readonly #gateways = new WeakMap<Host, SimulatedGateway>()
   readonly #events = new Map<Host, EventLog>()
-  /** Of all hosts: images and volumes go from one to the other. */
+  /** Shared by all hosts, because images and volumes move between them. */
   readonly #hostFolders: HostFolders = { areMounted: false }
 
   constructor(world: World, requests: ClusterRequests) {
@@ -38,7 +38,7 @@ export class HostGateways {
     })
   }
 
-  /** Always the same for a host, because it keeps the host's execs. */
+  /** A host's gateway. It is always the same object, because it keeps the host's execs. */
   gateway(host: Host): SimulatedGateway {
     const gateway = this.#gateways.get(host) ?? this.#create(host)
     this.#gateways.set(host, gateway)

@@ -11,7 +11,7 @@ import { ClusterRequests } from "./cluster-requests.ts"
 /** Longest sleep between events: the longest that a request waits for its first event. */
 const maxSleep_ms = 10
 
-/** Longest wall-clock time to catch up with. After a suspended laptop or a debugger, missed time is skipped. */
+/** Longest wall-clock time to catch up with. More than that is skipped, as after a laptop's sleep or a debugger. */
 const maxCatchUp_ms = 2_000
 
 /** Longest wall-clock time for events before requests get their turn. */
@@ -27,12 +27,15 @@ export class PacedCluster extends ClusterRequests {
   #wall: number | undefined
   /** Virtual time that is still to pass. */
   #remainder_ms = 0
-  /** The pump's last turn has left events that were due. */
+  /** Whether the pump's last turn has left events that were due. */
   #isBehind = false
   readonly #mustWait: () => boolean
   #failure: { readonly error: unknown } | undefined
 
-  /** `coming`: what is still to be done to it by itself. `mustWait`: the next event needs something that is being loaded. */
+  /**
+   * `coming` are recorded entries that are still to be applied. `mustWait` says whether the next event needs something
+   * that is still loading.
+   */
   constructor(session: LiveSession, speed: number, coming: ReadonlyArray<Entry> = [], mustWait = (): boolean => false) {
     super()
     this.#mustWait = mustWait
@@ -42,7 +45,10 @@ export class PacedCluster extends ClusterRequests {
     this.#speed = speed
   }
 
-  /** What an event or an input has thrown. It left the world half changed, so no further event runs, and the pump and all requests die with it. */
+  /**
+   * The error that an event or an input has thrown. It left the world half changed, so no further event runs, and the
+   * pump and all requests die with it.
+   */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure ?? this.session.failure
   }
@@ -98,7 +104,7 @@ export class PacedCluster extends ClusterRequests {
     Effect.andThen(this.#turnUnlessBehind, this.#dieIfFailed),
   )
 
-  /** A clock that is behind stays so: a turn for each request would keep the others waiting. */
+  /** Runs the due events, unless the clock is behind: a turn for each request would then keep the others waiting. */
   readonly #turnUnlessBehind: Effect.Effect<void> = Effect.suspend(() =>
     this.#isBehind ? Effect.void : Effect.asVoid(this.#turn),
   )
@@ -107,7 +113,10 @@ export class PacedCluster extends ClusterRequests {
     this.failure ? Effect.die(this.failure.error) : Effect.void,
   )
 
-  /** Runs the events that are due by now, and says whether it got to all: a simulation that has too much to do falls behind, and its APIs still answer. */
+  /**
+   * Runs the events that are due by now, and returns whether it ran them all. A simulation that has too much to do
+   * falls behind, and its APIs still answer.
+   */
   readonly #turn: Effect.Effect<boolean> = Clock.clockWith((clock) =>
     Effect.sync(() => {
       const wall = clock.currentTimeMillisUnsafe()
@@ -142,7 +151,7 @@ export class PacedCluster extends ClusterRequests {
     queueMicrotask(act)
   }
 
-  /** Waits until so much virtual time has passed, or the clock stands. */
+  /** Waits until this much virtual time has passed, or the clock is paused. */
   protected pass(span: Millis): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const until = this.cluster.now + span
@@ -153,7 +162,9 @@ export class PacedCluster extends ClusterRequests {
     })
   }
 
-  /** Requests and steps run events too, so an error is kept here and not left to the caller. */
+  /**
+   * Runs events, and stores any error in `failure` instead of throwing it, because requests and steps run events too.
+   */
   #runEvents(run: () => void): void {
     if (this.failure) return
     try {

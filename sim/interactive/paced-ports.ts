@@ -19,7 +19,7 @@ export const connectPaced = (paced: PacedCluster, to: PortAddress, listener: Str
     listener,
   )
 
-/** One HTTP request. It needs no real socket, so the page can send it. */
+/** Sends one HTTP request. It needs no real socket, so the web page can use it. */
 export function fetchPaced(paced: PacedCluster, to: PortAddress, request: AppRequest): Promise<HttpResult> {
   return new Promise((resolve) => {
     const done = (result: HttpResult): void =>

@@ -9,7 +9,7 @@ import type { Target } from "../session/replay.ts"
 import { Diverged } from "../session/session.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 
-/** Replays are freed when unused for so long. */
+/** How long an unused replay is kept. */
 const forgotten_ms: Millis = 5 * 60_000
 
 /** Past states of an interactive cluster. Lookups run one at a time. */
@@ -75,7 +75,7 @@ export class PastClusters {
   #forgetLater(): void {
     clearTimeout(this.#idle)
     this.#idle = setTimeout(() => this.#history.clear(), forgotten_ms)
-    // In a page it is a number.
+    // In a browser, a timer is a number.
     if (typeof this.#idle === "object") this.#idle.unref()
   }
 }

@@ -14,13 +14,13 @@ import { ClusterApis } from "./cluster-apis.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 import { standIn } from "./stand-in.ts"
 
-/** How far to look for a free port. */
+/** How many ports are tried in search of a free one. */
 const portsToTry = 100
 
 export interface ServersOptions {
   /** The first manager's port; the other managers and then the workers take the next ones. 0: any. */
   readonly port: number
-  /** Told of each port that was taken: the next one is tried then. Without it, listening fails at the start. */
+  /** Is called with each port that is in use, and the next one is then tried. Without it, listening fails at once. */
   readonly onTaken?: ((port: number) => void) | undefined
   /** While the first host is down, another manager answers the requests about the cluster at its port. */
   readonly hasStandIn?: boolean
@@ -32,7 +32,7 @@ export class Servers {
   readonly #apis: ClusterApis
   readonly #scope: Scope.Scope
   readonly #addresses = new Map<string, ApiAddress>()
-  /** How to stop listening for each host. */
+  /** The scope of each host's listener. Closing it stops the listener. */
   readonly #listening = new Map<string, Scope.Closeable>()
   readonly #apps = new Map<string, App>()
   readonly #covered: Host | undefined
@@ -77,7 +77,7 @@ export class Servers {
     return { ...this.#apis.status(), usage: this.#apis.usage() }
   }
 
-  /** Listens for a host until it is taken away. */
+  /** Listens for a host until that is removed. */
   #open(host: Host, onTaken: ServersOptions["onTaken"]): Effect.Effect<ApiAddress, ServeError> {
     return Effect.gen({ self: this }, function* () {
       const scope = yield* Scope.fork(this.#scope)

@@ -30,9 +30,9 @@ type Path = ReadonlyArray<Host>
 
 const archive_bytes_max = 64 * 2 ** 20
 
-/** Simulated time until a host is measured again. */
+/** Simulated time between two measurements of a host. */
 const measureEvery_ms = 1_000
-/** Bounds the cost of one call in a large cluster; the other hosts keep their last values until their turn. */
+/** How many hosts one call measures, which bounds its cost in a large cluster. The others keep their last values. */
 const measuredAtOnce_max = 200
 
 /**
@@ -112,14 +112,14 @@ export class SimulatedNodes {
     })
   }
 
-  /** A manager reads its own store, and a worker asks its leader. */
+  /** The home of a volume, if it is another node. A manager reads its own store, and a worker asks its leader. */
   #homeElsewhere(host: Host, volume: string): string | undefined {
     const asked = host.manager ? host : this.#world.host(host.node?.agent?.manager ?? "")
     const store = asked && this.#isOpen([host, asked]) ? asked.manager?.store : undefined
     return store && homeElsewhere(store, volume, host.node?.identity?.nodeId ?? "")
   }
 
-  /** The archive becomes one input, so that a recording has it. */
+  /** Collects an uploaded archive, which becomes one input so that a recording has it. */
   #upload(link: Effect.Effect<LinkedEngine, ApiError>, name: string): ArchiveUpload {
     const chunks: Array<Uint8Array> = []
     let size = 0
@@ -153,7 +153,7 @@ export class SimulatedNodes {
     return Result.succeed({ host, path })
   }
 
-  /** Managers have links to each other, and the leader has one to every node. */
+  /** An open path from a manager to a host. Managers have links to each other, and the leader has one to every node. */
   #pathTo(manager: Host, host: Host): Path | undefined {
     if (host === manager) return host.running ? [host] : undefined
     const leader = this.#world.host(manager.manager?.leaderId ?? "")

@@ -5,7 +5,7 @@ import type { App } from "../../nodes/api/app.ts"
 import { splitVersion } from "../../nodes/api/http/protocol-version.ts"
 import { failure } from "../../nodes/api/http/reply.ts"
 
-/** What commands about the cluster ask for. */
+/** The routes that commands about the cluster use. */
 const clusterRoute =
   /^\/((services|tasks|nodes|secrets|configs|distribution|drydock)(\/.*)?|_ping|version|info|events|swarm(\/update|\/unlockkey)?|networks(\/(?!prune)[^/]+)?)$/
 
