@@ -5,9 +5,9 @@ export interface Conditions {
   readonly latency_ms_min: number
   readonly latency_ms_max: number
   readonly loss: number
-  /** The message arrives twice. */
+  /** The probability that a message arrives twice. */
   readonly duplication: number
-  /** The message takes extra_ms longer. */
+  /** The probability that a message takes `extra_ms` longer. */
   readonly delay: number
   readonly extra_ms_min: number
   readonly extra_ms_max: number

@@ -10,9 +10,9 @@ export interface MessageFault {
   readonly message: string
   /** `replay`: an old request arrives again before a new one, and an old reply as soon as a new request is sent. */
   readonly effect: (typeof messageEffects)[number]
-  /** The fault ends after it has hit this many. */
+  /** The fault ends after it has hit this many messages. */
   readonly count: number
-  /** The probability with which it hits each. Default: 1. */
+  /** The probability that it hits each matching message. Default: 1. */
   readonly share?: number
   /** The longest time by which a delayed message or a duplicate is late. Default: a second. */
   readonly late_ms?: Millis
@@ -36,7 +36,7 @@ interface ActiveFault extends MessageFault {
 
 /** The faults of single messages in one network. A message that is held back also reaches a receiver that has restarted. */
 export class MessageFaults<Message> {
-  /** Undefined for messages that these faults leave alone. */
+  /** A message's type, or undefined for messages that these faults leave alone. */
   typeOf: (message: Message) => string | undefined = () => undefined
   readonly #queue: EventQueue
   readonly #random: Random
@@ -51,7 +51,7 @@ export class MessageFaults<Message> {
     return this.#faults.length === 0
   }
 
-  /** Runs `act`. If that adds a fault, the result tells from then on whether it has hit a message. */
+  /** Runs `act`. If that adds a fault, returns a function that says whether the fault has hit a message. */
   watchAdded(act: () => void): (() => boolean) | undefined {
     const before = this.#faults.at(-1)
     act()

@@ -34,13 +34,11 @@ export interface NetworkCounts {
   sent: number
   duplicated: number
   delivered: number
-  /** By chance. */
+  /** Lost at random. */
   lost: number
-  /** Because the link was cut, when sent or when due. */
+  /** Dropped because the link was cut, when they were sent or when they were due. */
   cut: number
-  /**
-   * Because nobody was there, or somebody else than when it was sent: a process that crashed takes its sockets along.
-   */
+  /** Dropped because the receiver was down or had restarted: a process that crashes loses its sockets. */
   unreachable: number
 }
 
@@ -52,11 +50,11 @@ interface Link {
 }
 
 /**
- * A simulated network between named endpoints, each link one-way and with its own fate. What is drawn from the seed
- * depends only on the messages sent and the conditions at the time.
+ * A simulated network between named endpoints, in which each link is one-way and has its own faults. What is drawn from
+ * the seed depends only on the messages sent and the conditions at the time.
  */
 export class Network<Message> {
-  /** For every link without conditions of its own. */
+  /** The conditions of every link that has none of its own. */
   conditions: Conditions
   readonly counts: NetworkCounts = { sent: 0, duplicated: 0, delivered: 0, lost: 0, cut: 0, unreachable: 0 }
   readonly messageFaults: MessageFaults<Message>
@@ -67,7 +65,7 @@ export class Network<Message> {
   readonly #isolated = new Set<EndpointName>()
   readonly #changed: () => void
 
-  /** `changed`: called when an endpoint comes or goes, and when links are cut or whole again. */
+  /** `changed` is called when an endpoint comes or goes, and when links are cut or healed. */
   constructor(
     queue: EventQueue,
     random: Random,
@@ -105,7 +103,7 @@ export class Network<Message> {
     return this.#endpoints.has(name)
   }
 
-  /** Never fails: a sender does not learn what becomes of a message. */
+  /** Sends a message. It never fails, because a sender does not learn what becomes of a message. */
   send(from: EndpointName, to: EndpointName, message: Message): void {
     if (this.messageFaults.isEmpty) this.#send(from, to, message)
     else this.messageFaults.pass(from, to, message, () => this.#send(from, to, message))
@@ -192,7 +190,7 @@ export class Network<Message> {
     this.#link(from, to).conditions = conditions && { ...this.conditions, ...conditions }
   }
 
-  /** Whether messages from `from` to `to` pass at this moment, chance aside. */
+  /** Whether messages from `from` to `to` pass at this moment, apart from random loss. */
   connected(from: EndpointName, to: EndpointName): boolean {
     return !this.#isCut(this.#links.get(from)?.get(to), from, to)
   }
@@ -202,7 +200,7 @@ export class Network<Message> {
     return this.#links.get(from)?.get(to)?.conditions ?? this.conditions
   }
 
-  /** The messages on their way, the one that arrives first first. A look at everything that is to come. */
+  /** The messages on their way, in the order of their arrival. It scans all pending events. */
   inFlight(): ReadonlyArray<InFlightMessage<Message>> {
     const letters: InFlightMessage<Message>[] = []
     for (const { at, about } of this.#queue.pending()) {
