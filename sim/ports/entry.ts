@@ -7,7 +7,7 @@ import type { Connection } from "../docker/engine/networks/sandbox.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 
-/** What clients outside the cluster need of a world. */
+/** The parts of a world that clients outside the cluster need. */
 export interface VisitedWorld {
   readonly seed: string
   readonly queue: EventQueue
@@ -16,7 +16,7 @@ export interface VisitedWorld {
   leader(): Host | undefined
 }
 
-/** A client that waits longer gives up. */
+/** How long a client waits before it gives up. */
 export const clientTimeout: Millis = 10_000
 
 /** A port as a client outside the cluster names it. */
@@ -43,7 +43,7 @@ export function entryHosts(world: VisitedWorld): ReadonlyArray<Host> {
   return world.hosts.filter((host) => host.running && isReached(host))
 }
 
-/** Takes connections from outside to a host, whose data plane does the rest. */
+/** Distributes connections from outside to the hosts, whose data planes do the rest. */
 export class LoadBalancer {
   readonly #world: VisitedWorld
   readonly #random: Random
@@ -55,7 +55,10 @@ export class LoadBalancer {
     this.#random = new Random(`${world.seed}/load balancer`)
   }
 
-  /** Steady traffic brings its own turn. With a shared count, two streams in step would each see only one of two tasks. */
+  /**
+   * Opens a connection. Steady traffic passes its own turn: with a shared count, two streams in step would each reach
+   * only one of two tasks.
+   */
   connect({ address, port }: PortAddress, ownTurn?: number): Connection {
     if (address !== undefined) {
       const host = this.#world.hosts.find(({ addr }) => addr === address)

@@ -17,7 +17,7 @@ export interface FetchOptions {
   readonly method?: string
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string
-  /** For the whole response. Default: 10 s. */
+  /** The timeout for the whole response. Default: 10 s. */
   readonly timeout?: Duration
 }
 
@@ -25,9 +25,9 @@ export const fetchOptionNames = ["method", "headers", "body", "timeout"]
 
 export interface FetchResponse {
   readonly status: number
-  /** By their names in lower case. Repeated ones are joined with a line break. */
+  /** The headers, by their names in lower case. Repeated ones are joined with a line break. */
   readonly headers: Readonly<Record<string, string>>
-  /** Decoded as UTF-8. */
+  /** The body, decoded as UTF-8. */
   readonly body: string
 }
 
@@ -44,7 +44,7 @@ export class FetchError extends Error {
 /** What methods and the names of headers consist of (RFC 9110). */
 const token = /^[\w!#$%&'*+.^`|~-]+$/
 
-/** Checks what a test has passed. */
+/** Checks the arguments that a test has passed, and turns them into a request. */
 export function readRequest(
   world: World,
   text: string,
@@ -73,7 +73,7 @@ export function readRequest(
   return { to, request, timeout_ms }
 }
 
-/** With those that follow from the URL. */
+/** Checks the given headers, and adds those that follow from the URL. */
 function readHeaders(url: URL, given: Readonly<Record<string, string>>): Record<string, string> {
   if (typeof given !== "object" || given === null || Symbol.iterator in given)
     throw new TypeError('headers is a plain object such as { Host: "example.com" }')

@@ -9,7 +9,7 @@ interface Opening {
   readonly timeout_ms?: Millis | undefined
 }
 
-/** The headers are apart, because a shared recording leaves them out. */
+/** An HTTP request. The headers are separate, because a shared recording leaves them out. */
 interface Http {
   readonly request: Omit<AppRequest, "headers">
   readonly headers: NonNullable<AppRequest["headers"]>

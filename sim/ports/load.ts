@@ -6,7 +6,7 @@ import { exchange } from "./exchange.ts"
 import type { Stream, StreamListener } from "./stream.ts"
 import { Tally } from "./tally.ts"
 
-/** Requests a second. The clock counts whole milliseconds. */
+/** The most requests per second. The clock counts whole milliseconds. */
 export const rate_max = 1_000
 
 /** Repeats a request at a steady rate. Each has its own connection, is not retried, and does not wait for earlier ones. */

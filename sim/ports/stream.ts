@@ -8,7 +8,7 @@ import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
 /** Why a client got no response, by the codes of Node's own errors. */
 export type FailureCode = "ECONNREFUSED" | "EHOSTUNREACH" | "ETIMEDOUT" | "ECONNRESET" | "EPROTO"
 
-/** Data is bytes as latin1, and "" is the end of one direction. */
+/** Receives the events of a connection. Data is bytes as latin1, and "" is the end of one direction. */
 export interface StreamListener {
   data(data: string): void
   failed(code: FailureCode): void
@@ -23,7 +23,7 @@ const codes = { refused: "ECONNREFUSED", unreachable: "EHOSTUNREACH", silent: "E
 
 /** The TCP connection of a client outside the cluster. It does what a container's kernel does for a process. */
 export class OutsideStream implements Stream {
-  /** Its server is a built-in application or a placeholder, which takes one whole HTTP request. */
+  /** Whether its server is a built-in application or a placeholder, which takes one whole HTTP request. */
   readonly isBuiltIn: boolean
   readonly #queue: EventQueue
   readonly #listener: StreamListener | undefined
@@ -74,7 +74,7 @@ export class OutsideStream implements Stream {
     for (const data of this.#early.splice(0)) this.send(data)
   }
 
-  /** Nothing else wakes the socket when a partition heals or a host has rebooted. */
+  /** Wakes the socket regularly, because nothing else does when a partition heals or a host has rebooted. */
   #retransmit(): void {
     this.#timer = this.#queue.after(retransmission_ms, () => {
       this.#retransmit()

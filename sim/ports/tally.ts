@@ -15,7 +15,7 @@ export interface TrafficReport {
 export class Tally {
   readonly #interval_ms: Millis
   readonly #failures: Record<string, number> = {}
-  /** The length of each series of failed requests, under the numbers of its first and its last. */
+  /** The length of each series of failed requests, stored under the numbers of its first and its last request. */
   readonly #series = new Map<number, number>()
   #longest = 0
   #good = 0

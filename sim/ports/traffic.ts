@@ -18,7 +18,7 @@ export interface Traffic {
   stop(): TrafficReport
 }
 
-/** `wait` lets time pass for `stop`. */
+/** Starts steady traffic. Its `stop` calls `wait` to let time pass. */
 export function startTraffic(
   cluster: InputTarget,
   url: string,
