@@ -34,7 +34,7 @@ export class RaftCluster {
   readonly network: Network<Message>
   readonly members: ReadonlyArray<SimulatedMember>
   #leaderDisk: Partial<DiskConditions> | undefined
-  /** What the slow disks of leaders were like before. */
+  /** The leaders' own disk conditions, from before their disks were made slow. */
   readonly #ownDisks = new Map<MemberId, DiskConditions>()
   readonly #checkers: ReadonlyArray<Checker>
   readonly #trace: ClusterOptions["trace"]
@@ -125,7 +125,7 @@ export class RaftCluster {
     return true
   }
 
-  /** Gives whoever leads a disk of these conditions; undefined: its own again. */
+  /** Gives the disk of whichever member leads these conditions. Undefined restores its own. */
   setLeaderDisk(conditions: Partial<DiskConditions> | undefined): void {
     for (const id of [...this.#ownDisks.keys()]) this.#changeDisk(id, false)
     this.#leaderDisk = conditions

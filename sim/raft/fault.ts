@@ -25,10 +25,10 @@ import { SafetyViolation } from "./observation.ts"
 interface RaftActions extends MemberActions {
   messages: MessageFault
   propose: OnMember
-  /** To the leader of the highest term. */
+  /** A write to the leader of the highest term. */
   "propose-to-leader": NoArguments
   read: OnMember
-  /** Writes at an even pace, to whoever leads. */
+  /** Writes at an even pace, each to the member that leads at that moment. */
   load: { readonly writes: number; readonly every_ms: number }
   transfer: NoArguments
   /** A membership change, requested of the leader. */
@@ -38,18 +38,18 @@ interface RaftActions extends MemberActions {
   split: { readonly group: ReadonlyArray<MemberId> }
   "deafen-leader": NoArguments
   "mute-leader": NoArguments
-  /** Answers reach the leader when another one leads. */
+  /** The leader's messages are lost, and replies reach it only when another member leads. */
   "late-leader": { readonly late_ms: number }
-  /** The leader's clock all but stands, as that of a suspended machine: it begins no heartbeat. */
+  /** The leader's clock almost stops, as on a suspended machine, so it sends no heartbeat. */
   "stall-leader": { readonly for_ms: number }
   bridge: OnMember
   chain: NoArguments
   network: { readonly conditions: Partial<Conditions> }
-  /** Lasts until all is healed. */
+  /** Conditions for the disk of whichever member leads, until all is healed. */
   "leader-disk": { readonly conditions: Partial<DiskConditions> }
   /** Until all is healed, some appends have only their first entries, or none: the paper lets a leader send as few as it likes. */
   "short-appends": NoArguments
-  /** The member never starts again. */
+  /** Damages the member's disk. The member never starts again. */
   damage: OnMember & { readonly damage: Damage }
 }
 
@@ -241,7 +241,7 @@ export const inject = (cluster: RaftCluster, fault: Fault): void => groupRow(raf
 
 export const describeFault = (fault: Fault): string => groupRow(raftRows, fault).describe(fault)
 
-/** The action that ends the fault of a step. Undefined if there is none, or the step is no row. */
+/** The action that ends the fault of a step. Undefined if there is none, or the step is not in this table. */
 export const raftEnding = (step: { readonly type: string }): Fault | undefined =>
   step.type in raftRows ? groupRow(raftRows, step as Fault).ending?.(step) : undefined
 

@@ -41,7 +41,7 @@ export interface MemberOptions {
   readonly observe: (event: Observation) => void
 }
 
-/** An input or output after which a member restarts. */
+/** The inputs and outputs after which a member can be made to restart. */
 export const crashPoints = ["save", "saved", "committed", "restore", "snapshot"] as const
 export type CrashPoint = (typeof crashPoints)[number]
 
@@ -54,7 +54,7 @@ interface Process {
   readonly applied: Entry[]
   /** Ticket of the first failed save that the process does not know of yet. */
   refused: Ticket | undefined
-  /** Events during a pause. */
+  /** The events that arrive during a pause. Undefined unless it is paused. */
   missed: (() => void)[] | undefined
 }
 
@@ -195,12 +195,12 @@ export class SimulatedMember implements MemberView {
     this.clock.skew(rate, jump_ms)
   }
 
-  /** Undefined if the member is down. */
+  /** Proposes an entry. Returns undefined if the member is down or paused. */
   propose(data: Uint8Array): ProposeResult | undefined {
     return this.#call((raft, now) => raft.propose(now, data))
   }
 
-  /** Returns false if the read is refused. */
+  /** Requests a linearizable read. Returns false if it is refused. */
   read(context: ReadContext): boolean {
     if (this.#process === undefined) return false
     this.#options.observe({ type: "asked", member: this, context })
@@ -247,7 +247,10 @@ export class SimulatedMember implements MemberView {
     process.timer.set(at === undefined ? undefined : this.clock.when(at))
   }
 
-  /** Restarts in the next event, so that messages of this one are sent. */
+  /**
+   * Counts a pass of the planned crash point. The restart is in the next event, so that the messages of this one are
+   * sent.
+   */
   #pass(point: string): void {
     const planned = this.#crashPoint
     if (planned?.point !== point || --planned.passes > 0) return

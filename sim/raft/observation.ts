@@ -24,13 +24,16 @@ export interface LogView {
 export interface MemberView {
   readonly id: MemberId
   readonly up: boolean
-  /** The log in memory, as followed from the saves. */
+  /** The log in memory, reconstructed from the saves. */
   readonly log: LogView
   /** What would remain after a crash. */
   readonly disk: LogView & { readonly hardState: HardState }
   /** The application's state before this event; undefined if the member is down. */
   readonly state: AppliedState | undefined
-  /** Its clock, and for how long it must ignore candidates after it has heard a leader. Undefined if it need not, or if that is unknown. */
+  /**
+   * The member's clock, and for how long it must ignore candidates after it has heard a leader. Undefined if it need
+   * not, or if that is unknown.
+   */
   readonly lease?: { readonly now: number; readonly length_ms: number } | undefined
 }
 
@@ -72,14 +75,14 @@ export function saveOf({ hardState, snapshot, entries }: PersistentState): Save 
   return { hardState, snapshot, compactTo, entries }
 }
 
-/** A process's log in memory, as followed from its saves. After a failed save, parts of it are saved again. */
+/** A process's log in memory, reconstructed from its saves. After a failed save, parts of it are saved again. */
 export class MemoryView extends MemoryLogStorage {
   override save(save: Save): void {
     const first = save.entries[0]?.index
     const repeated = save.snapshot !== undefined && save.snapshot.index <= (this.snapshot?.index ?? 0)
     const snapshot = repeated ? undefined : save.snapshot
     const from = save.truncateFrom ?? first
-    // After what the save compacts, and within the log.
+    // The log is truncated only after what the save compacts, and within the log.
     const cuts = from !== undefined && from <= this.lastIndex && from > (save.compactTo ?? 0)
     super.save({ ...save, snapshot, truncateFrom: cuts ? from : undefined })
   }

@@ -24,7 +24,7 @@ export class StateMachine {
     this.#index = index
   }
 
-  /** Padded, so that tests can send it in several chunks. */
+  /** The state as JSON, padded so that tests can send it in several chunks. */
   snapshot(): Uint8Array {
     return new TextEncoder().encode(JSON.stringify(this.state).padEnd(300, " "))
   }

@@ -86,7 +86,7 @@ export class ChangeAfterCommit implements Checker {
 /** A snapshot names the members of its own index, not those of a later entry, which may be taken back (§7). */
 export class SnapshotConfiguration implements Checker {
   readonly name = "snapshot's configuration"
-  /** Of entries that members handed out as committed. */
+  /** The configurations in the entries that members have reported as committed, by index. */
   readonly #committed = new Map<Index, string>()
 
   observe(event: Observation): string | undefined {
@@ -108,7 +108,7 @@ export class SnapshotConfiguration implements Checker {
       if (kind === "configuration") this.#committed.set(index, textOf(decodeConfiguration(data).data()))
   }
 
-  /** The last one at or before an index; undefined where none was committed by then. */
+  /** The last configuration committed at or before an index, or undefined if there is none. */
   #at(index: Index): string | undefined {
     let latest = 0
     for (const at of this.#committed.keys()) if (at <= index && at > latest) latest = at

@@ -32,7 +32,7 @@ const logEnd = (log: LogView): LogEnd => ({ index: log.lastIndex, term: termAt(l
 /** A member keeps its vote in a restart, votes only for a log as new as its own, and wins only with a quorum (§5.2, §5.4.1). */
 export class VotingRules implements Checker {
   readonly name = "voting rules"
-  /** By term and candidate. */
+  /** The campaigns, by term and candidate. */
   readonly #campaigns = new Map<string, LogEnd & { readonly voters: Array<MemberId> }>()
   readonly #before = new Map<MemberId, RaftStatus>()
 
@@ -126,7 +126,7 @@ function checkLeader(
   return `member ${id}, leading term ${term}, commits up to entry ${commit}, which is of an older term`
 }
 
-/** What a member takes for durable is on its disk, and not an entry that it has replaced since. */
+/** What a member considers durable is on its disk, and is not an entry that it has replaced since. */
 export class DurableIsSaved implements Checker {
   readonly name = "durable is saved"
 

@@ -47,7 +47,7 @@ export class LeaderAppendOnly implements Checker {
 
 interface Known {
   readonly entry: Entry
-  /** Undefined until a member with the previous entry was seen. */
+  /** The term of the entry before it. Undefined until a member with that entry was seen. */
   previousTerm: Term | undefined
 }
 

@@ -1,7 +1,10 @@
 import { type MemberId, none, type RaftStatus, type Term } from "../../../raft/index.ts"
 import type { Checker, Observation } from "../observation.ts"
 
-/** Only a leader's message or a granted vote puts off a follower's election. Otherwise a hopeless candidate could (§5.2). */
+/**
+ * Only a leader's message or a granted vote puts off a follower's election. Otherwise a hopeless candidate could delay
+ * it (§5.2).
+ */
 export class ElectionTimer implements Checker {
   readonly name = "election timer"
   readonly #before = new Map<MemberId, RaftStatus>()
