@@ -4,7 +4,7 @@ import type { HostSizes } from "../cluster/world.ts"
 import { isEngineVersion } from "../docker/engine/description.ts"
 import type { SessionOptions } from "./session.ts"
 
-/** The options of a session that may come from anybody; or why there can be no such session. */
+/** Checks the untrusted options of a session. Returns them, or the reason why they are invalid. */
 export function optionsOf(json: Readonly<Record<string, unknown>>): Result.Result<SessionOptions, string> {
   const { seed, managers, workers, start, sizes, nodes, images, orchestrator, raftLimits, raftTiming, strict } = json
   if (typeof seed !== "string" || !isCount(managers) || !isCount(workers) || !isCount(start))
@@ -64,6 +64,6 @@ const areNodes = (json: unknown): json is NonNullable<SessionOptions["nodes"]> =
 const areImages = (json: unknown): json is NonNullable<SessionOptions["images"]> =>
   Array.isArray(json) && json.every((image) => isRecord(image) && typeof image.repository === "string")
 
-/** As of a host, and of a machine in the page. */
+/** Whether a value is a valid name for a host, including a machine in the web page. */
 export const isHostName = (value: unknown): value is string =>
   typeof value === "string" && /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}$/.test(value)

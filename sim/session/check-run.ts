@@ -16,13 +16,13 @@ import { hasDecisions } from "./sharing/decisions.ts"
 
 type Json = Readonly<Record<string, unknown>>
 
-/** What a link may ask of whoever opens it. */
+/** The limits of a link, which bound the work of whoever opens it. */
 const entries_max = 20_000
 const span_ms_max = hours(48)
 const acts_max = 5_000
 const line_max = 10_000
 
-/** Reads a run that may come from anybody, before anything of it is done. A text says why it is none. */
+/** Checks an untrusted run before any of it is executed. Returns the run, or a text that says why it is invalid. */
 export function checkedRun(json: unknown): Run | string {
   if (!isRecord(json) || !isRecord(json.options) || !Array.isArray(json.entries)) return "it has no run"
   const options = optionsOf(json.options)
@@ -77,7 +77,7 @@ const specs: Readonly<Record<string, (json: unknown) => boolean>> = {
 }
 const isClusterSpec = Schema.is(schemaOf(ClusterSpec))
 
-/** Whether it is what a client of the API can have asked for. */
+/** Whether a client of the API could have caused this input. */
 function isSound(input: Input): boolean {
   const names = hostsIn(input)
   if (!names.every(isHostName) || !hasDecisions(input) || input.type === "attach") return false

@@ -12,7 +12,7 @@ export interface PastCluster {
 
 export interface HistoryOptions {
   readonly options: SessionOptions
-  /** May grow. */
+  /** The session's inputs. The list may grow. */
   readonly entries: ReadonlyArray<Entry>
   /** A replay to reuse, at any moment. */
   readonly first?: Replay
@@ -20,10 +20,10 @@ export interface HistoryOptions {
   readonly status: () => Omit<StatusExtra, "events_max">
 }
 
-/** Replays kept for later lookups, so that moving back and forth need not start at the beginning each time. */
+/** How many replays are kept, so that moving back and forth need not start at the beginning each time. */
 const worlds_max = 3
 
-/** States kept when stepping back event by event: the next lookups are for these. */
+/** How many states are kept when stepping back event by event, since the next lookups will be for them. */
 const frames_max = 64
 
 /**
@@ -32,7 +32,7 @@ const frames_max = 64
  */
 export class History {
   readonly #options: HistoryOptions
-  /** Most recently used last. */
+  /** The kept replays, the most recently used last. */
   #replays: Replay[] = []
   #frames = new Map<number, PastCluster>()
   #lastEvent = Number.POSITIVE_INFINITY
@@ -58,7 +58,10 @@ export class History {
     this.#frames.clear()
   }
 
-  /** `backTo`: an event before the last one that was seen. */
+  /**
+   * Replays up to a target. `backTo` is set if that is an event before the last one seen, and the states before it are
+   * then kept.
+   */
   *#seek(target: Target, backTo: number | undefined): Generator<void, PastCluster> {
     const first = backTo === undefined ? target : { event: Math.max(0, backTo - frames_max + 1) }
     const replay = this.#take(first) ?? this.#take(target) ?? this.#begin()
@@ -102,7 +105,7 @@ export class History {
   }
 }
 
-/** Events of a slice: some 20 ms. */
+/** How many events run between two yields: about 20 ms of work. */
 const slice_events = 2_000
 
 function* advance(replay: Replay, target: Target): Generator<void> {

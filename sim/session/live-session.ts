@@ -48,7 +48,7 @@ export class LiveSession extends Session {
     }
   }
 
-  /** What was thrown while an accepted input was applied, which left the world half changed. */
+  /** The error that an accepted input has thrown, which left the world half changed. */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure
   }
@@ -71,7 +71,7 @@ export class LiveSession extends Session {
     this.#written((writer) => writer.checkpoint({ ...moment, digest: digestOf(this) }))
   }
 
-  /** Formats the line only if the session is recorded. */
+  /** Records a line, and returns false if that fails. The line is formatted only if the session is recorded. */
   #written(line: (writer: RecordingWriter) => string): boolean {
     return this.#record === undefined || this.#record(line(this.#writer))
   }
@@ -97,7 +97,7 @@ export class SessionLog {
     return this.#fullAt
   }
 
-  /** `bytes`: size of the entry as JSON. */
+  /** Adds an entry if there is room. `bytes` is its size as JSON. */
   add(entry: Entry, bytes: number): void {
     if (this.#fullAt !== undefined) return
     if (this.#bytes + bytes > this.#bytes_max) {

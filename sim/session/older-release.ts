@@ -58,7 +58,7 @@ class OtherRelease extends LiveSession {
   }
 }
 
-/** IDs of the swarm's objects. */
+/** Whether a text has the form of the ID of a swarm's object. */
 const isId = (text: string): boolean => /^[0-9a-z]{25}$/.test(text)
 
 function translated(request: ControlRequest, store: ClusterStore, inspected: readonly string[]): ControlRequest {
@@ -119,7 +119,10 @@ function withOwnNetworks(spec: ServiceSpec, candidates: readonly string[], store
   return Networks ? { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks } } : spec
 }
 
-/** References to secrets and configs have a name beside the ID. A name that does not exist is left for the manager to refuse. */
+/**
+ * Replaces the IDs in references to secrets and configs, by the names beside them. A name that does not exist is left
+ * for the manager to refuse.
+ */
 function withOwnFiles(spec: ServiceSpec, store: ClusterStore): ServiceSpec {
   const container = spec.TaskTemplate.ContainerSpec
   if (container === undefined) return spec

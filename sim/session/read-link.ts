@@ -2,16 +2,19 @@ import { drydockVersion } from "../../core/version.ts"
 import { type Run, releaseNames } from "./run.ts"
 
 /*
- * Apart from `run-link.ts`, so that a page that only opens links does without the simulation.
+ * Reads links. It is separate from `run-link.ts`, so that a page that only opens links need not load the simulation.
  */
 
-/** A link longer than this is not opened by every browser. */
+/** The longest link that every browser opens. */
 export const linkLength_max = 60_000
 
-/** What a link may unpack to, in bytes: text shrinks a hundredfold at most, and this is no link of ours. */
+/** The largest size of an unpacked link, in bytes. Text shrinks a hundredfold at most, so a larger one is not ours. */
 const unpacked_max = 8 * 2 ** 20
 
-/** The run of a link that anybody may have made, checked before anything of it is done. A text says why it cannot be shown. */
+/**
+ * Reads and checks the run of an untrusted link, without executing it. Returns the run, or a text that says why it
+ * cannot be shown.
+ */
 export async function readLink(text: string): Promise<Run | string> {
   if (text.length > linkLength_max) return "This link is too long to contain a run."
   const json = await unpacked(text)
@@ -28,7 +31,7 @@ export async function readLink(text: string): Promise<Run | string> {
   return `The run of this link cannot be shown: ${run}.${by}`
 }
 
-/** Undefined for what is no run. */
+/** Like `readLink`, but returns undefined if the link has no valid run. */
 export async function runFromLink(text: string): Promise<Run | undefined> {
   const run = text === "" ? "" : await readLink(text)
   return typeof run === "string" ? undefined : run

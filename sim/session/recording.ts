@@ -130,7 +130,10 @@ function headerOf(line: string): Result.Result<Pick<Recording, "program" | "opti
   return Result.map(optionsOf(options), (options) => ({ program: writer, options }))
 }
 
-/** Empty for what is not a JSON object. Unlike JSON.parse, our parser limits the depth, which later steps rely on. */
+/**
+ * Parses a line, or returns {} if it is not a JSON object. Unlike JSON.parse, our parser limits the depth, which later
+ * steps rely on.
+ */
 function parsed(line: string): Readonly<Record<string, unknown>> {
   const json = Result.getOrUndefined(parseValue(line, { number: Number }))?.value
   return typeof json === "object" && json !== null ? { ...json } : {}

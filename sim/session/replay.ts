@@ -8,7 +8,7 @@ import { Diverged, type Entry, type Moment, Session } from "./session.ts"
  */
 export type Target = Moment | { readonly event: number } | { readonly at: number }
 
-/** Repeats what was done to a session in one that is new: each input is applied after the same events and at the same time. */
+/** Repeats a session's inputs in a new session. Each input is applied after the same events and at the same time. */
 export class Replay {
   readonly session: Session
   readonly #entries: ReadonlyArray<Entry>
@@ -100,8 +100,8 @@ export function* replayRecording(
 }
 
 /**
- * The further course of a session to which more is to be done. Each input is applied after the same events and at the same time as in the run that it
- * is from; if something else was done to the session meanwhile, at the same time.
+ * Continues a session with the inputs of a run. Each is applied after the same events and at the same time as in that
+ * run, or only at the same time if something else was done to the session meanwhile.
  */
 export class Sequel {
   readonly #session: Session
@@ -119,7 +119,7 @@ export class Sequel {
     this.#session.cluster.world.queue.runUntil(until)
   }
 
-  /** Runs the next event, or applies the next input. False: there is none until then. */
+  /** Runs the next event, or applies the next input. Returns false if there is none up to `until`. */
   runNext(until = Number.POSITIVE_INFINITY): boolean {
     const { queue } = this.#session.cluster.world
     const { nextAt = Number.POSITIVE_INFINITY, now, processed } = queue
@@ -132,7 +132,7 @@ export class Sequel {
     try {
       this.#session.apply(entry.input)
     } catch (error) {
-      // It no longer fits what was done meanwhile.
+      // The input no longer fits what was done to the session meanwhile.
       if (!(error instanceof Diverged)) throw error
     }
     return true

@@ -5,8 +5,8 @@ import { sharedRun } from "./sharing/share.ts"
 export { linkLength_max, readLink, runFromLink } from "./read-link.ts"
 
 /**
- * A run as the part of the page's address after "#". A link goes to others, so it has only what `sharing/decisions.ts` lets pass. It says which release
- * wrote it.
+ * A run as the part of the page's address after "#". Links are shared, so it has only what `sharing/decisions.ts`
+ * allows. It names the release that wrote it.
  */
 export async function runToLink(run: Run): Promise<string> {
   const json = JSON.stringify({ program: drydockVersion, ...sharedRun(run) })

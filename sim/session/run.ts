@@ -2,18 +2,18 @@ import type { Instant } from "../../core/instant.ts"
 import type { Checkpoint, Recording } from "./recording.ts"
 import type { Entry, SessionOptions } from "./session.ts"
 
-/** A session from its beginning: whoever repeats it gets the same, message for message. */
+/** A session from its beginning. Repeating it gives the same result, message for message. */
 export interface Run {
   readonly options: SessionOptions
-  /** The release that wrote it down; empty for those that did not say. */
+  /** The release that recorded it. Empty for releases that did not say. */
   readonly program?: string
-  /** All that was done to it. */
+  /** All its inputs. */
   readonly entries: ReadonlyArray<Entry>
-  /** Where it stood when it was given away, and its digest there. */
+  /** The moment at which it was shared, and its digest at that moment. */
   readonly end?: Checkpoint
-  /** Where it begins to be shown. Undefined: at its end. */
+  /** The time from which it is shown. Undefined means its end. */
   readonly from?: Instant
-  /** The commands that were typed, for those who read it. */
+  /** The commands that were typed, for display only. */
   readonly acts?: ReadonlyArray<Act>
 }
 
@@ -22,7 +22,7 @@ export interface Act {
   readonly line: string
 }
 
-/** A recording up to its last mark: nothing vouches for what came later. */
+/** The run of a recording up to its last checkpoint. Later inputs have no digest to verify them. */
 export function runOfRecording({ program, options, entries, checkpoints }: Recording): Run {
   const last = checkpoints.at(-1)
   if (last === undefined) return { program, options, entries }
@@ -30,6 +30,6 @@ export function runOfRecording({ program, options, entries, checkpoints }: Recor
   return { program, options, entries: entries.slice(0, inputs), end: { event, at, digest } }
 }
 
-/** The releases that call themselves so: 0.2.0 said that it was 0.1.0, and their links did not say it at all. */
+/** The releases that may have written this version: 0.2.0 called itself 0.1.0, and the links of both had no version. */
 export const releaseNames = (program: string): string =>
   program === "0.1.0" ? "0.1.0 or 0.2.0" : program || "0.2.0 or older"

@@ -4,7 +4,7 @@ import { hostsIn, type Input, type InputCallbacks } from "../cluster/input.ts"
 import { Simulation } from "../cluster/simulation.ts"
 import type { HostSizes, WorldOptions } from "../cluster/world.ts"
 
-/** With the inputs, these determine the whole session. */
+/** The options that, together with the inputs, determine the whole session. */
 export interface SessionOptions {
   readonly seed: string
   readonly managers: number
@@ -37,7 +37,7 @@ export class Diverged extends Error {
   override readonly name = "Diverged"
 }
 
-/** Inputs that need a running host. */
+/** The types of inputs that need a running host. */
 const needsNode: ReadonlySet<Input["type"]> = new Set(["init", "join", "restore", "leave", "unlock", "update", "logs"])
 
 /**
@@ -49,13 +49,13 @@ export class Session extends Simulation {
   #taking = false
   #swarm: SwarmObject | undefined
 
-  /** `trace`: hashes all inputs and outputs; slower. */
+  /** With `trace`, all inputs and outputs are hashed, which is slower. */
   constructor(options: SessionOptions, { trace = false }: { readonly trace?: boolean } = {}) {
     super({ ...options, trace, cold: true })
     this.options = options
   }
 
-  /** Itself: what is done to it in any way can be repeated. */
+  /** The session itself, so that everything done to the cluster can be repeated. */
   get cluster(): this {
     return this
   }
@@ -72,7 +72,7 @@ export class Session extends Simulation {
     return this.#swarm
   }
 
-  /** Throws Diverged if the input does not fit. */
+  /** Applies an input. Throws Diverged if it does not fit the world. */
   override apply(input: Input, callbacks?: InputCallbacks): boolean {
     const objection = this.objection(input)
     if (objection !== undefined) throw new Diverged(objection)
@@ -99,7 +99,7 @@ export class Session extends Simulation {
   }
 }
 
-/** A run that was given away says only that it is the swarm's own token or key (`sharing/`). */
+/** Puts in the swarm's own token or key where a shared run has only a placeholder for it (see `sharing/`). */
 function withOwnSecret(input: Input, swarm: SwarmObject | undefined): Input {
   const secrets = new Map([
     ["SWMTKN-worker", swarm?.JoinTokens?.Worker],

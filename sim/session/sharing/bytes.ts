@@ -2,11 +2,11 @@ import { file } from "../../../core/files/entry.ts"
 import { pack, unpack } from "../../../core/tar/tar.ts"
 import type { Texts } from "./texts.ts"
 
-/** As many bytes, of which one knows nothing. */
+/** Filler bytes of the same length, in base64. */
 export const hiddenBytes = (base64: string, filler = "x"): string =>
   Buffer.alloc(Buffer.from(base64, "base64").length, filler).toString("base64")
 
-/** The names and sizes of what is in a tar archive. Undefined: it is none. */
+/** A tar archive with the same names and sizes, and filler in place of its files' contents. */
 export function hiddenArchive(base64: string, texts: Texts): string {
   const entries = unpack(Buffer.from(base64, "base64"))
   return pack(
@@ -21,7 +21,7 @@ export function hiddenArchive(base64: string, texts: Texts): string {
   ).toString("base64")
 }
 
-/** The values that files like `.env` have under the names of secrets. */
+/** The values with secret-looking names in an archive's files, such as `.env`. */
 export function* secretsInArchive(base64: string, isSecretName: (name: string) => boolean): Generator<string> {
   for (const [, entry] of unpack(Buffer.from(base64, "base64"))) {
     if (entry.type !== "file") continue
@@ -32,7 +32,7 @@ export function* secretsInArchive(base64: string, isSecretName: (name: string) =
   }
 }
 
-/** A login as X-Registry-Auth has it, with the registry and without who logs in. */
+/** A login in the form of X-Registry-Auth, with the registry kept and the credentials hidden. */
 export function hiddenLogin(auth: string, texts: Texts): string {
   const login = loginIn(auth)
   if (login === undefined) return hiddenBytes(auth)

@@ -13,15 +13,17 @@ type Table = { readonly [name: string]: Decision | Table }
 
 const isObject = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value)
 
-/** What stands for the swarm's own join tokens and unlock key: `Session` puts in what they are. */
+/** The placeholders for the swarm's own join tokens and unlock key. `Session` replaces them with the real ones. */
 export type OwnSecret = "SWMTKN-worker" | "SWMTKN-manager" | "SWMKEY"
 
-/** Takes out of a session's options and inputs what is not for others, as `decisions.ts` has it. */
+/** Removes from a session's options and inputs what must not be shared, according to `decisions.ts`. */
 export class Cleaner {
   readonly texts = new Texts()
-  /** The lines that somebody types, from the keys that came one by one, and the pieces of archives. */
+  /**
+   * The cleaned data of inputs that are cleaned together: keys that make up a typed line, and the pieces of an archive.
+   */
   readonly #data = new Map<Input, string>()
-  /** Of the archives that came in pieces, once they are hidden. */
+  /** The digest of each uploaded archive after it was hidden, by the upload's ID. */
   readonly #digests = new Map<string, string>()
 
   /** The contents of secrets and configs, in the order in which they appear. */
@@ -55,17 +57,17 @@ export class Cleaner {
     return { seed, managers, workers, start, ...(this.#text(rest) as Partial<SessionOptions>) }
   }
 
-  /** `own`: which secret of the swarm itself the input has, if it has one. */
+  /** Cleans an input. `own` says which of the swarm's own secrets it contains, if any. */
   input(input: Input, own?: OwnSecret): Input {
     const typed = this.#data.get(input)
     const cleaned = this.#member(input as unknown as Json, "type", inputs, own)
     if (typed !== undefined)
       return { ...cleaned, request: { ...(cleaned.request as Json), data: typed } } as unknown as Input
-    // What was an input is one.
+    // Cleaning keeps the shape of an input.
     return cleaned as unknown as Input
   }
 
-  /** Fields without a decision do not pass. */
+  /** Cleans a member of a union by its decisions. Fields without a decision are dropped. */
   #member(value: Json, tag: string, table: Table, own?: OwnSecret): Json {
     const name = String(value[tag])
     const decisions = Object.hasOwn(table, name) ? table[name] : undefined
@@ -105,7 +107,7 @@ export class Cleaner {
     return Object.fromEntries(Object.entries(value).map(([path, one]) => [this.texts.clean(path), this.#archives(one)]))
   }
 
-  /** Strings at any depth. `name`: that of the field. */
+  /** Cleans the strings in a value, at any depth. `name` is the name of its field. */
   #text(value: unknown, name = "", own?: OwnSecret): unknown {
     if (typeof value === "string") return this.#string(value, name, own)
     if (Array.isArray(value))
@@ -127,7 +129,10 @@ export class Cleaner {
     return isSecretName(name) && !references.has(name) ? this.texts.hide(value) : this.texts.clean(value)
   }
 
-  /** Contents that differ are hidden behind different letters, or a deploy that rotates them would replay as no change. */
+  /**
+   * Hides the content of a secret or config. Different contents get different letters, or a deploy that rotates them
+   * would replay as no change.
+   */
   #content(base64: string): string {
     if (!this.#contents.includes(base64)) this.#contents.push(base64)
     const size = (one: string): number => Buffer.byteLength(one, "base64")
@@ -135,7 +140,7 @@ export class Cleaner {
     return hiddenBytes(base64, fillers[variant % fillers.length])
   }
 
-  /** The words of a command, or variables: each is looked at beside the others. */
+  /** Cleans the words of a command, or variables, as one text, since a word may make the next one a secret. */
   #words(values: ReadonlyArray<string>): ReadonlyArray<string> {
     const known = values.map((value) => {
       const [, name = "", text = ""] = /^(-*[A-Za-z_][\w.-]*=)(.*)$/s.exec(value) ?? []
@@ -150,12 +155,14 @@ export class Cleaner {
     })
   }
 
-  /** The API's own names are words; labels and options may have any. */
+  /**
+   * Cleans the name of a field. The API's own names are plain words, but those of labels and options may be anything.
+   */
   #name(name: string): string {
     return /^[A-Za-z]+$/.test(name) ? name : this.texts.clean(name)
   }
 
-  /** An image names its layers by what is in them. */
+  /** Updates the diff IDs in an image's description to those of its cleaned layers. */
   #withDigests(request: Json): Json {
     const { description, layers } = request
     try {
@@ -177,10 +184,10 @@ export class Cleaner {
 
 const fillers = "xyzabcdefghijklmnopqrstuvw"
 
-/** A swarm does without its own root certificate: it then makes one. */
+/** The fields that are dropped. A swarm without a given root certificate creates its own. */
 const leftOut: ReadonlySet<string> = new Set(["SigningCACert", "SigningCAKey"])
 
-/** They name a secret. */
+/** The fields that only refer to a secret. */
 const references: ReadonlySet<string> = new Set(["SecretID", "SecretName"])
 
 type Typed = Extract<Input, { readonly type: "engine" }> & { readonly request: { readonly op: "input" } }

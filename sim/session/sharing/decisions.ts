@@ -4,7 +4,7 @@ import type { EngineRequest } from "../../docker/engine/engine-request.ts"
 import type { EngineFault } from "../../docker/engine/fault.ts"
 
 /**
- * What may pass of a value when a run is given to others:
+ * What is kept of a value when a run is shared:
  *
  * - plain: all of it. Only numbers, booleans and the words of a fixed list can be plain.
  * - text: words that are no secret, in strings at any depth (`words.ts`, `texts.ts`).
@@ -15,7 +15,7 @@ import type { EngineFault } from "../../docker/engine/fault.ts"
  */
 export type Decision = "plain" | "text" | "hidden" | "archive" | "login" | "unlockKey"
 
-/** Strings that anybody may write are never plain. */
+/** The decisions allowed for a type. Free-form strings are never plain. */
 type Allowed<A> = A extends string
   ? string extends A
     ? Exclude<Decision, "plain">
@@ -159,7 +159,7 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
   // Any protocol may have a password in it.
   send: { id: "text", data: "hidden" },
   disconnect: { id: "text" },
-  // Keys that somebody types come one by one: `cleaner.ts` puts the lines together.
+  // Typed keys arrive one by one, and `cleaner.ts` joins them into lines.
   input: { id: "text", data: "text", ends: "plain" },
   resize: { id: "text", rows: "plain", columns: "plain" },
   extract: { ...onContainer, path: "text", archive: "archive", appends: "plain" },
@@ -234,7 +234,7 @@ export const inputs: Decisions<Input, "type"> = {
   attach: { ...onHost, attachments: "text" },
 }
 
-/** Whether it is one of the known inputs, with numbers and words of fixed lists where they belong. */
+/** Whether an input is a known one, with numbers and words of fixed lists where they belong. */
 export function hasDecisions(input: Input): boolean {
   return isMember(input, "type", inputs)
 }

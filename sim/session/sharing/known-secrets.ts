@@ -2,7 +2,10 @@ import { isSecretName } from "../../../core/secret-name.ts"
 import type { Input } from "../../cluster/input.ts"
 import { loginIn, secretsInArchive } from "./bytes.ts"
 
-/** The secrets that an input has where secrets belong: they may stand elsewhere, too, where nothing tells them from other words. */
+/**
+ * The secrets in the fields of an input that are meant for them. They may also appear elsewhere, where they look like
+ * any other word.
+ */
 export function* secretsIn(input: Input): Generator<string> {
   const isConfig = input.type === "request" && input.request.op.startsWith("config.")
   for (const secret of found(input, "")) if (!isConfig) yield secret
@@ -16,7 +19,10 @@ function* found(value: unknown, name: string): Generator<string> {
       if (field !== "Configs") yield* found(one, name === "files" ? "archive" : field)
 }
 
-/** Fields that a container's program reads. What `openssl rand -hex 32` prints is a key there, and no container's ID. */
+/**
+ * The fields that a container's program reads. There, 64 hex digits are a key (`openssl rand -hex 32`), not a
+ * container's ID.
+ */
 const forPrograms = /^(Env|env|Args|Command|Cmd|Entrypoint|argv|Test)$/
 
 function* inString(value: string, name: string): Generator<string> {
@@ -31,5 +37,5 @@ function* inString(value: string, name: string): Generator<string> {
   else if (name === "cookie" || name === "authorization" || name === "token" || name === "SigningCAKey") yield value
 }
 
-/** A secret is its lines. Those of a config may be anything. */
+/** Each line of a secret counts as a secret. Those of a config may be anything. */
 const secretsInText = (text: string): ReadonlyArray<string> => text.split("\n").map((line) => line.trim())

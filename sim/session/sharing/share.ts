@@ -8,16 +8,16 @@ import type { Run } from "../run.ts"
 import { Diverged, type Entry, Session, type SessionOptions } from "../session.ts"
 import { Cleaner, type OwnSecret } from "./cleaner.ts"
 
-/** What an input had of the swarm itself, and what it made. */
+/** Which of the swarm's own secrets an input contained, and which image it created. */
 interface Fact {
   readonly own?: OwnSecret | undefined
-  /** Of the image that it made. */
+  /** The ID of the image that it created. */
   readonly image?: string | undefined
 }
 
 /**
- * The run as others may have it. What is taken out may have mattered, so the cleaned inputs are done to a new session: what comes of them is the run
- * that is given away, and whoever repeats it gets the same.
+ * A run without its secrets, for sharing. What is removed may have affected the run, so the cleaned inputs are applied
+ * to a new session. That session is what is shared, and repeating it gives the same result.
  */
 export function sharedRun(run: Run): Run {
   const { entries, acts, end, from } = run
@@ -28,7 +28,7 @@ export function sharedRun(run: Run): Run {
   const isSame = (entry: Entry, at: number) => JSON.stringify(entry.input) === JSON.stringify(cleaned[at]?.input)
   if (JSON.stringify(options) === JSON.stringify(run.options) && entries.every(isSame)) return { ...run, ...sharedActs }
   const facts = factsOf(run)
-  // What goes another way here already cannot be told from what comes of cleaning.
+  // If even the original run diverges here, the effects of cleaning cannot be told from that.
   if (facts === undefined) return { ...run, options, entries: cleaned, ...sharedActs }
   const session = new CleanSession(options, cleaner, facts)
   const last = end ?? entries.at(-1)
@@ -42,7 +42,10 @@ export function sharedRun(run: Run): Run {
   }
 }
 
-/** Cleans each input when it comes: images that are made of other files have other names from then on. */
+/**
+ * A session that cleans each input just before it is applied, because an image built from cleaned files gets another
+ * ID, which later inputs must use.
+ */
 class CleanSession extends LiveSession {
   readonly #cleaner: Cleaner
   readonly #facts: ReadonlyMap<Input, Fact>
@@ -65,7 +68,7 @@ class CleanSession extends LiveSession {
   }
 }
 
-/** Repeats the run as it was. Undefined: it goes another way here. */
+/** Repeats the original run, and collects the facts of its inputs. Undefined if it diverges here. */
 function factsOf({ options, entries, end }: Run): ReadonlyMap<Input, Fact> | undefined {
   const facts = new Map<Input, Fact>()
   const session = new (class extends Session {
@@ -95,7 +98,7 @@ function ownSecretOf({ swarm }: Session, input: Input): OwnSecret | undefined {
   return input.request.token === swarm?.JoinTokens?.Worker ? "SWMTKN-worker" : undefined
 }
 
-/** The callbacks of an input, and one more that hears which image it makes. */
+/** The callbacks of an input, extended to report the ID of the image that it creates. */
 const onImage = (input: Input, callbacks: InputCallbacks | undefined, made: (id: string) => void): InputCallbacks => ({
   ...callbacks,
   answer: (answer) => {

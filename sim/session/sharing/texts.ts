@@ -3,14 +3,14 @@ import { isDate, isHarmless } from "./words.ts"
 
 const word = /[A-Za-z0-9]+/g
 
-/** A place in a text where a secret stands: what is before it, and the secret itself. */
+/** Patterns for the places of secrets in a text. Each has two groups: what comes before the secret, and the secret. */
 const places: ReadonlyArray<RegExp> = [
   // What goes into a secret, a config or a login by a pipe.
   /()(^[^\n]{0,4000})(?=\|\s{0,9}(?:(?:docker|drydock)\s.{0,200}\b(?:secret|config|login)\b|(?:\S+\s)?chpasswd\b))/gm,
   // ... or by a here-string or here-document.
   /(\b(?:docker|drydock)\s[^\n]{0,200}\b(?:secret|config|login)\b[^\n]{0,200}<<<)([^\n]+)/g,
   /(\b(?:docker|drydock)\s[^\n]{0,200}\b(?:secret|config|login)\b[^\n]{0,200}<<[^\n]*\n)([\s\S]+)/g,
-  // What is made into a hash.
+  // Passwords that are hashed.
   /(\b(?:htpasswd|mkpasswd|openssl\s+passwd)\b)([^\n|;&]+)/g,
   // https://user:password@host
   /(:\/\/[^\s:/@]*:)([^\s/@]+)(?=@)/g,
@@ -29,13 +29,13 @@ const places: ReadonlyArray<RegExp> = [
 ]
 
 /**
- * `--password x`, `PASSWORD=x`, `"password": "x y"`: the name and, ahead of it, what is between and the value. A value may itself be a name with a value:
- * `-e PASSWORD=x`.
+ * Matches `--password x`, `PASSWORD=x` and `"password": "x y"`. It consumes the name, and looks ahead for the separator
+ * and the value, which may itself be an assignment: `-e PASSWORD=x`.
  */
 const assignment =
   /(?<=(^|[^\w.-]))([\w.-]{0,100}\w)(?=(["']?\s*[=:]\s*|["']?\s+)(?:"([^"\n]{1,4000})|'([^'\n]{1,4000})|([^\s"'&;|,})]{1,4000})))/g
 
-/** Where the values of secret names stand in a text. */
+/** The positions in a text of the values that are assigned to secret-looking names. */
 function* assigned(text: string): Generator<readonly [from: number, to: number]> {
   for (const {
     index,
@@ -56,39 +56,42 @@ function* assigned(text: string): Generator<readonly [from: number, to: number]>
 }
 
 /**
- * Replaces what may be secret in texts by as many other characters. The same word always becomes the same, so that names still refer to what has
- * them.
+ * Replaces possible secrets in texts with masks of the same length. A word always gets the same mask, so that names
+ * still refer to the same objects.
  */
 export class Texts {
   readonly #masks = new Map<string, string>()
   readonly #renamed = new Map<string, string>()
-  /** Longest first. */
+  /** The known secrets, longest first. */
   #known: ReadonlyArray<string> = []
 
-  /** Secrets that stand somewhere as such are hidden everywhere. Short and ordinary words would hide half of the run. */
+  /**
+   * Adds secrets that are then hidden everywhere. Short and ordinary words are skipped: they would hide half of the
+   * run.
+   */
   know(secrets: Iterable<string>): void {
     const more = [...secrets].filter((secret) => secret.length >= 6 && !/^([A-Za-z]+|\d+)$/.test(secret))
     this.#known = [...new Set([...this.#known, ...more])].sort((a, b) => b.length - a.length)
   }
 
-  /** From now on this word is another one: what it named has another name. */
+  /** Replaces a word with another one from now on, because what it named has a new name. */
   rename(from: string, to: string): void {
     if (from !== to) this.#renamed.set(from, to)
   }
 
-  /** All of it, except for what separates words. */
+  /** Hides every word of a text, and keeps the separators. */
   hide(text: string): string {
     return text.replace(word, (one) => this.#mask(one))
   }
 
-  /** The words that are no secret. */
+  /** Hides the words of a text that may be secrets. */
   clean(text: string): string {
     if (isDate(text)) return text
     let cleaned = text
     for (const secret of this.#known) cleaned = cleaned.replaceAll(secret, (found) => this.hide(found))
     for (const place of places)
       cleaned = cleaned.replace(place, (_, before: string, secret: string) => before + this.hide(secret))
-    // What is hidden is as long as it was.
+    // Hiding keeps the length, so the positions stay valid.
     for (const [from, to] of [...assigned(cleaned)])
       cleaned = cleaned.slice(0, from) + this.hide(cleaned.slice(from, to)) + cleaned.slice(to)
     return cleaned.replace(word, (one) => this.#renamed.get(one) ?? (isHarmless(one) ? one : this.#mask(one)))

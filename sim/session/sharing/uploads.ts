@@ -6,7 +6,7 @@ const isPiece = (input: Input): input is Piece => input.type === "engine" && inp
 /** An archive that came in pieces. */
 export interface Upload {
   readonly id: string
-  /** In base64. */
+  /** The whole archive, in base64. */
   readonly archive: string
   readonly pieces: ReadonlyArray<readonly [input: Input, length: number]>
 }
@@ -21,7 +21,10 @@ export function uploadsIn(inputs: ReadonlyArray<Input>): ReadonlyArray<Upload> {
   })
 }
 
-/** Another archive in pieces of the same lengths, and all of them together. Zeros fill it up, as they end every archive. */
+/**
+ * Splits another archive into pieces of an upload's lengths, and also returns it whole. It is padded with zeros, which
+ * end every archive.
+ */
 export function withArchive({ pieces }: Upload, archive: string): { whole: Buffer; data: ReadonlyMap<Input, string> } {
   const whole = Buffer.alloc(pieces.reduce((sum, [, length]) => sum + length, 0))
   whole.write(archive, "base64")
