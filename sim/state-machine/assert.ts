@@ -106,7 +106,10 @@ export function runMachine<M extends AnyMachine>(
   return runWithDriver(machine, schedule, checks)
 }
 
-/** `createDriver` is for our own tests, which plant bugs in the driver. */
+/**
+ * Like `runMachine`, without checking its arguments. `createDriver` is for our own tests, which plant bugs in the
+ * driver.
+ */
 export function runWithDriver<M extends AnyMachine>(
   machine: M,
   schedule: MachineSchedule<MachineCall<M>>,

@@ -23,11 +23,11 @@ export interface GroupOptions extends Pick<DriverOptions, "sessions"> {
 
 export interface SimulatedClient {
   readonly client: Client
-  /** The next results that are lost on their way. */
+  /** How many of the next results are lost on their way. */
   losses: number
 }
 
-/** Small, so that short runs take, send and restore snapshots. */
+/** The members' limits. They are small, so that short runs take, send and restore snapshots. */
 const limits = { snapshotInterval_entries: 3, tail_entries: 0, snapshotChunk_bytes: 512 }
 
 /** The members of a machine and their clients, in virtual time. Cuts separate members; clients reach all that run. */

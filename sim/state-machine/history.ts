@@ -15,7 +15,7 @@ interface Operation {
   result: CallResult | undefined
 }
 
-/** Calls before the impossible ones that a timeline shows. */
+/** How many calls a timeline shows before the impossible ones. */
 const context_max = 6
 
 /** A query that the simulation adds to every machine, so that its last reads see the whole state. */
@@ -40,7 +40,7 @@ export class CallHistory {
     this.#machine = machine
   }
 
-  /** Returns the function that ends the call. */
+  /** Records the start of a call, and returns the function that records its end. */
   begin(client: string, what: Call): (outcome: CallOutcome) => void {
     const operation: Operation = { client, what, call: ++this.#order, end: undefined, result: undefined }
     this.#operations.add(operation)
@@ -69,7 +69,9 @@ export class CallHistory {
     }
   }
 
-  /** The state is wrapped, as the checker takes undefined for "impossible". */
+  /**
+   * The machine as a model for the checker. The state is wrapped, since the checker takes undefined for "impossible".
+   */
   #model(): Model<{ readonly state: unknown }, Operation> {
     const machine = this.#machine
     return {

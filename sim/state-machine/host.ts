@@ -28,11 +28,11 @@ export class Host {
   readonly clock: SkewedClock
   readonly device: RaftDisk
   diskFull = false
-  /** Undefined while it is down. */
+  /** The running driver. Undefined while the host is down. */
   driver: Driver | undefined
   readonly #options: HostOptions
   #timer: WakeTimer | undefined
-  /** Events during a freeze. */
+  /** The events that arrive during a freeze. Undefined unless it is frozen. */
   #missed: Array<() => void> | undefined
 
   constructor(options: HostOptions) {

@@ -93,7 +93,7 @@ export function machineSchedules<M extends AnyMachine>(
   return listing(fc, schedules, options.faults)
 }
 
-/** The longest jump of a clock expires every session. */
+/** The rows that schedules draw from. The longest jump of a clock expires every session. */
 const drawnRows: AnyRows = {
   ...memberRows,
   clock: { ...memberRows.clock, samples: { ...memberRows.clock.samples, jump_ms: [0, 2_000, 7_200_000] } },

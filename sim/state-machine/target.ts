@@ -28,11 +28,11 @@ const timeout_ms = 3_000
 
 interface Caller {
   readonly link: SimulatedClient
-  /** A client makes one call after the other. */
+  /** The client's calls, which it makes one after the other. */
   readonly next: Array<() => void>
 }
 
-/** A schedule on a user's machine. */
+/** Runs a schedule on a user's machine. */
 export class MachineTarget<M extends AnyMachine> implements Target, MachineRun<M> {
   state: M["initial"]
   readonly applied: Array<AppliedCommand<M>> = []
@@ -40,9 +40,9 @@ export class MachineTarget<M extends AnyMachine> implements Target, MachineRun<M
   acknowledgedWrites = 0
   unknownOutcomes = 0
   healedAt: number | undefined
-  /** The first time that the machine broke a rule of machines. */
+  /** Describes the first violation of the rules for machines. */
   defect: string | undefined
-  /** The first time that two members had different states after the same entry. */
+  /** Describes the first entry after which two members had different states. */
   disagreement: string | undefined
   readonly #machine: AnyMachine
   readonly #schedule: MachineSchedule<MachineCall<M>>
