@@ -1,6 +1,6 @@
-/** A thing that will happen. Opaque to all but the queue; keep it to cancel it. */
+/** The handle of a scheduled event, with which it can be cancelled. It is opaque to all but the queue. */
 export interface ScheduledEvent {
-  /** Virtual milliseconds. */
+  /** When it is due, in virtual milliseconds. */
   readonly at: number
 }
 
@@ -50,24 +50,23 @@ export class EventQueue {
     return this.#now
   }
 
-  /** Events that are still to come. */
+  /** The number of events that are still to come. */
   get size(): number {
     return this.#heap.length - this.#cancelled
   }
 
-  /** Events that have run. */
+  /** The number of events that have run. */
   get processed(): number {
     return this.#processed
   }
 
-  /** An event happens at this very moment. */
+  /** Whether an event is running right now. */
   get isRunning(): boolean {
     return this.#running
   }
 
   /**
-   * Runs `run` at `at`, or at once (after what is already due) when that is past. `about`: what `pending` tells of it
-   * meanwhile.
+   * Schedules `run` for `at`. If that is past, it runs after what is already due. `pending` reports `about` until then.
    */
   at(at: number, run: () => void, about?: unknown): ScheduledEvent {
     const event = new Event(Math.max(Math.ceil(at), this.#now), this.#seq++, run, about)
@@ -80,7 +79,7 @@ export class EventQueue {
     return this.at(this.#now + delay_ms, run)
   }
 
-  /** An event that has run or was cancelled may be cancelled again: nothing happens. */
+  /** Cancels an event. Nothing happens if it has already run or was cancelled. */
   cancel(event: ScheduledEvent): void {
     if (!(event instanceof Event) || event.run === undefined) return
     event.run = undefined
@@ -114,14 +113,14 @@ export class EventQueue {
     return true
   }
 
-  /** Sets the clock to `at`, before which nothing is due; what is due at that very instant stays to come. */
+  /** Sets the clock to `at` without running an event, so none may be due earlier. Those due at `at` stay pending. */
   waitUntil(at: number): void {
     const next = this.nextAt
     if (at < this.#now || (next !== undefined && next < at)) throw new RangeError(`cannot wait until ${at}`)
     this.#now = at
   }
 
-  /** What was said about the events that are still to come, in no order: a look at all of them. */
+  /** The `about` of each pending event that has one, in no order. It scans the whole queue. */
   *pending(): Generator<{ readonly at: number; readonly about: unknown }> {
     for (const { at, about, run } of this.#heap) if (run !== undefined && about !== undefined) yield { at, about }
   }

@@ -1,9 +1,8 @@
 import type { EventQueue, ScheduledEvent } from "./event-queue.ts"
 
 /**
- * The wake-ups of one machine. A machine mostly moves its wish to be woken further away with each message; an alarm
- * that rings too early then costs one look at the clock, where moving it each time would fill the queue with cancelled
- * events.
+ * The wake-up timer of one state machine. Most messages postpone the wake-up, so the scheduled event stays and, if it
+ * comes too early, is scheduled again. Moving it each time would fill the queue with cancelled events.
  */
 export class WakeTimer {
   readonly #queue: EventQueue
@@ -16,7 +15,7 @@ export class WakeTimer {
     this.#wake = wake
   }
 
-  /** Wakes at `at`, and forgets what was wished before; undefined: not at all. */
+  /** Sets the time of the next wake-up, in place of the previous one. Undefined means no wake-up. */
   set(at: number | undefined): void {
     this.#wanted = at
     if (at === undefined || (this.#alarm !== undefined && this.#alarm.at <= at)) return
