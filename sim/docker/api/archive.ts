@@ -67,7 +67,7 @@ export const putArchive: ArchiveHandler = (engine, call) =>
     return nothing()
   })
 
-/** An engine puts no folder in the place of a file, nor the other way round. */
+/** The engine's error if an archive would put a folder in the place of a file, or the other way round. */
 function* clashOf(files: FileSystem, path: string, members: ReadonlyArray<Member>): Work<string | undefined> {
   const kind = (isFolder: boolean, name: string) => `${isFolder ? "" : "non-"}directory ${JSON.stringify(textOf(name))}`
   for (const { path: name, head } of members) {

@@ -16,12 +16,12 @@ import { buildKitOf, buildKitTarget } from "./buildkit/serve.ts"
 import type { LocalEngine, SimulatedGateway } from "./local-engine.ts"
 import { serveTaskExec } from "./task-exec.ts"
 
-/** Requests that hijack their connection for a process's standard streams. */
+/** Matches the requests that hijack their connection for a process's standard streams. */
 const target = /^\/(containers|exec)\/([^/?]+)\/(attach|attach\/ws|start)(?:\?(.*))?$/
 
 /**
- * Between the head of the response and the first output. Clients such as docker-py lose what arrives with the head, and count on the time that a real
- * process takes to start. Those written in Go do not.
+ * The pause between the head of the response and the first output. Clients such as docker-py lose what arrives with the
+ * head, and rely on the time that a real process takes to start. Those written in Go do not.
  */
 const pause_ms = 50
 
@@ -36,7 +36,7 @@ export function serveUpgrades(
   gateway: SimulatedGateway,
   refused: (request: IncomingMessage) => ApiError | undefined,
   context: Context.Context<never> = Context.empty(),
-  /** Reaches the tasks of other nodes. */
+  /** The gateway through which the tasks of other nodes are reached. */
   manager: () => SimulatedGateway = () => gateway,
 ): void {
   const { engine } = gateway

@@ -18,20 +18,23 @@ import type { LocalEngine } from "./local-engine.ts"
 /** A client's connection with the standard streams of a container or of a command in one. */
 export interface Attachment {
   readonly id: string
-  /** Its output has no frames. */
+  /** Whether its output has no frames. */
   readonly isRaw: boolean
-  /** Whether what the client types is meant for the process, and whether that reads to an end when the client has gone. */
+  /**
+   * Whether the client's input goes to the process, and whether that input ends ("once") or stays open when the client
+   * has gone.
+   */
   readonly stdin: "none" | "once" | "open"
-  /** What the client types to leave a terminal and let its process run on; "": nothing does. */
+  /** What the client types to leave a terminal while its process continues. "" means that it cannot detach. */
   readonly detachKeys: string
   readonly streams: ReadonlyArray<Print["stream"]>
-  /** What was written before. */
+  /** The output from before the client attached. */
   readonly before: ReadonlyArray<Print>
-  /** Nothing is written before the client has started the container. */
+  /** Whether nothing is written until the client has started the container. */
   readonly awaitsStart?: boolean
   /** Runs after the output is subscribed to, so that none is lost. */
   readonly begin: Effect.Effect<void, ApiError>
-  /** Comes when there will be no more output. */
+  /** Completes when there will be no more output. */
   readonly ended: Effect.Effect<unknown, ApiError>
 }
 
@@ -43,7 +46,7 @@ const keysOf = (text: string | undefined): string =>
     .map((key) => (key.startsWith("ctrl-") ? String.fromCharCode(key.charCodeAt(5) & 31) : key))
     .join("")
 
-/** `body`: that of the request to start it. */
+/** The attachment to an exec. `body` is that of the request to start it. */
 export const execAttachment = (engine: LocalEngine, id: string, body: Json): Effect.Effect<Attachment, ApiError> =>
   Effect.map(findExec(engine, id), ({ tty, stdin, client }) => ({
     id,
@@ -77,7 +80,7 @@ export const containerAttachment = (
     }
   })
 
-/** Gives `write` the output as the client gets it, until its end. */
+/** Passes the output to `write`, in the form in which the client gets it, until it ends. */
 export const relay = (
   engine: LocalEngine,
   { id, isRaw, streams, before, begin, ended }: Attachment,
@@ -92,7 +95,7 @@ export const relay = (
     return Effect.ensuring(Effect.andThen(begin, ended), Effect.sync(engine.listen(id, send)))
   })
 
-/** Output that a client has not taken yet; one that takes too little is cut off. */
+/** The most output that may wait for a client. One that reads too slowly is disconnected. */
 export const unsent_max = 16 * 2 ** 20
 
 /** Connects a client's stream to a process until that exits. Output is held back for the first `held_ms`. */
@@ -142,7 +145,7 @@ function output(engine: LocalEngine, attachment: Attachment) {
   return streamed(Stream.map(chunks, taken), "application/vnd.docker.raw-stream")
 }
 
-/** For clients that stay with HTTP: they read, and do not type. The others are served by attach.ts. */
+/** The routes of attach and exec for clients that stay with HTTP, and so only read. attach.ts serves the others. */
 export const attachmentRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
   route("POST", "/containers/:name/attach", (call) =>
     Effect.map(containerAttachment(engine, call.param("name"), call.query), (one) => output(engine, one)),

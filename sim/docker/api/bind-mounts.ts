@@ -8,11 +8,13 @@ import type { LocalEngine } from "./local-engine.ts"
 interface HostFiles {
   readonly files: Readonly<Record<string, string>>
   readonly missing: string | undefined
-  /** By the source of a mount: the first path that there was no room for. */
+  /** For each mount that was not copied whole, by its source: the first path that there was no room for. */
   readonly incomplete: ReadonlyMap<string, string>
 }
 
-/** Folders of the real host are copied in as they are now. What containers write there stays in the simulation. */
+/**
+ * Copies the real host's folders for bind mounts, as they are now. What containers write there stays in the simulation.
+ */
 export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
   const files: Record<string, string> = {}
   const incomplete = new Map<string, string>()
@@ -26,7 +28,10 @@ export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
   return { files, missing, incomplete }
 }
 
-/** A user who edits a mounted file, or looks for what a container has written, must know that the mount is a copy. Compose's secrets are left out. */
+/**
+ * Warnings that bind mounts are copies, which matters to a user who edits a mounted file or looks for what a container
+ * has written. Compose's secrets are left out.
+ */
 export const copyWarnings = (mounts: ReadonlyArray<Mount>): ReadonlyArray<string> =>
   mounts
     .filter(({ Type, Source }) => Type === "bind" && Source && !Source.endsWith(".sock"))
@@ -36,7 +41,7 @@ export const copyWarnings = (mounts: ReadonlyArray<Mount>): ReadonlyArray<string
       return `the bind mount at ${Target} is a copy: later changes on your machine are not simulated${writes}`
     })
 
-/** Fills the large files that are mounted by themselves. Returns warnings of what is still missing. */
+/** Fills the large files that are mounted individually. Returns warnings about what is still missing. */
 export const completeMounts = Effect.fnUntraced(function* (engine: LocalEngine, incomplete: HostFiles["incomplete"]) {
   const warnings: Array<string> = []
   for (const [source, first] of incomplete)
@@ -55,7 +60,7 @@ const fill = Effect.fnUntraced(function* (engine: LocalEngine, source: string) {
     if (piece.done) return
     const request = { op: "extract", path: dirname(source) } as const
     if (Result.isFailure(yield* engine.request({ ...request, archive: piece.value, appends: true }))) {
-      // A part of it would only take the room of later mounts.
+      // A partial file would only take the room of later mounts.
       yield* engine.request({ ...request, archive: readHostFolder(source) ?? "" })
       return yield* Effect.fail("no room")
     }

@@ -4,7 +4,7 @@ import type { ApiError } from "../../../core/errors.ts"
 import { type Json, objectAt } from "../../../nodes/api/http/json.ts"
 import type { Call } from "../../../nodes/api/http/route.ts"
 
-/** Members of what an engine's requests send about containers (moby api/types/container, network, mount and registry). */
+/** The field names in an engine's requests about containers (moby api/types/container, network, mount and registry). */
 const members =
   "Aliases Annotations AttachStderr AttachStdin AttachStdout AutoRemove BindOptions Binds CapAdd CapDrop CgroupParent CgroupnsMode Cmd Config " +
   "ConsoleSize Container CpuPeriod CpuQuota CpuRealtimePeriod CpuRealtimeRuntime CpuShares CpusetCpus CpusetMems CreateMountpoint Detach DetachKeys DeviceRequests Devices Dns DnsOptions DnsSearch " +
@@ -17,20 +17,20 @@ const members =
 
 const names = new Map(members.split(" ").map((name) => [name.toLowerCase(), name]))
 
-/** The keys of these are the client's own. */
+/** The fields that are maps, whose keys the client chooses. */
 const maps = new Set(
   "Annotations DriverOpts EndpointsConfig ExposedPorts Labels Options PortBindings StorageOpt Sysctls Tmpfs Volumes".split(
     " ",
   ),
 )
 
-/** The value with its members named as the API names them: like Go, it takes them in any case. */
+/** A value with its fields spelled as in the API. Like Go, the engine accepts them in any case. */
 export function named(value: unknown, isMap = false): unknown {
   if (Array.isArray(value)) return value.map((one) => named(one))
   if (!Predicate.isObject(value)) return value
   const entries = Object.entries(value).map(([key, one]) => {
     const name = isMap ? key : (names.get(key.toLowerCase()) ?? key)
-    // A command may be one text: it is its only word then.
+    // A command may be a single string, which is then its only word.
     if (!isMap && ["Cmd", "Entrypoint"].includes(name) && typeof one === "string") return [name, [one]] as const
     return [name, named(one, !isMap && maps.has(name))] as const
   })

@@ -3,14 +3,14 @@ import type { ApiError } from "../../../core/errors.ts"
 import { askImages } from "./image-request.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** What a step of a build has left, as GET /system/df has it. */
+/** A record of the build cache, as GET /system/df lists it. */
 export interface CacheRecord {
   readonly ID: string
   readonly Parents: ReadonlyArray<string>
   readonly Type: string
   readonly Description: string
   readonly InUse: boolean
-  /** An image has the same layer. */
+  /** Whether an image has the same layer. */
   readonly Shared: boolean
   /** Bytes of the step's own layer. */
   readonly Size: number
@@ -43,26 +43,26 @@ export function cacheRecords(engine: LocalEngine): ReadonlyArray<CacheRecord> {
   })
 }
 
-/** Steps that are kept for later builds. */
+/** How many steps are kept for later builds. */
 const steps_max = 1_000
 
 /** Removes the oldest steps when there are too many. */
 export const trimBuildCache = (engine: LocalEngine): Effect.Effect<void, ApiError> =>
   Effect.gen(function* () {
     const surplus = engine.buildCache().length - steps_max
-    // Only what nothing was built on can go; what is below it goes another time.
+    // Only a step that nothing was built on can be removed. Its parents are removed by a later call.
     for (const { Id } of engine.buildCache().slice(0, Math.max(0, surplus)))
       yield* askImages(engine, { op: "remove-image", id: Id })
   })
 
-/** Removes what no image has, or `all`. Returns what is gone. */
+/** Removes the records that no image shares, or `all` of them. Returns those that were removed. */
 export const pruneBuildCache = (
   engine: LocalEngine,
   all: boolean,
 ): Effect.Effect<ReadonlyArray<CacheRecord>, ApiError> =>
   Effect.gen(function* () {
     const records = new Map(cacheRecords(engine).map((record) => [record.ID, record]))
-    // What was built on others goes before them.
+    // Steps are removed before those that they were built on.
     for (const { Id } of engine.buildCache().toReversed())
       if (all || !records.get(shortId(Id))?.Shared) yield* askImages(engine, { op: "remove-image", id: Id })
     const left = new Set(engine.buildCache().map(({ Id }) => shortId(Id)))

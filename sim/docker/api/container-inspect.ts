@@ -56,7 +56,7 @@ export function renderContainer(
   }
 }
 
-/** Older clients look for the address of the default bridge here. */
+/** The container's endpoint on the default bridge, in the fields where older clients look for it. */
 function defaultEndpoint({ State }: SimulatedContainer): object {
   const bridge = State.Addresses?.find(({ Network }) => Network === "bridge")
   const {
@@ -164,13 +164,13 @@ function config(container: SimulatedContainer): object {
     OnBuild: null,
     ...(!Settings && { StopSignal }),
     ...Settings?.Config,
-    // As it came to be, whatever was left to the engine.
+    // The effective values, including those that were left to the engine.
     ...(Settings && { Hostname: hostnameOf({ Id, Request }), ...ofImage(Settings.Config, Defaults) }),
     Labels: Request.labels,
   }
 }
 
-/** What a container has of its image where its maker said nothing. */
+/** The settings that a container inherits from its image where the request has none. */
 function ofImage(given: Readonly<Record<string, unknown>>, defaults: ImageSettings): object {
   const { Env = [], Cmd = null, Entrypoint = null, WorkingDir = "", User = "", Volumes = null } = defaults
   const { ExposedPorts, StopSignal } = defaults

@@ -44,7 +44,7 @@ export function containerFilterError(
   return missing === undefined ? undefined : apiError(404, `No such container: ${missing}`)
 }
 
-/** Which container has a name or an ID that begins so, in the order of their creation. */
+/** The index of the container with this name or ID prefix, in the order of creation. */
 const placeOf = (containers: ReadonlyArray<SimulatedContainer>, name: string): number =>
   containers.findIndex((one) => one.Name === name || one.Id.startsWith(name))
 
@@ -94,7 +94,10 @@ const isTask = ({ Request }: SimulatedContainer): boolean => "com.docker.swarm.t
 const anyOf = (have: ReadonlyArray<string>, wanted: ReadonlyArray<string>): boolean =>
   wanted.length === 0 || wanted.some((one) => have.includes(one))
 
-/** Docker takes the text for a regular expression; what is none is looked for as it is. */
+/**
+ * Whether a name matches a filter. Docker treats that as a regular expression, and an invalid one is searched for
+ * literally.
+ */
 function nameMatches(name: string, wanted: string): boolean {
   try {
     const pattern = new RegExp(wanted.slice(0, 200))
@@ -137,7 +140,7 @@ export function renderListed(
   }
 }
 
-/** Words with blanks in them are quoted. */
+/** A command as one line, with quotes around words that contain blanks. */
 const commandLine = (argv: ReadonlyArray<string>): string =>
   argv.map((word) => (word.includes(" ") ? `'${word}'` : word)).join(" ")
 

@@ -10,7 +10,7 @@ import { parseTimestamp } from "../../../nodes/api/http/timestamps.ts"
 import type { SimulatedContainer } from "../engine/containers/container.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** GET /containers/{id}/logs. Details are the attributes of the log driver, of which there are none: a blank stands for them. */
+/** GET /containers/{id}/logs. There are no attributes of the log driver, so `details` adds only a blank. */
 export const containerLogs = Effect.fnUntraced(function* (
   engine: LocalEngine,
   container: SimulatedContainer,

@@ -7,7 +7,7 @@ const nouns =
     " ",
   )
 
-/** A name for a container whose maker gave none, from its ID. */
+/** Generates a name from the ID, for a container that was created without one. */
 export function containerName(id: string, isTaken: (name: string) => boolean): string {
   const number = Number.parseInt(id.slice(0, 8), 16)
   const name = `${adjectives[number % adjectives.length]}_${nouns[Math.floor(number / adjectives.length) % nouns.length]}`

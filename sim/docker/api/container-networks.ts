@@ -3,7 +3,10 @@ import { fenceNetwork } from "../../../nodes/engine/engine.ts"
 import { isUp, type SimulatedContainer } from "../engine/containers/container.ts"
 import type { EndpointAddress } from "../engine/networks/networks.ts"
 
-/** Networks of a container by name, as list and inspect show them. Without any of the cluster it is on the engine's bridge. */
+/**
+ * Networks of a container by name, as list and inspect show them. One without any of the cluster's is on the engine's
+ * bridge.
+ */
 export function endpoints(container: SimulatedContainer, locals: ReadonlyArray<LocalNetwork>): object {
   const fence = container.State.IsFenced && { [fenceNetwork]: endpoint({ id: "", address: "", aliases: [] }) }
   return { ...workingEndpoints(container, locals), ...fence }
@@ -32,7 +35,7 @@ function workingEndpoints(container: SimulatedContainer, locals: ReadonlyArray<L
   )
 }
 
-/** Those of a container that was made by hand. */
+/** The endpoints of a standalone container. */
 const ownEndpoints = (
   { Id, Name, Request, State, Settings }: SimulatedContainer,
   addresses: ReadonlyArray<EndpointAddress>,

@@ -127,7 +127,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   for (const [given, endpoint] of Object.entries(objectAt(body, "NetworkingConfig", "EndpointsConfig"))) {
     const name = given.replace(/^default$/, "bridge")
     const network = gateway.local().networks.find(({ Name, Id }) => Name === name || Id === name)
-    // An overlay network is the swarm's.
+    // An overlay network belongs to the swarm, and is not checked here.
     const wrong = network || name.startsWith("container:") ? endpointError(objectAt(endpoint), network) : undefined
     if (wrong) return yield* Effect.fail(apiError(400, `invalid config for network ${name}: ${wrong}`))
   }
@@ -149,7 +149,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   if (error) return yield* Effect.fail(apiError(statusOfCreateError(error), error))
   if (lacksCommand(body)) return yield* Effect.fail(apiError(400, "no command specified"))
   const isGuest = call.header(guestHeader) !== undefined
-  // Sockets are only named: what is behind them is simulated.
+  // Sockets are allowed, because only their name is used: what is behind them is simulated.
   if (isGuest && mountsOf(asked).some(({ Type, Source }) => Type === "bind" && !Source?.endsWith(".sock"))) {
     const text = "folders of this machine are mounted only for the user who runs the cluster"
     return yield* Effect.fail(apiError(403, text))
@@ -176,7 +176,10 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   return json({ Id: containerId, Warnings: [...hostConfigWarnings(host), ...warnings] }, 201)
 })
 
-/** The container starts all the same, because its simulated host has the port free. */
+/**
+ * Warnings for published ports that cannot be opened on this machine. The container still starts, because its simulated
+ * host has the port free.
+ */
 const closedPortWarnings = Effect.fnUntraced(function* ({ tryPort }: Gateway, { ports = [] }: ContainerRequest) {
   const warnings = new Set<string>()
   for (const { PublishedPort, Protocol } of ports) {
@@ -195,7 +198,7 @@ const closedPortWarnings = Effect.fnUntraced(function* ({ tryPort }: Gateway, { 
 
 const mountsOf = ({ spec }: ContainerRequest) => spec.ContainerSpec?.Mounts ?? []
 
-/** `-v source:target:mode` */
+/** The error for an invalid mode in `-v source:target:mode`. */
 function modeError(body: unknown): string | undefined {
   const modes = listAt(objectAt(body, "HostConfig"), "Binds").map((bind) => String(bind).split(":")[2] ?? "")
   const known = /^(|ro|rw|z|Z|nocopy|consistent|cached|delegated|r?(private|shared|slave))$/
@@ -340,7 +343,7 @@ const begin = Effect.fnUntraced(function* (engine: LocalEngine, { Id }: Simulate
   return yield* Effect.fail(apiError(/^failed to create task|^unable to find user/.test(error) ? 400 : 500, error))
 })
 
-/** The headers go out at once, the answer when the container has ended, or is gone. */
+/** POST /containers/{id}/wait. The headers are sent at once, and the body when the container has exited or is gone. */
 const wait = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const { Id } = yield* find(engine, call)
   const condition = call.query("condition")

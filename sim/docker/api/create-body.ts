@@ -55,14 +55,14 @@ export function readCreateBody(name: string, body: Json, imagePorts: ReadonlyArr
   }
 }
 
-/** `--entrypoint ''` takes the image's command away too. */
+/** Whether a container has no command, because `--entrypoint ''` also removes the image's. */
 export const lacksCommand = (config: Json): boolean =>
   texts(config, "Entrypoint").length === 1 && texts(config, "Entrypoint")[0] === "" && texts(config, "Cmd").length === 0
 
 function specOf(config: Json, host: Json): ContainerSpec {
   const entrypoint = texts(config, "Entrypoint").filter((word) => word !== "")
   const command = texts(config, "Cmd")
-  // An entrypoint that is emptied leaves the command alone.
+  // After an empty entrypoint, the command runs by itself.
   const isEmptied = texts(config, "Entrypoint").length > 0 && entrypoint.length === 0
   const healthcheck = objectAt(config, "Healthcheck")
   return {
@@ -159,7 +159,7 @@ function portOf(text: string, PublishedPort: number): PortConfig {
   return { Protocol, TargetPort: Number(port), PublishedPort, PublishMode: "host" }
 }
 
-/** Undefined: the engine's default bridge. */
+/** A container's networks. Undefined means the engine's default bridge. */
 function networksOf(mode: string, endpoints: Json): ReadonlyArray<ContainerNetwork> | undefined {
   const isDefault = mode === "" || mode === "default" || mode === "bridge"
   const others = Object.keys(endpoints).filter((name) => !name.startsWith("container:"))

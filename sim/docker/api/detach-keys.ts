@@ -4,7 +4,7 @@ export class DetachKeys {
   /** The beginning of the keys, held back until it is clear whether the rest follows. */
   #held = ""
 
-  /** "": nothing detaches. */
+  /** With "" as the keys, the client cannot detach. */
   constructor(keys: string) {
     this.#keys = keys
   }

@@ -12,7 +12,7 @@ import { renderListed } from "./container-list.ts"
 import { layersSize, listedImage, sharedSizes } from "./image-render.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** By the `type` of the query: the member that lists them, and from API 1.52 on the one that sums them up. */
+/** The fields of the response for each `type` of the query: the list, and from API 1.52 on, the totals. */
 const members = {
   image: ["Images", "ImageUsage"],
   container: ["Containers", "ContainerUsage"],
@@ -30,7 +30,10 @@ interface Usage {
   readonly Reclaimable?: number
 }
 
-/** GET /system/df. Docker 29 keeps the lists beside the sums at all levels, unless `verbose` shows that the client knows the sums. */
+/**
+ * GET /system/df. Docker 29 sends the lists beside the totals in all API versions, unless `verbose` shows that the
+ * client knows the totals.
+ */
 export const diskUsage = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const level = yield* ApiLevel
   const asked = atLeast(level, "1.42") ? call.queries("type") : []

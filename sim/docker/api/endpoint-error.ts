@@ -2,7 +2,10 @@ import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
 import { type Json, objectAt } from "../../../nodes/api/http/json.ts"
 
-/** Why a container cannot have the addresses that it asks for in a network, in the engine's words. Undefined: no such network is known. */
+/**
+ * Why a container cannot have the addresses that it asks for in a network, in the engine's words. `network` is
+ * undefined if no such network is known.
+ */
 export function endpointError(endpoint: Json, network: LocalNetwork | undefined): string | undefined {
   const { IPv4Address, IPv6Address } = objectAt(endpoint, "IPAMConfig")
   const asked = [IPv4Address, IPv6Address].flatMap((address) => (address ? [String(address)] : []))

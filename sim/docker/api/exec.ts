@@ -38,7 +38,7 @@ export const execRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray
 export const resize = (engine: LocalEngine, id: string, call: Call): Effect.Effect<void> =>
   engine.request({ op: "resize", id, rows: Number(call.query("h")) || 24, columns: Number(call.query("w")) || 80 })
 
-/** Returns the ID. The body is read only once the container is found, as Docker does. */
+/** Creates an exec, and returns its ID. As in Docker, the body is read only once the container is found. */
 export const createExec = Effect.fnUntraced(function* (
   engine: LocalEngine,
   name: string,
@@ -83,7 +83,7 @@ export function findExec(engine: LocalEngine, id: string): Effect.Effect<ExecIns
   return instance ? Effect.succeed(instance) : Effect.fail(apiError(404, `No such exec instance: ${id}`))
 }
 
-/** Starts what was created. `body`: that of the request to start it. */
+/** Starts an exec. `body` is that of the request to start it. */
 export const beginExec = Effect.fnUntraced(function* (engine: LocalEngine, id: string, body: object) {
   const { client: _, ...instance } = yield* findExec(engine, id)
   yield* engine.request({ op: "exec", execId: id, ...instance })

@@ -11,10 +11,10 @@ interface Part {
   readonly appends?: true
 }
 
-/** To write a file takes as long as to copy this many bytes. */
+/** The cost of writing a file, as the number of bytes that take as long to copy. */
 const entry_bytes = 2 * block
 
-/** Small files go together, large ones in pieces. */
+/** Divides an archive into parts: small files together, and large ones in pieces. */
 function* partsOf(members: Iterable<Member>): Generator<Part> {
   const entries: Array<ArchiveEntry> = []
   let length = 0

@@ -5,7 +5,10 @@ import type { SimulatedContainer } from "../engine/containers/container.ts"
 import type { SimulatedImage } from "../engine/images/image.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** By its ID, its name, or the beginning of its ID. Errors: 404; 400 when several begin so. `prefix` goes before the engine's words. */
+/**
+ * Finds a container by its ID, its name, or a prefix of its ID. Errors: 404, and 400 if several match. `prefix` goes
+ * before the engine's message.
+ */
 export function findContainer(
   engine: LocalEngine,
   name: string,
@@ -21,7 +24,7 @@ export function findContainer(
   return only ? Effect.succeed(only) : Effect.fail(apiError(404, `${prefix}No such container: ${name}`))
 }
 
-/** By its reference, its ID or the beginning of that. */
+/** Finds an image by its reference, its ID or a prefix of that. */
 export function findImage(engine: LocalEngine, name: string): Effect.Effect<SimulatedImage, ApiError> {
   const found = engine.image(name)
   return found ? Effect.succeed(found) : Effect.fail(apiError(404, `No such image: ${familiarName(name)}`))

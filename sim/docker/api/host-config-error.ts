@@ -3,7 +3,7 @@ import type { SimulatedContainer } from "../engine/containers/container.ts"
 import { linksOf } from "../engine/containers/container.ts"
 import { simulatedDevices } from "../engine/description.ts"
 
-/** What a host has that is asked about in a container's settings. */
+/** What the checks of a container's settings need to know about its host. */
 interface Machine {
   readonly cpus: number
   readonly find: (name: string) => SimulatedContainer | undefined
@@ -16,7 +16,7 @@ const texts = (host: Json, key: string): ReadonlyArray<string> => listAt(host, k
 const isGiven = (value: unknown): boolean =>
   typeof value === "object" && value !== null ? Object.keys(value).length > 0 : Boolean(value)
 
-/** What a container cannot have of its own that shares another one's network. */
+/** The settings that conflict with sharing another container's network, and Docker's words for each. */
 const ownNetwork: ReadonlyArray<readonly [key: string, why: string]> = [
   ["Hostname", "hostname and the network mode"],
   ["Links", "container type network can't be used with links. This would result in undefined behavior"],

@@ -17,7 +17,7 @@ import { piece_bytes } from "../../../core/files/pieces.ts"
 import { type ArchiveEntry, pack } from "../../../core/tar/tar.ts"
 import { defaultLimits } from "../files/file-tree.ts"
 
-/** What is taken of one folder; the rest is left out. */
+/** The limits of what is copied from one folder. The rest is left out. */
 const bytes_max = 8 * 2 ** 20
 const entries_max = 2_000
 
@@ -58,7 +58,10 @@ export function readHostFolder(path: string, leftOut: (path: string) => void = (
   }
 }
 
-/** The archives that fill the empty file which `readHostFolder` has given for a large one. Undefined: it is no file, or too large even so. */
+/**
+ * The archives that fill the empty file which `readHostFolder` returned for a large one. Undefined if it is not a file,
+ * or still too large.
+ */
 export function hostFilePieces(path: string): Iterable<string> | undefined {
   const { mode, mtimeMs, size } = lstatSync(realpathSync(path))
   if ((mode & constants.S_IFMT) !== constants.S_IFREG || size > defaultLimits.bytes) return undefined

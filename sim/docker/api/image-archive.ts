@@ -21,7 +21,10 @@ interface Saved {
 const blob = (digest: string): string => `blobs/${digest.replace(":", "/")}`
 const tagOf = (reference: string): string => reference.replace(/^.*:/, "")
 
-/** An archive of images that every engine loads: Docker's manifest beside the layout of the Open Container Initiative. In pieces. */
+/**
+ * Packs images into an archive that every engine loads, with both Docker's manifest and the OCI layout. Returns it in
+ * pieces.
+ */
 export function* packImages(engine: LocalEngine, images: ReadonlyArray<Saved>): Work<ReadonlyArray<Buffer>> {
   const blobs = new Map<string, ReadonlyArray<Buffer>>()
   const keep = (data: Buffer): string => {
@@ -76,7 +79,7 @@ const Manifest = Schema.Array(
   }),
 )
 
-/** Images of one archive that are read. */
+/** How many images of one archive are read. */
 const images_max = 200
 
 /** An image in an archive. Its content is read when it is asked for. */
@@ -85,10 +88,10 @@ interface Packed {
   readonly content: Effect.Effect<{ readonly description: string; readonly layers: ReadonlyArray<Buffer> }, ApiError>
 }
 
-/** Reads what `packImages` or a real engine has written. Errors: 500 for what is no such archive. */
+/** Reads what `packImages` or a real engine has written. Errors: 500 if it is not such an archive. */
 export const unpackImages = (archive: Uint8Array): Effect.Effect<ReadonlyArray<Packed>, ApiError> => {
   const entries = new Map([...new TarReader(archive).read()].map((one) => [one.path.replace(/^(\.?\/)+/, ""), one]))
-  /** A file of the archive, through links, as older engines write them. */
+  /** Reads a file of the archive, and follows the links that older engines write. */
   const read = (path: string): Effect.Effect<Buffer, ApiError> => {
     const entry = entries.get(path)
     const target = entry?.head.type === "symlink" ? entries.get(resolve(path, entry.head.target)) : entry

@@ -34,7 +34,7 @@ const pull = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
     : `${from}${tag.startsWith("sha256:") ? "@" : ":"}${tag}`
   const invalid = imageReferenceError(image)
   if (invalid) return yield* Effect.fail(apiError(400, invalid))
-  // What a builder of `docker buildx create` begins with; its user sees this answer.
+  // A builder of `docker buildx create` first pulls this image, so its user sees this error.
   if (repositoryOf(image) === "moby/buildkit") return yield* Effect.fail(apiError(501, noBuilder))
   const platform = call.query("platform")
   if (!isOwnPlatform(platform)) {

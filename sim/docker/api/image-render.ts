@@ -5,7 +5,7 @@ import type { SimulatedImage } from "../engine/images/image.ts"
 
 const seconds = (time: string): number => Math.floor(fromRfc3339(time) / 1_000)
 
-/** What is shown of an image without a name: nothing from API 1.43 on. */
+/** An image's names, or `none` if it has no name. From API 1.43 on, the list is empty instead. */
 const orNone = (names: ReadonlyArray<string>, none: string, level: string): ReadonlyArray<string> =>
   names.length > 0 || atLeast(level, "1.43") ? names : [none]
 

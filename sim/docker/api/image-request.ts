@@ -20,12 +20,12 @@ export const askImages = Effect.fnUntraced(function* (
 ): Effect.fn.Return<ImageOutcome, ApiError> {
   const outcome: ImageOutcome = yield* fromAnswer(yield* engine.request(request))
   const made = request.op === "make-image" || request.op === "load-image" ? engine.image(outcome.id ?? "") : undefined
-  // Else its first container would do that at once.
+  // Otherwise the image's first container would unpack it all in one turn.
   if (made) yield* inTurns(engine.unpackImage(made))
   return outcome
 })
 
-/** Bytes of an archive that one request takes without keeping others waiting. */
+/** The largest archive that one request can take without keeping others waiting. */
 const whole_max = 2 * piece_bytes
 
 /** The archive of a layer for "make-image". A large one is sent ahead in pieces. */

@@ -27,7 +27,7 @@ export const imageRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArra
 
 const accepted = ["dangling", "label", "label!", "before", "since", "reference", "until"]
 
-/** Newest first. What builds left behind on their way is there only with `all`. */
+/** GET /images/json, newest first. The intermediate images of builds are listed only with `all`. */
 const list = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const chosen = yield* fromAnswer(choiceOf(filters, accepted, gateway.local().now))
@@ -57,7 +57,7 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine,
 const isWanted = (reference: string, patterns: ReadonlyArray<string>): boolean =>
   patterns.length === 0 || patterns.some((pattern) => matches(reference, pattern))
 
-/** A pattern of a reference: without a tag any tag will do, `*` stands for anything but a slash. */
+/** Whether a reference matches a pattern. Without a tag any tag matches, and `*` stands for anything but a slash. */
 function matches(reference: string, pattern: string): boolean {
   const expression = pattern
     .replace(/[.+^${}()|[\]\\]/g, "\\$&")
@@ -112,7 +112,7 @@ const push = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   ])
 })
 
-/** `docker rmi`: a name of several is taken away; with the last one goes the image, unless a container is made of it. */
+/** `docker rmi`: removes one of an image's names. The image goes with its last name, unless a container uses it. */
 const remove = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const name = call.param("*")
   const { Id, References } = yield* findImage(engine, name)

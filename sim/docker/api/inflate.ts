@@ -4,7 +4,7 @@ import { concat, piecesOf } from "../../../core/files/pieces.ts"
 import { limits } from "../../../core/limits.ts"
 import { inTurns } from "./turns.ts"
 
-/** The bytes of an archive, which may be compressed with gzip. Errors: 400 for what is damaged, 413 for what is too large. */
+/** Decompresses an archive if it is gzipped. Errors: 400 if it is damaged, 413 if it is too large. */
 export const inflate = Effect.fnUntraced(function* (
   given: Buffer | ReadonlyArray<Uint8Array>,
 ): Effect.fn.Return<Buffer, ApiError> {

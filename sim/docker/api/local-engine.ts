@@ -40,18 +40,18 @@ export interface ExecInstance {
   readonly directory?: string
 }
 
-/** The simulated engine of one host, as its own API sees it. A real engine speaks for itself. */
+/** The simulated engine of one host, as that host's API sees it. A real engine serves its own API. */
 export interface LocalEngine extends EmbeddedEngine {
-  /** Absent: nothing is taken from this machine. */
+  /** The state of mounts from this machine. If it is absent, nothing is taken from this machine. */
   readonly hostFolders: HostFolders | undefined
   readonly containers: () => ReadonlyArray<SimulatedContainer>
   readonly images: () => ReadonlyArray<SimulatedImage>
   /** What BuildKit keeps of builds, the oldest first: the image that each step has made. */
   readonly buildCache: () => ReadonlyArray<SimulatedImage>
-  /** The image of a reference, an ID or the beginning of one. */
+  /** Finds an image by its reference, its ID or a prefix of that. */
   readonly image: (name: string) => SimulatedImage | undefined
   readonly imageFiles: (id: string) => Folder
-  /** The same in steps; `imageFiles` has them at hand afterwards. */
+  /** Like `imageFiles`, in steps. `imageFiles` returns at once afterwards. */
   readonly unpackImage: (image: SimulatedImage) => Work<Folder>
   /** The archive of one of an image's layers. */
   readonly layerPieces: (image: SimulatedImage, diffId: string) => Iterable<Buffer>
@@ -59,13 +59,13 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly volumes: () => ReadonlyArray<LocalVolume>
   readonly volumeMark: (name: string) => CopyMark | undefined
   readonly networks: () => ReadonlyArray<LocalNetwork>
-  /** Why an image cannot be pulled, in the engine's words. `auth`: X-Registry-Auth. */
+  /** Why an image cannot be pulled, in the engine's words. `auth` is the X-Registry-Auth header. */
   readonly pullError: (image: string, auth?: string) => string | undefined
   /** Whether the simulation's options describe this image. */
   readonly isDescribed: (image: string) => boolean
   readonly plugins: () => ReadonlyArray<InstalledPlugin>
   readonly loginError: (server: string, auth: string) => string | undefined
-  /** Why no container can be made of a request, in the engine's words. */
+  /** Why a container cannot be created from a request, in the engine's words. */
   readonly createError: (container: ContainerRequest) => string | undefined
   /** The ports at which an image's server listens. */
   readonly imagePorts: (image: string) => ReadonlyArray<string>
@@ -85,7 +85,7 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly request: <Request extends EngineRequest>(request: Request) => Effect.Effect<Answer<Reply<Request["op"]>>>
   /** Waits until the container does not run (any more), or is gone. */
   readonly ended: (containerId: string) => Effect.Effect<SimulatedContainer | undefined>
-  /** Waits until the container ends once more, or is gone; its exit code. */
+  /** Waits until the container next exits, or is gone, and returns its exit code. */
   readonly nextExit: (containerId: string) => Effect.Effect<number>
   readonly removed: (containerId: string) => Effect.Effect<number>
   readonly execEnded: (execId: string) => Effect.Effect<void>
@@ -95,12 +95,12 @@ export interface LocalEngine extends EmbeddedEngine {
 /** The engine of another simulated host, as a manager reaches it. */
 export interface LinkedEngine {
   readonly engine: LocalEngine
-  /** Why the links that lead to it no longer do; undefined while they do. */
+  /** The error if the links to it have broken, or undefined while they work. */
   readonly failure: () => ApiError | undefined
 }
 
 export type SimulatedGateway = Gateway & {
   readonly engine: LocalEngine
-  /** Absent: the host is not part of a simulated cluster. */
+  /** Reaches another node's engine. Absent if the host is not part of a simulated cluster. */
   readonly linkTo?: (nodeId: string) => Answer<LinkedEngine>
 }

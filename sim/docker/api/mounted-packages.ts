@@ -15,7 +15,7 @@ export const providePackages = Effect.fnUntraced(function* (engine: LocalEngine,
   const { Dir, Mounts = [] } = made.Request.spec.ContainerSpec ?? {}
   const directory = Dir || made.Defaults?.WorkingDir || "/"
   const extract = (path: string, archive: string) => {
-    // Packages may be private: they are guarded as mounted folders are.
+    // Packages may be private, so they are guarded like mounted folders.
     if (archive === "" || hostFolders.hasGuests) return Effect.void
     hostFolders.areMounted = true
     return engine.request({ op: "extract", containerId, path, archive })

@@ -69,7 +69,7 @@ const disconnect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalE
   return nothing()
 })
 
-/** A container can only be created with these. */
+/** The networks that a container can join only when it is created, with the error for each. */
 const exclusiveNetworks = new Map([
   ["host", "cannot connect container to host network - container must be created in host network mode"],
   ["none", "container cannot be connected to multiple networks with one of the networks in private (none) mode"],

@@ -33,7 +33,7 @@ export function createNetwork(
   )
 }
 
-/** Errors: 403 while containers run on it. */
+/** Removes a network. Errors: 403 while containers run on it. */
 export function removeNetwork(engine: LocalEngine, network: LocalNetwork): Effect.Effect<void, ApiError> {
   const users = Object.values(endpointsOn(engine, network)).map(
     ({ Name, EndpointID }) => `name:"${Name}" id:"${EndpointID.slice(0, 12)}"`,

@@ -37,7 +37,7 @@ interface ProcessTable {
   readonly Processes: ReadonlyArray<ReadonlyArray<string>>
 }
 
-/** The column behind a name of `ps -o`, and its title. */
+/** The column and the title for each name of `ps -o`. */
 const formats: ReadonlyMap<string, readonly [column: string, title: string]> = new Map([
   ...columns.map((name) => [name.toLowerCase(), [name, name]] as const),
   ...["args", "command", "comm"].map((name) => [name, ["CMD", "COMMAND"]] as const),
@@ -45,10 +45,10 @@ const formats: ReadonlyMap<string, readonly [column: string, title: string]> = n
   ["start", ["STIME", "START"]],
 ])
 
-/** Those of `ps aux`. */
+/** The columns of `ps aux`. */
 const userFormat = "user,pid,%cpu,%mem,vsz,rss,tty,stat,start,time,command"
 
-/** The columns that `ps -o` or `ps u` names. Other arguments change nothing. */
+/** A process table with the columns that `ps -o` or `ps u` selects. Other arguments change nothing. */
 function chosen(table: ProcessTable, args: string): ProcessTable {
   const names = (
     /(?:^|\s)-?[a-zA-Z]*o\s*(\S+)/.exec(args)?.[1] ?? (/^(-?aux|[axw]*u)[axwf]*$/.test(args) ? userFormat : undefined)

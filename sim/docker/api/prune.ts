@@ -29,7 +29,7 @@ const pruneBuilds = Effect.fnUntraced(function* (engine: LocalEngine, call: Call
 
 const labels = ["label", "label!"]
 
-/** Every container that does not run, those of ended tasks too. */
+/** Removes every container that is not running, including those of finished tasks. */
 const pruneContainers = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const chosen = yield* fromAnswer(choiceOf(filters, [...labels, "until"], gateway.local().now))
@@ -42,7 +42,7 @@ const pruneContainers = Effect.fnUntraced(function* (gateway: Gateway, engine: L
   return json({ ContainersDeleted: orNull(removed.map(({ Id }) => Id)), SpaceReclaimed })
 })
 
-/** Images without a name; with `dangling=false` all that no container is made of. */
+/** Removes images without a name, or with `dangling=false`, all that no container uses. */
 const pruneImages = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const chosen = yield* fromAnswer(choiceOf(filters, [...labels, "until", "dangling"], gateway.local().now))
@@ -75,10 +75,13 @@ const pruneVolumes = Effect.fnUntraced(function* (gateway: Gateway, engine: Loca
   return json({ VolumesDeleted: remove, SpaceReclaimed: 0, ...(warnings.length > 0 && { Warnings: warnings }) })
 })
 
-/** The name that an engine gives to what has none. */
+/** Whether a volume has the random name that an engine gives to anonymous ones. */
 const isAnonymous = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
 
-/** On a manager the swarm's networks, but its ingress network, that no service or task uses; then the engine's own. */
+/**
+ * On a manager, removes the swarm's networks that no service or task uses, except ingress. Then removes the engine's
+ * own unused ones.
+ */
 const pruneNetworks = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const { now, networks } = gateway.local()
@@ -93,7 +96,7 @@ const pruneNetworks = Effect.fnUntraced(function* (gateway: Gateway, engine: Loc
   return json({ NetworksDeleted: orNull(removed) })
 })
 
-/** Every engine has these; what joins the last one to its swarm keeps it in use. */
+/** The networks that are never pruned. Every engine has them, and the swarm keeps the last one in use. */
 const kept = [...predefinedNetworks, "docker_gwbridge"]
 
 const orNull = <A>(list: ReadonlyArray<A>): ReadonlyArray<A> | null => (list.length > 0 ? list : null)

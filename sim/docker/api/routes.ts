@@ -16,7 +16,7 @@ import { saveLoadRoutes } from "./save-load.ts"
 import { systemRoutes } from "./system.ts"
 import { volumeRoutes } from "./volumes.ts"
 
-/** What a simulated engine answers for itself. */
+/** The routes that a simulated engine serves itself. */
 export const localEngineRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   ...pruneRoutes(gateway, engine),
   ...containerRoutes(gateway, engine),

@@ -24,7 +24,7 @@ const save = Effect.fnUntraced(function* (engine: LocalEngine, names: ReadonlyAr
   const images = yield* Effect.forEach(names, (name) =>
     Effect.gen(function* () {
       const image = yield* Effect.mapError(findImage(engine, name), () => apiError(404, `No such image: ${name}`))
-      // One that is named by its ID has no name in the archive.
+      // An image that is selected by its ID has no name in the archive.
       const reference = image.References.find((one) => one === familiarName(name))
       return { image, references: reference ? [reference] : [] }
     }),

@@ -14,7 +14,7 @@ import { localEngineRoutes } from "./routes.ts"
 
 /** Whatever runs a simulated engine: a host of a simulated cluster, or a daemon. */
 export interface EngineOwner {
-  /** The one that is there now: a crash puts another in its place. */
+  /** The current engine. A crash replaces it. */
   readonly engine: SimulatedEngine
   readonly engineClients: EngineClients
 }
@@ -101,8 +101,8 @@ export function simulatedLocalEngine(
 }
 
 /**
- * Resumes after the engine's step that makes the condition true, because inputs must arrive between two events.
- * The result is read at once: a container may have restarted by the time that the caller resumes.
+ * Waits for a condition, and resumes after the engine's step that makes it true, because inputs must arrive between two
+ * events. The result is read at once: a container may have restarted by the time that the caller resumes.
  */
 const waitFor = <A>(
   { engineClients }: EngineOwner,
@@ -121,7 +121,7 @@ const waitFor = <A>(
     return Effect.sync(stop)
   })
 
-/** Reads what is there, then, while it is followed and the container runs, what is new. */
+/** Streams a container's log, and with `follow`, new lines for as long as the container runs. */
 function follow(
   owner: EngineOwner,
   defer: Defer,
@@ -134,7 +134,7 @@ function follow(
     Effect.gen(function* () {
       const hasNews = () => owner.engine.logLineCount(id) !== read || !running()
       if (read !== undefined) yield* waitFor(owner, defer, hasNews, () => undefined)
-      // Before the look: what it wrote last is still to be read when it has ended.
+      // This is checked before reading, so that the last lines of a container that has exited are still read.
       const over = !more || !running()
       const entries = owner.engine.logs(id, read === undefined ? { since, tail } : { after: read })
       return [entries.filter(wanted), over ? Option.none() : Option.some(owner.engine.logLineCount(id))] as const

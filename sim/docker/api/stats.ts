@@ -12,7 +12,7 @@ import type { LocalEngine, SimulatedGateway } from "./local-engine.ts"
 /** The time between two samples, as in Docker. */
 export const sampleEvery_ms = 1_000
 
-/** What is measured of a container: its time on CPUs and that of its host, in nanoseconds, and its memory. */
+/** A measurement of a container: its CPU time and that of its host, in nanoseconds, and its memory. */
 export interface Sample {
   readonly at: Instant
   readonly cpu: number

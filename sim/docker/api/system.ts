@@ -9,7 +9,7 @@ import { diskUsage } from "./disk-usage.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { search } from "./registry.ts"
 
-/** What else the docker command line asks an engine. */
+/** The remaining routes that the docker command uses. */
 export const systemRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/system/df", (call) => diskUsage(gateway, engine, call)),
   route("POST", "/auth", (call) => login(engine, call)),
@@ -18,7 +18,7 @@ export const systemRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArr
   ),
 ]
 
-/** Registries outside the simulation accept any name and password. */
+/** `docker login`. Registries outside the simulation accept any name and password. */
 const login = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const body = yield* engineBody(call)
   const { username, password, identitytoken, serveraddress } = body

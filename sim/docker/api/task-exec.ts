@@ -47,7 +47,7 @@ export const connectToTask = Effect.fnUntraced(function* (gateway: SimulatedGate
     )
 })
 
-/** Returns the last frame. */
+/** Runs an exec session, and returns its last frame. */
 const runSession: (link: LinkedEngine, containerId: string, socket: Duplex) => Effect.Effect<ExecFrame, ApiError> =
   Effect.fnUntraced(function* (link, containerId, socket) {
     const { engine } = link
@@ -96,13 +96,13 @@ const runSession: (link: LinkedEngine, containerId: string, socket: Duplex) => E
       : { type: "exit", code }
   })
 
-/** Simulated processes cannot wait for a reader. */
+/** The error for a slow client. Simulated processes cannot wait for a reader. */
 const tooSlow = apiError(500, `the client is more than ${unsent_max / 2 ** 20} MiB behind a simulated command's output`)
 
 const endInput = ({ engine }: LinkedEngine, { id, stdin }: Attachment): Effect.Effect<unknown> =>
   stdin === "none" ? Effect.void : engine.request({ op: "input", id, data: "", ends: true })
 
-/** Ends when the client types the detach keys. */
+/** Passes the client's input to the process, until the client types the detach keys. */
 const passInput = Effect.fnUntraced(function* (
   link: LinkedEngine,
   attachment: Attachment,

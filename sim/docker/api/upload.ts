@@ -5,7 +5,7 @@ import { limits } from "../../../core/limits.ts"
 import type { Call } from "../../../nodes/api/http/route.ts"
 import { inflate } from "./inflate.ts"
 
-/** An archive that a client sends, which may be large and compressed. */
+/** Reads an archive that a client uploads, which may be large and compressed. */
 export const uploadOf = Effect.fnUntraced(function* (call: Pick<Call, "stream">) {
   const chunks: Array<Uint8Array> = []
   let length = 0

@@ -5,7 +5,7 @@ import type { SimulatedImage } from "../../engine/images/image.ts"
 import { clientPullError } from "../registry.ts"
 import type { Build, BuildFailure, StageState } from "./build.ts"
 
-/** The image that a FROM names: an earlier stage, one that is there, or one that a registry has. */
+/** The image that a FROM names: an earlier stage, a local image, or one that it pulls. */
 export const baseImage = (
   { engine, tell, passwords }: Build,
   stages: ReadonlyArray<StageState>,

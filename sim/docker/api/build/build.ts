@@ -6,7 +6,7 @@ import type { Dockerfile } from "./dockerfile.ts"
 
 export interface BuildOptions {
   readonly dockerfile: Dockerfile
-  /** What COPY and ADD see. */
+  /** The files that COPY and ADD see. */
   readonly context: Folder
   /** The last stage to build: its name or number. Default: the last one. */
   readonly target?: string
@@ -15,13 +15,13 @@ export interface BuildOptions {
   readonly noCache: boolean
   /** If there are any, the only images whose steps are taken from the cache. */
   readonly cacheFrom?: ReadonlyArray<string>
-  /** Of the containers that run its commands. */
+  /** The settings of the containers that run its commands. */
   readonly hostConfig?: { readonly NetworkMode: string; readonly ExtraHosts: ReadonlyArray<string> }
-  /** Takes containers away whose command has succeeded. */
+  /** Remove the containers whose command has succeeded. */
   readonly removes: boolean
-  /** Those too whose command has failed. */
+  /** Also remove the containers whose command has failed. */
   readonly forceRemoves: boolean
-  /** What the client has to say to registries, by their names, as in X-Registry-Auth. */
+  /** The client's logins as in X-Registry-Auth, by the name of the registry. */
   readonly passwords?: ReadonlyMap<string, string>
 }
 
@@ -33,36 +33,36 @@ export type BuildEvent =
   | { readonly type: "cached" }
   | { readonly type: "running" | "removed"; readonly containerId: string }
   | ({ readonly type: "output" } & Print)
-  /** What a step has come to; "": nothing yet. */
+  /** The image that a step has produced. "" means that there is none yet. */
   | { readonly type: "image"; readonly id: string }
 
-/** Why a build has ended early, in Docker's words. `code`: of the command that failed. */
+/** Why a build has failed, in Docker's words. `code` is the exit code of the command that failed. */
 export interface BuildFailure {
   readonly message: string
   readonly code?: number
-  /** Where in the Dockerfile: the first and the last line. */
+  /** The first and the last line of the instruction in the Dockerfile. */
   readonly lines?: readonly [number, number]
-  /** What a COPY has not found. */
+  /** The path that a COPY has not found. */
   readonly missing?: string
 }
 
 export interface Build extends BuildOptions {
   readonly engine: LocalEngine
   readonly tell: (event: BuildEvent) => void
-  /** BuildKit gives to root what `--chown` gives to a name that the image lacks. */
+  /** Give files to root if `--chown` names a user that the image lacks, as BuildKit does. */
   readonly takesUnknownOwners?: boolean
 }
 
-/** A stage on its way. */
+/** A stage that is being built. */
 export interface StageState {
   readonly name: string | undefined
-  /** "": nothing yet. */
+  /** The ID of its latest image, or "" if there is none yet. */
   id: string
   settings: ImageSettings
-  /** What ARG has declared, with a value. */
+  /** The variables that ARG has declared and that have a value. */
   readonly args: Map<string, string>
-  /** It has run commands. */
+  /** Whether it has run commands. */
   runs: boolean
-  /** A CMD of its own. */
+  /** Whether it has a CMD of its own. */
   hasCommand?: boolean
 }

@@ -32,7 +32,7 @@ export class Builder {
     this.#build = build
   }
 
-  /** The ID of the image. */
+  /** Builds the image, and returns its ID. */
   readonly run: Effect.Effect<string, BuildFailure> = Effect.gen({ self: this }, function* () {
     const { dockerfile, labels } = this.#build
     const last = targetStage(dockerfile, this.#build.target)
@@ -52,7 +52,7 @@ export class Builder {
     return this.#stages.at(-1)?.id ?? ""
   })
 
-  /** What was given for ARGs that are not there. */
+  /** The build arguments that no ARG has declared. */
   get unused(): ReadonlyArray<string> {
     return [...this.#build.args.keys()].filter((name) => !this.#consumed.has(name) && !predefined.test(name)).sort()
   }
@@ -114,7 +114,7 @@ export class Builder {
     return undefined
   }
 
-  /** Takes the image that an earlier build has made of the same step. */
+  /** The ID of the image that an earlier build has made for the same step, if any. */
   #cached({ id }: StageState, created_by: string): string | undefined {
     const { engine, noCache, cacheFrom = [], tell } = this.#build
     const ancestry = (name: string): ReadonlyArray<SimulatedImage> => {
@@ -154,7 +154,7 @@ export class Builder {
     state.settings = settings
   }
 
-  /** `ARG name=value`; what the client gives goes before the default. */
+  /** Declares `ARG name=value`. The client's value takes precedence over the default. */
   #declare({ text }: Instruction, args: Map<string, string>, global: ReadonlyMap<string, string>): string {
     const [, name = "", value] = /^([^=\s]+)(?:=(.*))?$/s.exec(text.trim()) ?? []
     const given = this.#build.args.get(name)
@@ -165,7 +165,7 @@ export class Builder {
   }
 }
 
-/** Labels that the client gives are one more step. */
+/** The client's labels as one more LABEL instruction. */
 function labelInstruction(labels: Readonly<Record<string, string>>): ReadonlyArray<Instruction> {
   const pairs = Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1))
   const quoted = pairs.map(([key, value]) => `${key}=${/[\s"'$\\]/.test(value) ? JSON.stringify(value) : value}`)

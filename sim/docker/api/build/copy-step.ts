@@ -19,7 +19,7 @@ import { type Copied, copyInto, filesIn, findSources, type Source } from "./copy
 import type { Instruction } from "./instruction.ts"
 import { expand, splitWords, type Variables } from "./words.ts"
 
-/** Carries out a COPY or ADD: what it adds to the image of a stage. */
+/** Carries out a COPY or ADD, and returns what it adds to the stage's image. */
 export const copyStep = (
   build: Build,
   stages: ReadonlyArray<StageState>,
@@ -69,7 +69,7 @@ export const copyStep = (
       : { layer: copied.layer, digest: copied.digest, destination }
   })
 
-/** A user of an image of which nothing is known has the number that he has in its containers. */
+/** The owner for `--chown`. If the image's users are unknown, a user gets the same ID as in its containers. */
 function ownerIn({ engine, takesUnknownOwners }: Build, id: string, owner: string): string {
   const files = filesIn(engine.imageFiles(id))
   if (userOf(files, owner)) return owner
@@ -95,7 +95,7 @@ const originOf = (build: Build, stages: ReadonlyArray<StageState>, from: string)
     return { files: build.engine.imageFiles(id), runs: stage?.runs === true }
   })
 
-/** ADD takes archives apart, whatever their names. */
+/** Unpacks a source of ADD if it is an archive, whatever its name. */
 const unpacked = (source: Source): Effect.Effect<Source> =>
   Effect.gen(function* () {
     const { name, entry } = source
@@ -113,7 +113,10 @@ const unpacked = (source: Source): Effect.Effect<Source> =>
     return files.entries.size > 0 ? { name, entry: files } : source
   })
 
-/** Nothing leaves the simulation: every public host has every file, with made-up content, and every repository is empty. */
+/**
+ * A made-up download for ADD. Nothing leaves the simulation: every public host has every file, and every repository is
+ * empty.
+ */
 function downloaded(address: string): Effect.Effect<Source, BuildFailure> {
   if (/^git|\.git(#|$)/.test(address)) return Effect.succeed({ name: "", entry: folder() })
   const { host, path } = parseUrl(address)
@@ -134,11 +137,11 @@ function downloaded(address: string): Effect.Effect<Source, BuildFailure> {
 
 const placeholder = file("<h1>Your site</h1>\n<p>The tool that builds it is not simulated.</p>\n")
 
-/** What usually is a folder among the things that builds make. */
+/** Matches the paths of build results that are usually folders. */
 const folders =
   /(^|\/)(dist|build|public|out|target|node_modules|site-packages|lib|vendor|venv|\.venv|\.next|static|html|www)\/?$|\/$/
 
-/** Compilers are not simulated: what a later stage wants of them is there, as a program or a folder. */
+/** A stand-in program or folder for what a later stage copies from a compiler's output. Compilers are not simulated. */
 function productOf(path: string): Source {
   const name = bytesOf(path.replace(/\/+$/, "").replace(/^.*\//, ""))
   const entry: Entry = /(^|\/)(dist|build|public|out|html|www|browser)\/?$/.test(path)

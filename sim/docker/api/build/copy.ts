@@ -19,31 +19,34 @@ export interface Source {
 export interface CopyRequest {
   readonly sources: ReadonlyArray<Source>
   readonly destination: string
-  /** Where a relative destination begins. */
+  /** The folder that a relative destination is relative to. */
   readonly directory: string
-  /** The files of the image that gets them. */
+  /** The files of the image that receives the copy. */
   readonly target: Folder
   /** "user:group", names or numbers. */
   readonly owner?: string | undefined
-  /** Octal. */
+  /** The value of `--chmod`, in octal. */
   readonly mode?: string | undefined
-  /** What is copied from another image keeps its owner. */
+  /** Whether files keep their owners, as when they are copied from another image. */
   readonly keepsOwner: boolean
-  /** Names of sources are paths, and folders keep theirs. */
+  /** `--parents`: the names of sources are paths, and folders keep theirs. */
   readonly parents: boolean
 }
 
-/** What a COPY adds to an image, and the digest of what is copied. A text: why it cannot be, in Docker's words. */
+/** What a COPY adds to an image, and the digest of what is copied. */
 export interface Copied {
   readonly layer: Layer
   /** "file:5b1c..." or "dir:..." */
   readonly digest: string
 }
 
-/** The files of a folder, with its links. */
+/** A file system over a folder, which follows its links. */
 export const filesIn = (root: Folder): FileSystem => new FileSystem([{ path: "/", tree: new FileTree(root) }], () => 0)
 
-/** Finds sources by their paths in a folder; `*`, `?` and `[a-z]` stand for parts of a name. `parents`: their names are whole paths. */
+/**
+ * Finds sources by their paths in a folder; `*`, `?` and `[a-z]` stand for parts of a name. With `parents`, their names
+ * are whole paths.
+ */
 export function findSources(root: Folder, path: string, parents = false): ReadonlyArray<Source> {
   const parts = partsOf(bytesOf(path)).filter((part) => part !== "..")
   if (parts.length === 0) return [{ name: "", entry: root }]
@@ -85,7 +88,10 @@ function patternOf(part: string): RegExp {
   }
 }
 
-/** Puts sources into an image as COPY does: the content of folders, files under their names or a new one. */
+/**
+ * Copies sources into an image as COPY does: the content of folders, and files under their own or a new name. A string
+ * is Docker's error.
+ */
 export function* copyInto({ sources, target, ...request }: CopyRequest): Work<Copied | string> {
   const files = filesIn(target)
   const [destination, directory] = [bytesOf(request.destination), bytesOf(request.directory)]
@@ -119,7 +125,7 @@ export function* copyInto({ sources, target, ...request }: CopyRequest): Work<Co
   return { layer, digest: yield* digestOfSources(sources) }
 }
 
-/** The path without links, as far as it is there. */
+/** A path with its links resolved, as far as it exists. */
 function resolved(files: FileSystem, path: string): string {
   let there = "/"
   const parts = partsOf(path)
@@ -144,7 +150,7 @@ function* timeless({ name, entry }: Source): Generator<readonly [string, Entry]>
     yield [path, withAttributes(one, { time: 0 })]
 }
 
-/** Of names, modes and content, not of times. */
+/** The digest of sources. It covers names, modes and content, but not times. */
 function* digestOfSources(sources: ReadonlyArray<Source>): Work<string> {
   const digests: Array<string> = []
   for (const source of sources) {

@@ -4,7 +4,7 @@ import type { HereDocument, Instruction } from "./instruction.ts"
 import { changedSettings, pairsError } from "./settings.ts"
 import { splitWords } from "./words.ts"
 
-/** What begins with a FROM. */
+/** A stage of a Dockerfile: a FROM, and the instructions after it. */
 export interface Stage {
   readonly from: Instruction
   readonly name?: string
@@ -12,7 +12,7 @@ export interface Stage {
 }
 
 export interface Dockerfile {
-  /** ARGs before the first stage: FROM alone sees them. */
+  /** The ARGs before the first stage, which only FROM sees. */
   readonly args: ReadonlyArray<Instruction>
   readonly stages: ReadonlyArray<Stage>
 }
@@ -23,11 +23,11 @@ const names = new Set(
   ),
 )
 
-/** Longest file, and most instructions. */
+/** The limits of a Dockerfile: its length, and the number of its instructions. */
 const text_max = 2 ** 20
 const instructions_max = 2_000
 
-/** Reads a Dockerfile, whose name is `file`. A text: what is wrong with it, in Docker's words. */
+/** Parses a Dockerfile, whose name is `file`. A string is the error, in Docker's words. */
 export function parseDockerfile(text: string, file = "Dockerfile"): Dockerfile | string {
   const instructions = parseInstructions(text, file)
   if (typeof instructions === "string") return instructions
@@ -49,7 +49,7 @@ export function parseDockerfile(text: string, file = "Dockerfile"): Dockerfile |
   return { args, stages }
 }
 
-/** Which stage is the last to be built; -1: there is no such one. */
+/** The index of the last stage to build, or -1 if there is no such stage. */
 export function targetStage({ stages }: Dockerfile, target = ""): number {
   if (target === "") return stages.length - 1
   const named = stages.findIndex(({ name }) => name === target.toLowerCase())
@@ -58,12 +58,12 @@ export function targetStage({ stages }: Dockerfile, target = ""): number {
 
 const parseError = (line: number, text: string): string => `dockerfile parse error on line ${line}: ${text}`
 
-/** Reads instructions, those of a `--change` too. A text: what is wrong. */
+/** Parses instructions, including those of a `--change`. A string is the error. */
 export function parseInstructions(text: string, file = "Dockerfile"): ReadonlyArray<Instruction> | string {
   if (text.length > text_max) return parseError(1, "dockerfile line greater than maximum allowed size of 65535")
   const parsed = DockerfileParser.parse(text.replaceAll("\r\n", "\n")).getInstructions()
   if (parsed.length > instructions_max) return parseError(instructions_max, "too many instructions")
-  // Newer ones know more.
+  // A `syntax` directive may select a newer frontend, which knows more flags.
   const hasOwnSyntax = /^(#.*\n)*#\s*syntax\s*=/i.test(text)
   const read: Array<Instruction> = []
   for (const one of parsed) {

@@ -1,4 +1,4 @@
-/** A file that stands in the Dockerfile itself. `expands`: variables in it are replaced. */
+/** A file that is written inside the Dockerfile. With `expands`, variables in it are replaced. */
 export interface HereDocument {
   readonly name: string
   readonly text: string
@@ -6,13 +6,13 @@ export interface HereDocument {
 }
 
 export interface Instruction {
-  /** In capitals. */
+  /** The instruction's name, in capitals. */
   readonly name: string
-  /** Counted from 1. */
+  /** Its first line, counted from 1. */
   readonly line: number
   /** Its last line, including continuations and here-documents. */
   readonly end: number
-  /** As it was written, on one line and without here-documents. */
+  /** The instruction as it was written, on one line and without here-documents. */
   readonly source: string
   readonly flags: ReadonlyMap<string, string>
   /** What follows the name and its flags, on one line. */

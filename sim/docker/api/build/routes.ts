@@ -31,13 +31,13 @@ export const buildRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
   ),
 ]
 
-/** Only servers need it: pages have no clients of this kind. */
+/** Loads the support for old clients. Only servers need it: web pages have no such clients. */
 const oldClients = Effect.promise(() => import("../buildkit/old-clients.ts"))
 
-/** Lines that wait for a client that takes them slowly. */
+/** How many lines may wait for a slow client. */
 const lines_max = 10_000
 
-/** The header is base64url of JSON. */
+/** The logins in X-Registry-Config, which is base64url of JSON. */
 function passwordsOf(header: string | undefined): ReadonlyMap<string, string> {
   const read = Result.getOrElse(
     parseJson(Buffer.from(readableAuth(header) ?? "", "base64url").toString("utf8") || "{}"),
@@ -46,7 +46,7 @@ function passwordsOf(header: string | undefined): ReadonlyMap<string, string> {
   return new Map(Object.entries(objectAt(read)).map(([server, one]) => [server, encodeAuth(one)]))
 }
 
-/** Clients send these two even if they are ignored. */
+/** Removes the Dockerfile and .dockerignore from a context if they are ignored. Clients send these two even then. */
 function withoutIgnored(context: Folder, dockerfile: string): Folder {
   const patterns = context.entries.get(".dockerignore")
   if (patterns?.type !== "file") return context

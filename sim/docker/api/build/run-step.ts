@@ -14,7 +14,7 @@ import type { Build, BuildFailure, StageState } from "./build.ts"
 import type { Instruction } from "./instruction.ts"
 import { defaultShell } from "./settings.ts"
 
-/** Carries out a RUN in a container of its own. `cached`: the image that the same command has made before. */
+/** Carries out a RUN in a container of its own. `cached` finds the image that the same command has made before. */
 export const runStep = (
   build: Build,
   state: StageState,
@@ -32,7 +32,7 @@ export const runStep = (
       state.id = before
       return
     }
-    // Variables of the image go before arguments of the same name.
+    // Variables of the image take precedence over arguments of the same name.
     const known = new Set((state.settings.Env ?? []).map((pair) => pair.replace(/=.*$/s, "")))
     const Env = args.filter((pair) => !known.has(pair.replace(/=.*$/s, "")))
     const { containerId, exitCode } = yield* runCommand(engine, {
@@ -74,7 +74,7 @@ export interface Command {
     readonly Env: ReadonlyArray<string>
     readonly HostConfig?: { readonly NetworkMode: string }
   }
-  /** An archive of what is to be there besides the files of the image. */
+  /** An archive of files to add to those of the image. */
   readonly files?: Buffer
   readonly begun?: (containerId: string) => void
   readonly heard: (print: Print) => void
@@ -118,7 +118,7 @@ export const runCommand = (
       if (made) {
         const directory = container.spec.ContainerSpec?.Dir || made.Defaults?.WorkingDir || "/"
         const archive = yield* offerFor(command, engine.files(made), bytesOf(directory))
-        // Packages may be private: they are guarded as mounted folders are.
+        // Packages may be private, so they are guarded like mounted folders.
         const { hostFolders } = engine
         if (archive !== "" && hostFolders && !hostFolders.hasGuests) {
           hostFolders.areMounted = true
@@ -140,7 +140,7 @@ export const runCommand = (
     return { containerId, exitCode }
   })
 
-/** A command with its here-documents; one that is nothing but a here-document is that script. */
+/** The script of a RUN with its here-documents. If the command is only a here-document, that is the script. */
 function scriptOf({ text, documents }: Instruction): string {
   const [only, ...more] = documents
   if (only && more.length === 0 && /^<<-?["']?\w+["']?$/.test(text)) return only.text

@@ -12,7 +12,10 @@ export interface Changed {
 
 export const defaultShell: ReadonlyArray<string> = ["/bin/sh", "-c"]
 
-/** Applies an instruction to an image's settings. `hasCommand`: its command is not the base's, but of this very stage. A text: why it cannot be, in Docker's words. Undefined: it is one that runs or copies something. */
+/**
+ * Applies an instruction to an image's settings. `hasCommand` means that this stage has set its own command. Returns
+ * Docker's error as a string, or undefined for an instruction that runs or copies something.
+ */
 export function changedSettings(
   settings: ImageSettings,
   { name, text, json, flags }: Instruction,
@@ -43,7 +46,7 @@ export function changedSettings(
     case "ENTRYPOINT": {
       const line = json ?? (text === "" ? [] : [...(settings.Shell ?? defaultShell), text])
       const shown = JSON.stringify(line).replaceAll('","', '" "')
-      // An entrypoint takes the inherited command away.
+      // An entrypoint removes the inherited command.
       const { Cmd, ...others } = settings
       return name === "CMD"
         ? told({ Cmd: line }, shown)
@@ -88,13 +91,13 @@ export function changedSettings(
   }
 }
 
-/** As Go prints the structure. */
+/** A health check as Go prints the struct. */
 const goText = ({ Test = [], Interval, Timeout, StartPeriod, StartInterval, Retries = 0 }: Healthcheck): string => {
   const spans = [Interval, Timeout, StartPeriod, StartInterval].map((span = 0) => `${span / 1e9}s`)
   return `&{[${Test.join(" ")}] ${spans.join(" ")} ${Retries}}`
 }
 
-/** `KEY=value ...`, or the older `KEY value`. */
+/** Parses `KEY=value ...`, or the older `KEY value`. */
 function pairsOf(text: string, variables: Variables): ReadonlyArray<readonly [key: string, value: string]> {
   const words = splitWords(text)
   if (words[0]?.includes("="))
@@ -116,7 +119,7 @@ export function pairsError({ name, text }: Instruction): string | undefined {
   return words.some((word) => word.startsWith("=")) ? `${name} names can not be blank` : undefined
 }
 
-/** "8000-8002/udp". A port of the host before it is taken, and has no effect. */
+/** Expands a port range such as "8000-8002/udp". A host port before it is accepted, and has no effect. */
 function portsOf(text: string): ReadonlyArray<string> {
   const [range = "", protocol = "tcp"] = text.replace(/^[\d.:-]*:/, "").split("/")
   const [from = "", to = from] = range.split("-")

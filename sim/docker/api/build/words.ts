@@ -20,10 +20,10 @@ export function splitWords(text: string): ReadonlyArray<string> {
   return word === "" ? words : [...words, word]
 }
 
-/** `$name`, `${name}`, `${name:-word}`, `${name:+word}` and their like without a colon. */
+/** Matches `$name`, `${name}`, `${name:-word}`, `${name:+word}` and their forms without a colon. */
 const variable = /^\$(?:([a-zA-Z_]\w*)|\{([a-zA-Z_]\w*)(?:(:?[-+?])((?:[^{}]|\$\{[^}]*\})*))?\})/
 
-/** Replaces variables in a word, and takes away its quotes. `quotes`: keeps them, as in a part of a longer text. */
+/** Replaces the variables in a word, and removes its quotes. `quotes` keeps them, as for a part of a longer text. */
 export function expand(word: string, variables: Variables, quotes = false): string {
   let result = ""
   let quote = ""

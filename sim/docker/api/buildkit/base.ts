@@ -16,7 +16,7 @@ import { CredentialsRequest, CredentialsResponse } from "./messages.ts"
 import { failureAt, platforms } from "./plan.ts"
 import { decode, encode } from "./protobuf.ts"
 
-/** Finds the image that an instruction names. One that is not there comes from its registry, into the build cache alone. */
+/** Finds the image that an instruction names. A missing one is pulled, but only into the build cache. */
 export const loadBase = (build: Solve, at: Instruction, named: string): Effect.Effect<Base, BuildFailure> => {
   const found = build.bases.get(named)
   if (found) return Effect.succeed(found)
@@ -68,7 +68,7 @@ const lookUp = (build: Solve, at: Instruction, named: string): Effect.Effect<Bas
     return { name, image: engine.image(id) ?? pulled }
   })
 
-/** What the client has to say to a registry, as in X-Registry-Auth. */
+/** Asks the client for its login to a registry, and returns it as in X-Registry-Auth. */
 const credentials = ({ client }: Solve, host: string): Effect.Effect<string | undefined> =>
   client.call("/moby.filesync.v1.Auth/Credentials", encode(CredentialsRequest, { host })).pipe(
     Effect.map((answer) => {
@@ -94,7 +94,7 @@ const loadFolder = (build: Solve, name: string): Effect.Effect<Base, BuildFailur
     return { name, image: engine.image(id) ?? (yield* Effect.fail({ message: "the engine is down" })) }
   })
 
-/** What registries answer, in BuildKit's words. */
+/** A registry's refusal, in BuildKit's words. */
 function reasonOf(name: string, refused: string): string {
   if (/manifest unknown/.test(refused)) return `${name}: not found`
   const [, url] = /^Head "([^"]*)": (no basic auth credentials|unauthorized)/.exec(refused) ?? []

@@ -5,7 +5,7 @@ import type { LocalEngine } from "../local-engine.ts"
 import type { GrpcClient } from "./grpc.ts"
 import type { Progress } from "./progress.ts"
 
-/** What a FROM names. */
+/** The image that a FROM names. */
 export interface Base {
   /** "docker.io/library/alpine:3.20" */
   readonly name: string
@@ -17,7 +17,7 @@ export interface Solve {
   /** The client, which has the files. */
   readonly client: GrpcClient
   readonly progress: Progress
-  /** As the Dockerfile frontend knows them: "target", "build-arg:NAME", ... */
+  /** The options of the Dockerfile frontend: "target", "build-arg:NAME", ... */
   readonly attributes: ReadonlyMap<string, string>
   /** The folders of `RUN --mount=type=cache`, by their IDs. */
   readonly caches: Map<string, Folder>
@@ -28,6 +28,6 @@ export interface Solve {
 export interface StageBuild extends Solve {
   readonly dockerfile: Dockerfile
   readonly context: Folder | undefined
-  /** Whether steps of earlier builds may be taken. */
+  /** Whether the steps of earlier builds may be reused. */
   readonly isCached: boolean
 }

@@ -13,7 +13,7 @@ import { sendArchive, sendFiles } from "./send-files.ts"
 import { check, type SolveFailure, solve } from "./solve.ts"
 import type { BuiltStage } from "./stage.ts"
 
-/** Builds that are remembered, and clients that offer their files. */
+/** How many builds are remembered, and how many clients may offer their files. */
 const builds_max = 100
 const sessions_max = 200
 
@@ -27,7 +27,7 @@ export interface Build {
   /** The outcome that the client returns: one of the results, or an error. */
   readonly returned: Deferred.Deferred<string, GrpcFailure>
   readonly results: Map<string, BuiltStage>
-  /** What the Dockerfile frontend was asked. */
+  /** The options that the Dockerfile frontend was given. */
   attributes: ReadonlyMap<string, string>
   failure: GrpcFailure | undefined
 }
@@ -52,7 +52,7 @@ export class Builds {
     this.engine = engine
   }
 
-  /** A client offers its files under an ID, until it goes. */
+  /** Registers a client that offers its files under an ID, until it disconnects. */
   join(id: string, client: GrpcClient): void {
     if (this.#clients.size < sessions_max) this.#clients.set(id, client)
     client.onClose(() => {
@@ -92,7 +92,7 @@ export class Builds {
     return build
   }
 
-  /** What a build has to work with, once its client is there. */
+  /** Waits for a build's client, and returns what the build works with. */
   #begin(ref: string, attributes: ReadonlyMap<string, string>): Effect.Effect<Solve, GrpcFailure> {
     const build = this.get(ref)
     build.attributes = attributes
@@ -109,7 +109,7 @@ export class Builds {
     )
   }
 
-  /** `docker build --check`: what is rarely meant in a Dockerfile, as JSON. */
+  /** `docker build --check`: the lint warnings of a Dockerfile, as JSON. */
   check(ref: string, attributes: ReadonlyMap<string, string>): Effect.Effect<string, GrpcFailure> {
     return Effect.flatMap(this.#begin(ref, attributes), check)
   }
@@ -159,7 +159,7 @@ export class Builds {
   }
 }
 
-/** The lines of the Dockerfile that an error is about travel with it. */
+/** A build's failure for gRPC, with the lines of the Dockerfile that it is about. */
 function withPlace({ message, lines, file }: SolveFailure): GrpcFailure {
   if (lines === undefined || file === undefined) return { message }
   const [start, end] = lines

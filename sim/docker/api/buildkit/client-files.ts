@@ -37,7 +37,7 @@ export function textIn(root: Folder, name: string): string | undefined {
   return found?.type === "file" ? Buffer.from(found.data, "latin1").toString("utf8") : undefined
 }
 
-/** What a folder's .dockerignore leaves out. `owner`: "internal", or "context other". */
+/** The patterns of a folder's .dockerignore. `owner` labels the progress: "internal", or "context NAME". */
 export const loadIgnored = (build: Solve, owner: string, name: string) =>
   Effect.map(receive(build, `[${owner}] load .dockerignore`, name, { name, paths: [".dockerignore"] }), (root) =>
     patternsOf(textIn(root, ".dockerignore") ?? ""),
@@ -54,7 +54,7 @@ export const patternsOf = (text: string): ReadonlyArray<string> =>
 /** The URL of an archive that is piped into `docker build -`. */
 const upload = /^http:\/\/buildkit-session(\/\w+)$/
 
-/** The build context that came as an archive; undefined: it is a folder. */
+/** The build context if it came as an archive, or undefined if it is a folder. */
 export const uploadedContext = ({
   attributes,
   client,

@@ -33,7 +33,7 @@ const workers = [
   },
 ]
 
-/** What of the gateway's API is there: clients ask before they use it. */
+/** The supported capabilities of the gateway's API. Clients check them before they use it. */
 const frontend = ["proto.refarray", "return", "returnmap", "solve.base", "solve.inlinereturn"].map((id) => ({
   id,
   enabled: true,
@@ -44,7 +44,7 @@ const nothing = new Uint8Array()
 const read = <F extends Fields>(fields: F, bytes: Uint8Array): Effect.Effect<MessageOf<F>, GrpcFailure> =>
   Effect.try({ try: () => decode(fields, bytes), catch: (error) => ({ code: 13, message: String(error) }) })
 
-/** The part of BuildKit's API by which clients build, by method. */
+/** The methods of BuildKit's API that clients use to build. */
 export const controlMethods = (builds: Builds): Readonly<Record<string, Method>> => {
   const control: Readonly<Record<string, Method>> = {
     Info: () => Effect.succeed(encode(InfoResponse, { version })),

@@ -6,7 +6,7 @@ import type { LocalEngine } from "../local-engine.ts"
 import type { Progress } from "./progress.ts"
 import type { BuiltStage } from "./stage.ts"
 
-/** Makes an image of a stage that is built, with these names. Returns its ID. */
+/** Creates an image with these names from a built stage. Returns its ID. */
 export const exportImage = (
   engine: LocalEngine,
   progress: Progress,

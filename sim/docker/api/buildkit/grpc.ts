@@ -13,9 +13,9 @@ import * as Effect from "effect/Effect"
 import { Status } from "./messages.ts"
 import { encode } from "./protobuf.ts"
 
-/** Why a call has failed: gRPC's status, with what belongs to it. */
+/** Why a call has failed: gRPC's status, with its details. */
 export interface GrpcFailure {
-  /** 2 unless said otherwise: unknown. */
+  /** The status code. Default: 2, "unknown". */
   readonly code?: number
   readonly message: string
   readonly details?: ReadonlyArray<{ readonly type: string; readonly value: Uint8Array }>
@@ -28,23 +28,26 @@ export interface Call {
   readonly send: (message: Uint8Array) => void
 }
 
-/** Answers a call that has one request. What it returns is the last message; undefined: there is no more. It is interrupted when the client is gone. */
+/**
+ * Answers a call that has one request. It returns the last message, or undefined if there is none. It is interrupted
+ * when the client disconnects.
+ */
 export type Method = (call: Call) => Effect.Effect<Uint8Array | undefined, GrpcFailure>
 
-/** Longest message. */
+/** The longest message, in bytes. */
 const message_max = 16 * 2 ** 20
 
-/** Bytes that a client has not taken yet; one that takes too little is cut off. */
+/** The most bytes that may wait for a client. One that reads too slowly is disconnected. */
 const unsent_max = 64 * 2 ** 20
 
-/** A message as it travels: not compressed, with its length before it. */
+/** A message with gRPC's prefix: not compressed, and its length. */
 function framed(message: Uint8Array): Buffer {
   const head = Buffer.alloc(5)
   head.writeUInt32BE(message.length, 1)
   return Buffer.concat([head, message])
 }
 
-/** Takes messages out of what comes. Returns false for what cannot be one. */
+/** Returns a function that extracts messages from incoming chunks. That returns false for invalid data. */
 function unframe(take: (message: Uint8Array) => void): (chunk: Buffer) => boolean {
   const chunks: Array<Buffer> = []
   let length = 0
@@ -70,7 +73,9 @@ function unframe(take: (message: Uint8Array) => void): (chunk: Buffer) => boolea
   }
 }
 
-/** Answers gRPC calls on a connection that has left HTTP/1. Methods by path: "/package.Service/Method". */
+/**
+ * Answers gRPC calls on a connection that was upgraded from HTTP/1. `methods` are by path: "/package.Service/Method".
+ */
 export function serveGrpc(socket: Duplex, methods: Readonly<Record<string, Method>>): void {
   const session = performServerHandshake(socket)
   dropWhenBroken(session, socket)
@@ -84,10 +89,13 @@ export function serveGrpc(socket: Duplex, methods: Readonly<Record<string, Metho
   })
 }
 
-/** For the errors of a stream, which has closed by then. */
+/** Ignores an error of a stream, which has closed by then. */
 const ignore = (): void => {}
 
-/** HTTP/2 has no half-closed connections, and nothing else would end the calls of one. */
+/**
+ * Drops the connection on an error or a half-close. HTTP/2 has no half-closed connections, and nothing else would end
+ * their calls.
+ */
 function dropWhenBroken(session: Http2Session, socket: Duplex): void {
   session.on("error", () => socket.destroy())
   socket.on("end", () => socket.destroy())
@@ -130,7 +138,7 @@ function answer(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method:
   })
 }
 
-/** Headers that a client takes have an end; what belongs to an error is left out before that. */
+/** The longest details of an error. Clients limit the size of headers, so longer ones are left out. */
 const details_max = 48 * 1024
 
 function end(stream: ServerHttp2Stream, failure?: GrpcFailure): void {
@@ -150,13 +158,13 @@ function end(stream: ServerHttp2Stream, failure?: GrpcFailure): void {
 /** A bidirectional streaming call. */
 export interface OpenCall {
   readonly send: (message: Uint8Array) => void
-  /** Sends them after all before, each when the other side has room. */
+  /** Sends messages after all earlier ones, each when the other side has room. */
   readonly sendAll: (messages: Iterable<Uint8Array>) => void
-  /** After all that is to be sent. */
+  /** Ends the call after everything has been sent. */
   readonly end: () => void
 }
 
-/** `abandon` ends it, and drops what has not been sent yet. */
+/** The sending side of a call. `abandon` ends it, and drops what has not been sent yet. */
 function openCall(stream: Duplex): OpenCall & { readonly abandon: () => void } {
   const waiting: Array<Iterator<Uint8Array>> = []
   let ends = false
@@ -188,7 +196,7 @@ function openCall(stream: Duplex): OpenCall & { readonly abandon: () => void } {
   }
 }
 
-/** Asks gRPC services at the other end of a connection that has left HTTP/1. */
+/** Calls gRPC services over a connection that was upgraded from HTTP/1. */
 export class GrpcClient {
   readonly #socket: Duplex
   readonly #session: ClientHttp2Session

@@ -2,7 +2,7 @@ import type { Dockerfile, Stage } from "../build/dockerfile.ts"
 import type { Instruction } from "../build/instruction.ts"
 import { splitWords } from "../build/words.ts"
 
-/** What is not wrong in a Dockerfile, but rarely meant. */
+/** A lint warning: something that is valid in a Dockerfile, but probably a mistake. */
 export interface Warning {
   readonly rule: string
   readonly description: string
@@ -34,7 +34,10 @@ export const ruleUrl = (rule: string): string =>
 const secret = /(^|_)(apikey|auth|credentials?|key|password|pword|passwd|secret|token)(_|$)/i
 const harmless = /(^|_)(public|file|version)(_|$)/i
 
-/** Checks a Dockerfile as BuildKit does. Rules about single instructions look at `needed` alone: the stages that are built. */
+/**
+ * Checks a Dockerfile as BuildKit does. Rules about single instructions apply only to `needed`, the stages that are
+ * built.
+ */
 export function lint({ args, stages }: Dockerfile, needed: ReadonlyArray<Stage> = stages): ReadonlyArray<Warning> {
   const found: Array<Warning> = []
   const warn = (rule: keyof typeof descriptions, { line, end }: Instruction, message: string): void =>

@@ -4,7 +4,7 @@ import type { Fields } from "./protobuf.ts"
 
 export const Timestamp = { seconds: [1, "int"], nanos: [2, "int"] } as const satisfies Fields
 
-/** google.rpc.Status, by which an error travels with what belongs to it. */
+/** google.rpc.Status, which carries an error with its details. */
 export const Status = {
   code: [1, "int"],
   message: [2, "string"],
@@ -89,7 +89,7 @@ export const DiskUsageResponse = { records: [1, UsageRecord, "many"] } as const 
 
 export const PruneRequest = { all: [2, "bool"] } as const satisfies Fields
 
-/** The answer to a prune is a record each. */
+/** A prune responds with one such message for each record. */
 export const PrunedRecord = UsageRecord
 
 const Platform = { architecture: [1, "string"], os: [2, "string"], variant: [3, "string"] } as const satisfies Fields

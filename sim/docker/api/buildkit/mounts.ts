@@ -1,11 +1,11 @@
 import type { Instruction } from "../build/instruction.ts"
 
-/** What a `RUN --mount` wants to have there while it runs. */
+/** A `--mount` option of a RUN. */
 export interface Mount {
   readonly type: string
   readonly target: string
   readonly source: string
-  /** A stage or image; the build context where there is none. */
+  /** The stage or image to mount from. Undefined means the build context. */
   readonly from: string | undefined
   readonly id: string
   readonly required: boolean

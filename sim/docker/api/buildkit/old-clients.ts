@@ -13,7 +13,7 @@ import { buildsOf } from "./builds.ts"
 import { SolveRequest } from "./messages.ts"
 import { decode, encode } from "./protobuf.ts"
 
-/** Their users type ctrl-C. */
+/** Cancels an old client's build, as when its user types ctrl-C. */
 export const cancelBuild = (engine: LocalEngine, ref: string) =>
   Effect.as(Deferred.fail(buildsOf(engine).get(ref).returned, { message: "context canceled" }), nothing())
 

@@ -8,25 +8,25 @@ import { changedSettings } from "../build/settings.ts"
 import { expand, splitWords, type Variables } from "../build/words.ts"
 import { mountsOf } from "./mounts.ts"
 
-/** An instruction that changes files, in the state that the ones before it leave. */
+/** An instruction that changes files, with the state that earlier instructions leave. */
 export interface BuildStep {
   readonly instruction: Instruction
-  /** As clients show it: "[build 2/6] WORKDIR /app". */
+  /** Its title as clients show it: "[build 2/6] WORKDIR /app". */
   readonly title: string
   readonly settings: ImageSettings
   /** Variables of the image and of the build. */
   readonly variables: Variables
   /** Its index in the image's history. */
   readonly entry: number
-  /** What it needs of the build context. */
+  /** The paths that it needs from the build context. */
   readonly contextPaths: ReadonlyArray<string>
 }
 
 export interface PlannedStage {
   readonly name: string | undefined
-  /** How clients show the FROM; undefined where it names no image. */
+  /** The title of its FROM, or undefined if that names no image. */
   readonly title: string | undefined
-  /** An image's reference, an earlier stage or nothing at all. */
+  /** An image's reference, an earlier stage, or undefined for scratch. */
   readonly base: string | PlannedStage | undefined
   readonly image: SimulatedImage | undefined
   readonly steps: ReadonlyArray<BuildStep>
@@ -38,7 +38,7 @@ export interface PlannedStage {
 
 export const defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-/** What `--platform` may be given as. */
+/** The predefined variables that `--platform` may use. */
 export const platforms = ["BUILD", "TARGET"].flatMap(
   (kind): ReadonlyArray<[string, string]> => [
     [`${kind}PLATFORM`, "linux/amd64"],
@@ -57,7 +57,7 @@ export const failureAt = ({ line, end }: Instruction, message: string): BuildFai
   lines: [line, end],
 })
 
-/** The stages that an image needs, the lowest first, and what FROM names in each. */
+/** The stages that an image needs, in order, and what FROM names in each. */
 export function neededStages(
   { args, stages }: Dockerfile,
   given: Variables,
@@ -84,7 +84,7 @@ export function neededStages(
     })
 }
 
-/** The stage before another one that has a name or number; -1: there is none. */
+/** The index of the stage with this name or number that comes before another one, or -1. */
 export function stageOf(
   stages: ReadonlyArray<{ readonly name?: string | undefined }>,
   name = "",
@@ -99,7 +99,7 @@ export interface PlanOptions {
   readonly stage: Stage
   readonly at: number
   readonly base: string | PlannedStage | undefined
-  /** What the base is like, unless it is a stage. */
+  /** The base image, unless the base is a stage. */
   readonly image: SimulatedImage | undefined
   readonly given: Variables
   readonly labels: Readonly<Record<string, string>>
@@ -188,7 +188,9 @@ function contextPathsOf(instruction: Instruction, variables: Variables): Readonl
 const workingDirectory = ({ WorkingDir = "" }: ImageSettings, asked: string): string =>
   `/${partsOf(asked.startsWith("/") ? asked : `${WorkingDir}/${asked}`).join("/")}`
 
-/** `ARG a=1 b`; what the client gives goes before the default, and that before an ARG above all stages. */
+/**
+ * Declares `ARG a=1 b`. The client's value takes precedence over the default, and that over an ARG before all stages.
+ */
 function declare(
   text: string,
   args: Map<string, string>,
@@ -210,7 +212,10 @@ function declare(
 const argumentsOf = (args: Variables): ReadonlyArray<string> =>
   args.size > 0 ? [`|${args.size}`, ...[...args].map((pair) => pair.join("="))] : []
 
-/** The words that a RUN executes. One that is nothing but a here-document is that script; a shell gets others with them. */
+/**
+ * The words that a RUN executes. If it is only a here-document, that is the script. Otherwise the shell gets the
+ * command with its here-documents.
+ */
 export function commandOf({ text, json, documents }: Instruction, { Shell = ["/bin/sh", "-c"] }: ImageSettings) {
   if (json) return json
   const [only, ...more] = documents
@@ -219,7 +224,7 @@ export function commandOf({ text, json, documents }: Instruction, { Shell = ["/b
   return [...Shell, script]
 }
 
-/** With the variables that are known; secrets among them are hidden. */
+/** A RUN as clients show it, with the known variables replaced and secrets hidden. */
 function shownCommand(instruction: Instruction, known: Variables): string {
   const { source, text, documents } = instruction
   const secrets = mountsOf(instruction).flatMap(({ env }) => (env === undefined ? [] : [[env, "****"] as const]))

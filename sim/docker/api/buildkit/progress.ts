@@ -6,7 +6,7 @@ import { type Draft, encode } from "./protobuf.ts"
 /** Limit of the progress that is kept for clients that subscribe late. */
 const told_max = 16 * 2 ** 20
 
-/** Milliseconds since 1970 as messages have them. */
+/** Converts milliseconds since 1970 to a protobuf timestamp. */
 export const instant = (ms: number) => ({ seconds: Math.floor(ms / 1_000), nanos: Math.round((ms % 1_000) * 1e6) })
 
 /** A build's progress stream: steps, their states and their output. */
@@ -14,7 +14,7 @@ export class Progress {
   readonly #now: () => number
   readonly #listeners = new Set<() => void>()
   readonly messages: Array<Uint8Array> = []
-  /** Of the steps, by name. */
+  /** The digest of each step, by name. */
   readonly #digests = new Map<string, string>()
   #bytes = 0
   #count = 0
@@ -22,13 +22,13 @@ export class Progress {
   readonly startedAt: number
   /** When the build was over. */
   endedAt: number | undefined
-  /** Steps that were begun, done, and taken from an earlier build. */
+  /** How many steps were started, completed, and taken from the cache. */
   readonly steps = { total: 0, completed: 0, cached: 0 }
 
-  /** `now`: milliseconds since 1970. */
+  /** `now` returns milliseconds since 1970. */
   constructor(ref: string, now: () => number) {
     this.#ref = ref
-    // No two things happen at once: clients show them in the order of their times.
+    // No two events get the same time, because clients order them by it.
     let last = 0
     this.#now = () => {
       last = Math.max(now(), last + 0.001)
@@ -37,7 +37,7 @@ export class Progress {
     this.startedAt = now()
   }
 
-  /** Calls back whenever there is more. Returns how to stop. */
+  /** Calls back whenever there is more progress. Returns a function that unsubscribes. */
   listen(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
@@ -62,7 +62,7 @@ export class Progress {
     this.#say({ warnings: [{ vertex, level: 1, short: Buffer.from(text), detail: [Buffer.from(detail)], url }] })
   }
 
-  /** A step that begins, or that an earlier build has done. */
+  /** Reports a step that starts, or with `cached`, one that an earlier build has done. */
   begin(name: string, cached = false): Vertex {
     const digest = `sha256:${createHash("sha256")
       .update(`${this.#ref} ${this.#count++} ${name}`)
@@ -114,7 +114,7 @@ export class Progress {
 /** A step of a build as clients see it. */
 export interface Vertex {
   readonly log: (print: Print) => void
-  /** Something that the step does: "transferring context", with its bytes so far. */
+  /** Reports a part of the step, such as "transferring context", with its bytes so far. */
   readonly part: (id: string, current: number, isDone: boolean) => void
   readonly end: (error?: string) => void
 }

@@ -10,7 +10,7 @@ interface Scalars {
 type Type = keyof Scalars | Fields
 type Field = readonly [number: number, type: Type, count?: "many" | "map"]
 
-/** A message by its fields: their numbers and types, as its .proto file has them. */
+/** The description of a message: the numbers and types of its fields, as in its .proto file. */
 export interface Fields {
   readonly [name: string]: Field
 }
@@ -42,7 +42,7 @@ const defaults: Scalars = { string: "", bytes: new Uint8Array(), int: 0, bool: f
 
 const entryOf = (type: Type): Fields => ({ key: [1, "string"], value: [2, type] })
 
-/** Reads a message that may come from anybody. Throws an error if it is none. */
+/** Decodes an untrusted message. Throws if it is invalid. */
 export function decode<F extends Fields>(fields: F, bytes: Uint8Array): MessageOf<F> {
   const message: Record<string, unknown> = {}
   const byNumber = new Map<number, readonly [name: string, field: Field]>()

@@ -13,29 +13,29 @@ import { decode, encode, type MessageOf } from "./protobuf.ts"
 export interface Wanted {
   /** One of the folders that the client offers: "context", "dockerfile". */
   readonly name: string
-  /** Only these; patterns and the links on their way too. */
+  /** If given, only these paths or patterns are received, with the links on their way. */
   readonly paths?: ReadonlyArray<string>
   /** What .dockerignore leaves out. */
   readonly excluded?: ReadonlyArray<string>
 }
 
-/** Most files of a folder. */
+/** The most files in a received folder. */
 const files_max = 100_000
 
 type Stat = NonNullable<MessageOf<typeof Packet>["stat"]>
 
-/** A file that was asked for. */
+/** A file whose data was requested. */
 interface Arrival {
   readonly path: string
   readonly pieces: Array<string>
-  /** What has come after them. */
+  /** The data that has arrived after those pieces. */
   readonly chunks: Array<Uint8Array>
 }
 
 /** Go's os.FileMode: the kind of a file in the upper bits. */
 const isFolder = ({ mode }: Stat): boolean => mode >= 2 ** 31
 const isLink = ({ mode }: Stat): boolean => (mode & (2 ** 27)) !== 0
-/** Neither a device nor a pipe nor a socket. */
+/** Whether an entry is a regular file, and not a device, a pipe or a socket. */
 const isFile = ({ mode }: Stat): boolean => (mode & 0x8f28_0000) === 0
 
 /** Receives a folder from the client in fsutil's protocol. `told` gets the number of bytes so far. */
@@ -63,7 +63,7 @@ export const receiveFiles = (
       if (isFolder(stat)) entries.set(path, folder(given))
       else if (isLink(stat)) entries.set(path, symlink(bytesOf(stat.target), given))
       else if (isFile(stat)) {
-        // Another name of a file that came before.
+        // A file with a target is a hard link to one that came before.
         const same = stat.target === "" ? undefined : entries.get(`/${partsOf(bytesOf(stat.target)).join("/")}`)
         entries.set(path, same ?? file("", given))
         if (same === undefined && stat.size > 0) pending.set(count, { path, pieces: [], chunks: [] })

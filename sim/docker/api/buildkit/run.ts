@@ -22,9 +22,9 @@ import { decode, encode } from "./protobuf.ts"
 export interface Mounted {
   readonly mounts: ReadonlyArray<Mount>
   readonly files: Layer
-  /** Secrets that are variables. */
+  /** The secrets that are passed as variables. */
   readonly env: ReadonlyArray<string>
-  /** Of the files that come from the build context or from stages: others must not change what is cached. */
+  /** A digest of the files from the build context or from stages. Other mounts must not affect the cache. */
   readonly digest: string
 }
 
@@ -151,7 +151,7 @@ const contentOf = (
         return yield* Effect.fail({ message: `failed to calculate checksum of ref: "/${source}": not found` })
       }
       case "ssh": {
-        // Nothing in a simulation speaks SSH: the client is only asked whether it has the key.
+        // Nothing in a simulation uses SSH: the client is only asked whether it has the key.
         const agent = encode(SecretRequest, { id: id || "default" })
         const asked = yield* Effect.result(client.call("/moby.sshforward.v1.SSH/CheckAgent", agent))
         return required && asked._tag === "Failure" ? yield* Effect.fail(asked.failure) : undefined

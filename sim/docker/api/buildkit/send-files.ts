@@ -11,7 +11,7 @@ import { decode, encode } from "./protobuf.ts"
 
 const method = "/moby.filesync.v1.FileSend/DiffCopy"
 
-/** The client may want several outputs; this is its first. */
+/** Selects the first of the outputs that the client may want. */
 const headers = { "buildkit-attachable-exporter-id": "0" }
 
 /** Bytes of a file in one message. */
@@ -37,7 +37,7 @@ function* dataPackets(id: number, entry: File): Generator<Uint8Array> {
   yield encode(Packet, { type: 2, id })
 }
 
-/** `docker build -o FOLDER`: the client writes the files as it asks for them, in the order of their paths. */
+/** `docker build -o FOLDER`: lists the files in the order of their paths, and sends each as the client requests it. */
 export const sendFiles = (client: GrpcClient, root: Folder): Effect.Effect<void, GrpcFailure> =>
   Effect.flatMap(inTurns(collect(sorted(root))), (entries) =>
     client.stream(

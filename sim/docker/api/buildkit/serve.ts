@@ -5,10 +5,12 @@ import { buildsOf } from "./builds.ts"
 import { controlMethods } from "./control.ts"
 import { GrpcClient, serveGrpc } from "./grpc.ts"
 
-/** The requests by which clients leave HTTP/1 for BuildKit: to ask it, and to offer it their files. */
+/**
+ * Matches the requests with which clients upgrade to BuildKit: /grpc to call it, and /session to offer it their files.
+ */
 export const buildKitTarget = /^\/(grpc|session)(?:\?|$)/
 
-/** Serves BuildKit's API for an engine, on connections whose request was one to upgrade. */
+/** Serves BuildKit's API for an engine, on upgraded connections. */
 export function buildKitOf(engine: LocalEngine): (request: IncomingMessage, socket: Duplex, head: Buffer) => void {
   const builds = buildsOf(engine)
   const methods = controlMethods(builds)

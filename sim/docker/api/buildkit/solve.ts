@@ -9,7 +9,7 @@ import { lint, lintReport, ruleUrl } from "./lint.ts"
 import { neededStages, type PlannedStage, planStage, stageOf } from "./plan.ts"
 import { type BuiltStage, buildStage } from "./stage.ts"
 
-/** Why a build has failed, and the file that a place in it means. */
+/** Why a build has failed, with the Dockerfile that its lines refer to. */
 export interface SolveFailure extends BuildFailure {
   readonly file?: { readonly name: string; readonly text: string }
 }
@@ -115,7 +115,7 @@ const readDockerfile = (build: Solve, name: string) =>
     return { dockerfile, ignored: textIn(root, own), uploaded }
   })
 
-/** The parser's words begin with the line, if they have one. */
+/** A parser's error as a failure, with the line if the message begins with one. */
 function parseFailure(message: string): BuildFailure {
   if (/^the Dockerfile \(.*\) cannot be empty$/.test(message)) return { message: "the Dockerfile cannot be empty" }
   const line = message.startsWith("no build stage")

@@ -16,15 +16,15 @@ import { mountedFiles, runStep } from "./run.ts"
 /** A stage whose steps are done. */
 export interface BuiltStage {
   readonly plan: PlannedStage
-  /** The image of the build cache that has its files; "": it has none. */
+  /** The image in the build cache that has its files, or "" if it has none. */
   readonly id: string
   /** Whether it has run commands. */
   readonly runs: boolean
-  /** All of the image's, with times. */
+  /** The image's whole history, with times. */
   readonly history: ReadonlyArray<HistoryEntry>
 }
 
-/** Carries out the steps of a stage. `built`: the stages before it, by number. */
+/** Carries out the steps of a stage. `built` has the earlier stages, by number. */
 export const buildStage = (
   build: StageBuild,
   plan: PlannedStage,
@@ -67,7 +67,7 @@ const buildStep = (build: StageBuild, built: ReadonlyMap<number, BuiltStage>, pa
     const content = copied?.digest ?? mounted?.digest
     const environment = isRun ? [commandOf(instruction, settings), [...variables], settings.User] : []
     const key = JSON.stringify([instruction.source, content, settings.WorkingDir, ...environment])
-    // A folder that is there once more is no work that somebody wants repeated.
+    // WORKDIR uses the cache even with --no-cache: nobody needs a folder to be created again.
     const found =
       isCached || instruction.name === "WORKDIR"
         ? engine.buildCache().findLast((one) => one.Parent === parent && one.File.history?.at(-1)?.created_by === key)
