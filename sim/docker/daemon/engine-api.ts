@@ -66,7 +66,7 @@ export const serveSimulatedApi: (options: SimulatedApiOptions) => Effect.Effect<
     return { socketPath }
   })
 
-/** The swarm is the daemon's business, not the engine's. */
+/** The error for requests about the swarm, which the daemon serves and the engine does not. */
 const notInSwarm = apiError(503, "this engine is not in a swarm")
 const noSwarm = Effect.fail(notInSwarm)
 

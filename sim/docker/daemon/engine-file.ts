@@ -15,7 +15,10 @@ import { SealedSecrets, withoutSecrets } from "./sealed-secrets.ts"
 
 type Lists = ReadonlyArray<ReadonlyArray<unknown>>
 
-/** Writing so much after every step would keep the daemon from its heartbeats. So each such amount earns a pause of a second. */
+/**
+ * The size from which the file is not written after every step, which would delay the daemon's heartbeats. Each such
+ * amount adds a pause of a second.
+ */
 const large_bytes = 8 * 1024 * 1024
 
 const listsOf = ({ images, containers, volumes, networks, plugins = [] }: DurableEngine): Lists => [
@@ -48,7 +51,7 @@ export class EngineFile {
     this.#refused = refused
   }
 
-  /** Undefined when there is none. */
+  /** Reads the engine's state, or returns undefined if there is none. */
   load(): DurableEngine | undefined {
     // A power cut can leave the new name of a file without its content.
     if (statSync(this.#path, { throwIfNoEntry: false })?.size === 0) return undefined
@@ -78,7 +81,7 @@ export class EngineFile {
     }
   }
 
-  /** Writes it if anything but the containers' output is another than before; `always`: if that alone is, too. */
+  /** Writes the state if anything but the containers' output has changed. With `always`, it writes in any case. */
   save(engine: SimulatedEngine, always = false): void {
     if (this.#pause !== undefined && !always) return
     clearTimeout(this.#pause)
@@ -128,7 +131,7 @@ export class EngineFile {
   }
 }
 
-/** The engine's objects never change: others take their place. */
+/** Whether two lists have the same objects. The engine's objects are immutable, so identity is enough. */
 const isSame = (a: ReadonlyArray<unknown>, b: ReadonlyArray<unknown> = []): boolean =>
   a.length === b.length && a.every((one, at) => one === b[at])
 

@@ -2,7 +2,7 @@ import * as Schema from "effect/Schema"
 import type { FileFormat } from "../../../nodes/daemon/files/private-file.ts"
 import { ImageCatalogue } from "../engine/images/catalogue.ts"
 
-/** What the migration needs to know of format 1 (0.1.0). */
+/** Whether a file has the parts of format 1 (0.1.0) that the migration needs. */
 const isFirst = Schema.is(
   Schema.Struct({
     images: Schema.Array(Schema.Struct({ Id: Schema.String, Reference: Schema.String })),
@@ -13,8 +13,8 @@ const isFirst = Schema.is(
 )
 
 /**
- * Format 1 had images without layers or settings. All of them came from registries, so each is taken from there as it
- * is now, and containers name it by its new ID.
+ * Migrates format 1, whose images had no layers or settings. All of them came from registries, so each is taken from
+ * the current catalogue, and containers get its new ID.
  */
 function fromFirst(content: object): object {
   if (!isFirst(content)) return content

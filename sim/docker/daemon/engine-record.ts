@@ -14,7 +14,7 @@ const texts = Schema.Array(Schema.String)
 const Labels = schemaOf(Texts)
 const json = Schema.Record(Schema.String, Schema.Unknown)
 
-/** An image by its description; the rest follows from that. Sizes: of its layers. */
+/** A stored image: its description, from which the rest follows, and the sizes of its layers. */
 const Image = Schema.Struct({
   Text: Schema.String,
   Sizes: Schema.Array(Schema.Number),
@@ -146,7 +146,7 @@ const Plugin = Schema.Struct({
 
 const attributes = { mode: Schema.Number, uid: Schema.Number, gid: Schema.Number, time: Schema.Number }
 
-/** What differs from the image, or from an empty folder: by path, null for what is gone. */
+/** The differences from the image, or from an empty folder, by path. Null means deleted. */
 export const Files = Schema.Array(
   Schema.Tuple([
     Schema.String,
@@ -182,11 +182,11 @@ const lists = {
 
 export const engineFormat = 2
 
-/** Schema of the simulated engine's file. */
 /** The containers' secrets, encrypted. `keyId` is part of the name of the key's file. */
 const Sealed = Schema.Struct({ keyId: Schema.String.check(Schema.isPattern(/^[0-9a-f]{32}$/)), data: Schema.String })
 export type Sealed = typeof Sealed.Type
 
+/** Schema of the simulated engine's file. */
 export const EngineRecord = Schema.Struct({
   format: Schema.Literal(engineFormat),
   release: Schema.optionalKey(Schema.String),

@@ -17,7 +17,7 @@ export class LayerFiles {
     return join(this.#folder, `${DiffID.slice("sha256:".length)}.tar`)
   }
 
-  /** Errors: PrivateFileError, which ends with `advice`. */
+  /** Reads a layer. Errors: PrivateFileError, whose message ends with `advice`. */
   read(layer: ImageLayer, advice: string): StoredLayer {
     const path = this.#pathOf(layer)
     const archive = existsSync(path) ? readFileSync(path) : Buffer.of()
@@ -34,7 +34,7 @@ export class LayerFiles {
     }
   }
 
-  /** Removes all but these. */
+  /** Removes all layers but these. */
   keep(layers: ReadonlyArray<ImageLayer>): void {
     const kept = new Set(layers.map((layer) => this.#pathOf(layer)))
     for (const name of existsSync(this.#folder) ? readdirSync(this.#folder) : []) {

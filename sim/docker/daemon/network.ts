@@ -16,9 +16,9 @@ export class DaemonNetwork implements DataPlaneHost {
   readonly view = new NetworkView()
   readonly outline = new NodeNetworks(this.view)
   readonly dataPlane: DataPlane
-  /** Known from the agent's first command. */
+  /** The node's ID, which is known from the agent's first command. */
   nodeId = ""
-  /** From the first records of networks until the node leaves. */
+  /** True from the first records of networks until the node leaves. */
   isInSwarm = false
   readonly #engine: () => SimulatedEngine
   readonly #now: () => Instant

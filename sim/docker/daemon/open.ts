@@ -14,7 +14,7 @@ import { EngineFile } from "./engine-file.ts"
 import { SimulatedRunner } from "./runner.ts"
 import { daemonVolumes } from "./volumes.ts"
 
-/** A simulated engine, on a socket of its own in the data folder. */
+/** Opens a simulated engine, on a socket of its own in the data folder. */
 export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (options) {
   const { dataDir, clock, nodeName, log, event } = options
   const random = new Random(`${nodeName} ${clock.now()} ${process.pid}`)

@@ -29,7 +29,7 @@ export interface SimulatedRunnerOptions {
   readonly message: (message: EngineMessage) => void
   /** Called in a later turn, with all addresses on overlay networks that standalone containers need. */
   readonly attachments?: (requests: ReadonlyArray<AttachmentRequest>) => void
-  /** Where it is kept what the engine holds. */
+  /** The file that keeps the engine's state. */
   readonly file: EngineFile
   readonly volumeRemoved?: (name: string) => void
 }
@@ -84,7 +84,7 @@ export class SimulatedRunner {
     this.#driver.input({ type: "overlays", news })
   }
 
-  /** A client's request. `answer` is called when the engine has finished its step. */
+  /** Passes a client's request to the engine. `answer` is called when the engine has finished its step. */
   request(request: EngineRequest, answer: (answer: Answer<Reply>) => void): void {
     const number = this.engineClients.expect((given) => queueMicrotask(() => answer(given)))
     this.#driver.input({ type: "request", request, number })
@@ -97,7 +97,10 @@ export class SimulatedRunner {
   }
 }
 
-/** A container whose secrets are lost does not run on without them: it exits, and its task is replaced. */
+/**
+ * The engine's state from its file. A container whose secrets are lost exits instead of running without them, and its
+ * task is replaced.
+ */
 function restoredFrom(file: EngineFile, now: Instant): Pick<SimulatedEngineOptions, "restored" | "liveRestore"> {
   const restored = file.load()
   if (restored === undefined) return {}

@@ -15,10 +15,10 @@ const tagBytes = 16
 
 const decodeContents = Schema.decodeUnknownSync(Schema.Array(Schema.Tuple([Schema.String, Schema.String])))
 
-/** In memory where the system has a place for it, and out of the data directory everywhere. */
+/** The path of the key: in memory if the system has /dev/shm, and always outside the data directory. */
 const keyPath = (keyId: string): string => join(existsSync("/dev/shm") ? "/dev/shm" : tmpdir(), `drydock-${keyId}.key`)
 
-/** Secrets, and configs with templates, which may have secrets in them. */
+/** A container's files that must be encrypted: secrets, and configs with templates, which may contain secrets. */
 const privateFiles = ({ Request: { secrets = [], configs = [] } }: SimulatedContainer): ReadonlyArray<File> => [
   ...secrets,
   ...configs.filter(({ spec }) => spec.Templating !== undefined),
@@ -52,7 +52,7 @@ export class SealedSecrets {
   #keyId = randomBytes(16).toString("hex")
   #key: Buffer = randomBytes(32)
 
-  /** Undefined if no container has any. */
+  /** Encrypts the containers' secrets. Returns undefined if there are none. */
   seal(containers: ReadonlyArray<SimulatedContainer>): Sealed | undefined {
     const contents = containers.flatMap((container) =>
       privateFiles(container).map(({ id, spec }) => [`${container.Id} ${id}`, spec.Data ?? ""]),

@@ -27,7 +27,7 @@ const decodeReceipt = Schema.decodeUnknownSync(
   Schema.fromJsonString(Schema.Struct({ error: Schema.optionalKey(Schema.String) })),
 )
 
-/** Reading a stream to its end would otherwise close it. */
+/** Reads a stream to its end without closing it. */
 const readAll = (stream: Duplex): Promise<string> => text(stream.iterator({ destroyOnReturn: false }))
 
 /** The volumes of a daemon's simulated engine. Incoming copies are kept in memory. */
