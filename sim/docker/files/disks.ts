@@ -18,12 +18,12 @@ export class Disks {
   readonly #containers = new Map<string, FileTree>()
   readonly #volumes = new Map<string, FileTree>()
   readonly #limits: TreeLimits
-  /** What bind mounts show. */
+  /** The host's own files, which bind mounts show. */
   readonly host: FileTree
-  /** By path: the folders that are not on the host's own disk. */
+  /** The folders that are not on the host's own disk, by path. */
   readonly hostFacts: Map<string, FolderFacts>
 
-  /** `imageFiles`: the files of an image, by its ID. */
+  /** `imageFiles` returns the files of an image, by its ID. */
   constructor(imageFiles: (id: string) => Folder, stored?: StoredFiles, quota?: Quota) {
     this.#limits = quota ? { ...defaultLimits, quota } : defaultLimits
     this.imageFiles = imageFiles

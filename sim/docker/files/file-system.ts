@@ -7,13 +7,13 @@ import type { FileTree } from "./file-tree.ts"
 
 /** A tree, or a part of it, that is seen at a path: a volume, a tmpfs, a folder of the host. */
 export interface Mount {
-  /** Absolute, without links. "/" for the root. */
+  /** The mount point: absolute and without links. "/" for the root. */
   readonly path: string
   readonly tree: FileTree
   /** The part of the tree that is mounted; all of it by default. */
   readonly source?: string
   readonly readOnly?: boolean
-  /** It is a tmpfs, with these options. */
+  /** For a tmpfs: its options. */
   readonly tmpfs?: string
 }
 
@@ -22,7 +22,7 @@ export interface User {
   readonly gid: number
   /** Supplementary groups. */
   readonly groups?: ReadonlyArray<number>
-  /** What he may do as root; by default what containers ordinarily may. */
+  /** The user's capabilities as root. Default: those of an ordinary container. */
   readonly capabilities?: ReadonlySet<string>
 }
 
@@ -30,14 +30,14 @@ const root: User = { uid: 0, gid: 0 }
 
 /** Where a path leads: an entry of one mounted tree, or a place in it where there is none yet. */
 interface Location {
-  /** Absolute, without links. */
+  /** The absolute path, without links. */
   readonly path: string
   readonly mount: Mount
   readonly inner: string
   readonly entry: Entry | undefined
 }
 
-/** Links followed on the way to one path, and bytes of a path, as Linux has them. */
+/** Linux's limits for the links followed in one path, and for the bytes of a path. */
 const links_max = 40
 const path_max = 4_096
 
@@ -51,7 +51,7 @@ export class FileSystem {
   readonly #now: () => Instant
   readonly #user: User
 
-  /** The mount at "/" is needed; those further down hide what is below them. */
+  /** A mount at "/" is required. Deeper mounts hide what is below them. */
   constructor(mounts: ReadonlyArray<Mount>, now: () => Instant, user = root) {
     this.#mounts = [...mounts].sort((a, b) => b.path.length - a.path.length)
     this.#now = now
@@ -63,7 +63,7 @@ export class FileSystem {
     return new FileSystem(this.#mounts, this.#now, user)
   }
 
-  /** A folder as if it were all there is, as chroot shows it: neither links nor ".." lead out of it. */
+  /** A file system with this folder as its root, as with chroot: neither links nor ".." lead out of it. */
   below(path: string): FileSystem {
     const { path: root, mount, inner, entry } = this.#existing(path, true)
     if (entry.type !== "folder") throw new SystemError("ENOTDIR")
@@ -78,7 +78,7 @@ export class FileSystem {
     return this.#mounts.toSorted((a, b) => (a.path < b.path ? -1 : 1))
   }
 
-  /** The entry at a path; `follow`: the one that a link leads to. Undefined when there is none. */
+  /** The entry at a path, or undefined. With `follow`, a link is resolved to its target. */
   find(path: string, follow = true): Entry | undefined {
     try {
       return this.#locate(path, follow).entry
@@ -88,12 +88,12 @@ export class FileSystem {
     }
   }
 
-  /** As `find`, but an error when there is none. */
+  /** Like `find`, but throws if there is no entry. */
   get(path: string, follow = true): Entry {
     return this.#existing(path, follow).entry
   }
 
-  /** The path without links, which need not exist, but for its last name. */
+  /** The path with its links resolved. Only its last name may be missing. */
   realPath(path: string): string {
     return this.#locate(path, true).path
   }
@@ -122,7 +122,7 @@ export class FileSystem {
     return [...entries].sort(([a], [b]) => (a < b ? -1 : 1))
   }
 
-  /** Writes a file, a new one where there is none. `append`: after what it has. */
+  /** Writes a file, and creates it if it is missing. With `append`, the data is added to its end. */
   write(path: string, data: string, { append = false, mode = 0o644 } = {}): void {
     const location = this.#locate(path, true)
     const { entry } = location
@@ -143,7 +143,7 @@ export class FileSystem {
     this.#createNew(path, symlink(target, this.#own()))
   }
 
-  /** Puts an entry that was taken from elsewhere, in the place of another one that is no folder. */
+  /** Puts an existing entry at a path. It may replace anything but a folder. */
   put(path: string, entry: Entry): void {
     const location = this.#locate(path, false)
     if (location.entry === undefined) this.#create(location, entry)
@@ -151,7 +151,7 @@ export class FileSystem {
     else this.#put(location, entry)
   }
 
-  /** Changes the attributes of an entry, which its owner and root may. Only root gives it to others. */
+  /** Changes the attributes of an entry. Only its owner and root may do that, and only root may change the owner. */
   change(path: string, attributes: Partial<Attributes>, follow = true): void {
     const location = this.#existing(path, follow)
     const { uid, gid } = location.entry
@@ -171,7 +171,10 @@ export class FileSystem {
     this.#change(location, () => location.mount.tree.delete(location.inner, this.#now()))
   }
 
-  /** Moves an entry with all below it to a path in the same mount; what is there is replaced. False: it is in another mount. */
+  /**
+   * Moves an entry with everything below it, and replaces what is at the target. Returns false if the target is in
+   * another mount.
+   */
   rename(from: string, to: string): boolean {
     const source = this.#existing(from, false)
     const target = this.#locate(to, false)
@@ -211,13 +214,13 @@ export class FileSystem {
     this.#change(location, () => location.mount.tree.set(location.inner, entry, this.#now()))
   }
 
-  /** A change of an entry itself, not of the folder that it is in. */
+  /** Changes an entry itself, and not the folder that it is in. */
   #put({ mount, inner }: Location, entry: Entry): void {
     if (mount.readOnly) throw new SystemError("EROFS")
     mount.tree.set(inner, entry)
   }
 
-  /** A change of the folder above an entry. */
+  /** Changes the folder above an entry, if the user may. */
   #change({ path, mount, inner }: Location, act: () => void): void {
     if (mount.readOnly) throw new SystemError("EROFS")
     if (inner === "") throw new SystemError("EBUSY")

@@ -4,15 +4,15 @@ import { SystemError } from "./error.ts"
 import type { Quota } from "./quota.ts"
 
 export interface TreeLimits {
-  /** Bytes of all files that are written, above those that were there. */
+  /** The most bytes that writes may add to the files. */
   readonly bytes: number
-  /** Entries that are made. */
+  /** The most entries that may be created. */
   readonly entries: number
-  /** What it shares with other trees. */
+  /** The quota that it shares with other trees. */
   readonly quota?: Quota
 }
 
-/** What an entry takes of a quota beside its data. */
+/** The bytes of a quota that an entry takes in addition to its data. */
 const entry_bytes = 256
 
 export const defaultLimits: TreeLimits = { bytes: 64 * 2 ** 20, entries: 50_000 }
@@ -24,8 +24,8 @@ interface OwnFolder extends Folder {
 }
 
 /**
- * A writable tree of files above an immutable one. Nothing is copied before it is written: folders on the way to a change are copied once, and
- * `snapshot` costs nothing. Paths are taken as they are: links are the business of FileSystem.
+ * A writable tree of files above an immutable one. Nothing is copied before it is written: folders on the way to a
+ * change are copied once, and `snapshot` costs nothing. Links in paths are not resolved: FileSystem does that.
  */
 export class FileTree {
   #root: Folder
@@ -33,7 +33,7 @@ export class FileTree {
   readonly #limits: TreeLimits
   #bytes = 0
   #entries = 0
-  /** Each is called at the next change, once. */
+  /** Functions that are each called once, at the next change. */
   readonly watchers = new Set<() => void>()
 
   constructor(root: Folder = folder(), limits: TreeLimits = defaultLimits) {
@@ -41,7 +41,7 @@ export class FileTree {
     this.#limits = limits
   }
 
-  /** The tree as it is now, for good. */
+  /** The tree as it is now. Later writes do not change the result. */
   snapshot(): Folder {
     this.#owned = new WeakMap()
     return this.#root
@@ -54,7 +54,9 @@ export class FileTree {
     return entry
   }
 
-  /** Puts an entry into a folder that is there, or in the place of another one. Errors: ENOENT, ENOTDIR, EISDIR, ENOSPC. */
+  /**
+   * Puts an entry into an existing folder, or in the place of another entry. Errors: ENOENT, ENOTDIR, EISDIR, ENOSPC.
+   */
   set(path: string, entry: Entry, now?: Instant): void {
     const parts = partsOf(path)
     const name = parts.at(-1)
@@ -73,7 +75,7 @@ export class FileTree {
     siblings.set(name, entry)
   }
 
-  /** Makes the folders above a path, also in the place of what is none. */
+  /** Creates the folders above a path, and replaces entries on the way that are not folders. */
   makeFolders(path: string): void {
     const above = path.slice(0, path.lastIndexOf("/"))
     if (this.get(above)?.type === "folder") return
@@ -91,7 +93,7 @@ export class FileTree {
     this.#count(this.#bytes - sizeOf(before), this.#entries - 1)
   }
 
-  /** False: its quota has no room for that. */
+  /** Sets the tree's usage. Returns false if its quota has no room for that. */
   #count(bytes: number, entries: number): boolean {
     if (this.#limits.quota?.hold(this, Math.max(0, bytes + entries * entry_bytes)) === false) return false
     this.#bytes = bytes
@@ -99,7 +101,7 @@ export class FileTree {
     return true
   }
 
-  /** The folder at a path, made this tree's own with all above it. */
+  /** The folder at a path, after copying it and all above it so that they can be changed in place. */
   #writable(parts: ReadonlyArray<string>, now: Instant | undefined): OwnFolder {
     for (const watcher of this.watchers) if (this.watchers.delete(watcher)) watcher()
     let own = this.#own(this.#root)

@@ -19,7 +19,7 @@ export const coreutils =
   "sha1sum sha256sum sha512sum sleep sort split stat stty su sync tac tail tar tee test timeout touch tr true truncate tty umount uname uniq unlink useradd wc which " +
   "who whoami xargs yes zcat"
 
-/** What busybox can be called as. */
+/** The names by which busybox can be called. */
 export const applets: ReadonlyArray<string> = busybox.split(" ")
 
 interface Distribution {
@@ -56,7 +56,7 @@ const page = (title: string, text: string): Entry =>
     `<!DOCTYPE html>\n<html>\n<head><title>${title}</title></head>\n<body>\n<h1>${title}</h1>\n<p>${text}</p>\n</body>\n</html>\n`,
   )
 
-/** What well-known images have beside their distribution's files: programs, and files by path. */
+/** What well-known images have in addition to their distribution's files: programs, and files by path. */
 const additions: Readonly<
   Record<string, { readonly programs: string; readonly files?: Readonly<Record<string, Entry>> }>
 > = {
@@ -89,7 +89,7 @@ const additions: Readonly<
   python: { programs: "python python3 pip pip3 curl wget" },
 }
 
-/** Applications whose own images are made by many hands: all that a script may look for is there. */
+/** Whether an image is unknown, or one that applications are built on. It then has all that a script may look for. */
 const isOpen = (repository: string): boolean =>
   /^(node|python)$/.test(repository) || additions[repository] === undefined
 
@@ -104,8 +104,8 @@ const known = new Map<string, KnownFiles>()
 const known_max = 200
 
 /**
- * The layers by which the image of a registry is known. Stored engines, saved images and recordings have their digests, so nothing in this file may
- * change them: what containers find in an image is extended in images/table.ts.
+ * The layers of a registry's image. Stored engines, saved images and recordings have their digests, so nothing in this
+ * file may change them: what containers find in an image is extended in images/table.ts.
  */
 export function knownFiles(reference: string): KnownFiles {
   const name = familiarName(reference)
@@ -138,7 +138,7 @@ function makeFiles(reference: string): KnownFiles {
   return { distribution: distribution.id || "busybox", layers: [lowest.layer, ...(own.size > 0 ? [own] : [])], files }
 }
 
-/** What all images of a distribution have in common. */
+/** The files that all images of a distribution have in common. */
 const bases = new Map<Distribution, ReturnType<typeof baseOf>>()
 
 function baseOf(distribution: Distribution): { readonly files: Folder; readonly layer: Layer } {

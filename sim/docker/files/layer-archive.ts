@@ -6,7 +6,7 @@ import { type Member, TarReader } from "../../../core/tar/tar-reader.ts"
 import { complete, each, type Work } from "../../../core/work.ts"
 import { type Layer, merging, opaque } from "./layer.ts"
 
-/** What the name of a file begins with that hides one of a lower layer. */
+/** The prefix of a file's name that hides a file of a lower layer. */
 const whiteout = ".wh."
 
 type Changes = Iterable<readonly [path: string, entry: Entry | undefined]>
@@ -23,14 +23,14 @@ function* entriesOf(layer: Changes): Generator<ArchiveEntry> {
   }
 }
 
-/** "sha256:..." */
+/** The digest of these bytes, as "sha256:...". */
 export function* digestOf(pieces: Iterable<Buffer>): Work<string> {
   const hash = createHash("sha256")
   yield* each(pieces, (piece) => hash.update(piece))
   return `sha256:${hash.digest("hex")}`
 }
 
-/** Puts a layer together from the members of an archive that may come from anybody: its paths stay inside. */
+/** Builds a layer from the members of an untrusted archive. Its paths cannot lead outside. */
 export class LayerBuilder {
   readonly #changes = new Map<string, Entry | undefined>()
   readonly #first = new Map<string, undefined>()
@@ -53,7 +53,7 @@ export class LayerBuilder {
 function* reading(archive: Uint8Array): Work<Layer> {
   const builder = new LayerBuilder()
   const reader = new TarReader(archive)
-  // As if it were still arriving: then a large file is copied bit by bit.
+  // Reading as if the archive were still arriving copies a large file bit by bit.
   for (let at = 0; at < archive.length; at += copied_min) {
     yield* each(reader.read(Math.min(at + copied_min, archive.length)), (member) => builder.add(member))
     yield

@@ -3,12 +3,12 @@ import { complete, type Work } from "../../../core/work.ts"
 import { FileTree } from "./file-tree.ts"
 
 /**
- * What one layer of an image changes, by absolute path, folders before what is in them. A folder here has no entries: each has a change of its own.
- * Undefined: a whiteout, which hides what lower layers have at the path.
+ * What one layer of an image changes, by absolute path, folders before what is in them. A folder here has no entries:
+ * each has a change of its own. Undefined is a whiteout, which hides what lower layers have at the path.
  */
 export type Layer = ReadonlyMap<string, Entry | undefined>
 
-/** Hides, as a whiteout in a folder, all that lower layers have there. */
+/** The name of a whiteout that hides everything that lower layers have in its folder. */
 export const opaque = ".wh..wh..opq"
 
 const unlimited = { bytes: Number.POSITIVE_INFINITY, entries: Number.POSITIVE_INFINITY }

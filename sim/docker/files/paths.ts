@@ -9,7 +9,7 @@ export const dirname = (path: string): string => {
   return trimmed.includes("/") ? trimmed.slice(0, trimmed.lastIndexOf("/")).replace(/\/+$/, "") || "/" : "."
 }
 
-/** The way from a folder to a path. Both are absolute and have no "..". */
+/** The relative path from a folder to a path. Both are absolute and have no "..". */
 export function relativePath(folder: string, path: string): string {
   const [from, to] = [partsOf(folder), partsOf(path)]
   let common = 0
@@ -17,5 +17,8 @@ export function relativePath(folder: string, path: string): string {
   return [...from.slice(common).map(() => ".."), ...to.slice(common)].join("/") || "."
 }
 
-/** The program that a word starts. An option or URL that ends in a path, such as `--root=/host`, is no path itself. */
+/**
+ * The name of the program that a word starts. An option or URL that ends in a path, such as `--root=/host`, does not
+ * count as a path.
+ */
 export const programName = (word: string): string => (/^-|[=:]/.test(word) ? word : word.replace(/^.*\//, ""))

@@ -11,7 +11,7 @@ export class Quota {
   #held: Map<object, number> | undefined
   #used = 0
 
-  /** With a share, it takes the place of the quota that its owner had before. */
+  /** With a share, this replaces the quota that its owner had before. */
   constructor(limit: number, share?: QuotaShare) {
     this.limit = limit
     this.#share = share
@@ -31,7 +31,7 @@ export class Quota {
     return true
   }
 
-  /** As `hold`, for bytes that are there already, whatever is left. */
+  /** Like `hold`, for bytes that are already in use, even if they exceed the quota. */
   count(holder: object, bytes: number): void {
     const more = bytes - (this.#held?.get(holder) ?? 0)
     if (more === 0) return

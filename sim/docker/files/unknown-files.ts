@@ -1,7 +1,10 @@
 import { folder, pathsTo } from "../../../core/files/entry.ts"
 import type { FileSystem, Mount } from "./file-system.ts"
 
-/** What is there has been written by the container, or is the kernel's. A test names a missing file "/no/…" or "nosuch…". */
+/**
+ * Paths that no image has: the container or the kernel has written what is there. Tests name missing files "/no/…" or
+ * "nosuch…".
+ */
 const inNoImage = /^\/(tmp|run|var\/run|dev|proc|sys|no)(\/|$)|\/nosuch|\r/
 
 /** The places where a real task may have files that the simulated one lacks. */
@@ -9,7 +12,10 @@ export class UnknownFiles {
   readonly #files: FileSystem
   readonly #mountPoints: ReadonlyArray<string>
 
-  /** `mountPoints`: "/" for an image that nobody has described, and those of host paths that the simulation has made up. */
+  /**
+   * `mountPoints` has "/" for an image that nobody has described, and those of host paths that the simulation has made
+   * up.
+   */
   constructor(files: FileSystem, mountPoints: ReadonlyArray<string>) {
     this.#files = files
     this.#mountPoints = mountPoints
@@ -22,7 +28,7 @@ export class UnknownFiles {
     return (path === point && point !== "/") || this.#files.find(path) === undefined
   }
 
-  /** Creates a folder, whatever the user may do. Its real owner is unknown, so anybody may write there. */
+  /** Creates a folder, regardless of the user's permissions. Its real owner is unknown, so anybody may write there. */
   assumeFolder(path: string): void {
     const mount = this.#mountOf(path)
     if (mount === undefined) return

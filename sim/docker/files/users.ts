@@ -7,7 +7,7 @@ interface Files {
 export interface Account extends User {
   readonly name: string
   readonly home: string
-  /** What he logs in with; "": nothing is said of it. */
+  /** The login shell, or "" if none is given. */
   readonly shell: string
 }
 
@@ -35,7 +35,7 @@ export const userName = (files: Files, uid: number): string =>
 export const groupName = (files: Files, gid: number): string =>
   groupsOf(files).find((group) => group.gid === gid)?.name ?? String(gid)
 
-/** The user of "redis", "1000" or "1000:www-data". Undefined: there is no such name. */
+/** The account for "redis", "1000" or "1000:www-data". Undefined if there is no such name. */
 export function userOf(files: Files, text: string): Account | undefined {
   const [user = "", group] = text.split(":")
   const accounts = accountsOf(files)
