@@ -3,12 +3,12 @@ import type { AppRequest, AppResponse } from "./request.ts"
 /** A whole HTTP/1.1 message. Bytes as latin1. */
 interface Message {
   readonly startLine: ReadonlyArray<string>
-  /** By their names as they were written. Repeated ones are joined with "\n". */
+  /** The headers, by their names as they were written. Repeated ones are joined with a line feed. */
   readonly headers: Readonly<Record<string, string>>
   readonly body: string
 }
 
-/** Bytes of a message that is held whole. */
+/** The largest message that is held whole, in bytes. */
 export const message_max = 64 * 2 ** 20
 
 export const headerOf = (headers: AppResponse["headers"], name: string): string | undefined =>
@@ -28,7 +28,7 @@ function parseHead(data: string): Message | undefined {
   return { startLine: first.split(" "), headers: Object.fromEntries(headers), body }
 }
 
-/** Undefined while the body is incomplete. `unframed` is the body of a message without a length. */
+/** A message's body, or undefined while it is incomplete. `unframed` is the body of a message without a length. */
 function bodyOf({ headers, body }: Message, unframed: string | undefined): string | undefined {
   if (/chunked/i.test(headerOf(headers, "transfer-encoding") ?? "")) return unchunk(body)
   const length = headerOf(headers, "content-length")
@@ -48,10 +48,10 @@ function unchunk(data: string): string | undefined {
   }
 }
 
-/** The beginning of a ClientHello. */
+/** Whether data is the beginning of a TLS ClientHello. */
 export const isTlsHandshake = (data: string): boolean => data.startsWith("\x16\x03")
 
-/** The first request of what a client has sent. Undefined: it is not whole yet. */
+/** The first request in what a client has sent. Undefined if it is not complete yet. */
 export function parseRequest(data: string): AppRequest | undefined {
   const message = parseHead(data)
   const body = message && bodyOf(message, "")
@@ -62,13 +62,16 @@ export function parseRequest(data: string): AppRequest | undefined {
   return { method, path, headers, body, ...(cookie && { cookie }), ...(authorization && { authorization }) }
 }
 
-/** Undefined: it is not whole yet, or no HTTP. `hasEnded`: the server has closed the connection. */
+/**
+ * Parses a response. Undefined if it is not complete yet, or not HTTP. `hasEnded` means that the server has closed the
+ * connection.
+ */
 export function parseResponse(data: string, method: string, hasEnded: boolean): AppResponse | undefined {
   const message = data.startsWith("HTTP/") ? parseHead(data) : undefined
   if (message === undefined) return undefined
   const status = Number(message.startLine[1])
   if ([100, 102, 103].includes(status)) return parseResponse(message.body, method, hasEnded)
-  // What follows is the other protocol's.
+  // What follows belongs to the other protocol.
   if (status === 101) return { status, headers: message.headers, body: message.body }
   const isEmpty = method === "HEAD" || [204, 304].includes(status)
   const body = isEmpty ? "" : bodyOf(message, hasEnded ? message.body : undefined)
@@ -79,7 +82,7 @@ export function parseResponse(data: string, method: string, hasEnded: boolean): 
 export const isUpgrade = (headers: AppResponse["headers"]): boolean =>
   headerOf(headers, "upgrade") !== undefined && /upgrade/i.test(headerOf(headers, "connection") ?? "")
 
-/** One message for each connection, so that no framing but its length is needed. */
+/** Formats the head of a message. Each connection carries one message, so it needs no framing but its length. */
 function formatHead(startLine: string, headers: AppResponse["headers"], length: number | string | undefined): string {
   const lines = Object.entries(headers ?? {})
     .filter(([name]) => !/^(connection|keep-alive|content-length|transfer-encoding)$/i.test(name))

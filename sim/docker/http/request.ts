@@ -1,11 +1,11 @@
 /** What a client asks of a server: an HTTP request, or a command of the server's own protocol. Bodies are bytes as latin1. */
 export interface AppRequest {
-  /** "GET", or "RPUSH" of a Redis. */
+  /** An HTTP method such as "GET", or a command such as Redis's "RPUSH". */
   readonly method: string
-  /** With its query; or the key of a command. */
+  /** The path with its query, or the key of a command. */
   readonly path: string
   readonly body?: string
-  /** By their names as they are written. Repeated ones are joined with "\n". */
+  /** The headers, by their names as they are written. Repeated ones are joined with a line feed. */
   readonly headers?: Readonly<Record<string, string>>
   readonly cookie?: string
   /** "Basic ..." */

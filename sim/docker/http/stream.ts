@@ -6,7 +6,10 @@ import type { AppRequest, AppResponse } from "./request.ts"
 export const serverOf = (connection: Connection): Server | undefined =>
   connection.state === "open" ? connection.server : undefined
 
-/** The response of a server that has no process, and answers at once. Undefined is a host outside the simulation. */
+/**
+ * The response of a server that has no process, and answers at once. An undefined `server` is a host outside the
+ * simulation.
+ */
 export function respond(server: Server | undefined, request: AppRequest): AppResponse {
   if (server === undefined) return { status: 200, body: "" }
   if (server.answer) return server.answer(request)
@@ -18,7 +21,7 @@ export function respond(server: Server | undefined, request: AppRequest): AppRes
   }
 }
 
-/** Whether more data would not make this the beginning of a request that a server without a process takes. */
+/** Whether data cannot become a request for a server without a process, however much follows. */
 export const cannotBeRequest = (data: string): boolean => data.length > message_max || /^[^A-Z]/.test(data)
 
 /** The client's socket of an open connection. The caller must close it: see `Process.adopt`. */
