@@ -20,7 +20,7 @@ export type Attempt = Connection & { readonly address?: string; readonly error?:
 
 const errors = { refused: "Connection refused", unreachable: "No route to host", silent: "Connection timed out" }
 
-/** Connects by TCP, and takes as long as that takes. */
+/** Connects by TCP, and waits for the time that this takes. */
 export function* connectTo(
   process: Process,
   host: string,
@@ -37,7 +37,10 @@ export function* connectTo(
   return state === "open" ? { ...connection, address } : { state, address, error: errors[state] }
 }
 
-/** A request to a server that has no process, with the route's delays. Undefined: the server has stopped, or `until` has come. */
+/**
+ * Sends a request to a server that has no process, with the route's delays. Undefined if the server has stopped, or
+ * `until` has passed.
+ */
 export function* callServer<A>(
   process: Process,
   { route }: Connection,

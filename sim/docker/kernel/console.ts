@@ -1,7 +1,7 @@
 import { OpenFile, Sink, TextFile } from "./open-file.ts"
 import { Terminal } from "./terminal.ts"
 
-/** Input that comes from outside, as much as there is. */
+/** Input from outside, with no limit on what is buffered. */
 class Inlet extends OpenFile {
   #data = ""
   #ended = false
@@ -26,10 +26,10 @@ class Inlet extends OpenFile {
 
 export interface ConsoleOptions {
   readonly tty: boolean
-  /** Standard input is open. */
+  /** Whether standard input is open. */
   readonly stdin: boolean
   readonly write: (stream: "stdout" | "stderr", data: string) => void
-  /** Keys that are signals. */
+  /** Is called for keys that send signals. */
   readonly signal: (group: number, signal: number) => void
 }
 

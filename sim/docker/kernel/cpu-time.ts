@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
 
-/** Commands that a process gets done in a millisecond. */
+/** How many commands a process runs in a millisecond. */
 const commandsPerMs = 500
 /** A busy process skips ahead by this share of its runtime, so an endless loop gets ever cheaper to simulate. */
 const skipShare = 0.0125
@@ -31,7 +31,7 @@ export class CpuTime {
     return this.#used_ms + (used * Math.max(0, now - from)) / (end - from)
   }
 
-  /** The charge for commands. Undefined: too few have come together yet. */
+  /** The CPU time to charge for commands. Undefined until enough have accumulated. */
   ofCommands(now: Instant, commands: number): Millis | undefined {
     this.#commands += commands
     if (this.#commands < commandsPerMs) return undefined
@@ -40,12 +40,12 @@ export class CpuTime {
     return used
   }
 
-  /** The charge for a slice of an interpreter. */
+  /** The CPU time to charge for a slice of an interpreter. */
   ofComputation(used_ms: Millis): Millis {
     return Math.max(used_ms, Math.ceil((this.#used_ms - this.#usedAtRest_ms - fullSpeed_ms) * computingSkipShare))
   }
 
-  /** The process has waited, so it is in no endless loop. */
+  /** Records that the process has waited, so it is not in an endless loop. */
   rest(now: Instant): void {
     this.#busySince = now
     this.#usedAtRest_ms = this.#used_ms

@@ -5,7 +5,7 @@ export class DescriptorTable extends Map<number, OpenFile> {
   readonly #saved: Array<DescriptorTable> = []
 
   override set(fd: number, file: OpenFile): this {
-    // First, as it may be the same one.
+    // It is retained first, because it may be the file that it replaces.
     file.retain()
     this.get(fd)?.release()
     return super.set(fd, file)
@@ -21,7 +21,7 @@ export class DescriptorTable extends Map<number, OpenFile> {
     super.clear()
   }
 
-  /** Keeps the present files, until `restore` or `forget`. */
+  /** Saves the current files, until `restore` or `forget`. */
   save(): void {
     this.#saved.push(new DescriptorTable(this))
   }
@@ -34,12 +34,12 @@ export class DescriptorTable extends Map<number, OpenFile> {
     saved.clear()
   }
 
-  /** The present files stay; those that were saved last are closed. */
+  /** Keeps the current files, and closes those that were saved last. */
   forget(): void {
     this.#saved.pop()?.clear()
   }
 
-  /** The same for all that were ever saved. */
+  /** Like `forget`, for all saved files. */
   forgetAll(): void {
     while (this.#saved.length > 0) this.forget()
   }

@@ -23,20 +23,20 @@ export interface KernelOptions {
   readonly hostname: string
   /** Bytes that its processes may hold together. */
   readonly memory: number
-  /** As `System` has it. */
+  /** See `System`. */
   readonly heap?: Quota
   /** How many CPUs they may use. */
   readonly cpus: number
   readonly pids: number
   /** The configured limits, for `ulimit`. */
   readonly ulimits?: ReadonlyArray<Ulimit>
-  /** By its name, also one that is not simulated. */
+  /** Returns the program with a name, even one that is not simulated. */
   readonly program: (name: string) => Program
-  /** Undefined: no network is simulated. */
+  /** Returns its network, or undefined if none is simulated. */
   readonly network: () => NetworkSandbox | undefined
-  /** What stands for a program that is not there; by default nothing does. */
+  /** Returns a substitute for a missing program. By default there is none. */
   readonly missing?: (name: string) => Program | undefined
-  /** As `System` has it. Default: true. */
+  /** See `System`. Default: true. */
   readonly hasAllFiles?: boolean
   /** See `UnknownFiles`. */
   readonly unknownMounts?: ReadonlyArray<string>
@@ -50,17 +50,17 @@ export interface KernelOptions {
   readonly policy?: Policy
   readonly isBuildStep?: boolean
   readonly host?: () => HostAccess | undefined
-  /** Something has arrived at a socket between two calls of `run`, which has to be called soon. */
+  /** Is called when data arrives at a socket between two calls of `run`, which must then be called soon. */
   readonly woken?: () => void
-  /** The first process has ended, and with it all others. */
+  /** Is called when the first process has ended, and with it all others. */
   readonly ended: (exitCode: number, outOfMemory: boolean) => void
 }
 
-/** What is really held in memory for a process. One that wants more is taken to want all that there is. */
+/** The most real memory that is held for a process. One that wants more is assumed to want all there is. */
 const held_max = 32 * 2 ** 20
 /** How fast memory is filled. */
 const bytesPerMs = 2 ** 20
-/** Scripts whose interpreter is a script. */
+/** How deeply the interpreter of a script may itself be a script. */
 const interpreters_max = 4
 
 /**
@@ -77,7 +77,7 @@ export class Kernel implements System<Process> {
   #lastPid = 0
   #outOfMemory = false
   readonly serverPorts = new Map<number, number | undefined>()
-  /** Since when. */
+  /** Since when each port accepts connections. */
   readonly #listening = new Map<number | true, Instant>()
   now: Instant
   /** The engine's present time. */
@@ -160,13 +160,16 @@ export class Kernel implements System<Process> {
     return this.#options.network()
   }
 
-  /** With what a server ends on a signal that it takes. */
+  /** The exit code of a server after a signal that it handles. */
   stopExitCode(signal: number): number {
     const { server } = this.#options
     return server && signalNumber(server.stopSignal) === signal ? server.stopExitCode : 128 + signal
   }
 
-  /** A process accepts connections at a port from now on; true: a server does, at those that its image is known for. */
+  /**
+   * Records that a process accepts connections at a port. True means a server, at the ports that its image is known
+   * for.
+   */
   listen(port: number | true): void {
     this.#listening.set(port, this.now + (port === true ? (this.#options.server?.startup_ms ?? 0) : 0))
   }
@@ -180,7 +183,7 @@ export class Kernel implements System<Process> {
     return (this.#listening.get(port) ?? Number.POSITIVE_INFINITY) <= now
   }
 
-  /** By their numbers. */
+  /** The processes, in the order of their IDs. */
   get processes(): ReadonlyArray<Process> {
     return [...this.#processes.values()]
   }
@@ -221,7 +224,7 @@ export class Kernel implements System<Process> {
     return this.#processes.size < this.#options.pids
   }
 
-  /** Errors: EAGAIN's like, when there are too many. */
+  /** Creates a process. Errors: EAGAIN if there are too many. */
   create(parent: Process | undefined, options: ProcessOptions): Process {
     if (!this.canFork) throw new SystemError("EAGAIN")
     const process = new Process(this, ++this.#lastPid, parent, options)
@@ -280,7 +283,10 @@ export class Kernel implements System<Process> {
     throw new SystemError(refused ? "EACCES" : "ENOENT")
   }
 
-  /** Sends a signal from within the container; the first process is safe from what it does not expect. Errors: ESRCH, EPERM. */
+  /**
+   * Sends a signal from within the container. The first process gets only signals that it handles. Errors: ESRCH,
+   * EPERM.
+   */
   kill(sender: Process, pid: number, signal: number): void {
     const targets =
       pid > 0
@@ -298,7 +304,7 @@ export class Kernel implements System<Process> {
     if (!found) throw new SystemError("ESRCH")
   }
 
-  /** A signal arrives, from whomever. Nothing but KILL ends a first process that has no handler. */
+  /** Delivers a signal from any sender. Only KILL ends a first process that has no handler. */
   deliver(process: Process, signal: number): void {
     if (process.exitCode !== undefined) return
     const handler = signal === signals.KILL || signal === signals.STOP ? undefined : process.handlers.get(signal)
@@ -318,7 +324,7 @@ export class Kernel implements System<Process> {
     }
   }
 
-  /** A signal for a group of processes, from its terminal. */
+  /** Delivers a signal from a terminal to a process group. */
   deliverTo(group: number, signal: number): void {
     for (const process of this.processes) if (process.group === group) this.deliver(process, signal)
   }
@@ -346,7 +352,7 @@ export class Kernel implements System<Process> {
     this.#listening.clear()
   }
 
-  /** Milliseconds of a CPU that its processes have used by now, those that ended too. */
+  /** The CPU time that its processes have used by now, including those that have ended. */
   cpuTime(now: Instant): Millis {
     // Observers call this outside the recorded inputs, so it must leave no trace.
     const { clock } = this
@@ -362,7 +368,10 @@ export class Kernel implements System<Process> {
     return sum
   }
 
-  /** When a process has taken more than the container may have: after how long that is so. Undefined: it has not. */
+  /**
+   * If a process has taken more memory than the container may have: the time until it reaches the limit. Otherwise
+   * undefined.
+   */
   timeToOverflow(process: Process): Millis | undefined {
     const left = this.memoryLimit - this.memory
     return left > 0 && process.memory <= held_max ? undefined : Math.ceil(Math.max(0, left) / bytesPerMs)

@@ -5,7 +5,7 @@ import type { FileSystem } from "../files/file-system.ts"
 
 /** A process that waits for a file, a child or a signal. When woken, it checks its condition again. */
 export interface Sleeper {
-  /** `isRemote`: by a socket, so that its own kernel may not be the one that is running. */
+  /** `isRemote` means that a socket wakes it, so its own kernel may not be the one that is running. */
   wake(isRemote?: boolean): void
 }
 
@@ -34,7 +34,7 @@ export abstract class OpenFile {
 
   /** Up to `max` bytes, "" at EOF, or undefined if it would block. */
   protected abstract read(max: number): string | undefined
-  /** How much of it was taken. Errors: EPIPE, ENOSPC, EBADF. */
+  /** Writes data, and returns how much of it was taken. Errors: EPIPE, ENOSPC, EBADF. */
   abstract write(data: string): number
   /** Called when its last descriptor is closed. */
   protected closed(): void {}
@@ -58,7 +58,7 @@ export abstract class OpenFile {
     return true
   }
 
-  /** As `read`, but first what was put back. */
+  /** Like `read`, but first returns what was put back. */
   take(max: number): string | undefined {
     const data = this.#unread.slice(0, max)
     this.#unread = this.#unread.slice(max)
@@ -67,7 +67,7 @@ export abstract class OpenFile {
     return ""
   }
 
-  /** Puts back what was taken too much: the next reader gets it. */
+  /** Puts back data that was read but not used, for the next reader. */
   putBack(data: string): void {
     this.#unread = data + this.#unread
   }
@@ -82,7 +82,7 @@ export abstract class OpenFile {
   }
 }
 
-/** Bytes in a pipe. */
+/** The capacity of a pipe, in bytes. */
 const pipe_max = 65_536
 
 interface PipeState {
@@ -148,7 +148,10 @@ export function makePipe(): { readonly reader: OpenFile; readonly writer: OpenFi
 
 export type OpenMode = "read" | "write" | "append"
 
-/** A file of the file system; `bits`: the permissions of a new one. What is removed while it is open can be read to its end. */
+/**
+ * An open file of the file system. `bits` are the permissions of a new one. A file that is removed while it is open can
+ * be read to its end.
+ */
 export class FileHandle extends OpenFile {
   readonly #files: FileSystem
   readonly path: string
@@ -201,7 +204,7 @@ export class TextFile extends OpenFile {
   }
 }
 
-/** Something that only takes: a container's output. `write` is called in the same instant. */
+/** A write-only file, such as a container's output. Its callback is called in the same instant. */
 export class Sink extends OpenFile {
   readonly #take: (data: string) => void
 

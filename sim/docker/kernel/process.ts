@@ -25,7 +25,7 @@ export class Process implements Sleeper {
   readonly env: Map<string, string>
   readonly descriptors: DescriptorTable
   readonly children = new Set<Process>()
-  /** Signals that it does something about, or nothing. What it has no entry for has its default effect. */
+  /** The signals that it catches or ignores. All others have their default effect. */
   readonly handlers = new Map<number, "catch" | "ignore">()
   /** Caught signals that it has not handled yet. */
   readonly pending: Array<number> = []
@@ -37,12 +37,12 @@ export class Process implements Sleeper {
   /** Its process group. */
   group: number
   umask = 0o022
-  /** Of its UTS namespace. */
+  /** The hostname of its UTS namespace. */
   hostname: string
   files: FileSystem
   user: User
   exitCode: number | undefined
-  /** A signal ended it. */
+  /** Whether a signal ended it. */
   killed = false
   stopped = false
   /** Called when it exits. */
@@ -99,7 +99,8 @@ export class Process implements Sleeper {
       if (done) this.kernel.exit(this, value ?? 0)
       else if (value !== undefined) this.kernel.wakeAt(value, this)
     } catch (error) {
-      // What its program does not handle ends it: a refusal, a bad expression, calls that go too deep for its stack.
+      // An error that its program does not handle ends the process: a refused system call, a bad expression, or a stack
+      // overflow.
       const isRefused = error instanceof SystemError || error instanceof SyntaxError
       if (!isRefused && !(error instanceof RangeError)) throw error
       if (isRefused) this.descriptors.get(2)?.write(`${this.name}: ${error.message}\n`)
@@ -132,7 +133,7 @@ export class Process implements Sleeper {
     }
     const entry = this.files.find(path)
     const final = this.files.find(path, false)
-    // A log that is a link to an output of its program.
+    // A log file may be a link to an output of its program.
     if (final?.type === "symlink" && /^\/(dev\/std|proc\/self\/fd\/)/.test(final.target))
       return this.open(final.target, mode)
     if (entry?.type === "device") return new DeviceFile(entry.device, () => this.kernel.random.uint32())
@@ -151,7 +152,7 @@ export class Process implements Sleeper {
     else this.descriptors.set(fd, file)
   }
 
-  /** Holds a file, such as a socket, until `close` or its own end. */
+  /** Holds a file, such as a socket, until `close` or the end of the process. */
   adopt<F extends OpenFile>(file: F): F {
     this.#adopted.add(file.retain())
     return file
@@ -161,7 +162,7 @@ export class Process implements Sleeper {
     if (this.#adopted.delete(file)) file.release()
   }
 
-  /** Listens at a TCP port until `close` or its own end. Errors: EADDRINUSE. */
+  /** Listens at a TCP port until `close` or the end of the process. Errors: EADDRINUSE. */
   listen(port: number, address = "0.0.0.0"): Listener {
     return this.adopt(this.kernel.ports.bind(port, address))
   }
@@ -185,7 +186,7 @@ export class Process implements Sleeper {
     }
   }
 
-  /** As `read`, but undefined when a signal was caught, or `until` is over, before there was anything. */
+  /** Like `read`, but returns undefined if a signal is caught or `until` passes before there is any data. */
   *readInterruptible(fd: number, max: number, until?: Instant): Run<string | undefined> {
     const file = this.descriptor(fd)
     for (;;) {
@@ -196,7 +197,7 @@ export class Process implements Sleeper {
     }
   }
 
-  /** A line with its end, or what is left; "" at the end, undefined as with `readInterruptible`. */
+  /** Reads a line with its end, or what is left. Returns "" at EOF, and undefined as `readInterruptible` does. */
   *readLine(fd = 0, until?: Instant, lineEnd = "\n"): Run<string | undefined> {
     let line = ""
     for (;;) {
@@ -215,7 +216,7 @@ export class Process implements Sleeper {
     }
   }
 
-  /** All until the end. */
+  /** Reads everything up to EOF. */
   *readAll(fd = 0): Run<string> {
     const parts: Array<string> = []
     let length = 0
@@ -257,12 +258,14 @@ export class Process implements Sleeper {
     yield* this.#wait(undefined)
   }
 
-  /** Its next wait ends when a child does. */
+  /** Makes its next wait end when a child exits. */
   watchChildren(): void {
     this.#childEnded.add(this)
   }
 
-  /** Waits for a child's end. `interruptible`: a signal that is caught ends the wait, with undefined. */
+  /**
+   * Waits for a child, and returns its exit code. With `interruptible`, a caught signal ends the wait with undefined.
+   */
   *wait(child: Process, interruptible = false): Run<number | undefined> {
     while (child.exitCode === undefined) {
       if (interruptible && this.pending.length > 0) return undefined
@@ -272,18 +275,18 @@ export class Process implements Sleeper {
     return child.exitCode
   }
 
-  /** The program has done something that takes a little of the CPU's time. */
+  /** Charges a little CPU time for commands that the program has run. */
   *step(commands = 1): Run<void> {
     const used = this.#cpu.ofCommands(this.kernel.now, commands)
     if (used !== undefined) yield* this.#use(used)
   }
 
-  /** As `step`, for an interpreter, whose honest computations may take seconds. */
+  /** Like `step`, for an interpreter, whose real computations may take seconds. */
   compute(used_ms: Millis): Run<void> {
     return this.#use(this.#cpu.ofComputation(used_ms))
   }
 
-  /** It has not been in an endless loop so far. */
+  /** Records that the process has not been in an endless loop so far. */
   progress(): void {
     this.#cpu.rest(this.kernel.now)
   }
@@ -297,7 +300,7 @@ export class Process implements Sleeper {
     this.#cpu.end(used)
   }
 
-  /** Milliseconds of a CPU that it has used. */
+  /** The CPU time that it has used, in milliseconds. */
   get cpu_ms(): number {
     return this.#cpu.used_ms(this.kernel.clock)
   }
@@ -312,7 +315,7 @@ export class Process implements Sleeper {
     yield undefined
   }
 
-  /** Starts another program in a process of its own. Errors: those of finding it. */
+  /** Starts another program in a process of its own. Errors: those of `Kernel.load`. */
   spawn(argv: ReadonlyArray<string>, env: ReadonlyMap<string, string> = this.env): Process {
     const found = this.kernel.load(this, argv)
     return this.#child((child) => found.program(child, found.argv.slice(1)), found.argv, env, false)
@@ -338,7 +341,7 @@ export class Process implements Sleeper {
     return child
   }
 
-  /** Its program is replaced by another one. */
+  /** Replaces its program with another one. */
   *exec(argv: ReadonlyArray<string>, env: ReadonlyMap<string, string> = this.env): Run<number> {
     const found = this.kernel.load(this, argv)
     this.descriptors.forgetAll()
@@ -351,7 +354,7 @@ export class Process implements Sleeper {
     return yield* found.program(this, found.argv.slice(1))
   }
 
-  /** The kernel ended it. */
+  /** Is called by the kernel when the process has ended. */
   ended(exitCode: number): void {
     this.exitCode = exitCode
     this.#run = undefined

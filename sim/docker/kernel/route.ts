@@ -1,15 +1,15 @@
 import type { Millis } from "../../../core/instant.ts"
 
-/** "out": from the client to the server. */
+/** The direction of a packet. "out" is from the client to the server. */
 export type Direction = "out" | "back"
 
-/** The way between two containers. Every answer is for the network as it is now. */
+/** The path between two containers. Its methods reflect the current state of the network. */
 export interface Route {
   /** False in a partition, and while one of the hosts is down. */
   passes(): boolean
   /** Whether the server's container still runs. */
   hasServer(): boolean
-  /** Draws the time that one packet takes: 0 on a good link. Undefined: it is lost. */
+  /** Draws the time that one packet takes, which is 0 on a good link. Undefined if it is lost. */
   packet_ms(direction: Direction): Millis | undefined
   after(delay_ms: Millis, act: () => void): void
 }
@@ -23,7 +23,7 @@ export const retransmission_ms: Millis = 1_000
 /** Linux's `tcp_retries2`. */
 const retries_max = 15
 
-/** TCP sends a lost packet again, and doubles its timeout each time. */
+/** The time until a packet gets through. TCP sends a lost packet again, and doubles its timeout each time. */
 function withRetransmissions(attempt: () => Millis | undefined, timeout_ms: Millis): Millis {
   let waited_ms = 0
   for (let retry = 0; retry <= retries_max; retry++) {
@@ -34,7 +34,7 @@ function withRetransmissions(attempt: () => Millis | undefined, timeout_ms: Mill
   return waited_ms
 }
 
-/** Draws the time of a packet and its answer. Undefined: one of them is lost. */
+/** Draws the time of a packet and its answer. Undefined if one of them is lost. */
 export function roundTripTime(route: Route | undefined): Millis | undefined {
   if (route === undefined) return 0
   const out = route.packet_ms("out")

@@ -6,7 +6,7 @@ const names =
 /** Linux's signals by number; the first is 1. */
 export const signalNames: ReadonlyArray<string> = names
 
-/** The number of "TERM", "SIGTERM", "term", "SIGRTMIN+3" or "15". Undefined: no signal. */
+/** The number of "TERM", "SIGTERM", "term", "SIGRTMIN+3" or "15". Undefined if it is not a signal. */
 export function signalNumber(signal: string): number | undefined {
   if (/^\d+$/.test(signal)) return Number(signal) <= 64 ? Number(signal) : undefined
   const [, end, distance = "0"] = /^(?:SIG)?RTM(IN|AX)([+-]\d+)?$/i.exec(signal) ?? []
@@ -28,7 +28,7 @@ export const signals = {
   TSTP: 20,
 } as const
 
-/** What a signal does to a process that has said nothing about it. */
+/** What a signal does to a process that neither catches nor ignores it. */
 export function defaultAction(signal: number): "end" | "ignore" | "stop" | "continue" {
   if (signal === signals.CONT) return "continue"
   if (signal >= signals.STOP && signal <= 22) return "stop"

@@ -3,11 +3,11 @@ import { SystemError } from "../files/error.ts"
 import { OpenFile } from "./open-file.ts"
 import { type Direction, type Route, retransmission_ms, transitTime } from "./route.ts"
 
-/** Bytes that are sent and not read yet before a writer has to wait. */
+/** How many bytes may be sent but unread before a writer has to wait. */
 const window = 256 * 1_024
-/** The same for a writer that cannot wait: beyond it, the connection is closed. */
+/** The same limit for a writer that cannot wait. Above it, the connection is closed. */
 const unread_max = 64 * 2 ** 20
-/** Connections that wait to be accepted. */
+/** How many connections may wait to be accepted. */
 const backlog_max = 511
 
 /** One end of a TCP connection. The other end may be in another container, on another host, or outside the simulation. */
@@ -16,7 +16,7 @@ export class Socket extends OpenFile {
   #received = ""
   #isShutDown = false
   #isClosed = false
-  /** Data was sent to it during a partition. */
+  /** Whether data was sent to it during a partition. */
   #isStalled = false
   /** Whether the other end's half-close and close have arrived. */
   #hasEnded = false
@@ -36,7 +36,10 @@ export class Socket extends OpenFile {
     return [client, server]
   }
 
-  /** For the client's end: the connection has the route's delays, and nothing arrives during a partition. */
+  /**
+   * Gives the connection a route, from the client's end: it has the route's delays, and nothing arrives during a
+   * partition.
+   */
   through(route: Route | undefined): this {
     this.#route = route
     this.#peer.#route = route
@@ -51,7 +54,7 @@ export class Socket extends OpenFile {
 
   protected read(max: number): string | undefined {
     if (this.#route?.passes() === false) return undefined
-    // Retransmission: a server without a process has no timer to look again after a partition.
+    // This stands for a retransmission: a server without a process has no timer to check again after a partition.
     if (this.#peer.#isStalled) {
       this.#peer.#isStalled = false
       this.#peer.queue.wake(true)
@@ -186,7 +189,7 @@ export class Listener extends OpenFile {
     return this.#backlog.length > 0
   }
 
-  /** Undefined if no connection is waiting. */
+  /** The next waiting connection, or undefined if there is none. */
   accept(): Socket | undefined {
     return this.#backlog.shift()
   }
@@ -214,7 +217,7 @@ const firstEphemeralPort = 32_768
 export class PortTable {
   readonly #listeners = new Map<number, Listener>()
 
-  /** Port 0 is any free one. Errors: EADDRINUSE. */
+  /** Binds a listener to a port, or with 0 to any free one. Errors: EADDRINUSE. */
   bind(wanted: number, address: string): Listener {
     if (this.#listeners.has(wanted)) throw new SystemError("EADDRINUSE")
     let port = wanted || firstEphemeralPort

@@ -112,7 +112,7 @@ function timeFiles(kernel: Kernel, count: number): ReadonlyArray<readonly [strin
   ]
 }
 
-/** A container's control group, of version 2. `limits`: those that it has now. */
+/** The files of a container's control group, in version 2. `limits` returns its current limits. */
 export function cgroupMount(kernel: () => Kernel, limits: () => { memory?: number; cpus?: number }): Mount {
   let shown: { readonly key: string; readonly tree: FileTree } | undefined
   return {
@@ -147,10 +147,10 @@ function mountLine({ path, readOnly, tmpfs }: Mount): string {
 const hex = (value: number | string, digits: number): string =>
   Number(value).toString(16).toUpperCase().padStart(digits, "0")
 
-/** Little-endian. */
+/** An address as /proc shows it: little-endian hex. */
 const addressText = (address: string): string => address.split(".").reduce((text, part) => hex(part, 2) + text, "")
 
-/** Images without `ip` find their gateway here. */
+/** /proc/net/route, where images without `ip` find their gateway. */
 function routeTable({ network }: Kernel): string {
   const interfaces = network?.interfaces() ?? []
   const row = (at: number, destination: string, gateway: string | undefined, mask: string): string =>
@@ -168,7 +168,7 @@ function routeTable({ network }: Kernel): string {
   return `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n${rows.join("")}`
 }
 
-/** The state 0A is LISTEN. */
+/** /proc/net/tcp. The state 0A is LISTEN. */
 function tcpTable(ports: Kernel["listeningPorts"]): string {
   const rows = ports.map(
     ({ address, port }, at) =>

@@ -27,9 +27,9 @@ export interface ProcessOptions {
 
 /** The kernel as its processes, of type P, see it. */
 export interface System<P> {
-  /** Monotonic: for sleeps and timeouts. */
+  /** The monotonic time, for sleeps and timeouts. */
   readonly now: Instant
-  /** For dates and timestamps. It jumps when the host's clock is set. */
+  /** The time for dates and timestamps. It jumps when the host's clock is set. */
   readonly wallClock: Instant
   /** The engine's present time. */
   readonly clock: Instant
@@ -41,29 +41,29 @@ export interface System<P> {
   readonly cpus: number
   readonly memory: number
   readonly memoryLimit: number
-  /** What the interpreters of all containers of its host may hold together. */
+  /** The memory that the interpreters in all containers of its host may hold together. */
   readonly heap: Quota | undefined
   readonly processes: ReadonlyArray<P>
-  /** False if the real container may have files that this one lacks. A missing script is then no error. */
+  /** False if the real container may have files that this one lacks. A missing script is then not an error. */
   readonly hasAllFiles: boolean
   readonly unknownFiles: UnknownFiles
   /** Each server's configured port, by process. Undefined means the image's default ports. */
   readonly serverPorts: Map<number, number | undefined>
-  /** What stands for a program that is not simulated. */
+  /** The stand-in for a program that is not simulated. */
   readonly unsimulated: LoadedProgram<P>["program"]
   /** The program for which a placeholder server runs. */
   standsFor: string | undefined
   readonly ports: PortTable
-  /** Those of its processes, and those at which a server listens that has no socket. */
+  /** The ports of its processes, and those of a server that has no socket. */
   readonly listeningPorts: ReadonlyArray<{ readonly address: string; readonly port: number }>
   readonly policy: Policy
-  /** A part of its server that is not simulated may listen at any port. */
+  /** Whether a part of its server that is not simulated may listen at any port. */
   hasUnknownPorts: boolean
   /** Set by a server that goes on although the real one may have exited. Returns the real one's error, if any. */
   forgiven?: () => string | undefined
   readonly isBuildStep: boolean
   readonly host: HostAccess | undefined
-  /** There is room for another process. */
+  /** Whether there is room for another process. */
   readonly canFork: boolean
   ready(process: P, isRemote?: boolean): void
   wakeAt(at: Instant, process: P): void
@@ -85,21 +85,21 @@ export interface LoadedProgram<P> {
   readonly argv: ReadonlyArray<string>
 }
 
-/** What a container reaches of its simulated host. */
+/** What a container can access on its simulated host. */
 export interface HostAccess {
-  /** With `--pid host`. */
+  /** The host's namespaces, with `--pid host`. */
   readonly namespaces?: {
     readonly hostname: string
     readonly files: () => FileSystem
     readonly processes: () => ReadonlyArray<readonly [pid: number, command: string]>
   }
-  /** With the engine's socket mounted. Labels are "key=value", and all have to match. */
+  /** The host's engine, if its socket is mounted. Labels are "key=value", and all have to match. */
   readonly engine?: { readonly removeLabelled: (labels: ReadonlyArray<string>) => void }
 }
 
-/** How a container's programs deal with doubt. */
+/** How a container's programs deal with what the simulation cannot know. */
 export interface Policy {
-  /** It has all that its real counterpart has, so its errors are real ones. */
+  /** The container has everything that its real counterpart has, so its errors are real ones. */
   readonly isExact: boolean
   /** What is not simulated is reported and counts as done, so that no correct task fails for it. */
   readonly skipsGaps: boolean

@@ -5,7 +5,10 @@ import { signals } from "./signals.ts"
 const line_max = 4_096
 const unread_max = 1_000
 
-/** A pseudo-terminal with the line discipline of Linux: it echoes, lets the line be corrected, and makes signals of ctrl-C, ctrl-\ and ctrl-Z. */
+/**
+ * A pseudo-terminal with the line discipline of Linux: it echoes, allows line editing, and sends signals for ctrl-C,
+ * ctrl-\ and ctrl-Z.
+ */
 export class Terminal extends OpenFile {
   readonly #output: (data: string) => void
   readonly #signal: (group: number, signal: number) => void
@@ -45,7 +48,7 @@ export class Terminal extends OpenFile {
     this.queue.wake()
   }
 
-  /** The other side is gone: readers come to the end. */
+  /** Ends the input for its readers, because the other side is gone. */
   hangUp(): void {
     this.#hungUp = true
     this.queue.wake()
