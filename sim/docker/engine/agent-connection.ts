@@ -46,15 +46,18 @@ interface EngineParts extends FileStores {
 
 const slowDownload_ms = seconds(60)
 
-/** The agent's connection to the engine. Its requests take time and can be made to fail; it also lists tasks and streams their logs. */
+/**
+ * The agent's connection to the engine. Its requests take time and can be made to fail; it also lists tasks and streams
+ * their logs.
+ */
 export class AgentConnection {
   readonly projectFiles: ProjectFiles
   /** The pulls in progress, by the number of their command. A download that is slow or has stalled has an end. */
   readonly pulls = new Map<number, { readonly image: string; readonly until?: Instant }>()
   readonly #engine: EngineParts
-  /** Errors that are to come, whatever is asked. */
+  /** The injected errors for the next commands of each kind. */
   readonly #failNext = new Map<EngineOp, Array<string>>()
-  /** The hooks that run, by the number of their command. */
+  /** The running hooks, by the number of their command. */
   readonly #hooks = new Map<number, ExecResult>()
 
   constructor(engine: EngineParts) {
@@ -62,7 +65,7 @@ export class AgentConnection {
     this.projectFiles = new ProjectFiles(engine)
   }
 
-  /** The next command of this kind fails with these words. */
+  /** Makes the next command of this kind fail with this message. */
   failNext(op: EngineOp, error: string): void {
     this.#failNext.set(op, [...(this.#failNext.get(op) ?? []), error])
   }
@@ -158,7 +161,7 @@ export class AgentConnection {
     else outbox.emit({ type: "failed", command: number, error: refusal ?? `container ${containerId} is not running` })
   }
 
-  /** The reply, an error, or nothing when the answer comes later. */
+  /** Executes a command. Returns the reply, an error, or undefined if the answer comes later. */
   #execute(now: Instant, number: number, command: LaterCommand): EngineReply | string | undefined {
     const { containers, requests, runtime, readers, outbox } = this.#engine
     switch (command.op) {
@@ -235,7 +238,7 @@ export class AgentConnection {
     return typeof reply === "string" ? reply : { ...reply, ...(isImporting && { isImporting }) }
   }
 
-  /** An anonymous volume that the managers have adopted has a mark, and stays. */
+  /** Removes a container. An anonymous volume that the managers have adopted has a mark, and is kept. */
   #remove(
     now: Instant,
     { containerId, keepsVolumes }: Extract<EngineCommand, { readonly op: "remove" }>,
@@ -248,7 +251,7 @@ export class AgentConnection {
     return reply
   }
 
-  /** Sends the stop signal to a container that runs; false when it does not run. */
+  /** Sends the stop signal to a container. Returns false if it is not running. */
   #signal(now: Instant, number: number, command: Extract<EngineCommand, { readonly op: "stop" }>): boolean {
     const { containerId, signal, grace_ms } = command
     return this.#engine.runtime.stop(now, number, containerId, signal, grace_ms)

@@ -10,7 +10,7 @@ export class EngineClients {
   readonly #watching = new Set<() => void>()
   #requests = 0
 
-  /** The number for a request whose reply goes to `answer`. */
+  /** Returns the number for a new request, whose reply goes to `answer`. */
   expect(answer: (answer: Answer<Reply>) => void): number {
     this.#asking.set(++this.#requests, answer)
     return this.#requests
@@ -22,7 +22,10 @@ export class EngineClients {
     answer?.(typeof outcome === "string" ? refuse(500, outcome) : Result.succeed(outcome))
   }
 
-  /** Calls after each step of the engine, while the event that caused it still runs. Returns how to stop. */
+  /**
+   * Calls `watcher` after each step of the engine, while the event that caused it still runs. Returns a function that
+   * unsubscribes.
+   */
   watch(watcher: () => void): () => void {
     this.#watching.add(watcher)
     return () => void this.#watching.delete(watcher)
@@ -32,7 +35,7 @@ export class EngineClients {
     for (const watcher of this.#watching) watcher()
   }
 
-  /** The engine's process has ended, and with it all requests. */
+  /** Fails all open requests, because the engine's process has ended. */
   disconnect(): void {
     for (const answer of this.#asking.values()) answer(engineDown)
     this.#asking.clear()

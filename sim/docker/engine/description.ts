@@ -14,19 +14,22 @@ export const simulatedDevices = "full fuse net/tun null random tty urandom zero"
   .split(" ")
   .map((name) => `/dev/${name}`)
 
-/** Like a daemon without flags, it allows nothing. The engine label drydock.allow changes that. */
+/**
+ * The engine labels of a simulated host. Like a daemon without flags, it allows nothing, unless the label drydock.allow
+ * does.
+ */
 const offer = labelsFor({
   features: [...offeredFeatures, simulatedMark],
   runtimes: ["io.containerd.runc.v2", "runc"],
   devices: simulatedDevices,
 })
 
-/** The versions that a host can have. */
+/** Whether a host can have this Docker version. */
 export const isEngineVersion = (text: unknown): boolean =>
   typeof text === "string" && /^(28\.5|29\.[0-7])\.\d{1,2}$/.test(text)
 
 export interface HostSize {
-  /** Such as "29.7.2". Its API has the levels of that release. */
+  /** The Docker version, such as "29.7.2". The host's API has the versions of that release. */
   readonly engineVersion?: string
   readonly NanoCPUs?: number
   readonly MemoryBytes?: number

@@ -8,7 +8,7 @@ const seconds: ReadonlyMap<string, number> = new Map([
   ["d", 86_400],
 ])
 
-/** What `sleep` takes: "10", "0.5", "1m" or "infinity". Undefined: it is none. */
+/** Parses an argument of `sleep`: "10", "0.5", "1m" or "infinity". Undefined if it is invalid. */
 export function durationOf(text: string): Millis | undefined {
   if (/^inf(inity)?$/.test(text)) return Number.POSITIVE_INFINITY
   const [, digits, unit = ""] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? []

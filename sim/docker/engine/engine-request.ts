@@ -13,17 +13,20 @@ import type { LocalVolume } from "./volumes/mounts.ts"
  * chooses the IDs.
  */
 export type EngineRequest =
-  /** `files`: archives (tar, base64) by path of the host, for what is mounted from there; each has its file or folder by name. */
+  /**
+   * Creates a container. `files` has a base64 tar archive for each mounted path of the host, with its file or folder by
+   * name.
+   */
   | {
       readonly op: "create"
       readonly containerId?: string
       readonly container: ContainerRequest
-      /** Absent: it is a task's. */
+      /** Absent for the container of a task. */
       readonly settings?: ContainerSettings
       readonly files?: Readonly<Record<string, string>>
     }
   | { readonly op: "kill"; readonly containerId: string; readonly signal: string }
-  /** Answered when the container has ended. */
+  /** Stops a container, and is answered when that has exited. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: Millis }
   | { readonly op: "start"; readonly containerId: string }
   | { readonly op: "pause" | "unpause"; readonly containerId: string }
@@ -34,7 +37,7 @@ export type EngineRequest =
       readonly container: ContainerRequest
       readonly settings: ContainerSettings
     }
-  /** The engine's own networks that a container is on from now on. */
+  /** Sets which of the engine's own networks a container is on. */
   | {
       readonly op: "networks"
       readonly containerId: string
@@ -60,13 +63,16 @@ export type EngineRequest =
   | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
   /** Opens a TCP connection from outside to a container. */
   | { readonly op: "connect"; readonly id: string; readonly containerId: string; readonly port: number }
-  /** It writes (bytes as latin1); "" is its half-close. */
+  /** Sends data on that connection (bytes as latin1). "" is its half-close. */
   | { readonly op: "send"; readonly id: string; readonly data: string }
   | { readonly op: "disconnect"; readonly id: string }
   /** Input for a container or an exec (bytes as latin1). `ends`: close its stdin. */
   | { readonly op: "input"; readonly id: string; readonly data: string; readonly ends?: boolean }
   | { readonly op: "resize"; readonly id: string; readonly rows: number; readonly columns: number }
-  /** Unpacks an archive (tar, base64) into a folder of a container; without one, of the host. `appends`: it has the next piece of a file. */
+  /**
+   * Unpacks a base64 tar archive into a folder of a container, or without one, of the host. With `appends`, it has the
+   * next piece of a file.
+   */
   | {
       readonly op: "extract"
       readonly containerId?: string
@@ -79,7 +85,7 @@ export type EngineRequest =
   | ImageRequest
   /** Replaces the list of installed plugins. */
   | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
-  /** `archive`: its files, as tar in base 64. */
+  /** Creates a volume. `archive` has its files, as tar in base64. */
   | { readonly op: "create-volume"; readonly volume: LocalVolume; readonly archive?: string }
   | { readonly op: "remove-volume"; readonly name: string }
   | { readonly op: "create-network"; readonly network: LocalNetwork }

@@ -13,13 +13,13 @@ export type EngineFault =
   /** Ends "hang". */
   | { readonly kind: "resume"; readonly containerId: string }
   | { readonly kind: "health"; readonly containerId: string; readonly health: "healthy" | "unhealthy" }
-  /** The next command of this kind fails with these words. */
+  /** The next command of this kind fails with this message. */
   | { readonly kind: "fail-next"; readonly op: EngineOp; readonly error: string }
   /** Cancels every "fail-next" that has not happened yet. */
   | { readonly kind: "fail-none" }
   /** Everything takes this many times as long; 1 ends it. */
   | { readonly kind: "slow"; readonly factor: number }
-  /** The engine itself ends. `runs`: its containers do not, as under live-restore, or where it only hangs. */
+  /** The engine goes down. With `runs`, its containers keep running, as under live-restore, or if it only hangs. */
   | { readonly kind: "down"; readonly runs?: boolean }
   | { readonly kind: "up" }
   /** Whether pulls reach a registry, and how it treats them. */
@@ -37,7 +37,7 @@ interface FaultParts {
   readonly registries: { isOnline: boolean; condition: RegistryCondition }
 }
 
-/** "down" and "up" concern the engine's process, which its host stops and starts. */
+/** Injects a fault into an engine. "down" and "up" are not handled here: the engine's host stops and starts it. */
 export function injectFault(
   { runtime, agent, latency, registries }: FaultParts,
   now: Instant,

@@ -6,13 +6,13 @@ export type Span = readonly [min: Millis, max: Millis]
 
 /** Latencies of a simulated engine, about those of a real one on a small host. */
 export interface Latencies {
-  /** Of an image that is not there yet. */
+  /** Pulling an image that the engine does not have yet. */
   readonly pull: Span
-  /** Of an image that is there, and of a registry's refusal. */
+  /** Pulling an image that the engine has, or getting a registry's refusal. */
   readonly pullCached: Span
   readonly create: Span
   readonly start: Span
-  /** From a signal to the end of a process that heeds it. */
+  /** From a signal to the exit of a process that obeys it. */
   readonly stop: Span
   readonly remove: Span
   readonly list: Span

@@ -14,7 +14,7 @@ export type LaterCommand = Exclude<
 export class LatencyModel {
   readonly #random: Random
   readonly #latencies: Latencies
-  /** A factor; 1 is its ordinary pace. */
+  /** The factor for all durations. 1 is the normal speed. */
   factor = 1
 
   constructor(random: Random, latencies?: Partial<Latencies>) {
@@ -22,7 +22,7 @@ export class LatencyModel {
     this.#latencies = { ...defaultLatencies, ...latencies }
   }
 
-  /** From the acceptance of a command to its result. */
+  /** The time from the acceptance of a command to its result. */
   of(command: LaterCommand, images: ImageRequestHandler): Millis {
     if (command.op !== "pull") return this.draw(latencyOf(command.op))
     return this.draw(images.needsDownload(command.image) ? "pull" : "pullCached")
@@ -33,6 +33,6 @@ export class LatencyModel {
   }
 }
 
-/** What takes as long as what. */
+/** The latency that applies to an operation. */
 const latencyOf = (op: Exclude<LaterCommand["op"], "pull">): keyof Latencies =>
   op === "stop" || op === "logs" || op === "unpack" || op === "retime" || op === "health" ? "list" : op

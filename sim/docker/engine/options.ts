@@ -1,6 +1,6 @@
 /** A command line parsed like getopt does. */
 export interface CommandLine {
-  /** By letter, or by its long name; "" for one without a value. */
+  /** The options by letter or long name. One without a value has "". */
   readonly options: ReadonlyMap<string, string>
   readonly operands: ReadonlyArray<string>
   /** The options in their order, also those that are repeated. */
@@ -10,12 +10,13 @@ export interface CommandLine {
 /** The name and the value of "NAME=VALUE". */
 export const pairOf = (pair: string): [string, string] => [pair.replace(/=.*$/s, ""), pair.slice(pair.indexOf("=") + 1)]
 
-/** Whether a word asks a program about itself: then it does not begin its work. */
+/** Whether a word asks a program for its help or version, so that it does not start its work. */
 export const isQuestion = (word: string): boolean => /^(-[tvVh]|--?(version|help)|version|help)$/.test(word)
 
 /**
  * Parses options. `valued` lists short and long names that take a value, e.g. ["O", "timeout"]. A flag given n times
- * has n - 1 letters as its value. `runs`: the first operand begins another command line, whose options are its own.
+ * has n - 1 letters as its value. With `runs`, the first operand begins another command line, whose options are its
+ * own.
  */
 export function parseOptions(args: ReadonlyArray<string>, valued: ReadonlyArray<string>, runs = false): CommandLine {
   const options = new Map<string, string>()

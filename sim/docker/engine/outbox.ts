@@ -22,7 +22,7 @@ export class Outbox {
     this.#outputs.push({ type: "event", event })
   }
 
-  /** For what a container did in this step, which is noticed only at its end. */
+  /** Emits an event before this step's exits, for what a container did but is noticed only at the end of the step. */
   emitBeforeExits(event: EngineEvent): void {
     const exit = this.#outputs.findIndex((output) => output.type === "event" && output.event.type === "exited")
     this.#outputs.splice(exit < 0 ? this.#outputs.length : exit, 0, { type: "event", event })
@@ -40,7 +40,10 @@ export class Outbox {
     for (const event of events) this.emit(event)
   }
 
-  /** A message with the attributes that Docker gives to those about a container: its labels, its image and its name. */
+  /**
+   * Emits a message with the attributes that Docker gives to those about a container: its labels, its image and its
+   * name.
+   */
   emitContainerMessage(
     at: Instant,
     container: SimulatedContainer,
@@ -55,7 +58,7 @@ export class Outbox {
     })
   }
 
-  /** A container that was made by hand gets an address in networks, or gives it back. */
+  /** Emits the messages for a standalone container that connects to networks, or disconnects. */
   emitNetworkMessages(
     at: Instant,
     { Id, Settings, State }: SimulatedContainer,
@@ -77,7 +80,7 @@ export class Outbox {
     this.#outputs.push({ type: "message", message: { Type, Action, Actor, scope: "local", at } })
   }
 
-  /** All that was said since the last time. */
+  /** Returns and clears the outputs since the last call. */
   take(): ReadonlyArray<EngineOutput> {
     const outputs = this.#outputs
     this.#outputs = []

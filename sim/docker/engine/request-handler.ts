@@ -22,7 +22,7 @@ import { remember } from "./remember.ts"
 
 type AtConsole = Extract<EngineRequest, { readonly op: "input" | "resize" }>
 
-/** Requests at a console whose container has not started yet. */
+/** How many console requests are kept for a container that has not started yet. */
 const early_max = 1_000
 
 interface EngineParts {
@@ -46,16 +46,16 @@ type Pending = () => ReplyOrError | undefined
 /** Carries out requests, and replies to each. */
 export class RequestHandler {
   readonly #engine: EngineParts
-  /** By the number of their request. */
+  /** The requests that wait for their outcome, by number. */
   readonly #pending = new Map<number, Pending>()
-  /** What was typed at containers that had not started yet. */
+  /** The console requests for containers that have not started yet. */
   readonly #early = new Map<string, ReadonlyArray<AtConsole>>()
 
   constructor(engine: EngineParts) {
     this.#engine = engine
   }
 
-  /** A request without a number gets no reply. */
+  /** Carries out a request. One without a number gets no reply. */
   handle(now: Instant, request: EngineRequest, number: number | undefined): void {
     const outcome = this.execute(now, request)
     if (number !== undefined) this.#pending.set(number, typeof outcome === "function" ? outcome : () => outcome)
@@ -163,7 +163,10 @@ export class RequestHandler {
     return { op: request.op }
   }
 
-  /** A network that the engine does not have may be the swarm's, so a standalone container waits for the managers. */
+  /**
+   * Runs `act` once a standalone container has its overlay addresses. A network that the engine does not have may be
+   * the swarm's, so this waits for the managers.
+   */
   #whenAttached(
     now: Instant,
     { containerId, networks }: { readonly containerId: string; readonly networks?: ReadonlyArray<ContainerNetwork> },
@@ -181,7 +184,7 @@ export class RequestHandler {
     return attachments.attach(container, overlays, (attached) => act(this.#engine.now(), attached))
   }
 
-  /** The agent learns when a client starts the container of a task. */
+  /** Starts a container. If it belongs to a task, the agent is notified. */
   #start(now: Instant, containerId: string, overlays?: Attached): ReplyOrError {
     const { containers, lifecycle, outbox } = this.#engine
     const before = containers.get(containerId)
@@ -197,7 +200,7 @@ export class RequestHandler {
     return { op: "stop", exitCode: state?.ExitCode ?? this.#engine.lifecycle.exitCodes.get(id) ?? 0 }
   }
 
-  /** A container has started: it gets what was typed before. */
+  /** Gives a container that has started the input that was typed before. */
   started(now: Instant, containerId: string): void {
     for (const request of this.#early.get(containerId) ?? []) this.#atConsole(now, request)
     this.#early.delete(containerId)
@@ -213,7 +216,7 @@ export class RequestHandler {
       const path = bytesOf(source)
       const above = dirname(path)
       const before = disks.host.get(path)
-      // Made for a mount of what was not there yet, which may be a file by now.
+      // An empty folder may have been created to mount a missing path, which may be a file by now.
       if (before?.type === "folder" && before.entries.size === 0) disks.host.delete(path)
       makePlace(disks.host, above, true)
       extract(this.#hostFiles(now), above, archive)
@@ -236,7 +239,7 @@ export class RequestHandler {
     if (kernel && NanoCPUs) kernel.cpus = NanoCPUs / 1e9
     this.#engine.outbox.emitContainerMessage(
       now,
-      // A task stays the swarm's.
+      // A task's container gets no settings, so that it still belongs to the swarm.
       this.#engine.containers.replace({ ...container, Request, ...(container.Settings && { Settings }) }),
       "update",
     )

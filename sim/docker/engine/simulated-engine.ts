@@ -57,14 +57,14 @@ export type EngineInput =
   | { readonly type: "command"; readonly number: number; readonly command: EngineCommand }
   | { readonly type: "fault"; readonly fault: EngineFault }
   | { readonly type: "overlays"; readonly news: OverlayNews }
-  /** From a client of the API. The reply has its number. */
+  /** A request from a client of the API. The reply has the same number. */
   | { readonly type: "request"; readonly request: EngineRequest; readonly number?: number }
 
 export type { EngineOutput }
 
 /** Everything that the engine has on disk. It survives a crash. */
 export interface DurableEngine {
-  /** Tells its folders from those of other hosts. Without it, the host's name does. */
+  /** Distinguishes its folders from those of other hosts. Without it, the host's name is used. */
   readonly diskId?: string
   readonly images: ReadonlyArray<SimulatedImage>
   readonly layers?: ReadonlyArray<StoredLayer>
@@ -80,23 +80,23 @@ export interface DurableEngine {
 export interface SimulatedEngineOptions {
   readonly random: Random
   readonly now: Instant
-  /** Of its host. */
+  /** The name of its host. */
   readonly hostname?: string
-  /** Of a new disk. A restored engine keeps the one that it has. */
+  /** The ID of a new disk. A restored engine keeps its own. */
   readonly diskId?: string
   /** Images whose behaviour is to differ from what the catalogue knows. */
   readonly images?: ReadonlyArray<ImageBehaviour>
-  /** References of images that are there from the start. */
+  /** References of the images that the engine has from the start. */
   readonly cached?: ReadonlyArray<string>
   readonly rules?: TaskRules
   readonly latencies?: Partial<Latencies>
-  /** Whether a path of the host is there, for bind mounts. */
+  /** Whether a path of the host exists, for bind mounts. */
   readonly hostPath?: (path: string) => boolean
-  /** Of the host that it runs on. */
+  /** The size of the host that it runs on. */
   readonly size?: HostSize
-  /** Default: it shares the real computer with no other engine. */
+  /** Its share of the real computer's memory. By default, it shares that with no other engine. */
   readonly budget?: EngineBudget
-  /** What a crash left: its containers that ran are found exited with 137. */
+  /** The state on disk after a crash. Containers that were running have exited with 137. */
   readonly restored?: DurableEngine
   /** A container's network. Without one, network programs succeed silently. */
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
@@ -106,13 +106,15 @@ export interface SimulatedEngineOptions {
   readonly connectToHost?: ConnectToHost
   /** Finds the server at a host's port. Undefined if there is no such host. By default only "localhost" exists. */
   readonly machine?: (name: string, port: number) => { readonly answer?: Server["answer"] } | undefined
-  /** For sockets to other hosts, which are written between its steps: the time, and how to ask for a step. */
+  /**
+   * The time, and a way to ask for a step. Sockets to other hosts need them, because those are written between steps.
+   */
   readonly driver?: { readonly now: () => Instant; readonly wakeAfter: (delay_ms: Millis) => void }
   /** How far its host's wall clock is ahead. Containers see it; the engine's own timestamps do not. */
   readonly wallOffset?: () => Millis
   /** When to repeat a health check that has passed. Default: when it is due. */
   readonly postponeCheck?: (due: Instant) => Instant
-  /** Restored containers have kept running in the meantime. */
+  /** Whether restored containers have kept running in the meantime. */
   readonly liveRestore?: boolean
 }
 
@@ -145,7 +147,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   readonly servers: ContainerServers
   #now: Instant
   #isStepping = false
-  /** Grows whenever the state of a container may have changed. */
+  /** A counter that grows whenever the state of a container may have changed. */
   steps = 0
 
   constructor(options: SimulatedEngineOptions) {
@@ -236,7 +238,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     this.#requests = new RequestHandler(parts)
     this.#agent = new AgentConnection(Object.assign(parts, { requests: this.#requests }))
     for (const image of options.cached ?? []) this.#images.addKnown(image)
-    // A program that is played again may look for any of them.
+    // All containers are added first, because a program that is replayed may look for any of them.
     if (options.liveRestore) for (const container of restored?.containers ?? []) this.#containers.add(container)
     for (const container of restored?.containers ?? []) {
       const { Status } = container.State
@@ -311,7 +313,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#runtime.works(now, containerId)
   }
 
-  /** The image of a reference, an ID or the beginning of one. */
+  /** Finds an image by its reference, its ID or a prefix of that. */
   image(name: string): SimulatedImage | undefined {
     return this.#images.find(name)
   }
@@ -324,7 +326,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#images.files(id)
   }
 
-  /** The archive of one of an image's layers. */
+  /** Unpacks an image's layers in steps, and returns its files. */
   unpackImage(image: SimulatedImage): Work<Folder> {
     return this.#images.layers.unpack(image)
   }
@@ -347,7 +349,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#registries.loginError(server, auth)
   }
 
-  /** What its registry calls an image that can be pulled: "sha256:...". */
+  /** The digest of an image in its registry: "sha256:...". */
   digest(image: string, auth?: string): string {
     return this.#registries.digest(image, auth)
   }
@@ -365,7 +367,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#logs.count(containerId)
   }
 
-  /** What became of a command that was run by hand. */
+  /** The output and exit code of an exec. */
   execResult(execId: string): ExecResult | undefined {
     return this.#execs.get(execId)
   }
@@ -387,17 +389,17 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#runtime.kernel(containerId)
   }
 
-  /** Of a container that was made by hand and may be gone. */
+  /** The exit code of a standalone container, which may have been removed. */
   exitCode(containerId: string): number | undefined {
     return this.#lifecycle.exitCodes.get(containerId)
   }
 
-  /** Why no container can be made of a request, in the engine's words. */
+  /** Why a container cannot be created from a request, in the engine's words. */
   createError(request: ContainerRequest): string | undefined {
     return this.#lifecycle.createError(request)
   }
 
-  /** "80/tcp" */
+  /** The ports that an image exposes, such as "80/tcp". */
   imagePorts(image: string): ReadonlyArray<string> {
     return Object.keys(this.#images.find(image)?.Settings.ExposedPorts ?? {})
   }
@@ -414,7 +416,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return [...this.#agent.pulls.values()].map(({ image }) => image)
   }
 
-  /** The injected faults that last. */
+  /** The injected faults that are still in effect. */
   get faults(): { readonly isSlow: boolean; readonly isOffline: boolean; readonly failsNext: boolean } {
     return {
       isSlow: this.#latency.factor !== 1,
@@ -469,7 +471,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#disks.host.get(path)
   }
 
-  /** A folder is on the host's own disk, unless `putHostFolder` has said otherwise. */
+  /** The facts of a host's folder. It is on the host's own disk, unless `putHostFolder` has said otherwise. */
   hostFacts(path: string): FolderFacts {
     const Inode = pathKey(`${this.#diskId ?? this.#hostname} ${path}`)
     return { RealPath: path, ...(this.#disks.hostFacts.get(path) ?? { Inode, Storage: "local" }) }

@@ -6,13 +6,13 @@ export const sizes: ReadonlyMap<string, number> = new Map([
   ["g", 2 ** 30],
 ])
 
-/** The number of "10", "5k" or "200M". */
+/** The bytes of a size such as "10", "5k" or "200M". */
 export function sizeOf(text: string): number {
   const [, digits, unit = ""] = /^[-+]?(\d+)([a-zA-Z]?)/.exec(text) ?? []
   return Number(digits ?? Number.NaN) * (sizes.get(unit.toLowerCase()) ?? 1)
 }
 
-/** As `-h` shows it. GNU's tools round up, and have no tenths from 10 on. */
+/** A size as `-h` shows it. GNU's tools round up, and show no tenths from 10 on. */
 export function humanSize(bytes: number, isBusybox: boolean): string {
   if (bytes < 1_024) return String(bytes)
   const unit = Math.min(4, Math.floor(Math.log2(bytes) / 10))

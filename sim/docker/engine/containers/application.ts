@@ -5,11 +5,11 @@ import type { AppRequest, AppResponse } from "../../http/request.ts"
 import type { Socket } from "../../kernel/socket.ts"
 import type { NetworkSandbox } from "../networks/sandbox.ts"
 
-/** The container that an application runs in. All that it remembers is in its files. */
+/** The container that an application runs in. All of the application's state is in its files. */
 export interface AppHost {
   /** Its host's wall clock. */
   readonly now: Instant
-  /** The time without the steps of that clock. Default: `now`. */
+  /** A time that ignores jumps of that clock. Default: `now`. */
   readonly monotonic?: Instant
   readonly hostname: string
   readonly env: ReadonlyMap<string, string>
@@ -21,7 +21,7 @@ export interface AppHost {
   readonly log?: (line: string) => void
 }
 
-/** A small program of ours behind the name of an image: it answers requests, and does nothing in between. */
+/** A small built-in program that stands for an image. It answers requests, and does nothing in between. */
 export type Application = (request: AppRequest, host: AppHost) => AppResponse
 
 /** The running container of a server that keeps connections. */
@@ -32,7 +32,7 @@ export interface StreamHost {
   readonly after: (delay_ms: Millis, act: () => void) => void
 }
 
-/** Takes a connection, and returns what takes its data; "" is the end. */
+/** Accepts a connection, and returns the function that receives its data. "" is the end of the data. */
 export type Acceptor = (socket: Socket) => (data: string) => void
 
 /** An application's own protocol on sockets. It is called once for each run of a container. */
@@ -51,8 +51,8 @@ export const html = (body: string, status = 200, headers: Readonly<Record<string
 })
 
 /**
- * Sends a request to another server by name. Without a port, the target is a container that is no server. Undefined if
- * it is unreachable.
+ * Sends a request to another server by name. Without a port, the target is a container that is not a server. Undefined
+ * if it is unreachable.
  */
 export function ask(
   { network }: AppHost,
@@ -65,7 +65,7 @@ export function ask(
   return connection?.state === "open" ? connection.server?.answer?.(request) : undefined
 }
 
-/** A value that an application keeps in a file. */
+/** Reads a JSON value that an application keeps in a file. */
 export function recall(files: FileSystem, path: string): unknown {
   const entry = files.find(path)
   if (entry?.type !== "file") return undefined

@@ -1,7 +1,7 @@
 import { capabilityName } from "../../../../core/go/capabilities.ts"
 import type { ContainerSpec } from "../../../../core/model/container-spec.ts"
 
-/** In the kernel's order. */
+/** All capabilities, in the kernel's order. */
 const all = (
   "CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN " +
   "NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME " +
@@ -11,7 +11,7 @@ const all = (
   .split(" ")
   .map((name) => `CAP_${name}`)
 
-/** What root may do in a container of which nothing else is said. */
+/** The capabilities that root has in a container by default. */
 const ordinary = all.filter((name) =>
   /_(CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|SETGID|SETUID|SETPCAP|NET_BIND_SERVICE|NET_RAW|SYS_CHROOT|MKNOD|AUDIT_WRITE|SETFCAP)$/.test(
     name,
@@ -20,7 +20,7 @@ const ordinary = all.filter((name) =>
 
 export const isCapability = (name: string): boolean => name === "ALL" || all.includes(name)
 
-/** Of root's processes. Source: moby daemon/pkg/oci/caps TweakCapabilities. */
+/** The capabilities of root's processes in a container. Source: moby daemon/pkg/oci/caps TweakCapabilities. */
 export function capabilitiesOf({ CapabilityAdd = [], CapabilityDrop = [] }: ContainerSpec): ReadonlySet<string> {
   const [add, drop] = [CapabilityAdd.map(capabilityName), CapabilityDrop.map(capabilityName)]
   if (add.includes("ALL")) return new Set(all.filter((name) => !drop.includes(name)))
@@ -30,7 +30,7 @@ export function capabilitiesOf({ CapabilityAdd = [], CapabilityDrop = [] }: Cont
 
 const ordinarySet: ReadonlySet<string> = new Set(ordinary)
 
-/** Whether a user may do what needs a capability, e.g. "CAP_CHOWN". Without a word about his capabilities he has a container's ordinary ones. */
+/** Whether a user has a capability, such as "CAP_CHOWN". If none are given, a container's default ones apply. */
 export const isCapable = (
   {
     uid,
@@ -39,7 +39,7 @@ export const isCapable = (
   name: string,
 ): boolean => uid === 0 && capabilities.has(name)
 
-/** As /proc shows them: "00000000a80425fb". */
+/** A user's capabilities as /proc shows them: "00000000a80425fb". */
 export const capabilityMask = (user: Parameters<typeof isCapable>[0]): string =>
   all
     .reduce((sum, name, bit) => sum + (isCapable(user, name) ? 2 ** bit : 0), 0)

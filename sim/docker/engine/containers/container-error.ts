@@ -36,7 +36,7 @@ export function containerError(
   return task.LogDriver && logError(task.LogDriver, ["", "none", ...pluginsOf("Log"), ...ownDrivers])
 }
 
-/** Whether a limit is more than a host has. */
+/** The engine's error if a CPU limit is more than the host has. */
 export const cpusError = (limit = 0, cpus: number): string | undefined =>
   limit < 0 || limit > cpus * 1e9
     ? `range of CPUs is from 0.01 to ${cpus.toFixed(2)}, as there are only ${Math.floor(cpus)} CPUs available`
@@ -50,7 +50,7 @@ function logError({ Name = "", Options = {} }: Driver, drivers: ReadonlyArray<st
 
 const ownSysctls = /^(net\.|fs\.mqueue\.|kernel\.(msg(max|mnb|mni)|sem|shm(all|max|mni)|shm_rmid_forced|domainname)$)/
 
-/** Why the runtime cannot start a container that was made. */
+/** Why the runtime cannot start a container that was created. */
 export function startError({ Sysctls = {} }: ContainerSpec, hostname: string): string | undefined {
   const sysctl = Object.keys(Sysctls).find((name) => !ownSysctls.test(name))
   if (sysctl !== undefined) return `sysctl "${sysctl}" is not in a separate kernel namespace`

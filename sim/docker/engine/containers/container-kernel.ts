@@ -34,17 +34,20 @@ const processes_max = 1_000
 
 export interface KernelEnvironment {
   readonly disks: Disks
-  /** As the kernel's option. */
+  /** The kernel's option of the same name. */
   readonly heap: Quota
-  /** Undefined: no network is simulated. */
+  /** Returns a container's network. Undefined if no network is simulated. */
   readonly sandbox?: ((container: SimulatedContainer) => NetworkSandbox | undefined) | undefined
-  /** As the kernel's option. */
+  /** The kernel's option of the same name. */
   readonly woken?: () => void
   readonly wallOffset?: (() => number) | undefined
   readonly host?: (container: SimulatedContainer) => HostAccess
 }
 
-/** The kernel of a running container, without a process yet. `age_ms`: how long its program has run without one. */
+/**
+ * Creates the kernel of a running container, with no process yet. `age_ms` is how long its program has run without a
+ * kernel.
+ */
 export function bootKernel(
   container: SimulatedContainer,
   now: Instant,
@@ -55,7 +58,7 @@ export function bootKernel(
   const limits = container.Request.spec.Resources?.Limits ?? {}
   const other: Program = (process, args) => userland().unsimulated(process, args, container.Settings?.IsBuildStep)
   const exposed = Object.keys(container.Defaults?.ExposedPorts ?? {}).map((port) => Number.parseInt(port, 10))
-  // `docker update` changes those of the kernel.
+  // The limits are read from the kernel, because `docker update` changes them there.
   const limitsNow = () => ({
     ...((limits.MemoryBytes || kernel.memoryLimit !== machine.memory) && { memory: kernel.memoryLimit }),
     ...((limits.NanoCPUs || kernel.cpus !== machine.cpus) && { cpus: kernel.cpus }),
@@ -112,11 +115,17 @@ export function bootKernel(
   return kernel
 }
 
-/** Its image brings no application of its own. A stack's bare `node` may stand for one, or mount it from a real host. */
+/**
+ * Whether all of a container's files are known, because its image has no application of its own. A stack's bare `node`
+ * may stand for one, or mount it from a real host.
+ */
 const hasAllFiles = (container: SimulatedContainer): boolean =>
   /^(node|python|alpine|debian|ubuntu)([:@]|$)/.test(baseOf(container)) && !isLoose(container)
 
-/** Only a task gets the benefit of the doubt. A host path with files in it is as the test or the user has made it. */
+/**
+ * The paths whose real contents are unknown. Only tasks have any. A host path with files in it counts as known, because
+ * the test or the user has filled it.
+ */
 function unknownMounts(container: SimulatedContainer, disks: Disks): ReadonlyArray<string> {
   if (container.Settings) return []
   const pathOf = (text = ""): string => bytesOf(`/${partsOf(text).join("/")}`)
@@ -141,7 +150,7 @@ export function containerFiles(
   const Mounts = [...(spec.Mounts ?? []), ...tmpfsMounts(containerKeysOf(container.Request.spec).Tmpfs)]
   const mounts = containerMounts(container, { ...spec, Mounts }, disks)
   for (const mount of mounts) {
-    // A mount within another one has its place there.
+    // A mount inside another one needs its mount point there.
     const [outer] = mounts
       .filter(({ path }) => mount.path.startsWith(`${path}/`))
       .sort((a, b) => b.path.length - a.path.length)
@@ -154,11 +163,11 @@ export function containerFiles(
   return new FileSystem([{ path: "/", tree, readOnly: spec.ReadOnly === true }, ...mounts, ...system], now)
 }
 
-/** Where its first process begins. */
+/** The working directory of a container's first process. */
 const directoryOf = ({ Request, Defaults }: SimulatedContainer): string | undefined =>
   bytesOf(Request.spec.ContainerSpec?.Dir || Defaults?.WorkingDir || "") || undefined
 
-/** Makes the folder or file that something is mounted at, as an engine does. */
+/** Creates the folder or file that something is mounted at, as an engine does. */
 export function makePlace(tree: FileTree, path: string, isFolder: boolean): void {
   const places = pathsTo(path)
   for (const place of places) {
@@ -194,17 +203,17 @@ function mounted(mount: Mount, container: SimulatedContainer, volumes: Array<str
   }
   if (mount.Type === "bind") {
     const text = `/${partsOf(mount.Source ?? "").join("/")}`
-    // 0.2.0 kept it under its text.
+    // Drydock 0.2.0 stored the path as text, not as bytes.
     const isOld = disks.host.get(text) !== undefined && disks.host.get(bytesOf(text)) === undefined
     const source = isOld ? text : bytesOf(text)
     makePlace(disks.host, source, true)
     return { path, tree: disks.host, source, readOnly }
   }
   const tree = disks.volume(volumes.shift() ?? "")
-  // A volume that is empty gets what the image has there.
+  // An empty volume gets what the image has at its path.
   const own = disks.container(container).get(path)
   const root = tree.get("")
-  // A bare mount point does not take a volume from the user that it was given to.
+  // An empty mount point does not reset the owner of a volume that was given to another user.
   const isGiven = own?.type === "folder" && own.entries.size === 0 && root?.uid !== 0
   if (
     own?.type === "folder" &&
@@ -222,7 +231,10 @@ function mounted(mount: Mount, container: SimulatedContainer, volumes: Array<str
   }
 }
 
-/** On user-defined networks, the engine's embedded DNS server answers, and forwards to the configured servers. */
+/**
+ * A container's resolv.conf. On user-defined networks, the engine's embedded DNS server answers, and forwards to the
+ * configured servers.
+ */
 function resolverOf({ DNSConfig = {} }: ContainerSpec, isDefault: boolean): string {
   const { Nameservers = [], Search = [], Options = ["ndots:0"] } = DNSConfig
   const servers = isDefault && Nameservers.length > 0 ? Nameservers : ["127.0.0.11"]
@@ -230,7 +242,10 @@ function resolverOf({ DNSConfig = {} }: ContainerSpec, isDefault: boolean): stri
   return [...servers.map((one) => `nameserver ${one}`), ...search, `options ${Options.join(" ")}`, ""].join("\n")
 }
 
-/** Files that the engine gives to a container: secrets lie in /run/secrets, configs in /, unless their target is a path. */
+/**
+ * The files that the engine gives to a container. Secrets are in /run/secrets and configs in /, unless their target is
+ * an absolute path.
+ */
 function filesGiven({ Request, ...container }: SimulatedContainer, spec: ContainerSpec): ReadonlyMap<string, Entry> {
   const hostname = hostnameOf({ Request, ...container })
   const domain = container.Settings?.Config.Domainname
@@ -276,13 +291,16 @@ function filesGiven({ Request, ...container }: SimulatedContainer, spec: Contain
   return files
 }
 
-/** It may have more than its image: lenient tests name node:22 in the place of their own, and a host's folder may hold anything. */
+/**
+ * Whether a container may have more files than its image: lenient tests name node:22 in place of their own image, and a
+ * host's folder may hold anything.
+ */
 const isLoose = (container: SimulatedContainer): boolean =>
   !policyOf(container).isExact && (container.Base === undefined || container.IsStrict === true)
 
 const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-/** Why nothing can run as a user there, in the engine's words.  */
+/** Why nothing can run as this user in a container, in the engine's words. */
 export const userRefusal = (container: SimulatedContainer, files: FileSystem, user: string): string | undefined =>
   user === "" || contentsOf(baseOf(container)).mayHaveUsers(isLoose(container)) ? undefined : userError(files, user)
 
@@ -291,18 +309,18 @@ export interface ProcessRequest {
   readonly console: Console
   readonly tty: boolean
   readonly around?: (program: Program) => Program
-  /** What it runs, whatever its words say. */
+  /** The program to run, whatever `argv` says. */
   readonly program?: Program
-  /** With all capabilities. */
+  /** Run with all capabilities. */
   readonly privileged?: boolean
-  /** In the place of the container's own. */
+  /** The user, in place of the container's own. */
   readonly user?: string
   readonly directory?: string
-  /** Beside the container's own. */
+  /** Variables in addition to the container's own. */
   readonly env?: ReadonlyArray<string>
 }
 
-/** Starts a process of a container from outside; a text when that fails, in the runtime's words. */
+/** Starts a process in a container from outside. A string is the runtime's error. */
 export function startProcess(kernel: Kernel, container: SimulatedContainer, request: ProcessRequest): Process | string {
   const { Defaults = {} } = container
   const spec = container.Request.spec.ContainerSpec ?? {}
@@ -353,7 +371,7 @@ export function startProcess(kernel: Kernel, container: SimulatedContainer, requ
     if (!(error instanceof SystemError)) throw error
     const path = pathOf(process, argv[0] ?? "")
     if (path && process.files.find(path)?.type === "file" && process.files.may(path, 1)) {
-      // It is there, and no program; or its interpreter is missing.
+      // The file exists but is not a program, or its interpreter is missing.
       process.begin(failed(process, `exec ${path}: ${error.message.toLowerCase()}\n`))
       return process
     }
@@ -380,7 +398,7 @@ function startError(name: string, { code, message }: SystemError): string {
   return name.includes("/") ? `stat ${name}: no such file or directory` : "executable file not found in $PATH"
 }
 
-/** Why a program that needs no kernel does not find its user. */
+/** The error if the user of a program that needs no kernel does not exist. */
 export function missingUser(
   now: Instant,
   container: SimulatedContainer,

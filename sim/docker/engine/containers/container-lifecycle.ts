@@ -57,7 +57,7 @@ interface EngineParts {
   readonly hostPath: (path: string) => boolean
   readonly size: HostSize
   readonly rules: TaskRules
-  /** A container has started. */
+  /** Is called when a container has started. */
   readonly started: (now: Instant, containerId: string) => void
 }
 
@@ -68,7 +68,7 @@ export class ContainerLifecycle {
   readonly volumeMarks = new Map<string, CopyMark>()
   networks: ReadonlyArray<LocalNetwork>
   plugins: ReadonlyArray<InstalledPlugin> = []
-  /** Of containers made by hand, which may be gone before anybody asks: the last few. */
+  /** The exit codes of the last few standalone containers, which may be removed before anybody asks. */
   readonly exitCodes = new Map<string, number>()
 
   constructor(engine: EngineParts, volumes: ReadonlyArray<LocalVolume>, networks: ReadonlyArray<LocalNetwork>) {
@@ -77,7 +77,7 @@ export class ContainerLifecycle {
     this.networks = networks
   }
 
-  /** Why no container can be made of a request, in the engine's words. */
+  /** Why a container cannot be created from a request, in the engine's words. */
   createError(request: ContainerRequest): string | undefined {
     const spec = request.spec.ContainerSpec ?? {}
     const holder = this.#engine.containers.idOf(request.name)
@@ -148,7 +148,7 @@ export class ContainerLifecycle {
     return { ...container, IsStrict: true, MayHaveData: MayHaveData || isUnknown, ...(isUnknown && { Argv: [] }) }
   }
 
-  /** The volumes of a container, made where they are not there yet. */
+  /** The names of a container's volumes. Missing ones are created. */
   #volumesOf(now: Instant, mounts: ReadonlyArray<Mount>): ReadonlyArray<string> {
     return mounts.flatMap((mount) => {
       const volume = volumeOf(mount, toRfc3339(now), this.#engine.random)
@@ -158,7 +158,7 @@ export class ContainerLifecycle {
     })
   }
 
-  /** The reply, or why it cannot be started. */
+  /** Starts a container. Returns the reply, or why it cannot start. */
   start(now: Instant, id: string, overlays?: Attached): EngineReply | string {
     const container = this.#engine.containers.get(id)
     if (container === undefined) return `No such container: ${id}`
@@ -189,7 +189,7 @@ export class ContainerLifecycle {
     return { op: "start", pid, ...health, ...(ports.length > 0 && { ports }) }
   }
 
-  /** Gives a container other networks; on those that stay it keeps its addresses. */
+  /** Changes a container's networks. It keeps its addresses on those that stay. */
   reconnect(
     now: Instant,
     id: string,
@@ -247,7 +247,7 @@ export class ContainerLifecycle {
     this.#engine.disks.removeVolume(name)
   }
 
-  /** A container that was made by hand has ended for good, or could not be started. */
+  /** Handles a standalone container that has exited for good, or could not be started. */
   ended(now: Instant, { Id, Settings }: SimulatedContainer, exitCode: number): void {
     remember(this.exitCodes, Id, exitCode)
     if (Settings?.AutoRemove) this.remove(now, Id, true)
@@ -262,12 +262,12 @@ function duplicateMount(mounts: ReadonlyArray<Mount>): string | undefined {
   return twice && `Duplicate mount point: ${twice}`
 }
 
-/** What an image wants to have in volumes, as far as nothing else is mounted there. */
+/** Anonymous volumes for the paths that an image declares, except where something else is mounted. */
 const imageVolumes = ({ Mounts = [] }: ContainerSpec, { Settings }: SimulatedImage): ReadonlyArray<Mount> =>
   Object.keys(Settings.Volumes ?? {})
     .filter((path) => !Mounts.some(({ Target = "" }) => cleanPath(Target) === cleanPath(path)))
     .map((Target) => ({ Type: "volume", Target }))
 
-/** Ports of the host are bound once for each address family. */
+/** A container's ports on the host, each listed once for each address family. */
 const boundPorts = ({ Request }: SimulatedContainer): ReadonlyArray<PortConfig> =>
   (Request.ports ?? []).flatMap((port) => [port, port])

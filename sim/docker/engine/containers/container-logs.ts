@@ -2,10 +2,10 @@ import type { Instant } from "../../../../core/instant.ts"
 import type { LogEntry } from "../../../../nodes/protocol/log-entry.ts"
 import type { Print } from "./program.ts"
 
-/** Bytes of all logs of an engine. Beyond it, the largest is cut. */
+/** The most bytes in all logs of an engine. Above it, the largest log is cut. */
 const total_max = 48 * 2 ** 20
 
-/** Bytes that the logs of several engines share. Beyond them, all logs of more than the mean size are cut. */
+/** A limit on the bytes in the logs of several engines. Above it, every log larger than the mean is cut. */
 export class LogBudget {
   readonly #limit: number
   readonly #engines = new Map<object, { readonly logs: ContainerLogs; bytes: number }>()
@@ -27,7 +27,7 @@ export class LogBudget {
     this.#engines.delete(owner)
   }
 
-  /** It frees a tenth at once, so that writing stays cheap. */
+  /** Cuts logs if the limit is exceeded. It frees a tenth at once, so that writing stays cheap. */
   enforce(): void {
     if (this.#total <= this.#limit) return
     const all = [...this.#engines.values()].map(({ logs }) => logs)
@@ -45,7 +45,7 @@ export class ContainerLogs {
   /** How many of the oldest entries are gone. */
   readonly #dropped = new Map<string, number>()
   readonly #bytes = new Map<string, number>()
-  /** Lines that have no end yet, by container and stream. */
+  /** The unfinished lines, by container and stream. */
   readonly #begun = new Map<string, string>()
   readonly #budget: { readonly logs: LogBudget; readonly owner: object } | undefined
   #total = 0
@@ -71,7 +71,9 @@ export class ContainerLogs {
     for (const [id, bytes] of this.#bytes) if (bytes > bytes_max) this.#rotate(id, bytes - 1)
   }
 
-  /** The lines that a print ends, each an entry of its own. What has no end yet waits for it. */
+  /**
+   * Adds output to a log, and returns an entry for each line that it completes. An unfinished line waits for its end.
+   */
   add(containerId: string, at: Instant, { stream, data }: Print, bytes_max: number): ReadonlyArray<LogEntry> {
     const key = `${containerId} ${stream}`
     const lines = linesOf((this.#begun.get(key) ?? "") + data)
@@ -118,7 +120,7 @@ export class ContainerLogs {
     this.#budget?.logs.count(this.#budget.owner, this, this.#total)
   }
 
-  /** A full log loses its oldest quarter at once, so that writing stays cheap. */
+  /** Drops a log's oldest entries until it fits. It drops a quarter at once, so that writing stays cheap. */
   #rotate(containerId: string, bytes_max: number): void {
     const entries = this.#entries.get(containerId) ?? []
     for (let bytes = this.#bytes.get(containerId) ?? 0; bytes > bytes_max; ) {
@@ -136,7 +138,7 @@ export class ContainerLogs {
     return first < 0 ? [] : entries.slice(Math.max(first, entries.length - (tail ?? entries.length)))
   }
 
-  /** How many lines it ever wrote. */
+  /** How many lines a container has ever written. */
   count(containerId: string): number {
     return (this.#dropped.get(containerId) ?? 0) + (this.#entries.get(containerId)?.length ?? 0)
   }
@@ -158,7 +160,7 @@ export class ContainerLogs {
   }
 }
 
-/** Longer lines are broken, as the json-file driver does. */
+/** The longest line. Longer ones are split, as the json-file driver does. */
 const line_max = 16_384
 
 const sizeOf = (entries: ReadonlyArray<LogEntry>): number =>

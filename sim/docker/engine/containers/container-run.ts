@@ -26,21 +26,21 @@ export type RunEvent =
 
 /** What runs in a container from one start to its end: a plain program, or processes with a kernel. */
 export class ContainerRun {
-  /** An injected fault: its program works no more, and has not exited. */
+  /** An injected fault: its program has stopped working, but has not exited. */
   isHung = false
-  /** What was scheduled for another run no longer counts. */
+  /** The run's number. Events that were scheduled for another run are ignored. */
   readonly number: number
   readonly since: Instant
-  /** What it does without a kernel. */
+  /** Its program, if that needs no kernel. */
   readonly plain: PlainProgram | undefined
   readonly probe: HealthProbe | undefined
   /** The stop commands that wait for its end. */
   readonly stops: Array<number> = []
   /** The output of the last health check before the first stop command, if that check failed. */
   failedCheck: string | undefined
-  /** It was stopped through the engine's API. */
+  /** Whether it was stopped through the engine's API. */
   manuallyStopped = false
-  /** By `docker kill`, after which no restart policy holds. */
+  /** Whether `docker kill` has killed it, after which no restart policy applies. */
   isKilled = false
   kernel: Kernel | undefined
   console: Console | undefined
@@ -50,9 +50,9 @@ export class ContainerRun {
   askedAt: Instant = Number.NEGATIVE_INFINITY
   /** When its kernel runs next. */
   alarm: Instant = Number.POSITIVE_INFINITY
-  /** Its first process has ended. */
+  /** How its first process has ended, once it has. */
   outcome: ExitOutcome | undefined
-  /** What came due while it was paused. */
+  /** The events that came due during a pause. Undefined unless it is paused. */
   paused: Array<RuntimeEvent> | undefined
 
   constructor(number: number, since: Instant, container: SimulatedContainer) {
@@ -69,13 +69,13 @@ export class ContainerRun {
     return port === true && this.plain?.serves !== undefined && this.since + this.plain.serves.after_ms <= now
   }
 
-  /** Whether it accepts connections by now, or is no server. */
+  /** Whether it accepts connections by now, or is not a server. */
   works(now: Instant): boolean {
     if (this.isHung) return false
     return this.kernel ? this.kernel.isReady(now) : this.plain?.serves === undefined || this.serves(now)
   }
 
-  /** With what it ends on a signal, as long as it has no kernel. Undefined: it ignores it. */
+  /** The exit code after a signal, while it has no kernel. Undefined if it ignores the signal. */
   plainExitCode({ StopExitCode, StopSignal }: SimulatedContainer, signal: number): number | undefined {
     if (this.plain?.ignoresSignals) return undefined
     return signal === signalNumber(StopSignal) ? StopExitCode : 128 + signal
@@ -123,7 +123,7 @@ export class ContainerRun {
   }
 }
 
-/** What is left of a sleep. */
+/** A program that sleeps for what is left of a plain program's time. */
 const restOf = ({ ends }: PlainProgram, age_ms: Millis) =>
   function* (process: Process) {
     yield* process.sleep(ends ? ends.after_ms - age_ms : Number.POSITIVE_INFINITY)

@@ -35,11 +35,13 @@ export interface ContainerRuntimeOptions extends KernelEnvironment {
   readonly logs: ContainerLogs
   readonly readers: LogReaders
   readonly outbox: Outbox
-  /** Of each item that is added here, the engine lets `handle` know when its time has come. */
+  /** The engine passes each item that is added here to `handle` when it is due. */
   readonly timers: { add(at: Instant, item: RuntimeEvent): void }
-  /** As `timers.add`, also between the engine's steps: another host's container has written to a socket. */
+  /**
+   * Like `timers.add`, but also works between the engine's steps, as when another host's container writes to a socket.
+   */
   readonly after: (delay_ms: Millis, item: RuntimeEvent) => void
-  /** A container made by hand has ended for good. */
+  /** Is called when a standalone container has exited for good. */
   readonly ended: (container: SimulatedContainer) => void
 }
 
@@ -47,7 +49,10 @@ export interface ContainerRuntimeOptions extends KernelEnvironment {
 export class ContainerRuntime {
   readonly #options: ContainerRuntimeOptions
   readonly #runs = new Map<string, ContainerRun>()
-  /** Health checks outlive a run, as in `docker inspect`. The request is the part of a container that never changes. */
+  /**
+   * The results of health checks, which outlive a run, as in `docker inspect`. The key is the request, which is the
+   * part of a container that never changes.
+   */
   readonly #healthLogs = new WeakMap<SimulatedContainer["Request"], HealthProbe["log"]>()
   /** Subscribers to each container's live output. */
   readonly #listeners = new Map<string, Set<(print: Print) => void>>()
@@ -66,7 +71,7 @@ export class ContainerRuntime {
     return this.#runs.has(id)
   }
 
-  /** A container starts; its process ID, or a text when it cannot, in the runtime's words. */
+  /** Starts a container. Returns its process ID, or the runtime's error. */
   start(now: Instant, container: SimulatedContainer): number | string {
     const { random, containers, outbox } = this.#options
     const run = new ContainerRun(++this.#runNumber, now, container)
@@ -140,12 +145,14 @@ export class ContainerRuntime {
     return this.#runs.get(id)?.serves(now, port) === true
   }
 
-  /** Whether it runs and, if its program is a server, accepts connections by now. */
+  /** Whether a container runs and, if its program is a server, accepts connections by now. */
   works(now: Instant, id: string): boolean {
     return this.#options.containers.get(id)?.Defect === undefined && this.#runs.get(id)?.works(now) === true
   }
 
-  /** A stop command: the container's end is its answer. False when the container does not run. */
+  /**
+   * Handles a stop command, which is answered when the container exits. Returns false if the container is not running.
+   */
   stop(now: Instant, command: number, id: string, signal: string | undefined, grace_ms: Millis): boolean {
     const run = this.#runs.get(id)
     if (run === undefined) return false
@@ -162,7 +169,7 @@ export class ContainerRuntime {
   signal(now: Instant, id: string, signal: string | undefined, grace_ms?: Millis): void {
     const run = this.#runs.get(id)
     if (run === undefined) {
-      // Between two runs: there will be no next one.
+      // The container is waiting for a restart, which this cancels.
       const { containers, outbox } = this.#options
       const container = containers.get(id)
       if (container?.State.Status !== "restarting") return
@@ -195,7 +202,7 @@ export class ContainerRuntime {
     outbox.emitContainerMessage(now, container, "unpause")
   }
 
-  /** Ends a container that runs, whatever its program meant to do. */
+  /** Ends a running container, whatever its program is doing. */
   end(now: Instant, id: string, how: ExitOutcome): void {
     const { containers, outbox, readers, logs } = this.#options
     const container = containers.get(id)
@@ -255,13 +262,13 @@ export class ContainerRuntime {
     })
   }
 
-  /** A container that hangs accepts no connections, and its health checks time out. */
+  /** Sets whether a container hangs. It then accepts no connections, and its health checks time out. */
   setHung(id: string, isHung: boolean): void {
     const run = this.#runs.get(id)
     if (run) run.isHung = isHung
   }
 
-  /** A health check of a container that runs comes to another verdict. */
+  /** Changes the health of a running container. */
   setHealth(now: Instant, id: string, health: Health): void {
     const { containers, outbox } = this.#options
     const container = containers.get(id)
@@ -281,7 +288,7 @@ export class ContainerRuntime {
     return this.#runs.get(id)?.probe
   }
 
-  /** What the agent learns of a watching check. */
+  /** The reply to the agent's question about a container's health checks. */
   healthOf(container: SimulatedContainer): Extract<EngineReply, { readonly op: "health" }> {
     const log = this.healthLog(container.Id)
     const last = log.at(-1)
@@ -315,7 +322,7 @@ export class ContainerRuntime {
     return newest !== undefined && listeners.delete(newest)
   }
 
-  /** Something was written, by a container or a command in it. */
+  /** Passes the output of a container or an exec to its listeners. */
   tell(id: string, print: Print): void {
     for (const listener of this.#listeners.get(id) ?? []) listener(print)
   }
@@ -325,7 +332,7 @@ export class ContainerRuntime {
     return this.#runs.get(id)?.console
   }
 
-  /** The processes of a container, without looking into it. */
+  /** A container's kernel, if it has one. This does not boot one. */
   kernel(id: string): Kernel | undefined {
     return this.#runs.get(id)?.kernel
   }
@@ -372,7 +379,7 @@ export class ContainerRuntime {
     this.#schedule(Math.max(due, now), id, run, { kind: "probe" })
   }
 
-  /** Why its program cannot be started. */
+  /** Boots a container's kernel. Returns the error if its program cannot start. */
   #boot(now: Instant, container: SimulatedContainer, run: ContainerRun): string | undefined {
     const woken = () => this.#options.after(packet_ms, { kind: "kernel", id: container.Id, run: run.number })
     return run.boot(now, container, { ...this.#options, woken }, (at, print) => this.#print(at, container.Id, print))
@@ -400,7 +407,7 @@ export class ContainerRuntime {
     probe.begin(now)
     this.#schedule(now + probe.timeout_ms, id, run, { kind: "probe-timeout" })
     if (run.isHung) return
-    // Its result counts at once.
+    // The check's end is handled at once, without waiting for the timeout.
     this.operate(now, id, (kernel, container) =>
       probe.start(kernel, container, () => this.#schedule(kernel.now, id, run, { kind: "probe-timeout" })),
     )
@@ -430,7 +437,10 @@ export class ContainerRuntime {
     if (added.length > 0) outbox.emitAll(readers.append(id, added))
   }
 
-  /** The signal (its own stop signal, unless another is given) now, KILL after the grace period: never, when that has no end. */
+  /**
+   * Sends a signal now (by default the container's stop signal), and KILL after the grace period, unless that is
+   * infinite.
+   */
   #sendSignal(now: Instant, id: string, run: ContainerRun, grace_ms: Millis, given?: string): void {
     const { containers, outbox, latency } = this.#options
     const container = containers.get(id)
@@ -464,7 +474,7 @@ export class ContainerRuntime {
   }
 }
 
-/** From a write to a socket until its reader in another container runs. */
+/** The time from a write to a socket until its reader in another container runs. */
 const packet_ms = 1
 /** Limit of kernel steps when a container is replayed. */
 const replayed_max = 100_000

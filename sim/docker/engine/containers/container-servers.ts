@@ -34,10 +34,13 @@ interface EngineParts {
   readonly connectToHost: ConnectToHost | undefined
 }
 
-/** Where a connection to a published port seems to come from. */
+/** The address from which a connection to a published port seems to come. */
 const gateway = "172.17.0.1"
 
-/** A program that a user has built, and that cannot run, does not pass for running. Only its container's own health check passes, so that others start. */
+/**
+ * A stand-in for a user's own program that cannot run, so that it does not pass for working. Only its container's own
+ * health check passes, so that other services start.
+ */
 const standIn = (
   { Base, Name }: SimulatedContainer,
   program: string | undefined,
@@ -94,7 +97,7 @@ export class ContainerServers {
     return published.includes(port) || (ports?.includes(port) ?? published.length === 0)
   }
 
-  /** What answers in a container, if an application does. */
+  /** The request handler of a container's application, if it has one. */
   answering(container: SimulatedContainer | undefined, from = gateway): Pick<Server, "answer"> {
     const { clock, runtime } = this.#engine
     const application =
@@ -133,13 +136,16 @@ export class ContainerServers {
     }
   }
 
-  /** A client tries to connect to a container. */
+  /** Records that a client tries to connect to a container. */
   noteClient(containerId: string, from = gateway): void {
     const run = this.#engine.runtime.run(containerId)
     if (run && !isLoopback(from)) run.askedAt = this.#engine.clock()
   }
 
-  /** Whether a container has had a client since then, and could not answer as its real program would. An injected fault is no such case. */
+  /**
+   * Whether a container has had a client since then, and could not answer as its real program would. An injected fault
+   * does not count.
+   */
   isAskedPlaceholder(container: SimulatedContainer, since: Instant): boolean {
     const run = this.#engine.runtime.run(container.Id)
     if (run === undefined || run.askedAt < since || run.isHung || container.Defect !== undefined) return false
@@ -158,7 +164,7 @@ export class ContainerServers {
     socket.receive(() => {})
   }
 
-  /** A client from outside writes; "" is its half-close. */
+  /** Sends data from an outside client. "" is its half-close. */
   send(id: string, data: string): void {
     if (data === "") this.#visitors.get(id)?.shutDown()
     else this.#visitors.get(id)?.send(data)
@@ -217,7 +223,7 @@ export class ContainerServers {
     return found && listenerAt({ containers, servers: this }, found.container, found.target, clock())
   }
 
-  /** The network of a container: the engine's own for one that was made by hand. Undefined: none is simulated. */
+  /** A container's network, which for a standalone container is the engine's own. Undefined if none is simulated. */
   sandbox(container: SimulatedContainer): NetworkSandbox | undefined {
     const { containers, clock, taskSandbox, connectToHost, view } = this.#engine
     if (container.Settings === undefined) return taskSandbox?.(container)

@@ -18,7 +18,7 @@ export interface SimulatedContainer {
   readonly Created: string
   readonly Image: string
   readonly ImageID: string
-  /** The image of a registry that its image is built on, if that is another one. */
+  /** The registry image that its image is built on, if the two differ. */
   readonly Base?: string
   /** Its image's defaults. */
   readonly Defaults?: ImageSettings
@@ -31,29 +31,29 @@ export interface SimulatedContainer {
   readonly Volumes: ReadonlyArray<string>
   /** What the image's own server writes when it starts. */
   readonly Banner?: string
-  /** Of the image, as ImageBehaviour has them. */
+  /** The image's startup time and defect, as in ImageBehaviour. */
   readonly StartupMillis?: Millis
   readonly Defect?: NonNullable<ImageBehaviour["defect"]>
-  /** A task that fails where a real one would. */
+  /** Whether it is a task that fails where a real one would. */
   readonly IsStrict?: boolean
-  /** A strict task's database may have been initialised before, and then needs no password. */
+  /** Whether a strict task's database may have been initialised before, and then needs no password. */
   readonly MayHaveData?: boolean
-  /** Only for standalone containers. */
+  /** Its settings. Only standalone containers have them. */
   readonly Settings?: ContainerSettings
   readonly State: ContainerState
 }
 
 type Json = Readonly<Record<string, unknown>>
 
-/** What POST /containers/create asked for, beside what tasks have too. */
+/** The settings from POST /containers/create that tasks do not have. */
 export interface ContainerSettings {
   readonly Config: Json
   readonly HostConfig: Json
-  /** What was asked for each network, by its name. */
+  /** The requested settings for each network, by its name. */
   readonly Endpoints?: Readonly<Record<string, Json>>
   readonly RestartPolicy?: { readonly Name?: string; readonly MaximumRetryCount?: number }
   readonly AutoRemove?: boolean
-  /** It carries out a step of a build: a program that is not simulated has done its work at once. */
+  /** Whether it runs a step of a build, where a program that is not simulated succeeds at once. */
   readonly IsBuildStep?: boolean
 }
 
@@ -67,9 +67,9 @@ export interface ContainerState {
   readonly FinishedAt: string
   readonly Health?: Health
   readonly RestartCount?: number
-  /** It is connected to `fenceNetwork`. */
+  /** Whether it is connected to `fenceNetwork`. */
   readonly IsFenced?: true
-  /** While it runs: what it has in each network of the engine, and the ports of the host. */
+  /** While it runs: its address in each network of the engine, and its ports on the host. */
   readonly Addresses?: ReadonlyArray<EndpointAddress>
   readonly Ports?: ReadonlyArray<PortConfig>
 }
@@ -94,7 +94,7 @@ export function argvOf(spec: ContainerSpec, image: ImageBehaviour): ReadonlyArra
   return (image.entrypoint ?? []).concat(args.length > 0 ? args : (image.cmd ?? []))
 }
 
-/** The health check that counts: the spec's before the image's; "NONE" turns it off. */
+/** The effective health check. The spec's takes precedence over the image's, and "NONE" turns it off. */
 function healthcheckOf(spec: ContainerSpec, image: ImageBehaviour): Healthcheck | undefined {
   const own = spec.Healthcheck
   if (own?.Test?.[0] === "NONE") return undefined
@@ -102,7 +102,7 @@ function healthcheckOf(spec: ContainerSpec, image: ImageBehaviour): Healthcheck 
   return image.healthcheck && { ...image.healthcheck, ...own, Test: image.healthcheck.Test ?? [] }
 }
 
-/** With which code a process ends on a signal that it does not handle. */
+/** The exit code of a process after a signal that it does not handle. */
 const signalExitCode = (signal: string): number => 128 + (signalNumber(signal) ?? signals.TERM)
 
 /** A new container for a request. It is not started yet. */
@@ -151,7 +151,7 @@ export interface ExitOutcome {
   readonly outOfMemory?: boolean
 }
 
-/** Whether the engine itself starts a container again that ended so. Those of tasks are the swarm's business. */
+/** Whether the engine itself restarts a container after this exit code. The swarm restarts tasks. */
 export function shouldRestart({ Settings, State }: SimulatedContainer, exitCode: number): boolean {
   const { Name = "no", MaximumRetryCount = 0 } = Settings?.RestartPolicy ?? {}
   if (Name === "on-failure")
@@ -159,21 +159,21 @@ export function shouldRestart({ Settings, State }: SimulatedContainer, exitCode:
   return Name === "always" || Name === "unless-stopped"
 }
 
-/** Twice as long each time, up to a minute. */
+/** The delay before a restart. It doubles each time, up to a minute. */
 export const restartDelay = ({ State }: SimulatedContainer): Millis =>
   Math.min(60_000, 100 * 2 ** (State.RestartCount ?? 0))
 
 /** The registry image that determines its programs' behaviour, or "". */
 export const baseOf = ({ Base, Image }: Pick<SimulatedContainer, "Base" | "Image">): string => Base ?? Image
 
-/** The words that it runs, as clients see them: also of a server that is known by its image alone. */
+/** A container's command line as clients see it, even for a server that is known only by its image. */
 export function wordsOf({ Defaults = {}, Request }: SimulatedContainer): ReadonlyArray<string> {
   const { Command = [], Args = [] } = Request.spec.ContainerSpec ?? {}
   if (Command.length > 0) return [...Command, ...Args]
   return [...(Defaults.Entrypoint ?? []), ...(Args.length > 0 ? Args : (Defaults.Cmd ?? []))]
 }
 
-/** Its image's and its own variables, as programs there see them: bytes. */
+/** A container's variables and those of its image, as the bytes that its programs see. */
 export const envOf = ({ Defaults, Request }: SimulatedContainer): ReadonlyMap<string, string> =>
   new Map(
     [...(Defaults?.Env ?? []), ...(Request.spec.ContainerSpec?.Env ?? [])]
@@ -188,15 +188,15 @@ export const anonymousVolumes = ({ Request, Volumes }: SimulatedContainer): Read
 export const hostnameOf = ({ Id, Request }: Pick<SimulatedContainer, "Id" | "Request">): string =>
   Request.hostname || Id.slice(0, 12)
 
-/** Whether it is a task's, and runs again after it has exited. */
+/** Whether it is a task's container that runs again after it has exited. */
 export const isRevived = ({ Settings, State }: SimulatedContainer): boolean =>
   Settings === undefined && isUp(State) && State.FinishedAt !== zeroTime
 
-/** It has no network of its own, and so shares its host's ports and loopback address. */
+/** Whether a container has no network of its own, and so shares its host's ports and loopback address. */
 export const isOnHostNetwork = ({ Request }: SimulatedContainer): boolean =>
   Request.networks?.some(({ name }) => name === "host") === true
 
-/** Whether it has processes. */
+/** Whether a container has processes: it is running or paused. */
 export const isUp = ({ Status }: ContainerState): boolean => Status === "running" || Status === "paused"
 
 export const summaryOf = ({ Id, Request, State }: SimulatedContainer): ContainerSummary => ({
@@ -214,7 +214,10 @@ export function afterCrash(container: SimulatedContainer, at: string): Simulated
   return { ...container, State: { ...container.State, Status: "exited", Pid: 0, ExitCode: 137, FinishedAt: at } }
 }
 
-/** What `ps` shows of its first process. The entrypoint of an image's own server has made way for that. */
+/**
+ * The command that `ps` shows for a container's first process. An image's own server has replaced its entrypoint by
+ * then.
+ */
 export function shownCommand(container: SimulatedContainer): ReadonlyArray<string> {
   const { Argv, Image, Defaults } = container
   if (Argv.length > 0) return Argv

@@ -19,7 +19,7 @@ export class Containers {
     return this.#names.get(name)
   }
 
-  /** Whether one is made of an image. */
+  /** Whether any container uses an image. */
   use(imageId: string): boolean {
     return this.list().some(({ ImageID }) => ImageID === imageId)
   }
@@ -29,7 +29,7 @@ export class Containers {
     this.#names.set(container.Name, container.Id)
   }
 
-  /** What is not mentioned of its state stays. */
+  /** Changes the given fields of a container's state. */
   set({ Id }: SimulatedContainer, state: Partial<ContainerState>): SimulatedContainer | undefined {
     const container = this.#byId.get(Id)
     const changed = container && { ...container, State: withFields(container.State, state) }
@@ -37,7 +37,7 @@ export class Containers {
     return changed
   }
 
-  /** Puts a changed container in the place of what it was; it may have another name. */
+  /** Replaces a container with a changed one, which may have another name. */
   replace(container: SimulatedContainer): SimulatedContainer {
     this.#names.delete(this.#byId.get(container.Id)?.Name ?? "")
     this.add(container)

@@ -9,12 +9,12 @@ import { startProcess } from "./container-kernel.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Print } from "./program.ts"
 
-/** A command that was run in a container that runs, and what it has done so far. */
+/** A command that was started in a running container, and what it has done so far. */
 export interface ExecResult {
   readonly containerId: string
-  /** The last that it wrote. */
+  /** Its most recent output. */
   readonly prints: ReadonlyArray<Print>
-  /** Undefined: it still runs. */
+  /** Its exit code, or undefined while it runs. */
   readonly exitCode: number | undefined
 }
 
@@ -33,7 +33,7 @@ export class Execs {
   readonly #outbox: Outbox
   readonly #runtime: ContainerRuntime
   readonly #execs = new Map<string, Exec>()
-  /** With the IDs of their containers. */
+  /** The running processes, with the IDs of their containers. */
   readonly #running = new Map<Process, string>()
 
   constructor(outbox: Outbox, runtime: ContainerRuntime) {
@@ -49,7 +49,7 @@ export class Execs {
     return this.#execs.get(execId)?.console
   }
 
-  /** Whether a container has one that is no idle shell. */
+  /** Whether a container has a running command that is not an idle shell. */
   runsCommand(containerId: string): boolean {
     return [...this.#running].some(([process, id]) => id === containerId && !isIdleShell(treeOf(process)))
   }
@@ -57,7 +57,7 @@ export class Execs {
   run(now: Instant, request: Extract<EngineRequest, { readonly op: "exec" }>): void {
     const { execId: execID, containerId, argv, tty = false, stdin = false } = request
     const runtime = this.#runtime
-    // A crash of the host ends processes without a word.
+    // A crash of the host ends processes without calling `onEnd`.
     for (const [process, id] of this.#running) if (!runtime.has(id)) this.#running.delete(process)
     runtime.operate(now, containerId, (kernel, container) => {
       for (const action of ["exec_create", "exec_start"]) {

@@ -1,5 +1,5 @@
 // Tells a task's own failure from one that the simulation has caused. Simulated programs report what they lack as an
-// error or a notice, which users' programs pass on only as text. A notice alone proves nothing: it must be the last word.
+// error or a notice, which users' programs pass on only as text. A notice alone proves nothing: it must end the output.
 
 import { textOf } from "../../../../core/files/bytes.ts"
 import { familiarName } from "../../../../core/image-name.ts"
@@ -12,16 +12,16 @@ import type { ContainerRun } from "./container-run.ts"
 
 export const isNotice = (line: string): boolean => /not simulated|the simulation .*could not install/i.test(line)
 
-/** Enough for an error with its stack trace and its properties. */
+/** How many lines of a log are examined: enough for an error with its stack trace and its properties. */
 export const gapLines_max = 100
 
 /** What Node, npm and Python print below an error. */
 const trailer = /^(\s|$|[}\]]+\r?$|Node\.js v\d|Require stack:|- \/|npm (error|ERR!))/
 
-/** Not a setting with that word in its name. */
+/** Matches the label of an error, but not a setting with that word in its name. */
 const errorLabel = /Error\b|\bERR(OR)?\b|(^|\s)error:/
 
-/** The image lacks the program of its health check, which no gap in the server excuses. */
+/** Matches the error of an image that lacks the program of its health check, which no gap in the server excuses. */
 const missingProgram = /: (command )?not found|executable file not found/
 
 /** The notice with which a program's output ends. */
@@ -30,7 +30,7 @@ function closingNotice(output: string): string | undefined {
     .split("\n")
     .filter((line) => !trailer.test(line))
     .reverse()
-  // It is absent instead of throwing a notice, so that libraries can fall back to JavaScript.
+  // WebAssembly is absent instead of throwing a notice, so that libraries can fall back to JavaScript.
   if (last.includes("WebAssembly is not defined")) return "WebAssembly is not simulated"
   if (!isNotice(last)) return undefined
   // Python's note does not name what is missing, but the error above it does.
@@ -60,7 +60,10 @@ export function gapOf(run: ContainerRun, readLog: () => ReadonlyArray<LogEntry>)
   return outcome.exitCode > 0 ? inLog() : errorInLog()
 }
 
-/** A check is the user's judge, so it counts as not run if any part of it was skipped, whatever its exit code. */
+/**
+ * The first notice in a check's output. A check decides a release, so it counts as not run if any part of it was
+ * skipped, whatever its exit code.
+ */
 export const firstNotice = (output: string): string | undefined =>
   output.split("\n").find(isNotice) ?? closingNotice(output)
 
@@ -69,13 +72,19 @@ export const isScriptCheck = ({ Request }: SimulatedContainer): boolean => check
 export const isPlaceholder = ({ plain, kernel }: ContainerRun): boolean =>
   plain?.serves !== undefined || kernel?.standsFor !== undefined
 
-/** For a check's run that began at `since` and has failed: the real program might have given the answer that it wants. */
+/**
+ * The gap if a failed check has asked a placeholder since `since`: the real program might have given the expected
+ * answer.
+ */
 export function gapOfAnswers(network: NetworkSandbox | undefined, since: Instant): string | undefined {
   const service = network?.askedPlaceholder?.(since)
   return service && `it needs an answer from ${service}, whose program is not simulated`
 }
 
-/** A placeholder runs until it is stopped. In the place of a script it would only use up the check's time. */
+/**
+ * Whether a placeholder runs in place of a check's script. It runs until it is stopped, and would only use up the
+ * check's time.
+ */
 export const isPlaceholderScript = (container: SimulatedContainer, run: ContainerRun): boolean =>
   isScriptCheck(container) && isPlaceholder(run)
 

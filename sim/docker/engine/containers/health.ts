@@ -12,7 +12,7 @@ const defaultInterval_ms = 30_000
 const defaultStartInterval_ms = 5_000
 const defaultTimeout_ms = 30_000
 
-/** Results that are remembered, and characters of each one's output. */
+/** How many results are kept, and how many characters of each one's output. */
 const results_max = 5
 const output_max = 4_096
 
@@ -23,7 +23,7 @@ interface ProbeResult {
   readonly Output: string
 }
 
-/** The health check of a container that runs: its command again and again, and what its results mean. */
+/** The health check of a running container: it repeats the command, and judges the results. */
 export class HealthProbe {
   readonly argv: ReadonlyArray<string>
   readonly #interval_ms: Millis
@@ -36,7 +36,7 @@ export class HealthProbe {
   ended: number | undefined
   #begun: Instant | undefined
   #output = ""
-  /** How many have failed one after the other. */
+  /** How many checks in a row have failed. */
   failures = 0
 
   constructor({ Healthcheck = {}, Defect }: SimulatedContainer) {
@@ -50,7 +50,7 @@ export class HealthProbe {
     this.#startPeriod_ms = nanosToMillis(StartPeriod ?? 0)
   }
 
-  /** Until the next round, for a container of this age. */
+  /** The time until the next round, for a container of this age. */
   interval(age: Millis, isStarting: boolean): Millis {
     return isStarting && age < this.#startPeriod_ms ? this.#startInterval_ms : this.#interval_ms
   }
@@ -82,7 +82,7 @@ export class HealthProbe {
     this.#output = (this.#output + data).slice(0, output_max)
   }
 
-  /** What comes of the present round. Undefined: it is not over yet, or no longer counts. */
+  /** The result of the current round. Undefined if it is not over yet, or no longer counts. */
   result(
     now: Instant,
     { State, StartupMillis = 0 }: SimulatedContainer,
@@ -106,7 +106,7 @@ export class HealthProbe {
   }
 }
 
-/** Undefined without a health check. */
+/** A container's probe, or undefined if it has no health check. */
 export const probeOf = (container: SimulatedContainer): HealthProbe | undefined =>
   container.Healthcheck && new HealthProbe(container)
 

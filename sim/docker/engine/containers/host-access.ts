@@ -26,7 +26,7 @@ interface EngineParts {
   readonly changes: (containerId: string) => Layer
 }
 
-/** What a container was given of its simulated host. */
+/** The access to its simulated host that a container was given. */
 export function hostAccess(engine: EngineParts, { Id, Request, Settings }: SimulatedContainer): HostAccess {
   const others = () => engine.containers.list().filter((one) => one.Id !== Id)
   const hasSocket = Request.spec.ContainerSpec?.Mounts?.some(({ Target }) => Target?.endsWith("/docker.sock"))
@@ -45,7 +45,7 @@ export function hostAccess(engine: EngineParts, { Id, Request, Settings }: Simul
   }
 }
 
-/** An Ubuntu with the engine's folder as it is now. Only what is written to volumes lasts. */
+/** A host's files: an Ubuntu with the engine's folder as it is now. Only what is written to volumes lasts. */
 function hostFiles({ hostname, containers, lifecycle, logs, disks, changes, now }: EngineParts): FileSystem {
   const root = "/var/lib/docker"
   const layer = new Map<string, Entry | undefined>([["/etc/hostname", file(`${hostname}\n`)]])

@@ -1,7 +1,7 @@
 import { limits } from "../../../../core/limits.ts"
 import type { SimulatedContainer } from "./container.ts"
 
-/** Of "10m" or "512kb", in powers of 1,000. NaN: it is no size. */
+/** The bytes of a size such as "10m" or "512kb", in powers of 1,000. NaN if it is not a size. */
 function bytesOf(size: string): number {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?) ?([kmgtp]?)i?b?$/i.exec(size) ?? []
   return Number(number) * 1_000 ** (unit === "" ? 0 : "kmgtp".indexOf(unit.toLowerCase()) + 1)
@@ -12,7 +12,7 @@ function rotationOf({ Request }: SimulatedContainer): { readonly size?: string; 
   return /^(|json-file|local)$/.test(Name) ? { ...(size && { size }), ...(files && { files }) } : {}
 }
 
-/** Bytes that a container's log keeps: `max-size` and `max-file` can only make it fewer. */
+/** How many bytes a container's log keeps. `max-size` and `max-file` can only lower that. */
 export function logLimit(container: SimulatedContainer | undefined): number {
   if (container?.Settings === undefined) return limits.simulatedTaskLogBytes
   if (container.Request.spec.LogDriver === undefined) return limits.simulatedLogBytes
@@ -20,7 +20,7 @@ export function logLimit(container: SimulatedContainer | undefined): number {
   return Math.min(limits.simulatedLogBytes, bytesOf(size) * Number(files) || limits.simulatedLogBytes)
 }
 
-/** Why a container does not start with these options of its log, in the engine's words. */
+/** Why a container cannot start with its log options, in the engine's words. */
 export function logLimitError(container: SimulatedContainer): string | undefined {
   const { size = "1", files = "1" } = rotationOf(container)
   const why = Number.isNaN(bytesOf(size))

@@ -2,7 +2,7 @@ import type { EngineCommand, EngineEvent } from "../../../../nodes/engine/engine
 import type { LogEntry } from "../../../../nodes/protocol/log-entry.ts"
 import type { ContainerLogs } from "./container-logs.ts"
 
-/** Entries in one event. */
+/** The most entries in one event. */
 const entriesMax = 500
 
 /** Readers of container logs, including those that follow them. */
@@ -10,7 +10,7 @@ export class LogReaders {
   readonly #outputs: ContainerLogs
   /** Commands that the engine has accepted but not begun. */
   readonly #expected = new Set<number>()
-  /** Container followed, by the number of the command. */
+  /** The container that each command follows, by the command's number. */
   readonly #following = new Map<number, string>()
 
   constructor(outputs: ContainerLogs) {
@@ -49,7 +49,7 @@ export class LogReaders {
     return this.#expected.delete(number) || this.#following.delete(number) ? [done(number)] : []
   }
 
-  /** Stands for a pause, because a simulated log costs nothing to open again. */
+  /** Ends a reader instead of pausing it, because a simulated log costs nothing to open again. */
   cut(command: number): ReadonlyArray<EngineEvent> {
     return this.#following.delete(command) ? [{ type: "done", command, reply: { op: "logs", isCut: true } }] : []
   }

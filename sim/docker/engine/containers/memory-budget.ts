@@ -5,7 +5,7 @@ const megabyte = 2 ** 20
 
 /** What one engine may take of the real computer's memory. */
 export interface EngineBudget {
-  /** Of users' programs. */
+  /** The heap of users' programs. */
   readonly heap: Quota
   readonly layers: Quota
   /** What containers write, to volumes too. */
@@ -21,7 +21,7 @@ export class MemoryBudget {
   readonly #files = new Quota(384 * megabyte)
   readonly #logs = new LogBudget(128 * megabyte)
 
-  /** For a host's new engine. What its last one held is free again. */
+  /** The budget for a host's new engine. What its previous engine held is freed. */
   share(owner: object): EngineBudget {
     this.#logs.release(owner)
     return {

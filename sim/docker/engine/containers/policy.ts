@@ -10,7 +10,7 @@ import { baseOf, type SimulatedContainer } from "./container.ts"
 
 /** What the engines of one simulation share. */
 export interface TaskRules {
-  /** Undefined: only the tasks of projects are strict. */
+  /** Whether tasks are strict. If it is undefined, only the tasks of projects are. */
   readonly strict?: boolean | undefined
   /** The names of the images that some engine has built, tagged or loaded. */
   readonly built?: Set<string>
@@ -25,11 +25,14 @@ export interface TaskRules {
 /** A container's label with the ports of the server that it stands in for: "80,443", or "*" for all. Rehearsals set it. */
 export const standInPortsLabel = "drydock.rehearsal.ports"
 
-/** A rehearsal's stand-in has lost its command and its user, so a failure would say nothing about the real task. */
+/**
+ * Whether a task is strict. A rehearsal's stand-in never is: it has lost its command and its user, so a failure would
+ * say nothing about the real task.
+ */
 export const isStrictTask = ({ strict }: TaskRules, { kept, labels }: ContainerRequest): boolean =>
   (strict ?? kept !== undefined) && labels[standInPortsLabel] === undefined
 
-/** A mount whose contents only the real host has, and which may decide what a program does. */
+/** Whether only the real host has a mount's contents, which may decide what a program does. */
 export const isHostFolder = ({ Type, Target = "", VolumeOptions }: Mount): boolean =>
   (Type === "bind" || VolumeOptions?.DriverConfig?.Options?.device !== undefined) &&
   !/^\/(etc\/(localtime|timezone)$|var\/log\b)/.test(Target)
@@ -44,8 +47,8 @@ export function policyOf(container: SimulatedContainer): Policy {
 }
 
 /**
- * Whether its image's server is not run, and something stands in that only accepts connections. There may be thousands
- * of tasks, so a task's server runs only if it was given something that can change its behaviour.
+ * Whether a stand-in that only accepts connections runs in place of the image's server. There may be thousands of
+ * tasks, so a task's server runs only if it was given something that can change its behaviour.
  */
 export function isStandIn(container: SimulatedContainer): boolean {
   const { Settings, Base, Defect, StartupMillis, Request } = container
@@ -62,14 +65,17 @@ export function isStandIn(container: SimulatedContainer): boolean {
   return !hasFiles || Mounts.some(({ Type }) => Type === "bind") || !/^(nginx|httpd)(:|$)/.test(baseOf(container))
 }
 
-/** Whether its server listens at no ports but its image's, or those that the simulation reads from its settings. */
+/**
+ * Whether a container's server listens only at its image's ports, or at those that the simulation reads from its
+ * settings.
+ */
 export function hasKnownPorts(container: SimulatedContainer): boolean {
   const { Args, Command, Configs, Env, Mounts } = container.Request.spec.ContainerSpec ?? {}
   if (container.StartupMillis || Mounts?.some(isHostFolder)) return false
   const repository = repositoryOf(baseOf(container))
   if (/^(nginx|httpd|redis|postgres)$/.test(repository)) return true
 
-  // These have settings for their ports that are not read.
+  // These images have settings for their ports that the simulation does not read.
   const isStock = !(container.Base || Args?.length || Command?.length || Configs?.length || Mounts?.some(filesImageOf))
   const known = /^(mysql|mariadb|mongo|memcached|traefik\/whoami|dockersamples\/examplevotingapp_(vote|result))$/
   return isStock && !/PORT/.test(String(Env)) && known.test(repository)

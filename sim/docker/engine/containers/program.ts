@@ -5,7 +5,7 @@ import { durationOf } from "../duration.ts"
 import { baseOf, type SimulatedContainer, wordsOf } from "./container.ts"
 import { isStandIn } from "./policy.ts"
 
-/** Something that a container writes. Bytes as latin1. */
+/** A piece of a container's output. Its bytes are latin1. */
 export interface Print {
   readonly stream: "stdout" | "stderr"
   readonly data: string
@@ -13,20 +13,20 @@ export interface Print {
 
 /** A program that only serves or sleeps. It needs no kernel until a client looks into its container. */
 export interface PlainProgram {
-  /** Undefined: it runs until it is stopped. */
+  /** When it exits, and with which code. If it is undefined, it runs until it is stopped. */
   readonly ends?: { readonly after_ms: Millis; readonly exitCode: number }
-  /** It is a server: from when on it accepts connections. */
+  /** For a server: when it starts to accept connections. */
   readonly serves?: { readonly after_ms: Millis }
-  /** As a first process, it ignores the signals that it has no handler for. */
+  /** Whether it ignores signals, as a first process does those that it has no handler for. */
   readonly ignoresSignals: boolean
   /** What it writes at once. */
   readonly banner?: string
 }
 
-/** How long a release runs that exits at its start. */
+/** How long a release that exits at its start runs before it does. */
 const badStart_ms: Millis = 500
 
-/** The program of a container that only serves or sleeps. Undefined: its command has to be run. */
+/** The program of a container that only serves or sleeps. Undefined if its command has to be run. */
 export function plainProgram(container: SimulatedContainer): PlainProgram | undefined {
   const { Argv, Banner, Defect, StartupMillis: after_ms = 0 } = container
   if (Defect === "exits") return { ends: { after_ms: badStart_ms, exitCode: 1 }, ignoresSignals: false }
@@ -54,17 +54,17 @@ export function plainProgram(container: SimulatedContainer): PlainProgram | unde
   return { ignoresSignals: true, ...(Number.isFinite(sleeps) && { ends: { after_ms: sleeps, exitCode: 0 } }) }
 }
 
-/** It is the first process itself, and has no terminal. */
+/** Whether a container's command is its first process, and has no terminal. */
 const isPlain = ({ Request: { spec } }: SimulatedContainer): boolean =>
   spec.ContainerSpec?.TTY !== true && spec.ContainerSpec?.Init !== true
 
-/** The command line of its image's own server. Undefined: that is not run. */
+/** The command line of the image's own server, or undefined if that is not run. */
 export function serverCommand(container: SimulatedContainer): ReadonlyArray<string> | undefined {
   const command = isStandIn(container) ? undefined : contentsOf(baseOf(container)).command
   return command && wordsOf(container).length > 0 ? wordsOf(container) : command
 }
 
-/** How a server ends at once that lacks settings. */
+/** The exit code and message of a server that lacks required settings. */
 interface Refusal {
   readonly exitCode: number
   readonly text: string
@@ -75,7 +75,7 @@ export function misconfiguration(container: SimulatedContainer): Refusal | undef
   const env = [...(container.Defaults?.Env ?? []), ...(container.Request.spec.ContainerSpec?.Env ?? [])]
   const repository = repositoryOf(baseOf(container))
   const has = (pattern: RegExp): boolean => env.some((pair) => pattern.test(pair))
-  // The page starts its example before it has loaded the contents of images.
+  // The web page starts its example before it has loaded the contents of images.
   const mayLack = repository === "postgres" ? !has(/^POSTGRES_PASSWORD=./) : /sql|db|postg|pg/.test(repository)
   const needs = mayLack ? contentsOf(baseOf(container)).needs : undefined
   if (needs?.message && !container.MayHaveData && !env.some((pair) => /=./.test(pair) && needs.pattern.test(pair)))

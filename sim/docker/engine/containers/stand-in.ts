@@ -39,7 +39,10 @@ export const server: Program = function* (process, args) {
 /** How tools and shells name the path that they have not found. */
 const missingPath = /([^\s'"]+)'?: (no such file|nonexistent directory)[^\n]*\n?$/i
 
-/** A task whose command ends over a file that the real one may have becomes a placeholder. `lastOutput`: its last write. */
+/**
+ * Wraps a task's program, so that it becomes a placeholder if it fails on a file that the real task may have.
+ * `lastOutput` returns its last write.
+ */
 export const forgivingUnknownFiles = (program: Program, lastOutput: () => string): Program =>
   function* (process, args) {
     const exitCode = yield* program(process, args)

@@ -9,7 +9,10 @@ export class UsageMeter {
   #last: { readonly at: Instant; readonly cpu_ms: ReadonlyMap<string, number> } | undefined
   #nanoCpus: number | undefined
 
-  /** CPU use is the average since the last call. At the first it is known only if no container has used any. */
+  /**
+   * Measures the host. CPU use is the average since the last call. At the first call, it is known only if no container
+   * has used any.
+   */
   read(engine: Pick<SimulatedEngine, "containers" | "kernel">, now: Instant): NodeUsage {
     const last = this.#last
     const cpu_ms = new Map<string, number>()

@@ -12,7 +12,7 @@ export interface Usage {
 /** Memory that any process takes. */
 const process_bytes = 450_000
 
-/** A container that only serves or sleeps has no kernel, and one process. */
+/** A container's usage. One that only serves or sleeps has no kernel, and one process. */
 export function usageOf(kernel: Kernel | undefined, now: Instant): Usage {
   const pids = kernel?.processes.length ?? 1
   return { cpu_ms: kernel?.cpuTime(now) ?? 0, memoryBytes: (kernel?.memory ?? 0) + pids * process_bytes, pids }

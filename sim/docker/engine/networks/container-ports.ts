@@ -44,7 +44,7 @@ export function allPorts(container: SimulatedContainer): ReadonlyArray<Partial<L
   return [...published, ...others]
 }
 
-/** The same as inspect shows it. */
+/** A container's ports as `docker inspect` shows them. */
 export function portBindings(container: SimulatedContainer): object {
   const bindings: Record<string, Array<{ readonly HostIp: string; readonly HostPort: string }>> = {}
   for (const { IP, PrivatePort, PublicPort, Type } of listedPorts(container)) {

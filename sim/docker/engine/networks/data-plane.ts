@@ -22,7 +22,7 @@ export interface DataPlaneHost {
   readonly engine: SimulatedEngine
   /** What its node believes of its networks. */
   readonly view: NetworkView | undefined
-  /** A part of that, which costs no index of all endpoints. */
+  /** A part of that view, which needs no index of all endpoints. */
   readonly outline: NetworkOutline | undefined
 }
 
@@ -30,7 +30,7 @@ export interface DataPlaneOptions {
   readonly now: () => Instant
   readonly after: (delay_ms: Millis, act: () => void) => void
   readonly hosts: () => ReadonlyArray<DataPlaneHost>
-  /** Whether packets get from one host to another, and how long the next one takes. Undefined: it is lost. */
+  /** Whether packets get from one host to another, and how long the next one takes (undefined if it is lost). */
   readonly passes: (from: string, to: string) => boolean
   readonly packet_ms: (from: string, to: string) => Millis | undefined
   /** A stand-in's page says which server it stands for, because nothing else tells the user. */
@@ -39,19 +39,19 @@ export interface DataPlaneOptions {
 
 /** Who connects to a port of a host. */
 interface PortClient {
-  /** Absent outside the cluster. */
+  /** The client's host. Absent for a client outside the cluster. */
   readonly from?: DataPlaneHost
   /** Chooses among the routing mesh's tasks, in place of the node's own count. */
   readonly turn?: number | undefined
-  /** It has named localhost, so the address that a port is bound to does not matter. */
+  /** Whether the client has named localhost, so that the address that a port is bound to does not matter. */
   readonly isLocal?: boolean
-  /** It is on the host's own network, and has connected to this loopback address. */
+  /** For a client on the host's own network: the loopback address that it has connected to. */
   readonly loopback?: string
 }
 
 /** The hosts that a connection passes. */
 interface Path {
-  /** Undefined: the client is outside the cluster. */
+  /** The client's host, or undefined if the client is outside the cluster. */
   readonly from: DataPlaneHost | undefined
   /** The host whose published port the client has connected to. */
   readonly via?: DataPlaneHost
@@ -71,7 +71,7 @@ function linksOf({ from, via, to }: Path): ReadonlyArray<readonly [DataPlaneHost
 const stackOf = ({ Request }: SimulatedContainer): string | undefined =>
   Request.spec.ContainerSpec?.Labels?.[namespaceLabel]
 
-/** Where every name outside the cluster leads (TEST-NET-1, RFC 5737). */
+/** The address of every name outside the cluster (TEST-NET-1, RFC 5737). */
 const outside = "192.0.2.1"
 const isPrivate = (address: string): boolean => /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./.test(address)
 
@@ -99,7 +99,10 @@ export class DataPlane {
     }
   }
 
-  /** Connects from this host to the one with an address, or without a port pings it. Undefined: no host has the address. */
+  /**
+   * Connects from this host to the one with an address, or without a port pings it. Undefined if no host has the
+   * address.
+   */
   connectToHost(address: string, port: number | undefined): Connection | undefined {
     const from = this.#host
     if (port !== undefined && isLoopback(address)) return this.accept(port, { from, loopback: address })
@@ -109,7 +112,7 @@ export class DataPlane {
     return this.#passes({ from, to }) ? { state: "open", route: this.#route({ from, to }) } : { state: "unreachable" }
   }
 
-  /** Takes a connection at a TCP port of this host. */
+  /** Accepts a connection at a TCP port of this host. */
   accept(port: number, { from, turn, isLocal, loopback }: PortClient = {}): Connection {
     const via = this.#host
     const here = { from, via, to: via }
@@ -139,7 +142,7 @@ export class DataPlane {
     return hasWayOut(container) && this.#isOutside(name) ? [outside] : undefined
   }
 
-  /** A domain, and not a name in a network that the container is not on. */
+  /** Whether a name is an outside domain, and not a name in a network that the container is not on. */
   #isOutside(name: string): boolean {
     const [, domain] = /\.([a-z][\w-]*)\.?$/i.exec(name) ?? []
     if (domain === undefined || name.startsWith("tasks.")) return false
@@ -149,7 +152,7 @@ export class DataPlane {
   #connect(container: SimulatedContainer, address: string, port: number | undefined): Connection {
     const from = this.#host
     if (isLoopback(address)) {
-      // Nobody knows better than the container itself at which port it serves.
+      // A container knows its own port best, so any port that it tries counts as published.
       const own = this.#answer({ from, to: from }, container, port, port === undefined ? [] : [port], "127.0.0.1")
       return (own.state === "refused" && isOnHostNetwork(container) && this.connectToHost(address, port)) || own
     }
@@ -184,7 +187,9 @@ export class DataPlane {
     return choices[turn % choices.length]
   }
 
-  /** Where a task or an attached container runs. Undefined: it does not, or this host cannot reach it. */
+  /**
+   * The host and the container of a task or an attachment. Undefined if it does not run, or this host cannot reach it.
+   */
   #reachTask({ nodeId, taskId }: { readonly nodeId: string; readonly taskId: string }) {
     const host = this.#options.hosts().find((other) => other.nodeId === nodeId)
     if (host === undefined || !this.#passes({ from: this.#host, to: host })) return undefined
@@ -248,7 +253,7 @@ export class DataPlane {
     return total_ms
   }
 
-  /** A connection stalls in a partition, and is reset once one of its hosts is back from a crash. */
+  /** Opens a socket over a path. It stalls in a partition, and is reset once one of its hosts is back from a crash. */
   #across(open: () => Socket, { from, to }: Path, route: Route): Socket {
     // The server may have stopped during the handshake.
     if (!route.hasServer()) {
@@ -279,14 +284,14 @@ export class DataPlane {
 const networksOf = ({ Request }: SimulatedContainer): ReadonlyArray<string> =>
   (Request.networks ?? []).flatMap(({ id, spec }) => (spec && !spec.Ingress ? [id] : []))
 
-/** In CIDR form. */
+/** A container's addresses, in CIDR form. */
 const addressesOf = ({ Request }: SimulatedContainer): ReadonlyArray<string> =>
   (Request.networks ?? []).flatMap(({ addresses }) => addresses)
 
 const hasWayOut = ({ Request: { networks = [] } }: SimulatedContainer): boolean =>
   networks.length === 0 || networks.some(({ spec }) => spec?.Internal !== true)
 
-/** What becomes of a packet to an address that nobody in the container's networks has. */
+/** The result of connecting to an address that nothing in the container's networks has. */
 function noEndpoint(container: SimulatedContainer, text: string): Connection {
   const address = parseAddress(text)
   const isNeighbour = addressesOf(container).some((own) => {

@@ -32,7 +32,7 @@ export function hostPortError(task: SimulatedContainer, others: ReadonlyArray<Si
 
 /**
  * Connects a standalone container to its networks, and publishes its ports. Returns Docker's error if it cannot.
- * `overlays`: the addresses that the managers have granted, by network.
+ * `overlays` has the addresses that the managers have granted, by network.
  */
 export function connect(
   container: SimulatedContainer,

@@ -13,7 +13,10 @@ export interface LocalContainers {
   }
 }
 
-/** The container whose network one with the mode "container:..." has. Undefined: it has its own, or there is no such container. */
+/**
+ * The container whose network is shared in the mode "container:...". Undefined for other modes, or if there is no such
+ * container.
+ */
 export function networkOwner(
   mode: unknown,
   containers: ReadonlyArray<SimulatedContainer>,
@@ -22,7 +25,7 @@ export function networkOwner(
   return name === undefined ? undefined : containers.find((one) => one.Name === name || one.Id.startsWith(name))
 }
 
-/** Where every name outside leads (TEST-NET-1, RFC 5737). */
+/** The address of every outside name (TEST-NET-1, RFC 5737). */
 export const outside = "192.0.2.1"
 const isPrivate = (address: string): boolean => /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./.test(address)
 
@@ -38,7 +41,7 @@ export function localSandbox(
 ): NetworkSandbox {
   const owner = networkOwner(container.Settings?.HostConfig.NetworkMode, engine.containers.list()) ?? container
   const own = () => engine.containers.get(owner.Id)?.State.Addresses ?? []
-  /** On internal networks alone, or on none. */
+  /** Whether the container is only on internal networks, or on none. */
   const isCutOff = () => own().every((one) => one.Network === "none" || (one.IPAddress !== "" && one.Gateway === ""))
   const neighbours = (network: string) =>
     engine.containers
@@ -95,7 +98,7 @@ const namesOf = ({ Id, Name, Request }: SimulatedContainer, network: string): Re
   ...(Request.networks?.find(({ name }) => name === network)?.aliases ?? []),
 ]
 
-/** The container that has published a port of its host answers there. */
+/** Connects to a port of the host, where the container that has published it answers. */
 function atHost(engine: LocalContainers, port: number, now: Instant): Connection {
   const found = publisherOf(engine.containers.list(), port)
   return found ? answer(engine, found.container, found.target, now) : { state: "refused" }

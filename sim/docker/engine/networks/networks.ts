@@ -14,7 +14,7 @@ export interface LocalNetwork {
   readonly Scope: "local"
   readonly Driver: string
   readonly IPAM: Ipam
-  /** The user chose its subnet. */
+  /** Whether the user chose its subnet. */
   readonly HasOwnSubnet?: boolean
   readonly EnableIPv6?: boolean
   readonly Internal?: boolean
@@ -114,7 +114,7 @@ export function makeLocalNetwork(
   const taken = local.flatMap(({ IPAM, ConfigOnly }) => (ConfigOnly ? [] : subnetsOf(IPAM.Config ?? [])))
   if (subnetsOf(asked).some((subnet) => taken.some((other) => overlap(other, subnet))))
     return refuse(403, "invalid pool request: Pool overlaps with other one on this address space")
-  // IPv4 goes first, and is given where it is not asked for.
+  // The IPv4 subnet comes first, and is assigned if none was requested.
   const [v4, v6] = [asked.filter(({ Subnet }) => !isV6(Subnet)), asked.filter(({ Subnet }) => isV6(Subnet))]
   return Result.succeed(made([...(v4.length > 0 ? v4 : nextPool(taken)), ...v6]))
 }
@@ -150,7 +150,7 @@ function nextPool(taken: ReadonlyArray<Cidr>): ReadonlyArray<IpamConfig> {
   return []
 }
 
-/** What a container has in a network. */
+/** A container's endpoint in a network. */
 export interface EndpointAddress {
   readonly Network: string
   readonly NetworkID: string

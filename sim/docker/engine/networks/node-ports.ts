@@ -7,7 +7,7 @@ import type { SimulatedEngine } from "../simulated-engine.ts"
 import { listedPorts } from "./container-ports.ts"
 import { publisherOf } from "./local-sandbox.ts"
 
-/** What has a TCP port of a host: one of its containers, or the routing mesh. */
+/** The owner of a host's TCP port: one of its containers, or the routing mesh. */
 export type PortOwner =
   | { readonly kind: "standalone" | "task"; readonly container: SimulatedContainer; readonly port: number }
   | { readonly kind: "mesh"; readonly targets: () => ReadonlyArray<IngressTarget> }
@@ -16,8 +16,8 @@ const isBound = (container: SimulatedContainer, address: string, port: number): 
   listedPorts(container).some(({ IP, PublicPort }) => PublicPort === port && (IP === "0.0.0.0" || IP === address))
 
 /**
- * Undefined: the port is closed at `address`, or without one at all of the host's addresses. The mesh has the routes that a real
- * node computes from the same view.
+ * The owner of a host's TCP port at `address`, or without one, at any of its addresses. Undefined if the port is
+ * closed. The mesh has the routes that a real node computes from the same view.
  */
 export function ownerOfPort(
   { engine, outline }: { readonly engine: SimulatedEngine; readonly outline: NetworkOutline | undefined },

@@ -16,10 +16,10 @@ import type { Outbox } from "../outbox.ts"
 import { missingNetwork } from "./endpoints.ts"
 import type { EndpointAddress } from "./networks.ts"
 
-/** How long the managers may take to give a container its address, as long as Swarm's. */
+/** How long the managers may take to give a container its address. Swarm has the same limit. */
 const timeout_ms = seconds(20)
 
-/** The node's agent has new records of its networks. `complete`: all of them, because a session has begun. */
+/** New records of networks from the node's agent. `complete` means all of them, because a session has begun. */
 export interface OverlayNews {
   readonly complete?: boolean
   readonly refused?: ReadonlyArray<RefusedAttachment>
@@ -52,9 +52,9 @@ interface Pending {
  */
 export class OverlayAttachments {
   readonly #engine: EngineParts
-  /** For containers that are being started or connected, by the request's ID. */
+  /** The requests of containers that are being started or connected, by ID. */
   readonly #pending = new Map<string, Pending>()
-  /** The agent's list as JSON. Undefined while there is no need to keep it up to date. */
+  /** The list last reported to the agent, as JSON. Undefined while there is no need to keep it up to date. */
   #reported: string | undefined
 
   constructor(engine: EngineParts, restored: ReadonlyArray<SimulatedContainer>) {
@@ -111,7 +111,7 @@ export class OverlayAttachments {
     }
   }
 
-  /** Tells the agent all addresses that standalone containers need, if those have changed. */
+  /** Reports to the agent all addresses that standalone containers need, if those have changed. */
   report(): void {
     if (this.#reported === undefined) return
     const { containers, outbox } = this.#engine
@@ -153,7 +153,7 @@ export const isOnNetwork = ({ Network, NetworkID }: EndpointAddress, nameOrId: s
 export const overlaysOf = ({ State }: SimulatedContainer): ReadonlyArray<EndpointAddress> =>
   State.Addresses?.filter(({ AttachmentID }) => AttachmentID !== undefined) ?? []
 
-/** A container keeps its addresses while its restart policy starts it again. */
+/** The overlay addresses that a container holds. It keeps them while its restart policy starts it again. */
 const heldBy = (container: SimulatedContainer): ReadonlyArray<EndpointAddress> =>
   isUp(container.State) || container.State.Status === "restarting" ? overlaysOf(container) : []
 

@@ -5,9 +5,11 @@ import type { Socket } from "../../kernel/socket.ts"
 
 /** The present state of the network as a container sees it. The network's simulation implements this. */
 export interface NetworkSandbox {
-  /** What it has in each of its networks: "172.17.0.2/16", and the way out, if there is one. */
+  /** Its address in each of its networks, such as "172.17.0.2/16", and the gateway if there is one. */
   interfaces(): ReadonlyArray<{ readonly address: string; readonly gateway?: string; readonly mac?: string }>
-  /** The IPv4 addresses of a name; none for a service without tasks; undefined: there is no such name (NXDOMAIN). */
+  /**
+   * The IPv4 addresses of a name. Empty for a service without tasks, and undefined if there is no such name (NXDOMAIN).
+   */
   resolve(name: string): ReadonlyArray<string> | undefined
   /** Opens a TCP connection, or without a port sends an ICMP echo. */
   connect(address: string, port?: number): Connection
@@ -15,7 +17,10 @@ export interface NetworkSandbox {
   askedPlaceholder?(since: Instant): string | undefined
 }
 
-/** As `connect`, for the addresses of hosts. A loopback address is that of the own host. Undefined: no host has this one. */
+/**
+ * Like `connect`, for the addresses of hosts. A loopback address means the container's own host. Undefined if no host
+ * has the address.
+ */
 export type ConnectToHost = (address: string, port: number | undefined) => Connection | undefined
 
 /** The server behind a port. */
@@ -28,13 +33,13 @@ export interface Server {
   readonly page?: string
   /** The application's request handler. */
   readonly answer?: (request: AppRequest) => AppResponse
-  /** The client's socket, where a process listens or an application has a protocol of its own. */
+  /** Returns the client's socket. Present if a process listens, or an application has a protocol of its own. */
   readonly open?: () => Socket
 }
 
 /** The result of a connection attempt, and the server that it reached. */
 export type Connection = ConnectionState & {
-  /** Present between the containers of tasks, and at a host's ports. */
+  /** The connection's route. Present between the containers of tasks, and at a host's ports. */
   readonly route?: Route
 }
 
@@ -44,7 +49,7 @@ type ConnectionState =
   | { readonly state: "refused" }
   /** The address is not in use on the network. */
   | { readonly state: "unreachable" }
-  /** No answer, and no word that there will be none. */
+  /** No answer, and no error either. */
   | { readonly state: "silent" }
 
 /** Time until a client gives up, as on Linux: three ARP requests, or six SYN retries. */

@@ -22,7 +22,7 @@ function holdsFiles(entry: Entry | undefined): boolean {
   return [...entry.entries].some(([name, inner]) => !placeholderNames.includes(name) && holdsFiles(inner))
 }
 
-/** Grows with each file and each byte. */
+/** A measure of a tree that grows with each file and each byte. */
 function sizeOf(entry: Entry | undefined): number {
   if (entry?.type === "folder") return [...entry.entries.values()].reduce((sum, inner) => sum + sizeOf(inner), 1)
   return entry?.type === "file" ? 1 + entry.data.length : 1

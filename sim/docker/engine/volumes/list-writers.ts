@@ -10,7 +10,7 @@ import {
 import { isUp, type SimulatedContainer } from "../containers/container.ts"
 import type { SimulatedEngine } from "../simulated-engine.ts"
 
-/** Undefined if the container does not exist. */
+/** Lists a container and the others that may write to its data. Undefined if the container does not exist. */
 export function listWriters(engine: SimulatedEngine, containerId: string, now: Instant): WriterListing | undefined {
   const containers = engine.containers()
   const own = containers.find(({ Id }) => Id === containerId)

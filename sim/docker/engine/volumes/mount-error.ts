@@ -3,7 +3,10 @@ import { cleanPath } from "../../../../core/go/path.ts"
 import type { Disks } from "../../files/disks.ts"
 import type { SimulatedContainer } from "../containers/container.ts"
 
-/** Why the runtime cannot mount a path of the host: a folder in the place of a file, or the other way round. A path that is not there is made a folder. */
+/**
+ * Why the runtime cannot mount a path of the host: a folder in the place of a file, or the other way round. A missing
+ * path is created as a folder.
+ */
 export function bindMountError(container: SimulatedContainer, disks: Disks): string | undefined {
   const mounts = container.Request.spec.ContainerSpec?.Mounts ?? []
   for (const { Type, Source = "", Target = "" } of mounts) {

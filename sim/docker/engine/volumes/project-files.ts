@@ -47,7 +47,7 @@ export interface FileStores {
 /** A reply, an error, or nothing yet. */
 type Outcome = EngineReply | string | undefined
 
-/** Holds the files of a release while they are applied. No volume can have this name. */
+/** The volume that holds the files of a release while they are applied. No user's volume can have this name. */
 const releaseVolume = ".release"
 
 const mountsOf = ({ Request }: SimulatedContainer): ReadonlyArray<Mount> => Request.spec.ContainerSpec?.Mounts ?? []
@@ -98,7 +98,7 @@ export class ProjectFiles {
     return { op: "create", containerId: container.Id, ...this.observe(container) }
   }
 
-  /** Gives a container's writable paths the files of its release. Returns why that fails. */
+  /** Gives a container's writable paths the files of its release. Returns the error if that fails. */
   renew(containerId: string, moment: "create" | "start"): string | undefined {
     const { containers, disks, outbox } = this.#engine
     const container = containers.get(containerId)
@@ -135,7 +135,9 @@ export class ProjectFiles {
     }
   }
 
-  /** A container's volumes that no spec names. From now on, the first write to a path is reported. */
+  /**
+   * Returns a container's volumes that no spec names. From now on, the first write to each of their paths is reported.
+   */
   observe(container: SimulatedContainer): { readonly volumes?: ReadonlyArray<TaskVolume> } {
     const volumes = volumesOf(container).flatMap(([mount, name]) => reportedVolume(mount, name, this.files))
     for (const volume of volumes)

@@ -20,7 +20,10 @@ export function packVolume(engine: SimulatedEngine, request: ExportRequest, foun
   return error ? refuse(502, error) : Result.succeed(pack([[".", files], ...walk(files, ".")]))
 }
 
-/** Returns why it fails. `found`: what the engine has under the volume's name. */
+/**
+ * Installs an imported archive, and returns the error if that fails. `found` is what the engine has under the volume's
+ * name.
+ */
 export function installImport(
   engine: SimulatedEngine,
   { name, id, labels, isEmpty }: Extract<VolumeCommand, { readonly op: "import" }>,
@@ -43,7 +46,7 @@ export function installImport(
   return undefined
 }
 
-/** Returns why it fails. */
+/** Copies a container's data into a new volume, and returns the error if that fails. */
 export function copyAside(
   engine: SimulatedEngine,
   { name, volume, containerId, target }: Extract<VolumeCommand, { readonly op: "copy-aside" }>,
@@ -63,7 +66,7 @@ export function copyAside(
   return undefined
 }
 
-/** The folders of a mounted tree change in place. */
+/** A copy of an entry with folders of its own, because those of a mounted tree change in place. */
 const detached = (entry: Entry): Entry =>
   entry.type === "folder"
     ? { ...entry, entries: new Map(Array.from(entry.entries, ([name, inner]) => [name, detached(inner)])) }

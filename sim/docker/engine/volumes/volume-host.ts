@@ -35,12 +35,12 @@ import { listServers, listWriters } from "./list-writers.ts"
 import { type LocalVolume, plainVolume } from "./mounts.ts"
 import { copyAside, installImport } from "./volume-archives.ts"
 
-/** What one pass gives the target: the files as they were when it began. */
+/** What one pass sends to the target: the files as they were when it began. */
 export interface Parcel extends VolumeJob {
   readonly files: Folder
   readonly labels: LocalVolume["Labels"]
   readonly isLast: boolean
-  /** Only the copy of a project's path has one. */
+  /** The manifest, which only the copy of a project's path has. */
   readonly manifest?: Uint8Array
   readonly aside?: Uint8Array
 }
@@ -56,22 +56,22 @@ export interface IncomingCopy extends Parcel {
 }
 
 export interface SimulatedVolumesOptions {
-  /** Undefined while it does not answer. */
+  /** The engine, or undefined while it does not answer. */
   readonly engine: () => SimulatedEngine | undefined
   readonly now: () => Instant
-  /** Never calls back after a crash. */
+  /** Calls back after a delay, but never after a crash. */
   readonly after: (delay_ms: Millis, then: () => void) => void
   readonly deliver: (to: MovePeer, parcel: Parcel, done: (receipt: Receipt) => void) => void
   readonly incoming: Map<string, IncomingCopy>
   readonly isDiskFull?: () => boolean
-  /** A volume was installed or marked. */
+  /** Is called when a volume was installed or marked. */
   readonly onWritten?: () => void
 }
 
 type Emit = (event: VolumeEvent | MarksListed) => void
 type Command<Op> = Extract<VolumeCommand, { readonly op: Op }>
 
-/** What a pass takes besides its bytes, and the bytes that a link carries in a millisecond. */
+/** The time of a pass apart from its bytes, and the bytes that a link carries in a millisecond. */
 const pass_ms = 400
 const link_bytesPerMs = 25_000
 const command_ms = 5
@@ -84,7 +84,7 @@ export class SimulatedVolumes {
   /** The transfers that the agent has asked for. */
   #transfers: ReadonlyArray<VolumeJob> = []
   readonly #receivers = new Map<string, { readonly command: Command<"receive">; readonly emit: Emit }>()
-  /** By name: what the last pass sent. */
+  /** What the last pass has sent, by the volume's name. */
   readonly #sent = new Map<string, Parcel>()
   #watcher: Emit | undefined
 
@@ -118,7 +118,7 @@ export class SimulatedVolumes {
     if (watcher) this.#options.after(0, () => watcher({ type: "removed", name }))
   }
 
-  /** A parcel arrives from the node `from`. */
+  /** Receives a parcel from the node `from`. */
   take(from: string, parcel: Parcel): Receipt {
     const { incoming, isDiskFull, after } = this.#options
     const { name, id } = parcel
@@ -154,7 +154,7 @@ export class SimulatedVolumes {
     for (const name of incoming.keys()) if (!transfers.some((transfer) => transfer.name === name)) incoming.delete(name)
   }
 
-  /** Returns why the command fails. */
+  /** Runs a command, and returns the error if it fails. */
   #run(
     engine: SimulatedEngine,
     command: Exclude<VolumeCommand, { op: "retain" | "list" }>,
@@ -229,7 +229,7 @@ export class SimulatedVolumes {
     this.#options.onWritten?.()
   }
 
-  /** Returns why the copy cannot be marked as left. */
+  /** Marks the copy as left, and returns the error if that fails. */
   #leave({ name, mark }: Command<"pass">, digest: string): string | undefined {
     if (mark === undefined) return undefined
     const engine = this.#options.engine()

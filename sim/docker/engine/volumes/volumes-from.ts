@@ -1,7 +1,7 @@
 import type { ContainerRequest } from "../../../../nodes/engine/engine.ts"
 import type { SimulatedContainer } from "../containers/container.ts"
 
-/** A container with what others have mounted, as `--volumes-from NAME:ro` asks for. */
+/** A request with the mounts of other containers added, as `--volumes-from NAME:ro` does. */
 export function withVolumesFrom(
   request: ContainerRequest,
   sources: ReadonlyArray<string>,
