@@ -12,20 +12,20 @@ export type ClientSocket = Pick<Socket, "send" | "close">
 export interface LockStoreHost {
   now(): Instant
   after(delay_ms: Millis, act: () => void): void
-  /** A client has asked for something to which a real server might answer differently. */
+  /** Reports that a client has asked for something that a real server might answer differently. */
   notSimulated(what: string): void
 }
 
-/** Takes a connection, and returns what takes its data; "" is the end. */
+/** Accepts a connection, and returns the function that receives its data. "" is the end of the data. */
 export type LockServer = (socket: ClientSocket) => (data: string) => void
 
 /** The data of a Redis or Postgres that runs without a container, and accepts any login. */
 export interface LockStore {
   /** Starts a server on the data. Sessions and cached scripts of earlier ones are gone. */
   start(host: LockStoreHost): LockServer
-  /** The commands between two offsets of all that a client has sent on a connection, in words. */
+  /** Describes the commands between two offsets in everything that a client has sent on a connection. */
   describeRequest(stream: string, from: number, to: number): string
 }
 
-/** Each creates an empty store. */
+/** Functions that each create an empty store. */
 export type LockStores = Readonly<Record<LockStoreName, () => LockStore>>

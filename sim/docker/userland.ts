@@ -31,13 +31,16 @@ export interface Userland {
 
 let current: Userland | undefined
 
-/** Loaded when the first container runs a program. Containers that only serve or sleep never need it. */
+/**
+ * The userland, which is loaded when the first container runs a program. Containers that only serve or sleep never need
+ * it.
+ */
 export function userland(): Userland {
   current ??= loadUserland<Userland>()
   return current
 }
 
-/** For tests, which run from source and cannot `require` it. */
+/** Sets the userland, for tests, which run from source and cannot `require` it. */
 export function useUserland(given: Userland): void {
   current = given
 }
