@@ -26,7 +26,12 @@ describe("what a stack calls external", () => {
   it("is made once, and then the stack runs", () => {
     const cluster = new Cluster({ seed: "externals", managers: 1, workers: 0 })
     const ask = cluster.request.bind(cluster)
-    expect(createExternals(specs, ask).map(({ kind, name }) => `${kind} ${name}`)).toEqual(["network proxy", "secret mine", "secret real_pw", "config conf"])
+    expect(createExternals(specs, ask).map(({ kind, name }) => `${kind} ${name}`)).toEqual([
+      "network proxy",
+      "secret mine",
+      "secret real_pw",
+      "config conf",
+    ])
     deploySpecs(specs, ask)
     cluster.converge()
     expect(cluster.running("shop_web")).toHaveLength(1)
