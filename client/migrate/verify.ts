@@ -143,7 +143,7 @@ async function verifyMoved({ drydock, plan, journal }: SwarmContext, old: Invent
       `only the old swarm has autolock: run 'docker swarm update --autolock=true' at ${plan.hosts[0]?.daemon} and keep its key, or turn it off in the old swarm`,
     )
 
-  // Secrets that services use were copied with them, so somebody has removed those on purpose.
+  // Secrets that services use were copied with them, so a missing one was removed since.
   const used = old.services.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Secrets ?? [])
   const secret = lacking(old.secrets, objects.secrets).find(({ ID }) => !used.some(({ SecretID }) => SecretID === ID))
   if (secret)

@@ -17,13 +17,13 @@ export interface PlainProgram {
   readonly ends?: { readonly after_ms: Millis; readonly exitCode: number }
   /** For a server: when it starts to accept connections. */
   readonly serves?: { readonly after_ms: Millis }
-  /** Whether it ignores signals, as a first process does those that it has no handler for. */
+  /** Whether it ignores signals. A first process ignores those that it has no handler for. */
   readonly ignoresSignals: boolean
   /** What it writes at once. */
   readonly banner?: string
 }
 
-/** How long a release that exits at its start runs before it does. */
+/** How long a container runs if its program fails at the start. */
 const badStart_ms: Millis = 500
 
 /** The program of a container that only serves or sleeps. Undefined if its command has to be run. */
