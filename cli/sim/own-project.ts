@@ -14,7 +14,7 @@ import { supplyCluster } from "../../sim/assumptions/supply.ts"
 import type { Assumptions } from "../../sim/assumptions/words.ts"
 import type { Simulation } from "../../sim/cluster/simulation.ts"
 import type { Cli } from "../cli.ts"
-import { SimulatedDeploy } from "../library/simulated-deploy.ts"
+import { ProjectRefused, SimulatedDeploy } from "../library/simulated-deploy.ts"
 
 /** The compose files that the user has named, and their surroundings. */
 export interface FileSource {
@@ -42,7 +42,12 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
   let building: string | undefined
   let output = ""
   const run = new SimulatedDeploy({
-    ...{ directory, files: paths, name, env, boundary, now: cli.now },
+    directory,
+    files: paths,
+    name,
+    env,
+    boundary,
+    now: cli.now,
     args: ["--detach", "--quiet"],
     print: (text) => {
       output += Buffer.from(text).toString()
@@ -52,6 +57,11 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
     },
   })
   const { project, answers, specs, madeUp, assumed } = await run.readAssuming()
+
+  if (specs.services.length === 0)
+    throw new ProjectRefused(
+      `no service selected${project.profiles.length > 0 ? `. Set COMPOSE_PROFILES to some of: ${project.profiles.join(", ")}` : ""}`,
+    )
 
   async function deploy(cluster: Simulation): Promise<Assumptions> {
     const supplied = supplyCluster(specs, project.project, (request) => cluster.request(request))

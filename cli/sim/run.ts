@@ -9,7 +9,6 @@ import { linesOf } from "../../client/tasks/output.ts"
 import type { StackSpecs } from "../../compose/index.ts"
 import { seconds } from "../../core/instant.ts"
 import type { Orchestrator } from "../../core/model/differences.ts"
-import { isToRun, type Task } from "../../core/model/index.ts"
 import { buildAhead } from "../../core/platform/clone.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { drydockVersion } from "../../core/version.ts"
@@ -22,7 +21,6 @@ import { prepareNodes, worldOf } from "../../sim/assumptions/nodes.ts"
 import { assumptionLines } from "../../sim/assumptions/words.ts"
 import { convertFor, explainingConstraints } from "../../sim/cluster/deploy-file.ts"
 import { RequestError, TimeoutError } from "../../sim/cluster/errors.ts"
-import { describePlaceholders, isTestPage, placeholdersOf } from "../../sim/cluster/placeholders.ts"
 import { type ClusterRequest, deploySpecs, readStack, StackError } from "../../sim/cluster/stack.ts"
 import { describeMovedPort } from "../../sim/interactive/moved-ports.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
@@ -34,6 +32,7 @@ import type { Cli } from "../cli.ts"
 import { withSafeData } from "./demo.ts"
 import type { NodeSetup } from "./node-setup.ts"
 import type { OwnFile } from "./own-file.ts"
+import { completePlaceholderJobs, notePlaceholders } from "./placeholders.ts"
 import { recordingFile } from "./recording-file.ts"
 import { show } from "./show.ts"
 
@@ -153,6 +152,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     // These stay in the terminal after the screen has closed.
     cli.err(linesOf(notes))
     yield* Effect.forkScoped(notePlaceholders(session, note))
+    yield* Effect.forkScoped(completePlaceholderJobs(session, own.specs.namespace, note))
   }
   const withNotes = (status: ClusterStatus): ClusterStatus =>
     status.simulation && notes.length > 0
@@ -233,18 +233,6 @@ const refusalOf =
     const isRefusal = error instanceof StackError || error instanceof RequestError || error instanceof TimeoutError
     throw isRefusal ? new CliError(`cannot deploy ${stack}: ${error.message}`) : error
   }
-
-/** Tasks that have not started after this much simulated time are not waited for. */
-const starting_ms_max = seconds(30)
-
-/** Names the placeholders in the cluster, once its tasks have started. */
-const notePlaceholders = Effect.fnUntraced(function* (session: LiveSession, note: (text: string) => void) {
-  const end = session.now + starting_ms_max
-  const isStarting = ({ DesiredState, Status }: Task): boolean => isToRun(DesiredState) && Status.State !== "running"
-  while (session.now < end && [...(session.world.bestStore()?.all("tasks") ?? [])].some(isStarting))
-    yield* Effect.sleep(250)
-  describePlaceholders(placeholdersOf(session.world, () => true).filter((one) => !isTestPage(one))).forEach(note)
-})
 
 function readStackFile({ file, name }: { readonly file: string; readonly name: string }, cli: Cli) {
   try {

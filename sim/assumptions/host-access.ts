@@ -13,7 +13,8 @@ export function assumeHostAccess({ dropped = [] }: StackSpecs): {
   const namesOf = (kind: Need["kind"]): ReadonlyArray<string> => [
     ...new Set(needs.flatMap((need) => (need.kind === kind && "name" in need ? need.name : []))),
   ]
-  const besides = (own: ReadonlyArray<string>, more: ReadonlyArray<string>) => (more.length > 0 ? [...own, ...more] : [])
+  const besides = (own: ReadonlyArray<string>, more: ReadonlyArray<string>) =>
+    more.length > 0 ? [...own, ...more] : []
   const gpus = Math.min(gpus_max, Math.max(0, ...needs.map((need) => (need.kind === "GPUs" ? need.count : 0))))
   const labels = labelsFor({
     allowed: namesOf("allowance"),

@@ -1,8 +1,14 @@
 import * as Effect from "effect/Effect"
+import type { Answer } from "../../core/errors.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
+import type { Host } from "../cluster/host.ts"
 import type { Simulation } from "../cluster/simulation.ts"
+import { isUp } from "../docker/engine/containers/container.ts"
+import type { EngineRequest } from "../docker/engine/engine-request.ts"
 import { ClusterRequests, type RequestSession } from "./cluster-requests.ts"
 
+/** A step of a build that takes longer is killed. */
+const buildStep_ms_max = seconds(600)
 const answer_ms_max = seconds(600)
 /** Time for the nodes to send their next lines. */
 const logs_ms = 100
@@ -35,6 +41,24 @@ export class BlockingRequests extends ClusterRequests {
       newReader: () => ++readers,
       recordMoment: () => true,
     }
+  }
+
+  /** A builder waits for the end of a `RUN` without any request, so time has to pass for that here. */
+  override engineRequest(host: Host, request: EngineRequest): Effect.Effect<Answer<unknown>> {
+    const answer = super.engineRequest(host, request)
+    if (request.op !== "start") return answer
+    const { containerId } = request
+    const isBuilding = (): boolean => {
+      const container = host.engine.container(containerId)
+      return container?.Settings?.IsBuildStep === true && isUp(container.State)
+    }
+    return Effect.tap(answer, () =>
+      Effect.suspend(() => {
+        const end = this.#cluster.now + buildStep_ms_max
+        while (isBuilding() && this.#cluster.now < end) this.wait(logs_ms)
+        return isBuilding() ? super.engineRequest(host, { op: "kill", containerId, signal: "KILL" }) : Effect.void
+      }),
+    )
   }
 
   wait(span: Millis): void {
