@@ -23,7 +23,7 @@ export const programsIn = (command: string): ReadonlyArray<string> =>
 const servers =
   /(^|[\s/])(postgres|mysqld|mariadbd|mongod|redis-server|valkey-server|rabbitmq-server|prometheus|influxd|nginx|traefik|apache2-foreground|start(-dev)?|run(\.sh)?|(docker-)?entrypoint\.sh)(\s|$)/
 const clients =
-  /^(pg_\w+|psql|(create|drop)(db|user)|mysql(dump|admin|import)?|mariadb(-dump|-admin)?|mongo(sh|dump|restore|import|export)?|(redis|valkey)-cli|rabbitmq(admin|ctl)|kafka-(topics|configs|acls)(\.sh)?|cqlsh|etcdctl|influx|sqlcmd|mc|curl)$/
+  /^(pg_\w+|psql|(create|drop)(db|user)|mysql(dump|admin|import)?|mariadb(-dump|-admin)?|mongo(sh|dump|restore|import|export)?|(redis|valkey)-cli|rabbitmq(admin|ctl)|kafka-(topics|configs|acls)(\.sh)?|cqlsh|clickhouse-client|cypher-shell|etcdctl|influx|sqlcmd|mc|curl)$/
 
 /** Whether it runs a client that comes with a server's image. Its arguments may name the server: `pg_dump -U postgres`. */
 export function runsClient(spec: ContainerSpec): boolean {

@@ -9,7 +9,7 @@ import { isOnManagers } from "../../sim/assumptions/constraints.ts"
 import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
 import type { KnownImage } from "../../sim/docker/images/facts.ts"
 import { type Calls, guessCalls, networksOf } from "./calls.ts"
-import { commandOf, knownOf, runsClient, runsServer } from "./known-images.ts"
+import { commandOf, knownOf, mayRunClient, runsClient, runsServer } from "./known-images.ts"
 import { type Listener, listenerOf } from "./listener.ts"
 import {
   isApplication,
@@ -21,6 +21,7 @@ import {
   isOneShotCommand,
   isSingleton,
   isStore,
+  loopsForever,
   mayPause,
   preparesLast,
   runsOnce,
@@ -144,7 +145,12 @@ export function profilesOf(
     const isExposed = ports.length > 0 || labels.some((key) => routeLabel.test(key))
     const restarts = RestartPolicy?.Condition ?? (project ? "none" : "any")
     const isNeverRestarted = RestartPolicy?.Condition === "none" || project?.services.get(name)?.restart === "no"
-    const isClientJob = runsClient(container) && !staysUp(container) && !addressed.has(name) && ports.length === 0
+    // With `on-failure`, a client may wait or retry for long, and may be a script. A server has a mount for its data.
+    const isClientToEnd = restarts === "on-failure" && !loopsForever(container) && !mounts.some(({ isData }) => isData)
+    const isClientJob =
+      !addressed.has(name) &&
+      ports.length === 0 &&
+      (isClientToEnd ? runsClient(container) || mayRunClient(container) : runsClient(container) && !staysUp(container))
     // Jobs inherit ports and health checks from the application that they prepare.
     const prepares =
       isClientJob ||
@@ -207,7 +213,8 @@ export function profilesOf(
       localVolumes: localVolumesOf(container, specs.namespace),
       state: hasState && !isStateless ? "stateful" : isStateless || known.state === "none" ? "stateless" : "unknown",
       isSaidStateless: isStateless,
-      unmountedData: isStateless || isOneShot(name, container) ? undefined : unmountedFolder(container, folders),
+      unmountedData:
+        isStateless || isClientJob || isOneShot(name, container) ? undefined : unmountedFolder(container, folders),
       hasHealthcheck,
       mayHaveHealthcheck: !hasHealthcheck && known.hasCheck !== false && !told.some(({ healthcheck }) => healthcheck),
       hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),

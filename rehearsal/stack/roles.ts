@@ -59,6 +59,13 @@ export const preparesLast = (container: ContainerSpec): boolean =>
 export const staysUp = (container: ContainerSpec): boolean =>
   /\b(sleep (inf\w*|\d{3,}|\d+[mhd]|\$)|tail|while (true|:|sleep|\[ 1)|cron\w*)/.test(commandOf(container))
 
+/** Whether its command certainly never ends. A long sleep ends, and so does a loop that can be left. */
+export function loopsForever(container: ContainerSpec): boolean {
+  const command = commandOf(container)
+  const hasEndlessLoop = /\bwhile (true|:|sleep|\[ 1)/.test(command) && !/\b(break|exit)\b/.test(command)
+  return hasEndlessLoop || /\b(sleep inf\w*|tail -[fF])|(^|[\s/])crond?(\s|$)/.test(command)
+}
+
 /** Whether its names suggest a background worker. */
 export const isDaemon = (name: string, container: ContainerSpec): boolean =>
   daemon.test(namesOf(name, container)) ||

@@ -51,6 +51,7 @@ export function satisfyConstraints(
     // A node has all that a service asks for; what another service asks for is likely elsewhere.
     const candidates = result
       .filter((node) => !isManagers || node.role === role)
+      .filter(({ availability = "active" }) => !fixed.hosts || availability === "active")
       .filter((node) =>
         lackOf(node).every(
           ({ key, value }) => isFree(node, key, fixed) && !(key === "node.hostname" && names.has(value)),

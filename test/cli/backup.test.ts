@@ -8,7 +8,7 @@ import { httpEngine } from "../../client/connection/http.ts"
 import { LiveWorld } from "../nodes/daemon/live-world.ts"
 import { eventually } from "../support/eventually.ts"
 
-const world = new LiveWorld(11)
+const world = new LiveWorld(12)
 const folder = mkdtempSync(join(tmpdir(), "drydock-backup-"))
 const inFolder = (name: string) => join(folder, name)
 
@@ -126,6 +126,7 @@ describe("drydock swarm restore", () => {
     ["0.9.0", 8],
     ["0.10.0", 9],
     ["0.11.0", 10],
+    ["0.12.0", 11],
   ])(
     "restores the services, the history and the volumes' homes of a five-node cluster of %s",
     async (release, host) => {

@@ -52,7 +52,11 @@ const outcomes: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
   ],
 }
 
-describe.skipIf(missingDocker() !== undefined)("the tutorial", () => {
+describe.skipIf(missingDocker() !== undefined)("the tutorial", () => followTutorial(""))
+describe("the tutorial without the docker CLI", () => followTutorial('docker() { drydock "$@"; }'))
+
+/** `preparation`: what the reader types first. */
+function followTutorial(preparation: string): void {
   const folder = mkdtempSync(join(tmpdir(), "drydock-tutorial-"))
   let sim: ChildProcess
   let shell: ChildProcess
@@ -78,6 +82,7 @@ describe.skipIf(missingDocker() !== undefined)("the tutorial", () => {
     ports = [...listed.matchAll(/tcp:\/\/127\.0\.0\.1:(\d+)/g)].map((found) => found[1] ?? "")
     const env = { ...process.env, PATH: `${folder}:${process.env.PATH}`, DOCKER_CONFIG: folder, DOCKER_HOST: host }
     shell = spawn("bash", ["-e", "-o", "pipefail"], { cwd: root, env, stdio: ["pipe", "pipe", "pipe"] })
+    shell.stdin?.write(`${preparation}\n`)
     for (const stream of [shell.stdout, shell.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => {
         seen += text
@@ -131,4 +136,4 @@ describe.skipIf(missingDocker() !== undefined)("the tutorial", () => {
     await expect.poll(() => type("drydock watch --once"), { timeout: hang_ms }).toMatch(/drydock .*\ball tasks run/)
     expect(await type(chapters.at(-1)?.blocks.at(-1) ?? "")).toMatch(/drydock .*\ball tasks run/)
   })
-})
+}

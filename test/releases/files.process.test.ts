@@ -1,16 +1,17 @@
 import { spawnSync } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { beforeAll, describe, expect, it } from "vitest"
 import { drydock } from "../cli/helper.ts"
 import { TwoSwarms } from "../cli/migrate/two-swarms.ts"
 import { main, mustBeBuilt } from "../support/processes.ts"
+import { keptFile } from "./kept-file.ts"
 
 const keptFolder = (release: string): string => fileURLToPath(new URL(release, import.meta.url))
 
 /** The releases that have `drydock deploy`. */
-const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"]
+const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"]
 
 interface Findings {
   readonly findings: ReadonlyArray<{
@@ -46,10 +47,12 @@ it.each([
   ["0.10.0", "compose.yaml", "baseline-project.json"],
   ["0.11.0", "voting-app.yml", "baseline.json"],
   ["0.11.0", "compose.yaml", "baseline-project.json"],
+  ["0.12.0", "voting-app.yml", "baseline.json"],
+  ["0.12.0", "compose.yaml", "baseline-project.json"],
 ])("the problems that %s found in %s do not count as new", (release, file, name) => {
-  const folder = keptFolder(release)
-  const baseline: Findings = JSON.parse(readFileSync(join(folder, name), "utf8"))
-  const report: Findings = JSON.parse(rehearse(folder, ["--json", "--baseline", name, file]).stdout)
+  const folder = dirname(keptFile(release, file))
+  const baseline: Findings = JSON.parse(readFileSync(keptFile(release, name), "utf8"))
+  const report: Findings = JSON.parse(rehearse(folder, ["--json", "--baseline", keptFile(release, name), file]).stdout)
   const problems = ({ findings }: Findings) => findings.filter(({ level }) => level === "problem")
   const foundAgain = problems(report).filter((now) =>
     problems(baseline).some(({ id, service }) => id === now.id && service === now.service),
@@ -59,11 +62,11 @@ it.each([
 })
 
 it.each(withProjects)("a project that passed its rehearsal as a deploy in %s passes with that baseline", (release) => {
-  const { status, stdout, stderr } = rehearse(keptFolder(release), [
+  const { status, stdout, stderr } = rehearse(dirname(keptFile(release, "compose.yaml")), [
     "--as",
     "deploy",
     "--baseline",
-    "baseline-deploy.json",
+    keptFile(release, "baseline-deploy.json"),
     "compose.yaml",
   ])
   expect(status, stdout + stderr).toBe(0)

@@ -1,5 +1,6 @@
 import { join, resolve } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
+import { isLastResort } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { Checkout } from "../cli/deploy/project.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
@@ -66,4 +67,28 @@ describe("from 0.11.0,", () => {
     expectFacts(cluster.world.bestStore() ?? expect.unreachable())
     expect(cluster.running("disks_emptied")).toEqual([])
   })
+})
+
+describe("from 0.12.0,", () => {
+  const tasksOf = (store: Reader, name: string) =>
+    [...store.find("services", "name", name)].flatMap(({ ID }) => store.find("tasks", "service", ID))
+
+  it("a manager leaves a lost database its traffic, and starts no second server on network storage", async () => {
+    const store = await storeOf("0.12.0", "lost")
+    expect(tasksOf(store, "quay_db").filter(isLastResort)).toHaveLength(1)
+    expect(tasksOf(store, "quay_web").filter(isLastResort)).toEqual([])
+    expectNoSecondServers(store)
+  })
+
+  it("a backup keeps those databases waiting for their lost node too", async () => {
+    const { cluster } = await restored("0.12.0/lost.backup")
+    expect([...cluster.running("nas_db"), ...cluster.running("nas_outer")]).toEqual([])
+  })
+
+  function expectNoSecondServers(store: Reader): void {
+    for (const name of ["nas_db", "nas_outer"]) {
+      const nodes = tasksOf(store, name).flatMap(({ NodeID }) => store.get("nodes", NodeID ?? "") ?? [])
+      expect(new Set(nodes.map(({ Description }) => Description?.Hostname))).toEqual(new Set(["away"]))
+    }
+  }
 })

@@ -16,6 +16,7 @@ import {
 import type { Cluster } from "../../sim/index.ts"
 import { freeMembers } from "../raft/storage/sqlite/machine/worlds.ts"
 import { hang_ms } from "../support/eventually.ts"
+import { keptFile } from "./kept-file.ts"
 import { unpack } from "./stored-cluster.ts"
 
 interface KeptRun {
@@ -23,7 +24,7 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"]
 const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
 
 it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {
@@ -45,10 +46,14 @@ it.each([
   ["0.11.0", "releases"],
   ["0.11.0", "routines"],
   ["0.11.0", "links"],
+  ["0.12.0", "releases"],
+  ["0.12.0", "kill-daemon"],
+  ["0.12.0", "swarm"],
 ])("a kept schedule of %s with %s runs all its steps and passes", (release, name) => {
   const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${release}/chaos-${name}.json`, "utf8"))
   const setup = (cluster: Cluster): void => {
-    cluster.deploy({ path: `test/releases/${release}/chaos-releases.yml` }, "shop")
+    expect(cluster.world.policy.orchestrator).toBe(name === "swarm" ? "swarm" : "drydock")
+    cluster.deploy({ path: keptFile(release, "chaos-releases.yml") }, "shop")
     cluster.converge()
   }
   const { failure, steps } = runSchedule(schedule, [invariants()], { setup, strict: true })

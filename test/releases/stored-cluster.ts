@@ -16,11 +16,12 @@ import { Manager } from "../../nodes/manager/manager.ts"
 import { ManagerStorage } from "../../nodes/manager/storage/manager-storage.ts"
 import type { Identity } from "../../nodes/node/identity.ts"
 import { sealingWith } from "../../nodes/transport/autolock/sealing.ts"
+import { keptFile } from "./kept-file.ts"
 
 /** Unpacks the data folders that nodes of a release have left. */
 export async function unpack(release: string, folder: string, name = "cluster"): Promise<void> {
   const archive = extract()
-  archive.end(brotliDecompressSync(readFileSync(`test/releases/${release}/${name}.tar.br`)))
+  archive.end(brotliDecompressSync(readFileSync(keptFile(release, `${name}.tar.br`))))
   for await (const entry of archive) {
     const chunks: Array<Uint8Array> = []
     for await (const chunk of entry) chunks.push(chunk)

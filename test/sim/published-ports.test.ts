@@ -1,5 +1,5 @@
 import { once } from "node:events"
-import { createServer } from "node:net"
+import { createServer, type Server } from "node:net"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Scope from "effect/Scope"
@@ -132,6 +132,38 @@ test("a port that another program holds is reported once, and opens when it is f
     expect((await create("next")).text).toContain('"Warnings":[]')
   } finally {
     other.close()
+    await close()
+  }
+})
+
+test("a port that needs root is opened under another number, which why names without a problem", async () => {
+  const { cluster, hosts, paced, scope, close } = await serveSimulation("needs root")
+  try {
+    let local = 0
+    // As for a user without root, on a machine where another program has port 8080.
+    const listen = (server: Server, port: number): void => {
+      if (port === 0) server.listen(0, "127.0.0.1")
+      else
+        queueMicrotask(() => server.emit("error", { message: "refused", code: port < 1024 ? "EACCES" : "EADDRINUSE" }))
+    }
+    const onMoved = (_: number, opened: number): void => {
+      local = opened
+    }
+    const serving = servePublishedPorts(paced, (_, reason) => expect.unreachable(reason), { listen, onMoved })
+    await Effect.runPromise(serving.pipe(Scope.provide(scope)))
+    const api = hosts.get("manager1")?.replace("tcp:", "http:") ?? ""
+    const EndpointSpec = { Ports: [{ PublishedPort: 80, TargetPort: 80 }] }
+    const body = { Name: "web", TaskTemplate: { ContainerSpec: { Image: "nginx:alpine" } }, EndpointSpec }
+    await http(api, "POST", "/services/create", { body })
+    await until(() => local > 0 && cluster.running("web").length === 1)
+
+    await expect
+      .poll(async () => (await fetch(`http://127.0.0.1:${local}`)).text(), { timeout: 100_000 })
+      .toContain("Service: web")
+    const why = JSON.parse((await http(api, "GET", "/drydock/why/web")).text)
+    expect(why.Problems).toEqual([])
+    expect(why.Statements).toContainEqual(expect.objectContaining({ MovedPort: { Published: 80, Local: local } }))
+  } finally {
     await close()
   }
 })

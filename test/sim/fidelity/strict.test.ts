@@ -115,10 +115,13 @@ it("the deploy and why name a placeholder once, however many replicas it has", a
   const deployed = await shop.deploy(
     "services: { api: { image: acme/api:1, deploy: { replicas: 3 } }, cache: { image: redis } }",
   )
-  for (const { text } of [deployed, await shop.run("why", "shop"), await shop.run("why", "shop_api")])
-    expect(text.match(/The simulation assumes.*/g)).toEqual([
-      "The simulation assumes that shop_api works: the program of acme/api:1 is not simulated",
+  for (const { text } of [deployed, await shop.run("why", "shop")])
+    expect(text.match(/.*not simulated.*/g)).toEqual([
+      "Placeholders run for programs that are not simulated: shop_api (acme/api:1).",
     ])
+  expect((await shop.run("why", "shop_api")).text.match(/The simulation assumes.*/g)).toEqual([
+    "The simulation assumes that shop_api works: the program of acme/api:1 is not simulated",
+  ])
 })
 
 it("why without a name, and a service's own commands, say that a placeholder has converged", async () => {
@@ -132,8 +135,8 @@ it("why without a name, and a service's own commands, say that a placeholder has
   const { code, text } = await shop.run("why")
   expect(code, text).toBe(0)
   expect(text.trim().split("\n").sort()).toEqual([
+    "Note: Placeholders run for programs that are not simulated: shop_api (ruby:latest).",
     `Note: ${note("job")}`,
-    `Note: ${note("shop_api")}`,
     "no problems found",
   ])
 })

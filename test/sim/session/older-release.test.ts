@@ -68,6 +68,7 @@ describe("a recording of another release", () => {
     ["0.9.0", "recording.jsonl", "82e4304dc4fd"],
     ["0.10.0", "recording.jsonl", "2d9e322ac493"],
     ["0.11.0", "recording.jsonl", "5d6c42db2010"],
+    ["0.12.0", "recording.jsonl", "67735e1fa2ad"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -78,7 +79,7 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"])(
+  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"])(
     "of %s with requests to a published port ends with its rollback",
     async (release) => {
       const { services } = (await replayFile(`test/releases/${release}/recording-ports.jsonl`)).end.status
@@ -94,6 +95,11 @@ describe("a recording of another release", () => {
       Spec: { TaskTemplate: { ContainerSpec: { Image: "nginx:1.27" } } },
       UpdateStatus: { State: "completed" },
     })
+  })
+
+  it.each(["swarm", "kill-daemon"])("of 0.12.0 in which a daemon is away (%s) ends with its update", async (name) => {
+    const { services } = (await replayFile(`test/releases/0.12.0/recording-${name}.jsonl`)).end.status
+    expect(services).toMatchObject([{ Spec: { TaskTemplate: { ContainerSpec: { Image: "nginx:1.27" } } } }])
   })
 
   it("of 0.4.0 ends with the services, the rollback and the drained node that its screen showed", async () => {

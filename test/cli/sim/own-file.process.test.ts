@@ -1,0 +1,163 @@
+import { execFileSync, spawn } from "node:child_process"
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { beforeAll, expect, it, onTestFinished } from "vitest"
+import { hang_ms, until } from "../../support/eventually.ts"
+import { main, mustBeBuilt, runDrydock } from "../../support/processes.ts"
+
+beforeAll(mustBeBuilt)
+
+/** Writes files into a new folder, and returns its subfolder "shop". */
+function checkout(files: Readonly<Record<string, string | object>>): string {
+  const root = mkdtempSync(join(tmpdir(), "own-file-"))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  for (const [name, content] of Object.entries(files)) {
+    const path = join(root, "shop", name)
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content, undefined, 2))
+  }
+  return join(root, "shop")
+}
+
+async function simulate(cwd: string, args: ReadonlyArray<string>, variables = {}) {
+  const own = { PATH: process.env.PATH, ...variables }
+  const child = spawn(process.execPath, [main, "sim", "--port", "0", "--speed", "20", ...args], { cwd, env: own })
+  onTestFinished(() => void child.kill())
+  let output = ""
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (output += data))
+  let exitCode: number | null | undefined
+  child.on("close", (code) => (exitCode = code))
+  await until(() => output.includes("It behaves like") || exitCode !== undefined)
+
+  const env = { ...process.env, DOCKER_HOST: /DOCKER_HOST=(\S+)/.exec(output)?.[1] ?? "tcp://127.0.0.1:1" }
+  async function drydock(...words: ReadonlyArray<string>): Promise<string> {
+    const { stdout, stderr } = await runDrydock(words, { env })
+    return (stdout + stderr).trim()
+  }
+  const eventually = (...words: ReadonlyArray<string>) => expect.poll(() => drydock(...words), { timeout: hang_ms })
+  const runs = (replicas: string) => eventually("service", "ls", "--format", "{{.Name}} {{.Replicas}}").toBe(replicas)
+  return { output: () => output, exitCode, drydock, eventually, runs }
+}
+
+const constrained = (...constraints: ReadonlyArray<string>) => ({ placement: { constraints } })
+
+it("a stack gets the nodes, plugins, registry and objects that it expects, and each is named", async () => {
+  const services = {
+    app: { image: "127.0.0.1:5000/app", logging: { driver: "loki" }, secrets: ["key"] },
+    big: { image: "nginx", deploy: { resources: { reservations: { memory: "12G" } } } },
+    db: { image: "postgres:17", environment: ["POSTGRES_PASSWORD"], deploy: constrained("node.hostname == db1") },
+  }
+  const folder = checkout({ "docker-stack.yml": { services, secrets: { key: { external: true } } } })
+  const sim = await simulate(folder, ["docker-stack.yml"])
+  await sim.runs("shop_app 1/1\nshop_big 1/1\nshop_db 1/1")
+  for (const text of [
+    "runs as the stack shop, because",
+    "16 GiB",
+    "plugin loki",
+    "called db1",
+    "secret key",
+    "$POSTGRES_PASSWORD",
+  ])
+    expect(sim.output()).toContain(text)
+  await until(() => sim.output().includes("not simulated: shop_app (127.0.0.1:5000/app:latest)"))
+})
+
+it("the user's variables, nodes and name take precedence, and a service that cannot run shows its cause", async () => {
+  const services = {
+    db: { image: "postgres:17" },
+    web: { image: "nginx:$TAG", deploy: constrained("node.labels.tier == front") },
+  }
+  const args = "stack.yml --name mine --managers 1 --workers 2 --node worker1,label=tier=front".split(" ")
+  const sim = await simulate(checkout({ "stack.yml": { services } }), args, { TAG: "1.27" })
+  await sim.eventually("service", "ps", "mine_web", "--format", "{{.Image}} {{.Node}}").toBe("nginx:1.27 worker1")
+  await sim.eventually("why").toMatch(/mine_db keeps failing.*password is not specified/s)
+  expect(sim.output()).not.toContain("Assumed")
+})
+
+it("a file that cannot load gets its message and the exit code 1", async () => {
+  const sim = await simulate(checkout({ "stack.yml": { services: { web: { image: "nginx", port: 80 } } } }), [
+    "stack.yml",
+  ])
+  expect([sim.exitCode, sim.output()]).toEqual([1, expect.stringMatching(/^stack.yml:5:\d+: .*port/)])
+})
+
+it("with --demo, as in npm start, the file replaces the demo, and its path starts where the user stands", async () => {
+  const folder = checkout({ "blog.yml": { services: { web: { image: "nginx" } } } })
+  await (await simulate(tmpdir(), ["--demo", "blog.yml"], { INIT_CWD: folder })).runs("blog_web 1/1")
+})
+
+it("a project is built where that is possible, and its placeholder jobs complete", async () => {
+  const services = {
+    broken: { build: "./broken", restart: "always" },
+    migrate: { image: "acme/migrate" },
+    vpn: { image: "acme/vpn", privileged: true, devices: ["/dev/ttyUSB0"] },
+    web: { build: "./web", depends_on: { migrate: { condition: "service_completed_successfully" } } },
+  }
+  const files = { "broken/Dockerfile": "FROM alpine\nRUN false", "web/Dockerfile": "FROM nginx\nRUN echo built >/mark" }
+  const sim = await simulate(checkout({ "compose.yaml": { services }, ...files }), ["."])
+  await sim.eventually("stack", "wait", "--timeout", "1s", "shop").toContain("stack shop: converged")
+  expect(await sim.drydock("exec", "shop_web", "cat", "/mark")).toBe("built")
+  for (const text of [
+    "runs as the compose project shop",
+    "broken can be built (here: ",
+    "the job shop_migrate completes",
+  ])
+    expect(sim.output()).toContain(text)
+})
+
+it.each(["stack", "project"])("a %s gets no file from outside its folder, and those are named", async (kind) => {
+  const web = {
+    image: "nginx",
+    env_file: ["../private/vars"],
+    environment: ["FROM_DOT_ENV=$A"],
+    secrets: ["key"],
+    ...(kind === "project" && { volumes: ["./link:/mnt/link", "../private:/mnt/up:ro", "folder:/mnt/device"] }),
+  }
+  const builds = kind === "project" && { app: { build: "../private" } }
+  const folder = checkout({
+    "compose.yaml": {
+      services: { web, ...builds },
+      secrets: { key: { file: "./link/vars" } },
+      volumes: { folder: { driver_opts: { type: "none", o: "bind", device: "../private" } } },
+    },
+    "../private/vars": "A=hunter2",
+    "../private/Dockerfile": "FROM nginx\nCOPY vars /mnt/",
+  })
+  symlinkSync("../private", join(folder, "link"))
+  symlinkSync("../private/vars", join(folder, ".env"))
+  const recording = join(folder, "../session.jsonl")
+  const sim = await simulate(folder, [
+    "compose.yaml",
+    "--record",
+    recording,
+    ...(kind === "stack" ? ["--as", "swarm"] : []),
+  ])
+  await sim.runs(kind === "stack" ? "shop_web 1/1" : "shop_app 1/1\nshop_web 1/1")
+
+  const search = "env; cat /run/secrets/key /mnt/*/vars /mnt/vars; echo searched"
+  const found = await sim.drydock("exec", "shop_web", "sh", "-c", search)
+  expect(found).toContain("searched")
+  expect(found).not.toContain("hunter2")
+  expect(sim.output()).toMatch(/\.\/link\/vars.* were not read, because they are not part of .*shop\n/)
+  if (kind === "project") expect(sim.output()).toContain("app can be built (here: it needs files that were not read)")
+})
+
+it("a repository's files above the file's folder are read, and git runs none of the repository's programs", async () => {
+  const web = { image: "nginx", restart: "always", volumes: ["../site:/usr/share/nginx/html"] }
+  const folder = checkout({
+    "deploy/compose.yaml": { services: { web } },
+    "site/index.html": "own page",
+    ".gitattributes": "* filter=run",
+  })
+  const mark = join(folder, "../ran")
+  const git = (...args: ReadonlyArray<string>) => execFileSync("git", args, { cwd: folder })
+  git("init", "-q")
+  git("add", ".")
+  git("config", "core.fsmonitor", `touch '${mark}'; false`)
+  git("config", "filter.run.clean", `touch '${mark}'; cat`)
+
+  const sim = await simulate(folder, ["deploy/compose.yaml"])
+  await sim.eventually("exec", "deploy_web", "cat", "/usr/share/nginx/html/index.html").toBe("own page")
+  expect(existsSync(mark)).toBe(false)
+})
