@@ -37,14 +37,14 @@ export class VirtualRequests extends ClusterRequests {
     let readers = 0
     this.#zone = zone
     this.session = {
-      // As a replay will read it.
+      // Goes through JSON, so that the input is exactly what a replay will read.
       apply: (input, callbacks) => apply(JSON.parse(JSON.stringify(input)), callbacks),
       newReader: () => ++readers,
       recordMoment: () => true,
     }
   }
 
-  /** Not a microtask: none runs between two events of the world. */
+  /** Runs `act` in a later event. A microtask would not do, because none runs between two events of the world. */
   defer(act: () => void): void {
     later(this.#zone, 0, act)
   }
@@ -74,7 +74,7 @@ function virtualContext(zone: Zone): Context.Context<never> {
   )
 }
 
-/** As a real manager serves it, because a tool cannot steer this simulation. */
+/** The cluster's status as a real manager serves it: without `simulation`, because a tool cannot control it. */
 export const statusAt = (world: World, journal: Journal, host: Host): Effect.Effect<ClusterStatus, ApiError> =>
   Effect.suspend(() => {
     if (host.manager === undefined) return Effect.fail(apiError(503, "This node is not a swarm manager."))

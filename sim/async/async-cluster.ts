@@ -42,13 +42,13 @@ export interface UntilOptions extends WaitOptions {
   readonly what?: string
 }
 
-/** The longest that a synchronous method may delay a tool. */
+/** The longest time for which a synchronous method may delay a tool. */
 const delay_max: Millis = 1_000
 
-/** The last requests that an error lists. */
+/** How many of the latest requests an error lists. */
 const requests_max = 8
 
-/** The characters of a request's path that an error shows. */
+/** How many characters of a request's path an error shows. */
 const path_max = 100
 
 /**
@@ -59,14 +59,14 @@ export class AsyncCluster extends Cluster {
   readonly #timeline: Timeline
   readonly #network: ToolNetwork
   readonly #invariants: Array<{ readonly name: string; readonly holds: () => boolean }> = []
-  /** The method that is letting time pass. */
+  /** The name of the method that is letting time pass now, if any. */
   #waiting: string | undefined
   #command: Command | undefined
   #isClosed = false
 
   constructor(options: AsyncClusterOptions) {
     const { allow = [], ...rest } = checkedOptions(options)
-    // Cold at first: the methods that form it need this class's fields.
+    // Start cold, because the methods that form the cluster need this class's fields.
     super({ ...rest, cold: true })
     this.#timeline = new Timeline(this.world, [...allow], (what) => this.explain(what))
     this.#network = new ToolNetwork(this.world, this.journal, this.#timeline, (input, callbacks) =>
@@ -183,8 +183,8 @@ export class AsyncCluster extends Cluster {
   }
 
   /**
-   * Runs a real program, such as the docker CLI, with DOCKER_HOST set to a port on loopback that leads to a simulated
-   * host. Returns when it has exited. A process has its own clock, so the cluster needs `allow: ["process"]`.
+   * Runs a real program, such as the docker CLI, with DOCKER_HOST set to a port on loopback that forwards to a
+   * simulated host. Returns when it has exited. A process has its own clock, so the cluster needs `allow: ["process"]`.
    */
   command(file: string, args: ReadonlyArray<string> = [], options: CommandOptions = {}): Promise<CommandResult> {
     return this.#wait("command", async () => {
@@ -302,7 +302,7 @@ export class AsyncCluster extends Cluster {
     })
   }
 
-  /** Only one method at a time lets time pass. */
+  /** Runs a method that lets time pass. Only one may run at a time. */
   async #wait<A>(method: string, act: () => Promise<A>): Promise<A> {
     this.#checkMayWait()
     this.#waiting = method
@@ -383,7 +383,7 @@ function checkCommand(file: string, args: ReadonlyArray<string>, options: Comman
   if (reserved) throw new TypeError(`the env of command cannot set ${reserved}: choose the host with the option host`)
 }
 
-/** Call it in a zone. A test runner's fake timers replace ours, and would never fire. */
+/** Throws if a test runner's fake timers have replaced ours, since they would never fire. Call it in a zone. */
 function checkTimers(): void {
   const timer: unknown = setTimeout(() => {}, 1)
   clearTimeout(timer as NodeJS.Timeout)

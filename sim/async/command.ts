@@ -28,24 +28,27 @@ export interface CommandResult {
   readonly stdout: string
   /** Its standard error. */
   readonly stderr: string
-  /** Its exit code, or null if a signal ended it. */
+  /** Its exit code, or null if a signal killed it. */
   readonly exitCode: number | null
 }
 
 /** The virtual time that a process takes to send something. Without it, the cluster would not move while one polls. */
 const think_ms: Millis = 100
 
-/** The most virtual time per wall-clock time. A process may send more while a request is open, as `docker run` does. */
+/**
+ * The limit on virtual time per unit of wall-clock time. A process may send more while a request is open, as
+ * `docker run` does.
+ */
 const speed_max = 20
 
-/** They would send a Docker client elsewhere, or make it use TLS. */
+/** The variables that would send a Docker client elsewhere, or make it use TLS. */
 export const dockerVariables = ["DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH"]
 
 /** A real process, and the port on loopback through which it reaches one simulated host. */
 export class Command {
-  /** Set when the process has ended. */
+  /** Set when the process has exited. */
   result: CommandResult | undefined
-  /** Set if it could not be started. */
+  /** Set if the process could not be started. */
   error: Error | undefined
   readonly #clock: ZoneClock
   readonly #network: ToolNetwork
@@ -84,7 +87,7 @@ export class Command {
     })
   }
 
-  /** How far virtual time may go now. It stands still while the process waits for nothing. */
+  /** The instant up to which virtual time may advance now. It stands still while the process has nothing under way. */
   limit(): Instant {
     const isBusy = this.#pending > 0 || [...this.#sockets.values()].some((one) => one && this.#network.isBusy(one))
     if (!isBusy) this.#lastIdle = { at: this.#clock.now, wall: real.now() }
@@ -114,7 +117,7 @@ export class Command {
     socket.on("data", (bytes) => forward((simulated) => simulated.write(bytes)))
     socket.on("end", () => forward((simulated) => simulated.end()))
     socket.on("close", () => forward((simulated) => simulated.destroy()))
-    // "close" follows.
+    // A "close" event follows, which is handled above.
     socket.on("error", () => {})
   }
 

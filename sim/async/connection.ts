@@ -13,7 +13,7 @@ const retries_max = 15
 export type Direction = "request" | "answer"
 
 export interface ConnectionOptions {
-  /** It must be running. */
+  /** The host to connect to, which must be running. */
   readonly host: Host
   readonly serverZone: Zone
   readonly random: Random
@@ -25,9 +25,9 @@ export class Connection {
   readonly host: Host
   readonly client: MemorySocket
   readonly server: MemorySocket
-  /** The next answer is replaced by a reset. */
+  /** Whether the next answer is to be replaced by a reset. */
   losesAnswer = false
-  /** Requests that the server has not finished answering. */
+  /** How many requests the server has not finished answering. */
   openRequests = 0
   readonly #options: ConnectionOptions
   readonly #daemon: Host["node"]
@@ -55,7 +55,7 @@ export class Connection {
     return this.#inFlight > 0 || this.#held.length > 0 || this.openRequests > 0
   }
 
-  /** The host shuts down in good order, so the tool is notified when the daemon has exited. */
+  /** Closes the connection once the daemon has exited, as in an orderly shutdown of the host. */
   closeAtExit(): void {
     if (this.client.destroyed) return
     if (this.#isAlive) this.#options.serverZone.clock.after(10, () => this.closeAtExit())
@@ -79,7 +79,10 @@ export class Connection {
     })
   }
 
-  /** A host without power sends nothing. Once it is back, it resets the connections that it does not know. */
+  /**
+   * Delivers a packet to the server, or retransmits it. A host without power sends nothing. Once it is back, it resets
+   * the connections that it does not know.
+   */
   #arrive(packet: Packet, retries: number): void {
     if (this.#isAlive) this.#whenThawed(() => this.server.receive(packet))
     else if (this.client.destroyed) this.server.fail()

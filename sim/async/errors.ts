@@ -15,7 +15,7 @@ export const unrepeatables: ReadonlyArray<Unrepeatable> = ["race", "clock", "ran
 /** A tool did something that the seed does not decide. The stack of `cause` shows where. */
 export class NotRepeatableError extends Error {
   override readonly name = "NotRepeatableError"
-  /** What the option `allow` must list to accept it. */
+  /** The kind that the option `allow` must list to accept this behaviour. */
   readonly kind: Unrepeatable
 
   constructor(kind: Unrepeatable, message: string, options?: ErrorOptions) {

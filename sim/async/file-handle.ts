@@ -5,12 +5,14 @@ import type { Readable, Writable } from "node:stream"
 
 const fs: typeof import("node:fs") = createRequire(import.meta.url)("node:fs")
 
-/** Makes a call of `node:fs` by its name, and answers as `fs/promises` does. */
+/** Calls a function of `node:fs` by its name, and returns the result as `fs/promises` does. */
 export type Perform = (name: string, ...args: Array<unknown>) => Promise<unknown>
 
 type Method = (...args: Array<unknown>) => Promise<unknown>
 
-/** What `fs/promises` opens in a zone's own folder. Node's class can only be made by its thread pool. */
+/**
+ * The `FileHandle` that `fs/promises` returns in a zone's own folder. Node's class can only be made by its thread pool.
+ */
 export class OwnFileHandle extends EventEmitter {
   readonly appendFile = this.#method("appendFile")
   readonly chmod = this.#method("fchmod")
@@ -26,7 +28,7 @@ export class OwnFileHandle extends EventEmitter {
   readonly write = this.#method("write")
   readonly writeFile = this.#method("writeFile")
   readonly writev = this.#method("writev")
-  /** -1 once it is closed, because the number may then be another file's. */
+  /** The descriptor, or -1 once it is closed, because the number may then be another file's. */
   fd: number
   readonly #perform: Perform
   #closing: Promise<void> | undefined
@@ -62,7 +64,7 @@ export class OwnFileHandle extends EventEmitter {
     return this.close()
   }
 
-  /** A stream closes the handle, and not only its descriptor. */
+  /** The options with which a stream closes this handle, and not only its descriptor. */
   #streamOptions(options: object | undefined): object {
     const close = (_fd: number, done: (error?: unknown) => void): void => void this.close().then(() => done(), done)
     return { ...options, fd: this.fd, fs: { ...fs, close } }

@@ -14,13 +14,16 @@ const fs: Module = createRequire(import.meta.url)("node:fs")
 
 const readers = "access exists fstat lstat read readdir readFile readlink readv realpath stat statfs".split(" ")
 const ofDescriptors = "close fchmod fchown fdatasync fsync ftruncate futimes write writev".split(" ")
-/** These change their first path. */
+/** The functions that change the file at their first path. */
 const writers =
   "appendFile chmod chown lchown lutimes mkdir mkdtemp open rm rmdir truncate unlink utimes writeFile".split(" ")
-/** These have two paths, and change the second. */
+/** The functions that take two paths, and change the file at the second. */
 const copiers = "copyFile cp link rename symlink".split(" ")
 
-/** A descriptor, or an absolute path. Undefined for anything else, about which Node throws its own error. */
+/**
+ * The descriptor or absolute path that an argument refers to. Undefined for anything else, for which Node throws its
+ * own error.
+ */
 function targetOf(given: unknown): string | number | undefined {
   if (typeof given === "number") return given
   if (given instanceof OwnFileHandle) return given.fd
@@ -52,7 +55,10 @@ function writeOf(files: ZoneFiles, name: string, args: Args): FileWrite | undefi
   return /^writev?$/.test(name) && typeof position === "number" ? { path, position } : { path }
 }
 
-/** `readFile`, `writeFile` and `appendFile` take a signal, which their synchronous twins ignore. */
+/**
+ * Calls `perform`, unless the call's signal is aborted. `readFile`, `writeFile` and `appendFile` take one, which their
+ * synchronous twins ignore.
+ */
 function performUnlessAborted(files: ZoneFiles, name: string, args: Args): unknown {
   const { signal } = Object(args.at(-1))
   if (!name.endsWith("File") || !signal?.aborted) return perform(files, name, args)
@@ -100,7 +106,10 @@ function wrapCall(
   })
 }
 
-/** `read` takes its buffer in several ways, or makes one. `readSync` has only the one that this returns. */
+/**
+ * The arguments of `read` in the one form that `readSync` takes. `read` accepts its buffer in several ways, or makes
+ * one.
+ */
 function readArguments([fd, second, ...rest]: Args): Args {
   if (ArrayBuffer.isView(second)) return [fd, second, ...rest]
   const { buffer = Buffer.alloc(16_384), ...options } = Object(second)
@@ -129,7 +138,7 @@ function withCallback(files: ZoneFiles, name: string, given: Args, original: () 
   return undefined
 }
 
-/** `writeFile` and `appendFile` of `fs/promises` also take streams and iterables. */
+/** Reads a stream or an iterable into a buffer. `writeFile` and `appendFile` of `fs/promises` accept those as data. */
 async function collect(data: Iterable<string | Uint8Array>, options: unknown): Promise<Buffer> {
   const encoding = typeof options === "string" ? options : Object(options).encoding
   const chunks: Array<Uint8Array> = []

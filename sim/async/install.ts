@@ -7,7 +7,7 @@ import { wrapSockets } from "./sockets.ts"
 import { wrapTimers } from "./timers.ts"
 import { outside, wrap } from "./zone.ts"
 
-/** Printing has no effect on a tool, whatever timers and ports the test runner uses for it. */
+/** Runs printing outside the zone, so that the timers and ports that a test runner uses for it do not affect a tool. */
 function wrapPrinting(): void {
   for (const name of ["log", "info", "warn", "error", "debug", "trace", "dir", "table"]) {
     wrap(console, name, ({ original }) => outside(original))

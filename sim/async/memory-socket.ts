@@ -14,7 +14,7 @@ export class MemorySocket extends Duplex {
   timeout: Millis = 0
   readonly #clock: ZoneClock
   readonly #send: (packet: Packet) => void
-  /** Its listeners run in the zone in which it was created. */
+  /** Runs the socket's listeners in the zone in which it was created. */
   readonly #scope = new AsyncResource("MemorySocket")
   #cancelTimeout: (() => void) | undefined
 
@@ -37,7 +37,7 @@ export class MemorySocket extends Duplex {
     this.#inScope(() => this.destroy(error))
   }
 
-  /** Clients start their timeouts, or stop their connect timeouts, at this event. */
+  /** Emits "connect", at which clients start their timeouts, or stop their connect timeouts. */
   connected(): void {
     this.connecting = false
     this.#inScope(() => this.emit("connect"))

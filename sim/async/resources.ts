@@ -8,7 +8,7 @@ import { currentZone, type Zone, type ZoneClock } from "./zone.ts"
 const passive =
   /^(HTTP(INCOMINGMESSAGE|CLIENTREQUEST)|FILEHANDLE|DIRHANDLE|KEYOBJECT|BLOBREADER|DNSCHANNEL|TCPWRAP|PIPEWRAP|TLSWRAP|JSSTREAM|HTTP2\w+)$/
 
-/** Node's own resources. Libraries make others, only to carry a context. */
+/** Node's own resource types. Libraries make others, only to carry a context. */
 const native: object = Reflect.get(asyncHooks, "asyncWrapProviders")
 
 const descriptions: Readonly<Record<string, string>> = {
@@ -29,7 +29,10 @@ function beginJob({ clock }: Zone, id: number, type: string, isOver = (): boolea
   owners.set(id, clock)
 }
 
-/** A WebSocket, of ws or of Node, draws the key of a handshake and the masks of frames. The other end undoes both, so they cannot change a run. */
+/**
+ * Whether a WebSocket, of ws or of Node, is drawing the key of a handshake or the mask of a frame. The other end undoes
+ * both, so they cannot change a run.
+ */
 const isDrawnByWs = (): boolean =>
   /node:internal\/crypto\/random.*\n.*([\\/]ws[\\/]lib[\\/](sender|websocket)\.js|generateMask .*undici)/.test(
     new Error().stack ?? "",
@@ -78,7 +81,10 @@ export function watchResources(clock: ZoneClock): void {
   hook.enable()
 }
 
-/** The hook slows down every promise of the process, so it is only on while a cluster is open. */
+/**
+ * Stops watching a clock's zones. The hook slows down every promise of the process, so it is only on while a cluster is
+ * open.
+ */
 export function unwatchResources(clock: ZoneClock): void {
   watched.delete(clock)
   for (const [id, owner] of owners) if (owner.jobs === clock.jobs) owners.delete(id)

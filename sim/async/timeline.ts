@@ -5,7 +5,7 @@ import { EventQueue } from "../time/event-queue.ts"
 import { NotRepeatableError, ToolError, type Unrepeatable } from "./errors.ts"
 import { currentZone, type Job, outside, real, type ZoneClock } from "./zone.ts"
 
-/** Turns at one instant, after which a tool is taken to loop forever. */
+/** The number of turns at one instant after which a tool is assumed to loop forever. */
 const turns_max = 20_000
 
 /** The longest wall-clock time for which virtual time may stand still. */
@@ -19,11 +19,11 @@ type TimedWorld = Pick<World, "queue" | "now" | "start" | "seed">
 /** How far time is to pass. */
 export interface Goal {
   readonly end: Instant
-  /** Asked after every event. True ends the wait early. */
+  /** Called after every event. True ends the wait early. */
   readonly isMet: () => boolean
   /** How far time may go at this moment of the wall clock. Default: to the end. */
   readonly limit?: () => Instant
-  /** What time waits for when the limit does not move. */
+  /** What is being waited for while the limit does not move, for the error message. */
   readonly waitsFor?: string
   /** How many events may run before Node polls for real I/O and timers. Default: 1. */
   readonly turnsPerLoop?: number
@@ -36,7 +36,7 @@ export interface Goal {
 export class Timeline implements ZoneClock {
   readonly jobs = new Map<number, Job>()
   readonly doubts = new Set<string>()
-  /** A module loader is at work in a zone. Its files and promises are not the tool's. */
+  /** Whether a module loader is at work in a zone. Its files and promises are not the tool's. */
   isLoading = false
   readonly #world: TimedWorld
   readonly #queue: EventQueue
@@ -44,7 +44,7 @@ export class Timeline implements ZoneClock {
   readonly #explain: (what: string) => string
   /** Creates the error later, between events, where a recording can be saved. */
   #failure: (() => Error) | undefined
-  /** Between two turns, when all microtasks and jobs have ended. Only the real world can wake a tool then. */
+  /** True between two turns, when all microtasks and jobs have ended. Only the real world can wake a tool then. */
   #isAtRest = false
   #isStopped = false
   #spin = { at: 0, turns: 0 }
@@ -69,7 +69,7 @@ export class Timeline implements ZoneClock {
     return this.now - (this.#queue.nextAt ?? this.now)
   }
 
-  /** "at +1.000s; seed 1" */
+  /** The time and seed for a message, such as "at +1.000s; seed 1". */
   get moment(): string {
     return `at ${offset(this.now - this.start)}; seed ${this.#world.seed}`
   }
@@ -114,7 +114,7 @@ export class Timeline implements ZoneClock {
     if (failure) throw failure()
   }
 
-  /** No event runs any more, and a wait that is under way never ends. */
+  /** Stops all events for good. A wait that is under way never ends. */
   stop(): void {
     this.#isStopped = true
   }
@@ -131,7 +131,7 @@ export class Timeline implements ZoneClock {
       let moved = { at: this.now, wall: real.now() }
       const turn = (): void => {
         if (this.#isStopped || turnsLeft === 0) return
-        // Only a poll can end a job.
+        // A job can only end when Node's event loop polls.
         if (turnsLeft < turnsPerLoop && this.jobs.size > 0) {
           turnsLeft = 0
           schedule()

@@ -47,7 +47,7 @@ export class ToolNetwork {
   readonly #serverZone: Zone
   readonly #gateways: HostGateways
   readonly #servers = new Map<Host, Server>()
-  /** By their sockets, of both ends. */
+  /** The open connections, by the sockets at both of their ends. */
   readonly #connections = new Map<unknown, Connection>()
   readonly #toLose: Array<RegExp> = []
   readonly #hash = createHash("sha256")
@@ -79,7 +79,7 @@ export class ToolNetwork {
     this.#toLose.length = 0
   }
 
-  /** The host has begun an orderly shutdown. */
+  /** Closes the connections of a host that has begun an orderly shutdown, once its daemon has exited. */
   closeAtExit(host: Host): void {
     for (const connection of new Set(this.#connections.values())) if (connection.host === host) connection.closeAtExit()
   }
@@ -122,7 +122,7 @@ export class ToolNetwork {
     const host = this.#world.hosts.find((one) => one.addr === wanted || namesOf(one).includes(wanted))
     if (host && !socketPath && Number(port) === apiPort) return this.open(host)
     const address = socketPath ?? `${name}:${port}`
-    // A host that was removed.
+    // The name is that of a simulated host that does not exist, such as one that was removed.
     if (!host && wanted.endsWith(domain)) return this.#failing(1, "ENOTFOUND", address)
     this.#clock.report(
       "outside",
@@ -149,7 +149,7 @@ export class ToolNetwork {
     return server
   }
 
-  /** Without a response, the request leaves HTTP and lasts as long as its connection. */
+  /** Records a request. One without a `response` is an upgrade, which lasts as long as its connection. */
   #noteRequest({ socket, method = "", url: path = "" }: IncomingMessage, response?: ServerResponse): void {
     const connection = this.#connections.get(socket)
     if (connection === undefined) return

@@ -10,7 +10,7 @@ export const real = { setTimeout, setImmediate, now: performance.now.bind(perfor
 /** A job in Node's thread pool. Virtual time stands still until it ends. */
 export interface Job {
   readonly type: string
-  /** For jobs that can end without a callback. */
+  /** Whether the job has ended. This is for jobs that can end without a callback. */
   readonly isOver: () => boolean
 }
 
@@ -22,7 +22,7 @@ export interface FileWrite {
 
 /** A zone's own folder, in which calls of `node:fs` take virtual time. */
 export interface ZoneFiles {
-  /** Those that are open in the folder, with their paths. */
+  /** The descriptors that are open in the folder, with their paths. */
   readonly descriptors: Map<number, string>
   /** Whether an absolute path or a descriptor is in the folder. */
   owns(target: string | number): boolean
@@ -30,7 +30,7 @@ export interface ZoneFiles {
   later(perform: () => unknown, done: (error: unknown, result?: unknown) => void, write?: FileWrite): void
   noteSynchronousSave(write?: FileWrite): void
   noteWriteElsewhere(path: string): void
-  /** A request has reached the thread pool without passing a wrapper. */
+  /** Notes that a request has reached the thread pool without passing a wrapper. */
   noteBypass(): void
 }
 
@@ -38,16 +38,18 @@ export interface ZoneFiles {
 export interface ZoneClock {
   readonly now: Instant
   readonly start: Instant
-  /** By their async IDs. */
+  /** The thread pool jobs that are under way, by their async IDs. */
   readonly jobs: Map<number, Job>
-  /** Returns a function that cancels it. `hasRef` tells whether it keeps a process from exiting. */
+  /**
+   * Schedules `act`, and returns a function that cancels it. `hasRef` returns whether it keeps a process from exiting.
+   */
   after(span: Millis, act: () => void, hasRef?: () => boolean): () => void
-  /** The code did something that no seed decides. `what` completes "a tool ...". */
+  /** Reports that the code did something that no seed decides. `what` completes "a tool ...". */
   report(kind: Unrepeatable, what: string): void
   readonly files?: ZoneFiles
-  /** Native code other than Node's own has begun asynchronous work of this name. */
+  /** Notes that native code other than Node's own has begun asynchronous work of this name. */
   noteAddon?(name: string): void
-  /** The zone has restarted or cleared a timer of another one. */
+  /** Notes that the zone has restarted or cleared a timer of another zone. */
   noteTimerOf?(owner: ZoneClock, how: "restarted" | "cleared"): void
 }
 
@@ -82,7 +84,7 @@ export class Zone {
 
 export const currentZone = (): Zone | undefined => storage.getStore()
 
-/** Runs with Node's own clocks and sockets. */
+/** Runs a function outside any zone, with Node's own clocks and sockets. */
 export const outside = <A>(act: () => A): A => storage.run(undefined, act)
 
 /**
