@@ -4,7 +4,7 @@ import type { ChaosOptions } from "./runner.ts"
 export const usage =
   "usage: npm run chaos -- [--cluster | --volumes] [--seeds N] [--seed S] [--minutes M] [--steps I,J,...] [--clients I,J,...] [--log]"
 
-/** Parses the command line. With --seed alone, one seed is played; otherwise 300, from 1 on. */
+/** Parses the command line. With --seed alone, one seed is run; otherwise 300, from 1 on. */
 export function parseArguments(words: ReadonlyArray<string>): Result.Result<ChaosOptions, string> {
   const given = new Map<string, string>()
   for (let i = 0; i < words.length; i++) {

@@ -1,4 +1,4 @@
-// Shortens the story of a failure. Each of its lines is a time, a space and what happened.
+// Shortens the log of a failure. Each of its lines is a time, a space and what happened.
 import { counted } from "../../core/counted.ts"
 
 type Lines = ReadonlyArray<string>
@@ -15,7 +15,7 @@ const period_lines_max = 6
 const timeOf = (line = ""): string => line.slice(0, line.indexOf(" "))
 const textOf = (line = ""): string => line.slice(line.indexOf(" ") + 1)
 
-/** Restarts come in no order, so they are counted by node. */
+/** Folds consecutive restarts into one line. They come in no order, so they are counted by node. */
 function foldRestarts(story: Lines, start: number): Fold | undefined {
   const counts = new Map<string, number>()
   let end = start
@@ -47,7 +47,7 @@ function foldCycle(story: Lines, start: number): Fold | undefined {
   return undefined
 }
 
-/** Only neighbours are folded, so that the order of different events stays visible. */
+/** Folds repeated lines. Only neighbours are folded, so that the order of different events stays visible. */
 export function foldRepeats(story: Lines): Lines {
   const folded: Array<string> = []
   for (let start = 0; start < story.length; ) {

@@ -1,4 +1,4 @@
-// Plays seeds until one fails, or all are done: node dist/sim/chaos/main.js [--cluster] --seeds 300
+// Runs seeds until one fails, or all are done: node dist/sim/chaos/main.js [--cluster] --seeds 300
 import * as Result from "effect/Result"
 import { parseArguments, usage } from "./arguments.ts"
 import { runChaos } from "./runner.ts"

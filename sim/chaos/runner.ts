@@ -10,25 +10,25 @@ import { volumeSuite } from "./volumes/run.ts"
 import { writerSuite } from "./writers/run.ts"
 
 export interface ChaosOptions {
-  /** Whole clusters instead of Raft groups. */
+  /** Run whole clusters instead of Raft groups. */
   readonly cluster?: boolean
-  /** Releases of a stack with `depends_on` instead. */
+  /** Run releases of a stack with `depends_on` instead. */
   readonly dependencies?: boolean
-  /** Whole clusters with volumes that move. */
+  /** Run whole clusters with volumes that move. */
   readonly volumes?: boolean
-  /** Uploads and clean-up of shipped images. */
+  /** Run uploads and clean-up of shipped images. */
   readonly shipping?: boolean
-  /** The largest inputs, on slow links. */
+  /** Run the largest inputs, on slow links. */
   readonly sizes?: boolean
   readonly serving?: boolean
-  /** Second servers on a database's files, and harmless neighbours. */
+  /** Run second servers on a database's files, and harmless neighbours. */
   readonly writers?: boolean
   /** The first seed. */
   readonly seed: number
   readonly seeds: number
   /** Limit on wall-clock time, checked before each seed. */
   readonly minutes: number
-  /** Indexes of the steps and clients of the plan to play. Default: all. */
+  /** Indexes of the steps and clients of the plan to run. Default: all. */
   readonly steps?: ReadonlyArray<number>
   readonly clients?: ReadonlyArray<number>
   /** Print the log even if nothing fails. */
@@ -42,7 +42,7 @@ export interface Progress {
 }
 
 export interface ChaosIo {
-  /** For a terminal. It takes the place of the lines with totals. */
+  /** A live display for a terminal. It takes the place of the lines with totals. */
   readonly display?: {
     readonly progress: (progress: Progress) => void
     readonly passed: (account: Account, progress: Progress) => void
@@ -52,10 +52,10 @@ export interface ChaosIo {
   readonly now_ms: () => number
 }
 
-/** Last lines of a failed run's log that are printed. */
+/** How many of the last lines of a failed run's log are printed. */
 const logLines_max = 400
 
-/** Plays one seed after the other. At the first failure, prints a shrunk plan with its log, and returns false. */
+/** Runs one seed after the other. At the first failure, prints a shrunk plan with its log, and returns false. */
 export function runChaos(options: ChaosOptions, io: ChaosIo): boolean {
   if (options.dependencies) return runSuite(dependencySuite, options, io)
   if (options.shipping) return runSuite(shippingSuite, options, io)
@@ -103,7 +103,10 @@ function runSuite<Plan extends ChaosPlan, Figures>(
   return true
 }
 
-/** A replay that leaves out what it was asked to run would pass without having tested that. */
+/**
+ * Reports an index in `--steps` or `--clients` that the plan lacks. Such a replay would pass without testing what was
+ * asked.
+ */
 function missingPart(plan: ChaosPlan, options: ChaosOptions): string | undefined {
   for (const part of ["steps", "clients"] as const) {
     const count = plan[part]?.length ?? 0

@@ -11,7 +11,10 @@ export function* removableParts(length: number): Generator<readonly [start: numb
   }
 }
 
-/** Goes on at the position of the last attempt that worked. Those before it have just failed, so they come last. */
+/**
+ * Yields the attempts, starting at the position of the last one that worked. Those before it have just failed, so they
+ * come last.
+ */
 export function* resumeAttempts<Value>(
   attempts: Attempts<Value>,
   from: number,
@@ -51,7 +54,7 @@ function smallerPlans({ steps, clients }: PlanParts): Attempts<PlanParts> {
 }
 
 /**
- * Removes steps and clients as long as the same kind of failure occurs. Plays at most `runs_max` plans. For properties,
+ * Removes steps and clients as long as the same kind of failure occurs. Runs at most `runs_max` plans. For properties,
  * fast-check runs this loop.
  */
 export function shrink<Plan extends ChaosPlan>(

@@ -22,7 +22,7 @@ export interface Account {
   readonly virtual_ms: number
   /** The kind of every step that was carried out. */
   readonly steps: ReadonlyArray<string>
-  /** Those that at least one run has put to the test. */
+  /** The properties that at least one run has put to the test. */
   readonly properties: ReadonlyArray<string>
   readonly untested: ReadonlyArray<string>
   readonly elections_ms: ReadonlyArray<number>
@@ -40,12 +40,12 @@ export function splitByTested(
   }
 }
 
-/** What chaos is played on: Raft groups, or whole clusters. */
+/** One kind of chaos run, such as on Raft groups or on whole clusters. */
 export interface ChaosSuite<Plan extends ChaosPlan, Figures> {
   /** The npm script that replays a seed. */
   readonly script: string
   readonly draw: (seed: number) => Plan
-  /** Deterministic, with or without a log. */
+  /** Runs a plan. The run is deterministic, with or without a log. */
   readonly play: (plan: Plan, options?: { readonly log: (at_ms: number, line: string) => void }) => Run<Figures>
   readonly describe: (plan: Plan) => ReadonlyArray<string>
   readonly account?: (runs: ReadonlyArray<Figures>) => Account

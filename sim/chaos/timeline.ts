@@ -4,7 +4,7 @@ export interface TimelineCall {
   readonly text: string
   readonly call: number
   readonly end: number | undefined
-  /** No order explains its result. */
+  /** Whether no order explains its result. */
   readonly isSuspect: boolean
 }
 

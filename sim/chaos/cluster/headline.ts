@@ -5,7 +5,10 @@ import type { Cluster } from "../../cluster/cluster.ts"
 import { statusOf } from "../../cluster/status.ts"
 import type { RunUntil } from "../property/target.ts"
 
-/** Tries a write at every manager of a cluster that has settled. Returns how the screen's headline disagrees with that. */
+/**
+ * Tries a write at every manager of a cluster that has settled. Returns how the screen's headline disagrees with the
+ * result, if it does.
+ */
 export function wrongHeadline(cluster: Cluster, runUntil: RunUntil): string | undefined {
   const { world, journal } = cluster
   const { problem } = quorumOf(statusOf(world, journal, undefined, { speed: 1, hostOf: () => undefined }))

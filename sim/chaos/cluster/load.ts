@@ -5,13 +5,13 @@ import type { World } from "../../cluster/world.ts"
 
 /** A cluster that is large for its hosts, so that a step which grows with the cluster takes too long. */
 export interface Load {
-  /** Services of 100 tasks each. They fit on no node, so they cost only the managers anything. */
+  /** The number of services, with 100 tasks each. They fit on no node, so they only load the managers. */
   readonly services: number
   /** What a unit of work takes on every host, in microseconds. */
   readonly work_us: number
 }
 
-/** Managers about ten times slower than a laptop. A portion of work takes them 0.1 s. */
+/** The default load, with managers about ten times slower than a laptop. A portion of work takes them 0.1 s. */
 export const usualLoad: Load = { services: 40, work_us: 25 }
 
 const replicas = 100
@@ -31,7 +31,10 @@ export function applyLoad(cluster: Cluster, { services, work_us }: Load): void {
   for (const { name } of cluster.world.hosts) cluster.apply({ type: "cpu", host: name, work_us })
 }
 
-/** A leader that does nothing else for as long as the shortest election timeout may be deposed, and so may the next. */
+/**
+ * Reports a manager whose step took as long as the shortest election timeout. Such a leader may be deposed, and so may
+ * the next.
+ */
 export function describeLongStep({ hosts }: World): string | undefined {
   const slow = hosts.find(({ conditions }) => conditions.longestStep_ms >= defaultTiming.election_ms_min)
   return slow && `one step of the manager on ${slow.name} took ${Math.round(slow.conditions.longestStep_ms)} ms`

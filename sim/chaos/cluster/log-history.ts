@@ -3,7 +3,7 @@ import type { Host } from "../../cluster/host.ts"
 
 /** The log that a forced new cluster or a restored backup begins. Managers of the old log may still run beside it. */
 export class LogHistory {
-  /** The last entry that its founder starts with. */
+  /** The index of the last entry that the founding manager starts with. */
   readonly baseIndex: number
   readonly #members = new Map<Host, MemberId>()
 
@@ -16,7 +16,10 @@ export class LogHistory {
     return host.manager !== undefined && this.#members.get(host) === host.manager.raftId
   }
 
-  /** Whether a member that starts belongs to it: it did before, or it is new and has its ID from this log. */
+  /**
+   * Returns whether a starting member belongs to this log: it did before, or it is new and has its ID from this log,
+   * and is then added.
+   */
   admit(host: Host, id: MemberId, lastIndex: number): boolean {
     const stores = [...this.#members.keys()].flatMap((member) => (this.includes(member) && member.manager?.store) || [])
     const isListed = stores.length === 0 || stores.some((store) => store.get("nodes", host.nodeId)?.RaftID === id)

@@ -19,7 +19,7 @@ import {
 } from "./observation.ts"
 import { OverdueNodes } from "./overdue-nodes.ts"
 
-/** How often the engines are looked at. Virtual time, milliseconds. */
+/** The interval at which the engines are sampled, in virtual time. */
 const enginesEvery_ms = 250
 
 /**
@@ -28,10 +28,10 @@ const enginesEvery_ms = 250
  */
 export class Monitor {
   store: ClusterStore
-  /** Entries seen. */
+  /** How many entries it has seen. */
   entries = 0
   leaderships = 0
-  /** Whether replicas had to return while their hosts stayed dead. */
+  /** Whether replicas had to be replaced while their hosts stayed down. */
   hasTestedFailover = false
   readonly #world: World
   readonly #stopObserving: () => void
@@ -42,7 +42,7 @@ export class Monitor {
   #overdue: OverdueNodes
   #newest: () => LogHistory | undefined = () => undefined
   #createCheckers: () => ReadonlyArray<Checker> = () => []
-  /** The log that `store` is of. Undefined: the first. */
+  /** The log that `store` follows, or undefined for the cluster's first log. */
   #followed: LogHistory | undefined
   #term = 0
   #enginesAt = 0
@@ -65,7 +65,7 @@ export class Monitor {
       if (output.type === "reply") this.#observeReply({ at: world.now, host: host.name, answer: output.answer })
       if (output.type === "save" && host.node?.isLeader) this.#overdue.observe(host, output.entries)
       this.#observe(output)
-      // A leader that makes itself a minority does not lead for long.
+      // A leader that leaves itself in a minority is soon deposed, so check the group at once.
       if (output.type === "save" && output.entries.some(({ kind }) => kind === "configuration"))
         this.#observeRaftGroup(host)
     })

@@ -6,21 +6,21 @@ import type { NetworkView } from "../../../nodes/network/view.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import type { MemberId } from "../../../raft/index.ts"
 
-/** One entry of the cluster's log, seen when the first manager has applied it. */
+/** One entry of the cluster's log, observed when the first manager has applied it. */
 export interface CommittedEntry {
   readonly at: Instant
   readonly index: number
   readonly changes: ReadonlyArray<Applied>
   /**
-   * The cluster's objects after the entry. What a cycle decides, it decides on this state: requests and reports come
-   * before the loops.
+   * The cluster's objects after the entry. A cycle decides on this state, because requests and reports come before the
+   * control loops.
    */
   readonly after: ClusterStore
   /** Nodes whose heartbeat was overdue shortly before the leader proposed the entry. */
   readonly overdue?: ReadonlyArray<string> | undefined
 }
 
-/** A container that runs at this moment, wherever its host may be cut off to. */
+/** A container that runs at this moment, even if its host is cut off. */
 export interface RunningContainer {
   readonly taskId: string
   readonly nodeId: string
@@ -29,24 +29,24 @@ export interface RunningContainer {
 /** What the engines really run, whatever the managers believe. */
 export interface ObservedEngines {
   readonly at: Instant
-  /** A clock that stands while no write can commit: for how long the managers may take to act. */
+  /** A clock that stops while no write can commit. It measures how long the managers take to act. */
   readonly quorumTime: Instant
   readonly running: ReadonlyArray<RunningContainer>
-  /** What each node that is up believes of its networks. */
+  /** The view of its networks that each running node has, by node ID. */
   readonly views: ReadonlyMap<string, NetworkView>
-  /** Nodes whose engines do not answer, each with the manager that its agent is in touch with. */
+  /** Nodes whose engines do not respond, each with the manager that its agent is connected to. */
   readonly withoutEngine: ReadonlyMap<string, string>
   /** The cluster's objects as of the last committed entry. */
   readonly store: ClusterStore
 }
 
-/** The consensus group as the manager has it that leads, in a configuration that need not be committed yet. */
+/** The Raft group as the leader sees it, in a configuration that need not be committed yet. */
 export interface ObservedRaftGroup {
   readonly at: Instant
-  /** Index of the entry that made it so. */
+  /** The index of the entry with this configuration. */
   readonly index: number
   readonly voters: ReadonlyArray<MemberId>
-  /** When each member last did something: those that are up do several times a second. */
+  /** When each member last produced an output. A running member does so several times a second. */
   readonly lastHeard: ReadonlyMap<MemberId, Instant>
 }
 
@@ -66,14 +66,14 @@ export interface Reply {
 }
 
 /**
- * A property that must hold at all times. Each instance remembers one run. What is wrong is told in words; undefined:
- * all is well.
+ * Checks a property that must hold at all times. Each instance remembers one run. Its methods return a description of
+ * the violation, or undefined if there is none.
  */
 export interface Checker {
   readonly name: string
   /** Whether the run has had a case in which the property could have failed. */
   readonly isTested?: boolean
-  /** Every message but those of Raft. */
+  /** Called for every message except Raft's. */
   sent?(message: SentMessage): string | undefined
   replied?(reply: Reply): string | undefined
   committed?(entry: CommittedEntry): string | undefined

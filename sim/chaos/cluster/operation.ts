@@ -31,11 +31,11 @@ export const tableOperations: Readonly<Record<string, Draw<Action>>> = Object.fr
 export const operationsIn = (wanted: DrawGroup): Operations =>
   Object.fromEntries(Object.entries(tableOperations).filter(([, { group, weight }]) => group === wanted && weight > 0))
 
-/** Each name as often as its weight. */
+/** A list to draw from, which has each operation's name as often as its weight. */
 export const weightedKinds = (operations: Operations): ReadonlyArray<string> =>
   Object.entries(operations).flatMap(([kind, { weight }]) => Array<string>(weight).fill(kind))
 
-/** What an operation means in the world as it is now. Nothing if there is nothing to aim it at. */
+/** The actions that an operation stands for in the world as it is now. Empty if it has no target. */
 export function pickActions(world: World, { kind, n, m }: Operation, own: Operations = {}): ReadonlyArray<Action> {
   const { hosts } = world
   const networks = (): ReadonlyArray<string> =>

@@ -6,7 +6,7 @@ import type { Deployed } from "../../../nodes/protocol/release.ts"
 /** A request of a schedule's operator, and what the operator knows of it. */
 export interface OperatorRequest {
   readonly request: ControlRequest
-  /** "unknown": it has no definite answer, and may take effect at any time. */
+  /** The result so far. "unknown": it has no definite answer, and may take effect at any time. */
   outcome: "unknown" | "acknowledged" | "refused"
 }
 
@@ -19,7 +19,7 @@ export function outcomeOf(op: ControlRequest["op"], answer: Answer<unknown>): Op
   return releaseRefusal(op, answer) === undefined ? "acknowledged" : "refused"
 }
 
-/** A release is refused in the body of a successful answer. */
+/** Why a release was refused, if it was. The refusal is in the body of a successful answer. */
 export function releaseRefusal(op: ControlRequest["op"], answer: Answer<unknown>): string | undefined {
   if (Result.isFailure(answer) || (op !== "stack.deploy" && op !== "stack.rollback")) return undefined
   return (answer.success as Deployed).Refusals[0]?.Message

@@ -1,4 +1,4 @@
-// A visitor requests a site in the cluster that the faults have left, and an operator asks `why`. They have to agree.
+// A visitor requests a site in the cluster after the faults, and an operator runs `why`. Their results have to agree.
 
 import { type Millis, millisToNanos, minutes, seconds } from "../../../core/instant.ts"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
@@ -16,7 +16,7 @@ const name = "site"
 const port = 8_900
 const visit_ms = seconds(30)
 
-/** The manual's ten minutes, and the time for an update to take effect. */
+/** How long an outage may go unreported: the manual's ten minutes, plus the time for an update to take effect. */
 const silence_ms_max = minutes(11)
 const watched_ms = minutes(12)
 
@@ -83,13 +83,16 @@ export interface Outage {
   readonly attempt: keyof typeof attempts
 }
 
-/** Call it when the cluster has settled. Returns how the problems disagree with what the visitor sees. */
+/**
+ * Causes an outage, and returns how the reported problems disagree with what the visitor sees. Call it when the cluster
+ * has settled.
+ */
 export function checkOutage(cluster: Cluster, { cause, attempt }: Outage, runUntil: RunUntil): string | undefined {
   const pass = (span_ms: Millis): void => void runUntil(() => false, span_ms)
   const problems = (): ReadonlyArray<Problem> => problemsOf(cluster.world, cluster.world.bestStore())
   const blame = (): string | undefined => problems().find(({ Services }) => Services.includes(name))?.Cause
 
-  // Durations are told from timestamps, so the hosts' clocks have to agree again.
+  // Durations are computed from timestamps, so the hosts' clocks have to agree again.
   for (const { name: host, conditions } of cluster.world.hosts) {
     const { wallOffset } = conditions.clock()
     if (wallOffset !== 0) cluster.act({ do: "clock", host, step_ms: -wallOffset })

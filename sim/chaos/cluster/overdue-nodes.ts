@@ -7,13 +7,16 @@ import type { World } from "../../cluster/world.ts"
 /** Within this time the rest of a cycle is committed, or another leader has begun. */
 export const cycle_ms_max = seconds(5)
 
-/** Agents vary their heartbeat period by a tenth. After this many periods, a leader has a reason to avoid the node. */
+/**
+ * After this many heartbeat periods of silence, a leader has a reason to avoid a node. Agents vary their period by a
+ * tenth.
+ */
 const silentPeriods = 1.25
 
-/** What one leader has heard since its election. */
+/** The heartbeats that one leader has received since its election. */
 interface Leadership {
   readonly since: Instant
-  /** By node ID. */
+  /** Each node's session and latest heartbeat, by node ID. */
   readonly heard: Map<string, { readonly session: string; readonly at: Instant }>
 }
 
@@ -36,7 +39,7 @@ export class OverdueNodes {
 
     const { message } = output.envelope
     const heard = this.#leaderships.get(host)?.heard
-    // A session is also sent again without a word from its node.
+    // The leader may also resend a session without having heard from its node.
     if (
       message.type === "heartbeat-ack" ||
       (message.type === "session" && heard?.get(output.to)?.session !== message.session)
@@ -52,7 +55,7 @@ export class OverdueNodes {
     return Array.from(store.all("nodes"), ({ ID }) => ID).filter((id) => (heard?.get(id)?.at ?? since) < limit)
   }
 
-  /** `proposed`: the entries that the leader saves now. */
+  /** Notes which nodes are overdue now. `proposed`: the entries that the leader saves now. */
   observe(leader: Host | undefined, proposed: ReadonlyArray<{ readonly index: number }> = []): void {
     const { now } = this.#world
     for (const nodeId of leader ? this.#silentNodes(leader) : []) this.#lastSeen.set(nodeId, now)

@@ -11,13 +11,13 @@ export interface ClusterPlan {
   readonly seed: number
   readonly managers: number
   readonly workers: number
-  /** Hosts that belong to no swarm at first. */
+  /** The number of hosts that belong to no swarm at first. */
   readonly spares: number
   readonly raftLimits: Partial<Limits>
   readonly network: NetworkFaults
-  /** Absent: the cluster starts empty, and work takes no time. */
+  /** Without a load, the cluster starts empty, and work takes no time. */
   readonly load?: Load | undefined
-  /** Follows once the cluster has settled. */
+  /** An outage to cause once the cluster has settled. */
   readonly outage?: Outage | undefined
   readonly steps: ReadonlyArray<TimedOperation>
 }
@@ -40,7 +40,7 @@ export function drawPlan(seed: number): ClusterPlan {
     managers,
     workers,
     spares: random.int(3),
-    // Such a run costs as much as twenty others.
+    // A run under load costs as much as twenty others.
     ...(seed % 100 === 25 && { load: usualLoad }),
     raftLimits: random.chance(0.5) ? {} : { snapshotInterval_entries: 10, tail_entries: 3 },
     network: bad
@@ -95,7 +95,7 @@ export function withShutdowns(plan: ClusterPlan): ClusterPlan {
   return { ...plan, steps: plan.steps.map(replace) }
 }
 
-/** A tenth of all plans end with a long outage. Its half hour costs more than the rest of the run. */
+/** Adds a long outage to the end of a tenth of all plans. Its half hour costs more than the rest of the run. */
 export function withOutage(plan: ClusterPlan): ClusterPlan {
   if (plan.seed % 10 !== 3) return plan
   const random = new Random(`outage ${plan.seed}`)

@@ -1,4 +1,4 @@
-// What the suites have in common that release one stack on a small cluster.
+// What is shared by the suites that release one stack on a small cluster.
 import type { ChaosSuite } from "../suite.ts"
 import { describeOperation } from "./operation.ts"
 import type { ClusterPlan } from "./plan.ts"
@@ -17,7 +17,7 @@ export type ReleaseSuite<Count extends string> = ChaosSuite<
 >
 
 interface Definition<Count extends string> extends Pick<ReleaseSuite<Count>, "script" | "draw"> {
-  /** What the summary adds up. */
+  /** The counts that the summary adds up. */
   readonly counts: ReadonlyArray<Count>
   readonly prepare: (seed: number) => ReleaseRun<Count>
 }

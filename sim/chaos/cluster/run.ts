@@ -18,11 +18,11 @@ export interface Figures {
   readonly entries: number
   readonly leaderships: number
   readonly steps: number
-  /** Of its steps. */
+  /** The kind of each step. */
   readonly kinds: ReadonlyArray<string>
-  /** Of the steps that were possible at their moment. */
+  /** The kinds of the steps that were possible at their moment. */
   readonly performed: ReadonlyArray<string>
-  /** The properties that it has put to the test. */
+  /** The properties that the run has put to the test. */
   readonly tested: ReadonlyArray<string>
   readonly elections_ms: ReadonlyArray<number>
 }

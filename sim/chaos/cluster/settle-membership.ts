@@ -10,7 +10,7 @@ export function isMembershipSettled(cluster: Cluster): boolean {
   const { hosts } = cluster.world
   const store = cluster.world.leader()?.manager?.store
   if (store === undefined || store.count("clusters") === 0) return false
-  // One that was removed before it had a session waits for one in vain, until it is told to leave.
+  // A host that was removed before it had a session waits for one in vain, until it is told to leave.
   const isMoving = ({ node, nodeId }: Host) =>
     node === undefined || node.isLeaving || (node.state === "pending" && (nodeId === "" || store.get("nodes", nodeId)))
   if (hosts.some(isMoving)) return false

@@ -21,18 +21,18 @@ import { type Monitor, runningContainers } from "./monitor.ts"
 import { describeMembership, isMembershipSettled, nodesWithoutHost, repairMembership } from "./settle-membership.ts"
 
 /**
- * How long a healed cluster may take to run what is asked for: agents come back, delays and monitors pass, pulls are
- * tried again.
+ * How long a healed cluster may take to converge: agents reconnect, delays and monitor periods pass, and pulls are
+ * retried.
  */
 const within_ms = seconds(400)
 const steady_ms = seconds(20)
-/** How long it is watched afterwards. */
+/** How long the cluster is watched after it has converged. */
 const quiet_ms = seconds(60)
 
 /**
- * What must come about once users, faults and exits cease: replicas match and stay so, what waits for room is placed,
- * updates and removals end, engines run exactly that, managers agree, and a change of leader moves nothing. What is
- * wrong, in words.
+ * Ends all faults, and checks what must then come about: replicas match and stay so, tasks that wait for room are
+ * placed, updates and removals finish, the engines run exactly the wanted tasks, managers agree, and a change of leader
+ * moves nothing. Returns what is wrong, if anything.
  */
 export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunUntil): string | undefined {
   // A host can be started again only once it has stopped, and it cannot stop while it is frozen.
@@ -91,7 +91,9 @@ export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunU
   return checkAtRest(cluster, watch, runUntil, quiet_ms)
 }
 
-/** A settled cluster stays as it is, also under another leader, and its engines and managers agree on that. */
+/**
+ * Checks that a settled cluster stays as it is, also under another leader, and its engines and managers agree on that.
+ */
 export function checkAtRest(cluster: Cluster, watch: Monitor, runUntil: RunUntil, span_ms: number): string | undefined {
   const before = tasksOf(watch.store)
   runUntil(() => false, span_ms)
@@ -103,7 +105,7 @@ export function checkAtRest(cluster: Cluster, watch: Monitor, runUntil: RunUntil
   )
 }
 
-/** Whether the condition has held for as long as an agent may take to come back and tell. */
+/** Returns a test of whether the condition has held for as long as an agent may take to reconnect and report. */
 function steady(cluster: Cluster, condition: () => boolean): () => boolean {
   let since = cluster.now
   return () => {
@@ -112,7 +114,7 @@ function steady(cluster: Cluster, condition: () => boolean): () => boolean {
   }
 }
 
-/** Asks again only after another entry was applied: it is a look at every task. */
+/** Caches a condition until another entry is applied, because it scans every task. */
 function perEntry(store: ClusterStore, condition: () => boolean): () => boolean {
   let last: { readonly index: number; readonly holds: boolean } | undefined
   return () => {
@@ -125,12 +127,15 @@ function heal(cluster: Cluster): void {
   // A cluster under load must settle on its slow CPUs.
   for (const input of undoFaults(cluster.world, ["cpu"])) cluster.apply(input)
   for (const host of cluster.world.hosts) {
-    // Whom it asks to be let in may be no manager any more, and it would ask for ever.
+    // The host that it tries to join through may no longer be a manager, and it would retry for ever.
     if (host.node?.state === "pending" && host.nodeId === "") cluster.leave(host.name)
   }
 }
 
-/** Drained nodes are to be empty, however long ago they were drained, by whichever leader. */
+/**
+ * Reports a wanted task on a drained node. There must be none, whenever and under whichever leader the node was
+ * drained.
+ */
 function leftOnDrained(store: ClusterStore): string | undefined {
   for (const task of store.all("tasks"))
     if (
@@ -143,8 +148,9 @@ function leftOnDrained(store: ClusterStore): string | undefined {
 }
 
 /**
- * What an operator does when it is over: services that may not restart what fell are set going again, and so are
- * updates that stopped or may still do so, as containers go on failing for a while.
+ * Does what an operator would after the faults. It forces an update of the services whose restart policy may leave
+ * failed tasks unreplaced, and of those whose update has paused or still may, since containers go on failing for a
+ * while.
  */
 function mend(cluster: Cluster): void {
   for (const { Spec, UpdateStatus } of cluster.services()) {
@@ -165,7 +171,7 @@ const mended = (spec: ServiceSpec): ServiceSpec => ({
   ...(spec.Mode?.ReplicatedJob ? {} : { UpdateConfig: { Parallelism: 0, FailureAction: "continue" } }),
 })
 
-/** The first thing that is still under way. */
+/** Describes the first thing that has not settled yet, if any. */
 export function unsettled(store: ClusterStore): string | undefined {
   for (const task of store.all("tasks")) {
     if (!isWanted(task) && !isTerminal(task.Status.State) && !(task.DesiredState === "complete" && hasNoRoom(task)))
@@ -199,7 +205,9 @@ function unsettledService(store: ClusterStore, service: Service): string | undef
     : `${wanted.length} tasks in ${slots.size} slots for ${replicas} replicas`
 }
 
-/** A job of which tasks wait for room is as far as it can get. */
+/**
+ * Describes a job that lacks completions. One with tasks that wait for room cannot get further, and counts as settled.
+ */
 function unfinishedJob(store: ClusterStore, { ID, JobStatus }: Service, total: number): string | undefined {
   const tasks = store
     .find("tasks", "service", ID)
@@ -211,13 +219,15 @@ function unfinishedJob(store: ClusterStore, { ID, JobStatus }: Service, total: n
 }
 
 /**
- * Whether two specs differ in more than their letters is for the updater to judge; another image is another spec by any
- * reading.
+ * Whether the task has its service's image. Only the updater can judge whether two specs differ in effect, but a
+ * different image always counts.
  */
 const hasImageOf = (store: ClusterStore, service: Service, task: Task): boolean =>
   specOf(store, task)?.ContainerSpec?.Image === service.Spec.TaskTemplate.ContainerSpec?.Image
 
-/** It waits for room that nobody has: that is an answer, and it says so. */
+/**
+ * Whether the task is pending with an error, as when no node has room. That counts as settled, since it reports why.
+ */
 const hasNoRoom = ({ Status }: Task): boolean =>
   Status.State === "pending" && Status.Err !== undefined && Status.Err !== ""
 
@@ -257,7 +267,7 @@ function historyTooLong(store: ClusterStore): string | undefined {
   return undefined
 }
 
-/** Every manager holds the same objects. */
+/** Reports a manager whose objects differ from those of the log. */
 function disagreement(cluster: Cluster, store: ClusterStore): string | undefined {
   const textOf = (of: ClusterStore, table: (typeof tableNames)[number]) =>
     JSON.stringify([...of.all(table)].sort((a, b) => (a.ID < b.ID ? -1 : 1)))
@@ -271,7 +281,7 @@ function disagreement(cluster: Cluster, store: ClusterStore): string | undefined
   return undefined
 }
 
-/** Every node believes of its networks what the managers do: no more, no less. */
+/** Reports a node whose view of its networks differs from the managers' records. */
 function mistakenView(cluster: Cluster, store: ClusterStore): string | undefined {
   for (const { name, nodeId, view } of cluster.world.hosts) {
     if (view === undefined) continue
@@ -286,7 +296,7 @@ function mistakenView(cluster: Cluster, store: ClusterStore): string | undefined
   return undefined
 }
 
-/** A change of leader by itself starts and stops no task. */
+/** Checks that a change of leader by itself starts and stops no task. */
 function checkHandOver(cluster: Cluster, watch: Monitor, runUntil: RunUntil): string | undefined {
   const leader = cluster.world.leader()
   if (!leader || cluster.world.managers.length < 2) return undefined

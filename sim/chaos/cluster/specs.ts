@@ -2,14 +2,14 @@ import { millisToNanos, seconds } from "../../../core/instant.ts"
 import type { ServiceMode, ServiceSpec, UpdateConfig } from "../../../core/model/service.ts"
 import type { RestartPolicy } from "../../../core/model/task-spec.ts"
 
-/** How many services, networks there are names for. */
+/** The number of different names for services and for networks. */
 const serviceNames = 6
 export const networkNames = 3
 
 export const serviceName = (n: number): string => `service${n % serviceNames}`
 export const networkName = (n: number): string => `network${n % networkNames}`
 
-/** A draw from digits of n: so that one number decides a whole spec. */
+/** Picks an item by some digits of `n`, so that one number decides a whole spec. */
 const pick = <T>(items: readonly [T, ...ReadonlyArray<T>], n: number, divisor: number): T =>
   items[Math.floor(n / divisor) % items.length] ?? items[0]
 
@@ -37,7 +37,8 @@ const updateConfigs: readonly [UpdateConfig | undefined, ...ReadonlyArray<Update
 ]
 
 /**
- * A spec of the service of this number; `m` chooses what it is like. Its mode depends on n alone: it cannot be changed.
+ * A spec for service number `n`, whose variant `m` chooses. The mode depends on `n` alone, because it cannot be
+ * changed.
  */
 export function specOf(n: number, m: number, networks: ReadonlyArray<string>): ServiceSpec {
   const UpdateConfig = pick(updateConfigs, m, 7)
@@ -70,7 +71,7 @@ export function specOf(n: number, m: number, networks: ReadonlyArray<string>): S
   }
 }
 
-/** The last service of all is a job. */
+/** Whether service number `n` is a job. Only the last one is. */
 const isJob = (n: number): boolean => n % serviceNames === serviceNames - 1
 
 function modeFor(n: number, m: number): ServiceMode {

@@ -18,9 +18,9 @@ interface Client {
   outcome?: "committed" | "refused"
 }
 
-/** Clients that deploy while time passes, perhaps several at once. One that gets no answer asks the next manager. */
+/** Clients that deploy while time passes, perhaps several at once. One that gets no answer tries the next manager. */
 export class Deployer {
-  /** The last one that was begun. */
+  /** The release whose deploy began last. */
   release: Release = { number: 0, database: 1, fails: false, isInvalid: false }
   readonly #clients: Array<Client> = []
 
@@ -50,7 +50,7 @@ function attempt(cluster: Cluster, client: Client): void {
   const host = managers[client.attempts++ % managers.length]
   if (store === undefined || host === undefined) return
   client.after ??= releasesOf(store, "shop").at(-1)?.Release.Number ?? 0
-  // It asks again long before a manager gives up, so earlier attempts can still arrive.
+  // The client retries long before a manager gives up, so earlier attempts can still arrive.
   client.retryAt = cluster.now + limits.requestTimeout_ms / 10
   const answer = (given: Answer<unknown>): void => {
     if (Result.isFailure(given)) return

@@ -27,7 +27,7 @@ export const dependencySuite: ReleaseSuite<Count> = releaseSuite({
   prepare,
 })
 
-/** Each plan begins with a deploy. Short waits let faults hit its request, and long ones during its migration. */
+/** Draws a plan, which begins with a deploy. Short waits let faults hit its request, and long ones its migration. */
 function drawPlan(seed: number): ReleasePlan {
   const random = new Random(`dependencies ${seed}`)
   const kinds = weightedKinds(dependencyOperations(new Deployer(), new StartOrder()))
@@ -51,7 +51,10 @@ function prepare(): ReleaseRun<Count> {
   }
 }
 
-/** Shorter than the time from a container's start to its removal, and to the start of one that waits for it. */
+/**
+ * The interval between checks. It is shorter than the time from a container's start to its removal, or to the start of
+ * one that waits for it.
+ */
 const check_ms = 50
 
 /** Lets the deploy proceed between events, and checks what the engines start. */
@@ -72,7 +75,7 @@ const releasesInOrder = (deployer: Deployer, order: StartOrder): Check<ClusterRu
   },
 })
 
-/** Without faults, what has been released runs, held or not. Then a good release goes through. */
+/** Checks that, without faults, what has been released runs, held or not, and that a good release then goes through. */
 function settle(cluster: Cluster, deployer: Deployer, runUntil: RunUntil): void {
   const { world } = cluster
   const find = (name: string): Service | undefined => world.bestStore()?.find("services", "name", name)[0]

@@ -25,10 +25,13 @@ export class StartOrder {
   #database = 0
   #application = 0
   migrations = 0
-  /** After a rollback, the latest version of the application may be that of any release. */
+  /** Whether there has been a rollback, after which the application's latest version may be that of any release. */
   wasRolledBack = false
 
-  /** Call it more often than a container can start and be removed. */
+  /**
+   * Checks the containers that have started since the last call. Call it more often than a container can start and be
+   * removed.
+   */
   check(hosts: ReadonlyArray<Host>): Violation | undefined {
     const containers = hosts.flatMap((host) => (host.running ? host.engine.containers() : []))
     const begun = containers.filter(({ State }) => State.Status !== "created")
@@ -60,7 +63,10 @@ export class StartOrder {
       this.#migrated.add(numberIn(container, "RELEASE"))
   }
 
-  /** A dependency can be ahead of its dependant, so a later release counts too. */
+  /**
+   * Checks that a container's dependency was ready before it started. A dependency can be ahead of its dependant, so a
+   * later release counts too.
+   */
   #checkStart(container: SimulatedContainer): Violation | undefined {
     const release = numberIn(container, "RELEASE")
     const early = (what: string): Violation => ({

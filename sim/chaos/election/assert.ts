@@ -25,15 +25,17 @@ export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed
 }
 
 export interface ElectionResult extends Pick<PropertyResult, "runs" | "reached"> {
-  /** What has passed, in one sentence. A line follows for each warning, such as of a connection that nodes share. */
+  /**
+   * What has passed, in one sentence. A line follows for each warning, such as one about a connection that nodes share.
+   */
   readonly summary: string
   /** How often a node took the lead, in all runs together. */
   readonly elections: number
-  /** The steps of all schedules. */
+  /** The number of steps in all schedules. */
   readonly steps: number
-  /** Those of them that did nothing, because the leader or the event that they waited for never came. */
+  /** The number of steps that did nothing, because the leader or the event that they waited for never came. */
   readonly skipped: number
-  /** The runs in which a node led at some moment of a fault. */
+  /** The number of runs in which a node led at some moment of a fault. */
   readonly runsWithLeaderInFault: number
 }
 
@@ -59,7 +61,10 @@ function resultOf(
   return { summary, runs, reached, ...counts, effects }
 }
 
-/** The random faults of a few runs may all miss the leader. Such a search draws on, up to the default length. */
+/**
+ * The number of runs up to which a short search is extended if its random faults have all missed the leader. This is
+ * the default length.
+ */
 const shortSearch_runs_max = 100
 
 const hasMissedLeaders = ({ steps, runsWithLeaderInFault }: Counts): boolean => steps > 0 && runsWithLeaderInFault === 0
@@ -143,12 +148,15 @@ const notStarted =
 const hangsInStart = ({ timeout_ms }: ElectionSpec, { hasStarted, failure, now, warnings }: ElectionWorld): boolean =>
   !hasStarted && failure?.kind !== "error" && (now >= timeout_ms || warnings.has("addon"))
 
-/** Less than the default timeout of any test runner. */
+/** How long a search runs before it prints its seed: less than the default timeout of any test runner. */
 const seedNotice_ms = 1_000
 
 type SearchParameters = Pick<ElectionOptions, "numRuns" | "seed">
 
-/** A test runner's timeout ends a search without a report, so a long one prints the seed that it has drawn. */
+/**
+ * Runs a search, and prints the seed that it has drawn if it takes long. A test runner's timeout would end it without a
+ * report.
+ */
 async function withKnownSeed<A>(
   fc: FastCheck,
   given: SearchParameters,
@@ -163,7 +171,7 @@ async function withKnownSeed<A>(
   return search({ ...given, seed }).finally(() => notice.close())
 }
 
-/** `effects`: the faults that took effect. */
+/** The result of a search that has passed. `effects`: the faults that took effect. */
 type Passed = ElectionResult & { readonly effects: ReadonlyArray<Effect> }
 
 const withMessage = (error: Error, message: string): Error =>
@@ -171,7 +179,9 @@ const withMessage = (error: Error, message: string): Error =>
 
 type Run = (schedule: ElectionSchedule, settings?: Parameters<typeof runElection>[2]) => Promise<ElectionOutcome>
 
-/** They may explain the failure. The line for a regression test stays the last one. */
+/**
+ * Adds the warnings to an error, since they may explain the failure. The line for a regression test stays the last one.
+ */
 function withWarnings(error: Error, { lines }: Warnings): Error {
   if (lines.length === 0) return error
   const at = error.message.lastIndexOf(`\n\n${regressionHeading}`)
@@ -254,7 +264,10 @@ async function assertMany(
   return resultOf(spec, details.numRuns, reached, counts, effects)
 }
 
-/** fast-check removes only whole rounds of a storm, which moves the later ones. This leaves each step at its time. */
+/**
+ * Shrinks a schedule step by step, leaving each step at its time. fast-check removes only whole rounds of a storm,
+ * which moves the later ones.
+ */
 async function withoutNeedlessSteps(
   schedule: ElectionSchedule,
   passes: (schedule: ElectionSchedule) => Promise<boolean>,

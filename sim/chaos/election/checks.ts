@@ -22,7 +22,7 @@ export class EventChecks {
   #grantsSeen = 0
   #overlapSince: Millis | undefined
   #lastLeaders: ReadonlyArray<string> = []
-  /** From when the schedule's faults explain no change of the leader any more. */
+  /** The time after which the schedule's faults no longer excuse a change of leader. */
   #calmFrom: Millis = Number.POSITIVE_INFINITY
 
   constructor(spec: ElectionSpec, world: ElectionWorld, run: Observer) {
@@ -42,7 +42,7 @@ export class EventChecks {
     }
   }
 
-  /** The check "minority" judges the changes of the leader that its own partition causes. */
+  /** Runs a partition of the check "minority", which judges the resulting changes of leader itself. */
   async excuseChanges(partition: () => Promise<void>): Promise<void> {
     this.#calmFrom = Number.POSITIVE_INFINITY
     await partition()

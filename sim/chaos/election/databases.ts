@@ -19,7 +19,7 @@ interface Database {
 interface Driver {
   readonly Database: { readonly prototype: object }
   readonly Statement: { readonly prototype: object }
-  /** "" for a database in memory. */
+  /** The path of a database's file, or "" for a database in memory. */
   fileOf(database: Database): string
 }
 
@@ -40,7 +40,10 @@ export const betterSqlite = ({ Database, Statement }: Omit<Driver, "fileOf">): D
 
 let isOwnCall = false
 
-/** Undefined if SQLite refuses, as it does for a connection that is closed, or has nothing to roll back. */
+/**
+ * Makes a call of our own to SQLite. Returns undefined if it refuses, as it does for a connection that is closed, or
+ * has nothing to roll back.
+ */
 function attempt<A>(call: () => A): A | undefined {
   isOwnCall = true
   try {
@@ -54,25 +57,33 @@ function attempt<A>(call: () => A): A | undefined {
 
 const remedy = "Open the database in start, with a file in node.folder"
 
-/** An exclusive lock outlasts a rollback. So does the shared lock of WAL mode, which blocks both of these pragmas. */
+/**
+ * Matches the pragmas that need the file for themselves. An exclusive lock outlasts a rollback. So does the shared lock
+ * of WAL mode, which blocks both of these pragmas.
+ */
 const exclusivePragma = /locking_mode\W+exclusive|journal_mode\W+(delete|truncate|persist|memory|off)/i
 
 /** The open connections that belong to a process, dead or alive, of a run that is under way. */
 const ofCurrentRuns = new Set<Connection>()
 
-/** Those of finished runs, oldest first. The next run shows whether a module has kept them. */
+/** The connections of finished runs, oldest first. The next run shows whether a module has kept them. */
 const ofFinishedRuns = new Set<Connection>()
 const ofFinishedRuns_max = 32
 
 let doModulesKeepConnections = false
 
-/** It belongs to the process that uses it first, because a module may have kept the constructor from its import. */
+/**
+ * A connection to SQLite. It belongs to the process that uses it first, because a module may have kept the constructor
+ * from its import.
+ */
 class Connection {
-  /** Calls that are under way. A function in a statement may end its own process. */
+  /** The number of calls under way. A function in a statement may end its own process. */
   depth = 0
-  /** One that is not read to its end holds a lock, and better-sqlite3 then refuses to close. */
+  /**
+   * The connection's iterators. One that is not read to its end holds a lock, and better-sqlite3 then refuses to close.
+   */
   readonly iterators = new Set<Iterator<unknown>>()
-  /** Undefined if it is the test's, is shared, or is not in the node's folder. */
+  /** The process that owns the connection. Undefined if it is the test's, is shared, or is not in the node's folder. */
   owner: NodeProcess | undefined
   isClosedBySimulation = false
   readonly #database: Database
@@ -97,9 +108,10 @@ class Connection {
     else ofCurrentRuns.delete(this)
   }
 
-  /** `node` is undefined for the test's own code. */
+  /** Prepares for a call on the connection. `node` is undefined for the test's own code. */
   beforeCall(node: NodeProcess | undefined, sql: string): void {
-    // Its code may run on, as in a `finally` around process.exit(), but must not commit the rest of a transaction.
+    // A dead process's code may run on, as in a `finally` around process.exit(), but must not commit the rest of a
+    // transaction.
     if (this.owner && node && !node.isAlive) throw new Error("the database is not open: its process has exited")
     if (node?.isAlive) this.#noteUser(node)
     if (this.isClosedBySimulation) return
@@ -137,7 +149,7 @@ class Connection {
     }
   }
 
-  /** Its process has died. */
+  /** Releases the connection's locks, because its process has died. */
   release(): void {
     if (this.depth > 0) {
       queueMicrotask(() => this.release())
@@ -161,7 +173,7 @@ export function releaseDatabases(dead: NodeProcess): void {
   for (const connection of ofCurrentRuns) if (connection.owner === dead) connection.release()
 }
 
-/** Call it at the end of a run, after its checks. */
+/** Releases a run's connections, and closes the oldest. Call it at the end of the run, after its checks. */
 export function retireDatabases(world: NodeProcess["world"]): void {
   for (const connection of ofCurrentRuns) {
     if (connection.owner?.world !== world) continue
@@ -180,7 +192,7 @@ function closeAllBut(newest: number): void {
 
 let searches = 0
 
-/** For one call of `assertElection`. Returns the function that closes what its runs have left open. */
+/** Begins one call of `assertElection`. Returns the function that closes what its runs have left open. */
 export function holdDatabases(): () => void {
   searches++
   return () => {
@@ -195,12 +207,14 @@ function warnOfSharing({ id, world }: NodeProcess, file: string): void {
   world.warnings.add("database", what, `It is shared, and no crash closes it. ${remedy}`)
 }
 
-/** By database and by statement. */
+/** The connection of each database and statement object. */
 const connections = new WeakMap<object, Connection>()
 
 const queries = ["run", "get", "all", "iterate"]
 
-/** Calls outside nodes count too, so that the test's own connections are known. */
+/**
+ * Wraps a method to track its connection. Calls outside nodes count too, so that the test's own connections are known.
+ */
 function follow(
   prototype: object,
   name: string,
@@ -226,7 +240,7 @@ function follow(
   })
 }
 
-/** node:sqlite refuses a second `close()`, which must not fail a test that cleans up after its nodes. */
+/** Wraps `close()`. node:sqlite refuses a second one, which must not fail a test that cleans up after its nodes. */
 function followClose(prototype: object): void {
   const original: Database["close"] = Reflect.get(prototype, "close")
   Reflect.set(prototype, "close", function (this: object): unknown {
@@ -251,7 +265,7 @@ export function followDatabases({ Database, Statement, fileOf }: Driver): void {
     })
   for (const name of queries)
     follow(Statement.prototype, name, (self, node) => {
-      // It was prepared before the first run.
+      // The statement was prepared before the first run.
       if (node && !connections.has(self)) warnOfSharing(node, "")
       return connections.get(self)
     })

@@ -6,19 +6,19 @@ type Owner = { exitWhenIdle(): void } | undefined
 
 let ofTest = process.exitCode
 
-/** Call it before code that may be a node's. */
+/** Remembers the test's exit code. Call it before code that may be a node's. */
 export function saveExitCode(): void {
   ofTest = process.exitCode
 }
 
-/** Call it after that code, with its node. */
+/** Undoes a node's change of the exit code, and lets that node exit when it is idle. Call it after the node's code. */
 export function restoreExitCode(node: Owner): void {
   if (node === undefined || process.exitCode === ofTest) return
   process.exitCode = ofTest
   node.exitWhenIdle()
 }
 
-/** Does both around every callback of a promise or a tick. Returns a function that ends that. */
+/** Saves and restores the exit code around every callback of a promise or a tick. Returns a function that ends that. */
 export function watchExitCode(currentNode: () => Owner): () => void {
   saveExitCode()
   const after = (): void => {

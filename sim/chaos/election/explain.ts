@@ -16,7 +16,7 @@ const logLines_max = 40
 const requests_max = 6
 const command_max = 160
 
-/** A column shows the first of these states that the node had in it. */
+/** The marks of a node's bar. A column shows the first of these states that the node had in it. */
 const marks = [
   ["leading", "#"],
   ["down", "x"],
@@ -45,13 +45,16 @@ function shorten(log: ReadonlyArray<string>): ReadonlyArray<string> {
   return [...log.slice(0, logLines_max / 2), gap, ...log.slice(-logLines_max / 2)]
 }
 
-/** Of each node, the request that waited longest and its last two, if they differ. The latest leaders have the first claim to the space. */
+/**
+ * Chooses the stalled requests to show: for each node, the request that waited longest and its last two, if they
+ * differ. The latest leaders have the first claim to the space.
+ */
 function chooseRequests({ stalled, elections }: ElectionOutcome, end_ms: Millis): ReadonlyArray<Exchange> {
   const senders = new Set([...elections.map(({ leader }) => leader).reverse(), ...stalled.map(({ from }) => from)])
   const chosen = [...senders].flatMap((id) => {
     const own = stalled.filter(({ from }) => from === id)
     const [longest] = own.toSorted((a, b) => delayOf(b, end_ms) - delayOf(a, end_ms))
-    // A node's last words are often to close its connection, and the command before that matters.
+    // A node's last request often just closes its connection, and the command before that matters.
     const others = new Map(own.slice(-2).map((exchange) => [exchange.describe(), exchange]))
     if (longest === undefined) return []
     others.delete(longest.describe())
@@ -89,7 +92,10 @@ function listRequests(shown: ReadonlyArray<Exchange>, total: number): ReadonlyAr
 
 const livenessChecks = ["recovery", "failover", "minority", "stability"]
 
-/** Nothing in the story shows why no node leads. What the nodes believe, and keep sending, does. */
+/**
+ * Lists each node's status and last messages if a liveness check has failed. The log alone does not show why no node
+ * leads.
+ */
 function listNodes({ kind }: Failure, { nodes }: ElectionOutcome): ReadonlyArray<string> {
   if (!livenessChecks.includes(kind)) return []
   const lines = nodes.flatMap(({ id, state, status, sent, got }) => {
@@ -103,7 +109,7 @@ function listNodes({ kind }: Failure, { nodes }: ElectionOutcome): ReadonlyArray
   return ["the nodes at the end, and their last messages:", ...lines, ""]
 }
 
-/** Causes that no step shows. */
+/** Hints at causes that no step shows. */
 function listHints(
   { kind }: Failure,
   { hasHadFault, wins }: ElectionOutcome,
@@ -130,7 +136,10 @@ function listHints(
   return hints
 }
 
-/** What is wrong, the events that caused it, all that happened, who led when, and the line that repeats it. */
+/**
+ * The report of a failure: what is wrong, the events that caused it, all that happened, who led when, and the line that
+ * repeats it.
+ */
 export function explainElection(
   failure: Failure,
   outcome: ElectionOutcome,

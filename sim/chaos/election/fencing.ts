@@ -1,17 +1,17 @@
 import type { Millis } from "../../../core/instant.ts"
 
-/** A node begins to lead with a token. */
+/** The fencing token with which a node has begun to lead. */
 export interface Grant {
   readonly leader: string
   readonly token: number
   readonly at_ms: Millis
-  /** The lead was granted by then. That may be long before `at_ms`, if a reply or a vote was late. */
+  /** The time by which the lead was granted. That may be long before `at_ms`, if a reply or a vote was late. */
   readonly issuedBy_ms: Millis
 }
 
 /**
- * Why a token fences nothing; undefined if it does. A node that learns late of an old grant is no fault of the tokens:
- * stopping it is what they are for.
+ * Why a token fails to fence, or undefined if it is valid. A node that learns late of an old grant is no fault of the
+ * tokens: they exist to stop it.
  */
 export function fencingError({ leader, token, issuedBy_ms }: Grant, earlier: ReadonlyArray<Grant>): string | undefined {
   const rival = earlier.findLast((grant) =>
@@ -20,7 +20,7 @@ export function fencingError({ leader, token, issuedBy_ms }: Grant, earlier: Rea
   return rival && `${leader} got the token ${token} after ${rival.leader} had led with ${rival.token}`
 }
 
-/** A message of the store that a node has got. */
+/** A message that a node has received from the store. */
 export interface StoreNews {
   readonly sentAt: Millis
   readonly text: string

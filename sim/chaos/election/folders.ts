@@ -17,12 +17,12 @@ export class Folders {
   /** By node: the real folder, which is renamed for each process. */
   readonly #latest = new Map<string, string>()
 
-  /** What contains all paths of a node's folder. Undefined until the node has asked for it. */
+  /** The folder that contains all paths of a node's folder. Undefined until the node has asked for it. */
   find(id: string): string | undefined {
     return this.#root && this.#latest.has(id) ? join(this.#root, id) : undefined
   }
 
-  /** Call it once for each process. */
+  /** Creates a node's folder, or gives it a new path, and returns the path. Call it once for each process. */
   open(id: string, pid: number): string {
     // A library may resolve links itself, and the temporary folder of macOS is behind one.
     this.#root ??= fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "drydock-election-")))
@@ -72,7 +72,7 @@ export class ProcessFiles implements ZoneFiles {
     this.#disk = disk
   }
 
-  /** `node.folder` */
+  /** The path that the process sees as `node.folder`. */
   get path(): string {
     const { world, id, pid } = this.#process
     this.#path ??= outside(() => world.folders.open(id, pid))
@@ -128,7 +128,7 @@ export class ProcessFiles implements ZoneFiles {
     world.warnings.add("overlap", `${id} made overlapping writes to ${basename(path)}`, advice)
   }
 
-  /** As the kernel does when a process dies. */
+  /** Closes all descriptors, as the kernel does when a process dies. */
   closeAll(): void {
     for (const fd of this.descriptors.keys()) {
       try {

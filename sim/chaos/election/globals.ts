@@ -10,7 +10,10 @@ import { wrapClients } from "./sockets/clients.ts"
 import { wrapServers } from "./sockets/servers.ts"
 import { wrapDatagrams } from "./sockets/udp.ts"
 
-/** Listeners for these would outlive their node, and a signal's would keep the test from being interrupted. */
+/**
+ * The events of `process` that each node has for itself. Real listeners would outlive their node, and a signal's would
+ * keep the test from being interrupted.
+ */
 const ownEvents = /^(SIG\w+|exit|beforeExit|uncaughtException(Monitor)?|unhandledRejection)$/
 
 function wrapProperty<Name extends "pid" | "env">(
@@ -84,7 +87,7 @@ let ownExit: unknown
 export function isolateNodes(): void {
   guardRealClients()
   if (process.exit === ownExit) return
-  // vitest replaces it before each test file.
+  // vitest replaces `process.exit` before each test file.
   wrapInNodes(process, "exit", ({ node }, code: unknown = 0) => node.exit(`exits with code ${code}`))
   ownExit = process.exit
 

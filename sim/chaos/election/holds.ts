@@ -36,13 +36,13 @@ export class Holds {
     return [...this.#faults.active].filter((step) => step.do === "postpone" && step.host === id)
   }
 
-  /** Delivers what nothing holds any more. */
+  /** Delivers the messages that no step holds any more. */
   release(ended?: ElectionStep): void {
     if (ended) this.#released.add(ended)
     for (const { from, to, envelope } of this.#held.splice(0)) this.arrive(from, to, envelope)
   }
 
-  /** The data of a stream does not reach the next boot of its receiver. */
+  /** Drops the stream data that is held for a node, since it must not reach the node's next boot. */
   dropStreamsTo(id: string): void {
     this.#held = this.#held.filter(({ to, envelope }) => to !== id || envelope.protocol)
   }

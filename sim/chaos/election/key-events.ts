@@ -7,7 +7,7 @@ import type { ElectionOutcome } from "./run.ts"
 import { type Received, votesFor, type Win } from "./votes.ts"
 
 type History = Pick<ElectionOutcome, "wins" | "phases">
-/** Within one millisecond, the events of an earlier boot come first. */
+/** An event in a report. Within one millisecond, those of an earlier boot come first. */
 type Event = readonly [at_ms: Millis, what: string, pid?: number | undefined]
 
 const message_max = 100
@@ -38,14 +38,14 @@ function campaignEvents(win: Win): ReadonlyArray<Event> {
 
 const isOld = ({ sentAt }: Received, { candidacy_ms = 0 }: Win): boolean => sentAt < candidacy_ms
 
-/** By node. A candidate backs itself. */
+/** The votes behind a win, by node. A candidate votes for itself. */
 function backersOf(win: Win): ReadonlyMap<string, Pick<Received, "pid" | "sentAt">> {
   const own = { from: win.leader, pid: win.pid, sentAt: win.candidacy_ms ?? win.at_ms }
   const votes = votesFor(win).filter((vote) => !isOld(vote, win))
   return new Map([...votes, own].filter(({ from }) => from !== "store").map((vote) => [vote.from, vote]))
 }
 
-/** Two majorities share a node, and that is where to look. */
+/** Explains two wins of one term. Their majorities share a node, and that is where to look. */
 function explainRivals(first: Win, second: Win, { phases }: History): ReadonlyArray<string> {
   const events = [first, second].flatMap(campaignEvents)
   const findings = [first, second].flatMap((win) => {
@@ -101,7 +101,7 @@ function lastChanges(
   return inOrder(events)
 }
 
-/** Empty for an error or a user's own check, whose causes are not known here. */
+/** The events that led to a failure. Empty for an error or a user's own check, whose causes are not known here. */
 export function keyEvents({ kind, at_ms }: Failure, history: History): ReadonlyArray<string> {
   switch (kind) {
     case "term":

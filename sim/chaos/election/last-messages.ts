@@ -16,12 +16,12 @@ interface Entry {
   readonly envelope: Envelope
 }
 
-/** Enough to look behind the heartbeats of several timeouts. */
+/** How many messages are kept at least: enough to look behind the heartbeats of several timeouts. */
 const entries_min = 100
 const shapes_max = 3
 const text_max = 100
 
-/** The request to a store is described without its password. */
+/** The text of a message. A request to a store is described without its password. */
 const textOf = ({ envelope: { json, exchange, replyTo } }: Entry): string =>
   exchange && replyTo === undefined ? exchange.describe() : String(json)
 

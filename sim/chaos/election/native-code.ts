@@ -5,12 +5,18 @@ import { runInThisContext } from "node:vm"
 import { betterSqlite, followDatabases, nodeSqlite } from "./databases.ts"
 import { currentNode } from "./process.ts"
 
-/** jest gives a test copies of `process` and `node:module`, but loads native code with the real ones. */
+/**
+ * The real `process`. jest gives a test copies of `process` and `node:module`, but loads native code with the real
+ * ones.
+ */
 const realProcess = (): NodeJS.Process => runInThisContext("process")
 
 const known = new WeakSet<object>()
 
-/** The optional addons of ws only compute. Test runners call the others, to find and compile a module that a node loads. */
+/**
+ * Addons that need no warning. The optional ones of ws only compute. Test runners call the others, to find and compile
+ * a module that a node loads.
+ */
 const harmless = /[\\/](bufferutil|utf-8-validate|@unrs|unrs-resolver|@swc|@oxc-[a-z]+)[\\/]/
 
 function noteAddon(path: string, exported: Parameters<typeof betterSqlite>[0]): void {
@@ -23,7 +29,7 @@ function noteAddon(path: string, exported: Parameters<typeof betterSqlite>[0]): 
 function warnOfCalls(owner: object, addon: string): void {
   for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
     if (typeof value !== "function" || name === "constructor") continue
-    // A class keeps its identity, and shows itself by its methods.
+    // A class must keep its identity, so its methods are wrapped instead.
     if (Object.getOwnPropertyNames(value.prototype ?? {}).length > 1) warnOfCalls(value.prototype, addon)
     else after(owner, name, () => currentNode()?.noteAddon(addon))
   }
@@ -53,13 +59,15 @@ function lookForNodeSqlite(): void {
   followDatabases(nodeSqlite(Object(realProcess().getBuiltinModule("node:sqlite"))))
 }
 
-/** `import()` has no hook, but this one runs before the code that has awaited it. */
+/**
+ * Looks for node:sqlite after an `import()`. That has no hook, but this one runs before the code that has awaited it.
+ */
 const afterImports = createHook({ before: lookForNodeSqlite })
 
 let isInstalled = false
 let runs = 0
 
-/** For one run. Returns the function that ends it. */
+/** Watches for native code during one run. Returns the function that stops it. */
 export function watchNativeCode(): () => void {
   const Module = Object(realProcess().getBuiltinModule("node:module"))
   if (!isInstalled) {

@@ -1,7 +1,10 @@
 // What can be told about a message without knowing its protocol.
 import type { Millis } from "../../../core/instant.ts"
 
-/** Words with a digit, such as terms, times and IDs. A lone zero often means "no", and binary data has only its length. */
+/**
+ * Matches the words of a message that may vary. Those with a digit do, such as terms, times and IDs. But a lone zero
+ * often means "no", and binary data has only its length.
+ */
 const variable = /\(\d+ bytes\)|[\w.-]+/g
 
 /** A message without the parts that differ from one of its kind to the next. */

@@ -9,7 +9,7 @@ import type { ElectionWorld } from "./world.ts"
 
 export type NodeEvent = "elected" | "new-term" | "sender"
 
-/** What a node did from this moment on. */
+/** The state that a node had from this moment on. */
 export interface Phase {
   readonly at_ms: Millis
   readonly state: NodeView["state"] | "leading"
@@ -42,7 +42,7 @@ export class Observer implements ElectionRun {
     return this.#world.now
   }
 
-  /** Asks all running nodes, each on its own clock: a lease expires without any event at its holder. */
+  /** Reads the status of all running nodes, each on its own clock: a lease expires without any event at its holder. */
   look(): void {
     const leaders: Array<string> = []
     this.nodes = this.#world.nodes.map(({ id, process }): NodeView => {
@@ -103,7 +103,7 @@ export class Observer implements ElectionRun {
   }
 }
 
-/** Returns a copy, because a node may return the same object every time. */
+/** Validates a node's status. Returns a copy, because a node may return the same object every time. */
 function checkedStatus(status: NodeStatus): NodeStatus {
   const isValid = typeof status?.leads === "boolean" && (status.term === undefined || Number.isFinite(status.term))
   // This runs for every node after every event, and a spread with further fields is several times slower.

@@ -20,7 +20,7 @@ import type { Exchange, Traffic } from "./traffic.ts"
 import { inbox_max, type Received } from "./votes.ts"
 import { describeLine, type Warnings } from "./warnings.ts"
 
-/** What survives a crash. */
+/** A node's host: the state that survives a crash. */
 export interface Host {
   readonly id: string
   readonly peers: ReadonlyArray<string>
@@ -32,26 +32,32 @@ export interface Host {
   readonly disk: Disk<() => void>
   readonly sent: LastMessages
   readonly got: LastMessages
-  /** Counted across boots, so that a late reply never answers a newer request. */
+  /** The number of requests sent. It is counted across boots, so that a late reply never answers a newer request. */
   requests: number
   clockStep_ms: Millis
   process: NodeProcess | undefined
 }
 
 export interface Envelope {
-  /** Undefined for a message that is itself undefined. */
+  /** The message as JSON, or undefined for a message that is itself undefined. */
   readonly json: string | undefined
   readonly request?: number | undefined
   readonly replyTo?: number | undefined
   readonly sentAt?: Millis
-  /** Of the sender. */
+  /** The sender's process ID. */
   readonly pid?: number | undefined
   readonly exchange?: Exchange | undefined
-  /** For what kernels exchange: it runs on arrival, and `json` only describes it. It outlives its sender. */
+  /**
+   * Delivers a packet between kernels. It runs on arrival, and `json` only describes it. Such a packet outlives its
+   * sender.
+   */
   readonly arrive?: () => void
-  /** Of a packet between sockets of nodes. It decides what faults do, in place of the election's `transport`. */
+  /**
+   * The protocol of a packet between sockets of nodes. It decides what faults do, in place of the election's
+   * `transport`.
+   */
   readonly protocol?: "tcp" | "udp"
-  /** It opens or closes a connection, and has no data. */
+  /** Whether the packet opens or closes a connection, and has no data. */
   readonly isControl?: boolean
 }
 
@@ -60,12 +66,12 @@ export interface Surroundings {
   readonly timeline: Timeline
   readonly now: Millis
   readonly isStream: boolean
-  /** Listeners, UDP sockets and interfaces are those of the real host. */
+  /** Whether listeners, UDP sockets and interfaces are those of the real host. */
   readonly hasRealSockets: boolean
   readonly traffic: Traffic
   readonly folders: Folders
   readonly warnings: Warnings
-  /** Of all hosts. */
+  /** The IDs of all hosts. */
   readonly ids: ReadonlyArray<string>
   readonly failure: Failure | undefined
   /** The simulated Redis or Postgres. */
@@ -103,15 +109,15 @@ export class NodeProcess implements ZoneClock {
   /** Stands in for `process` as an emitter of signals and uncaught errors. */
   readonly events = new EventEmitter()
   readonly disconnectListeners: Array<(id: string) => unknown> = []
-  /** What it has got from the store since it last took the lead, and the message before that. */
+  /** The messages that it has received from the store since it last took the lead, and the one before those. */
   readonly storeNews: Array<StoreNews> = []
   /** The last messages that it has read in its present term, for the report of a failure. */
   readonly inbox: Array<Received> = []
-  /** What `start` returned. */
+  /** The function that `start` returned, which reports the node's status. */
   readStatus: (() => NodeStatus) | undefined
   /** The last status that was read. */
   status: NodeStatus | undefined
-  /** It has died with its host, so no kernel has closed its connections. */
+  /** Whether it has died with its host, so that no kernel has closed its connections. */
   hasVanished = false
   readonly #host: Host
   readonly #bootedAt: Instant
@@ -120,7 +126,7 @@ export class NodeProcess implements ZoneClock {
   /** The senders of messages since this process last sent one to them. */
   readonly #unanswered = new Set<string>()
   readonly #held: Array<{ readonly fire: () => void; readonly isTimer: boolean }> = []
-  /** Its timers, sockets and writes. Each tells whether it keeps the event loop running. */
+  /** Its timers, sockets and writes. Each reports whether it keeps the event loop running. */
   readonly #handles = new Set<{ readonly hasRef: () => boolean }>()
   #isShuttingDown = false
   #isFrozen = false
@@ -143,7 +149,7 @@ export class NodeProcess implements ZoneClock {
     return this.#wallClock(this.world.timeline.now)
   }
 
-  /** It moves with a clock step, so that `performance.now()` does not. */
+  /** The time of its boot, on its wall clock. It moves with a clock step, so that `performance.now()` does not. */
   get start(): Instant {
     return this.#wallClock(this.#bootedAt)
   }
@@ -156,17 +162,22 @@ export class NodeProcess implements ZoneClock {
     return this.#host.process === this
   }
 
-  /** It shuts down, and has nothing left to wait for. Node exits then, without a call of `process.exit`. */
+  /**
+   * Whether it is shutting down and has nothing left to wait for. Node exits then, without a call of `process.exit`.
+   */
   get hasDrained(): boolean {
     return this.#isShuttingDown && this.#replies.size === 0 && ![...this.#handles].some(({ hasRef }) => hasRef())
   }
 
-  /** Until then it runs even without a timer or socket, as it may wait for messages. */
+  /**
+   * Lets the process exit once it is idle. Until this call, it runs even without a timer or socket, as it may wait for
+   * messages.
+   */
   exitWhenIdle(): void {
     this.#isShuttingDown = true
   }
 
-  /** Returns a function that ends it. */
+  /** Adds a handle that keeps the process running. Returns a function that removes it. */
   keepAlive(hasRef = (): boolean => true): () => void {
     const handle = { hasRef }
     this.#handles.add(handle)
@@ -199,7 +210,7 @@ export class NodeProcess implements ZoneClock {
   }
 
   noteTimerOf(owner: ZoneClock, how: "restarted" | "cleared"): void {
-    // To clear the timer of a dead process changes nothing.
+    // Clearing the timer of a dead process changes nothing.
     if (owner instanceof NodeProcess && (how === "restarted" || owner.isAlive)) noteTimerUse(this, owner)
   }
 
@@ -244,7 +255,10 @@ export class NodeProcess implements ZoneClock {
     else this.attempt(() => this.events.emit("unhandledRejection", reason, promise))
   }
 
-  /** Whether a listener gets this error, which is then logged. None gets a mistake in the test, or "not simulated". */
+  /**
+   * Whether a listener gets this error, which is then logged. Listeners never get a mistake in the test, or "not
+   * simulated".
+   */
   #admitError(event: NodeJS.UncaughtExceptionOrigin, error: unknown): boolean {
     const isOver = !this.isAlive || this.world.failure !== undefined
     if (isOver || error instanceof CheckMisuse || this.events.listenerCount(event) === 0) return false
@@ -274,7 +288,10 @@ export class NodeProcess implements ZoneClock {
     return this.events.emit(event, ...args)
   }
 
-  /** Code after `process.exit()` must not run, so this throws. Nothing that a dead process does has an effect. */
+  /**
+   * Ends the process, and throws, because code after `process.exit()` must not run. Nothing that a dead process does
+   * has an effect.
+   */
   exit(how: string): never {
     if (this.isAlive) this.world.exited(this.#host, how)
     throw new Error(`${this.id} ${how}`)
@@ -320,7 +337,7 @@ export class NodeProcess implements ZoneClock {
     })
   }
 
-  /** Its code gets data from a socket. What it next sends to that host counts as an answer. */
+  /** Notes that the node's code gets data from a socket. What it next sends to that host counts as an answer. */
   noteRead(exchange: Exchange): void {
     this.world.traffic.noteRead(exchange, "request")
     this.#unanswered.add(exchange.from)
@@ -332,7 +349,7 @@ export class NodeProcess implements ZoneClock {
     return start + Math.floor((at - start) * this.#host.rate) + this.#host.clockStep_ms
   }
 
-  /** Timers, messages and the disk's replies all enter the process here. */
+  /** Schedules an event in this process. Timers, messages and the disk's replies all enter it here. */
   #enter(span: Millis, act: () => void, isTimer = false): () => void {
     let isCancelled = false
     const fire = (): void => {

@@ -9,7 +9,7 @@ interface ClientClass {
   readonly name: string
   /** Matches the file that exports it. */
   readonly file: RegExp
-  /** Those that connect or queue. A version need not have all of them. */
+  /** The methods that connect or queue. A version need not have all of them. */
   readonly methods: ReadonlyArray<string>
 }
 
@@ -50,7 +50,7 @@ function guardClass(exported: { default?: unknown }, { name, methods }: ClientCl
     wrapInNodes(Client.prototype, method, (call) => callIfOwned(call, call.self, name))
   }
 
-  // Emitters are noted by their own constructor, but the queue of node-redis is none.
+  // Emitters get their owner in their own constructor, but the queue of node-redis is no emitter.
   if ("emit" in Client.prototype) return
   exported.default = new Proxy(Client, {
     construct(...args) {
@@ -64,7 +64,10 @@ function guardClass(exported: { default?: unknown }, { name, methods }: ClientCl
 
 type PoolCallback = (error: unknown, client: unknown, release: () => void) => void
 
-/** Nodes may share a pool of the test for as long as they open all its connections, which then lead to the store. */
+/**
+ * Guards a pg pool. Nodes may share a pool of the test as long as they open all its connections, which then reach the
+ * simulated store.
+ */
 function guardPool(Pool: { prototype?: { connect(callback: PoolCallback): unknown } }): void {
   const { prototype } = Pool
   if (prototype === undefined || guarded.has(prototype)) return
@@ -86,7 +89,7 @@ function guardPool(Pool: { prototype?: { connect(callback: PoolCallback): unknow
   })
 }
 
-/** With `enableAutoPipelining`, ioredis has another queue before `sendCommand`. */
+/** Guards the queue that ioredis has before `sendCommand` with `enableAutoPipelining`. */
 function guardAutoPipelining(exported: object): void {
   if (!("executeWithAutoPipelining" in exported) || guarded.has(exported)) return
   guarded.add(exported)

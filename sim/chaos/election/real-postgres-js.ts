@@ -6,13 +6,16 @@ import { isOwnedByNode, noteOwner, ownerOf, refuseUse } from "./real-sockets.ts"
 import { noteConnectionUse } from "./sharing.ts"
 
 interface Query {
-  /** Version 3 has one for each client. */
+  /** In version 3 of postgres.js, each client has its own `canceller`. */
   readonly canceller?: object | null
-  /** Version 4 has one `options` for each client. */
+  /** In version 4, each client has its own `options`. */
   readonly handler?: { readonly options?: object }
 }
 
-/** What all queries of a client share, also in its transactions. Those of a connection's handshake have none. */
+/**
+ * An object that identifies a query's client, also in its transactions. The queries of a connection's handshake have
+ * none.
+ */
 const clientOf = ({ canceller, handler }: Query): object | undefined => canceller ?? handler?.options
 
 const seen = new WeakSet<object>()
@@ -32,7 +35,9 @@ function guardQueryClass(promise: Promise<unknown>): void {
   })
 }
 
-/** A client is a function, which is assigned this property when it is created. Its transactions are not. */
+/**
+ * The property that is assigned to a client, which is a function, when it is created. Its transactions do not get it.
+ */
 const clientProperty = "largeObject"
 
 function noteNewClient(this: { unsafe?: (text: string) => Query }, value: unknown): void {
@@ -45,7 +50,10 @@ function noteNewClient(this: { unsafe?: (text: string) => Query }, value: unknow
   if (client) noteOwner(client, node)
 }
 
-/** The hook stays: a node's transaction may get its connection, and create its first query, after the run. */
+/**
+ * Guards the clients of postgres.js. The hook is never removed: a node's transaction may get its connection, and create
+ * its first query, after the run.
+ */
 export function guardPostgresJs(): void {
   Object.defineProperty(Function.prototype, clientProperty, { configurable: true, set: noteNewClient })
   promiseHooks.onInit(guardQueryClass)

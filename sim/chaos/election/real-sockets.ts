@@ -1,4 +1,5 @@
-// Keeps nodes from writing to sockets that no node opened. These lead to real servers, perhaps those of production.
+// Keeps nodes from writing to sockets that no node opened. These are connected to real servers, perhaps those of
+// production.
 import dgram from "node:dgram"
 import { EventEmitter } from "node:events"
 import http2 from "node:http2"
@@ -12,7 +13,7 @@ import { addressOf } from "./sockets/addresses.ts"
 
 const owners = new WeakMap<object, NodeProcess>()
 
-/** Notes that a node has created or connected it. */
+/** Notes that a node has created or connected a socket or client. */
 export const noteOwner = (resource: object, node: NodeProcess): void => void owners.set(resource, node)
 
 export const ownerOf = (resource: unknown): NodeProcess | undefined => owners.get(Object(resource))
@@ -24,7 +25,10 @@ export const noteSimulated = (socket: dgram.Socket): void => void simulated.add(
 
 export const isOwnedByNode = (resource: unknown): boolean => owners.has(Object(resource))
 
-/** Ends the test. The error is recorded before it is returned, so it does not help a node to catch it. */
+/**
+ * Ends the test, because a node has used something real. The error is recorded before it is returned, so catching it
+ * does not help the node.
+ */
 export function refuseUse({ world, id }: NodeProcess, what: string): Error {
   const advice = `${id} sent nothing. Create the client in start, so that each node has its own, and reaches no real server`
   return world.notSimulated(what, advice)
@@ -35,7 +39,9 @@ const simulationAdvice = "Set simulateSockets: true, so that nodes reach each ot
 export const warnOfRealSockets = (): void =>
   warnOnce(`with allow: ["outside"], listeners and UDP sockets are real, and no fault hits them. ${simulationAdvice}`)
 
-/** Outside the simulation, a node's name and address are somebody else's. */
+/**
+ * Throws if a real UDP socket sends to a node. Outside the simulation, a node's name and address are somebody else's.
+ */
 function refuseNodeAddress({ world }: NodeProcess, socket: unknown, args: ReadonlyArray<unknown>): void {
   if (simulated.has(Object(socket)) || !world.hasRealSockets) return
   if (world.ids.some((id) => args.includes(id) || args.includes(addressOf(id))))
@@ -53,7 +59,7 @@ function describePeer(socket: unknown): string {
 const refuseWrite = (node: NodeProcess, socket: unknown): Error =>
   refuseUse(node, `a write to a socket that no node opened (${describePeer(socket)})`)
 
-/** Standard output and standard error are sockets too, if they are terminals or pipes. */
+/** Whether a socket is standard output or standard error. Those are sockets if they are terminals or pipes. */
 const isOutput = (socket: net.Socket): boolean =>
   [1, 2].includes(Reflect.get(socket, "fd") ?? Reflect.get(socket, "_handle")?.fd)
 
@@ -75,8 +81,8 @@ function realSocketBehind(start: unknown): unknown {
 }
 
 /**
- * A refused write is dropped, and never completes. An error would make its client reconnect and send it again, from
- * callbacks outside the node.
+ * Refuses the writes of nodes to real sockets. A refused write is dropped, and never completes. An error would make its
+ * client reconnect and send it again, from callbacks outside the node.
  */
 function guardStreams(): void {
   function refuses(node: NodeProcess, stream: unknown): boolean {
@@ -85,7 +91,7 @@ function guardStreams(): void {
     return socket !== undefined
   }
 
-  // Before the stream's buffer: what waits there for a connection or an uncork is flushed outside the node.
+  // Refuse before the stream's buffer: what waits there for a connection or an uncork is flushed outside the node.
   wrapInNodes(Duplex.prototype, "write", ({ node, self, original }) => {
     if (self instanceof net.Socket && !isOutput(self)) noteConnectionUse(node, ownerOf(self))
     return refuses(node, self) ? false : original()
@@ -94,7 +100,7 @@ function guardStreams(): void {
   wrapInNodes(Readable.prototype, "pipe", ({ node, original }, target: unknown) =>
     refuses(node, target) ? target : original(),
   )
-  // To close the connection of a dead process changes nothing.
+  // Closing the connection of a dead process changes nothing.
   for (const name of ["end", "destroy"]) {
     wrapInNodes(net.Socket.prototype, name, ({ node, self, original }) => {
       if (ownerOf(self)?.isAlive) noteConnectionUse(node, ownerOf(self))
@@ -109,7 +115,7 @@ function guardStreams(): void {
   })
 }
 
-/** TLS and HTTP/2 write to the handle of a socket, and call none of its methods. */
+/** Guards TLS and HTTP/2, which write to the handle of a socket and call none of its methods. */
 function guardProtocols(): void {
   wrapInNodes(tls, "connect", ({ node, original }, ...args: Array<tls.ConnectionOptions | undefined>) => {
     const socket = args.map((options) => realSocketBehind(options?.socket)).find(Boolean)

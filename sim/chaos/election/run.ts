@@ -21,7 +21,7 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   readonly cause: unknown
   readonly reached: ReadonlyArray<string>
   readonly log: ReadonlyArray<string>
-  /** Steps whose event never came. */
+  /** The number of steps whose event never came. */
   readonly skipped: number
   /** The steps that took effect. */
   readonly effective: ReadonlyArray<ElectionStep["do"]>
@@ -30,11 +30,11 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   readonly hasHadFault: boolean
   /** The requests that stalled or were lost, if the run has failed. */
   readonly stalled: ReadonlyArray<Exchange>
-  /** As they were last seen. */
+  /** The nodes as they were last seen. */
   readonly nodes: ReadonlyArray<NodeView & Pick<Host, "sent" | "got">>
 }
 
-/** The seed of a run chooses one for the check "minority", and whether the leader is in the minority. */
+/** The partitions of the check "minority". A run's seed chooses one, and whether the leader is in the minority. */
 const partitions = ["isolate", "deafen", "mute"] as const
 
 const recoveryLimit = ({ timeout_ms, recover_ms = 20 * timeout_ms }: ElectionSpec): Millis => recover_ms
@@ -64,7 +64,7 @@ export async function runElection(
 
   const world = new ElectionWorld(spec, schedule, trace, data)
   world.timeline.after(until_ms, () => world.fail("cut short", `nothing failed in ${until_ms} ms`))
-  // Also if the run throws, which its warnings may explain.
+  // `onEnd` is also called if the run throws, since its warnings may explain that.
   return new Runner(spec, world, onEvent).run(schedule, startLimit(spec, waitsLong)).finally(() => onEnd(world))
 }
 
@@ -76,7 +76,7 @@ class Runner {
   readonly #onEvent: () => void
   /** Steps that wait for an event. */
   #armed: Array<ElectionStep> = []
-  /** Steps whose event has come, and that wait for their `after_ms`. */
+  /** The number of steps whose event has come, and that wait for their `after_ms`. */
   #starting = 0
   #skipped = 0
   readonly #effective: Array<ElectionStep["do"]> = []
@@ -174,7 +174,7 @@ class Runner {
       if (host === "elected" || host === "new-term" || host === "sender") this.#armed.push(aimed)
       else this.#begin(aimed)
     }
-    // These two wait for an election that is already under way.
+    // "hide" and "postpone" wait for an election that is already under way.
     const isNear = this.#armed.every((step) => step.do === "hide" || step.do === "postpone")
     await this.#pass((isNear ? 2 : steady_timeouts) * this.#spec.timeout_ms, () => this.#armed.length === 0)
     for (const step of this.#armed.splice(0)) this.#skip(step, `no "${step.host}" event came`)
@@ -192,7 +192,7 @@ class Runner {
     await this.#settle("failover")
   }
 
-  /** Gives as many nodes as a majority can spare a fault that lasts, and returns them. */
+  /** Gives a lasting fault to as many nodes as a majority can spare, and returns their IDs. */
   #hitMinority(fault: ElectionStep["do"], hasLeader: boolean): ReadonlyArray<string> {
     const { leaders, nodes, now } = this.#observer
     const followers = nodes.map(({ id }) => id).filter((id) => !leaders.includes(id))
@@ -203,7 +203,10 @@ class Runner {
     return minority
   }
 
-  /** The majority must have a leader while the partition lasts, and keep it when the minority returns. */
+  /**
+   * Runs the check "minority": the majority must have a leader while the partition lasts, and keep it when the minority
+   * returns.
+   */
   async #cutOffMinority(seed: number): Promise<void> {
     const world = this.#world
     const observer = this.#observer

@@ -12,7 +12,7 @@ import {
 } from "./steps.ts"
 import { storms } from "./storms.ts"
 
-/** They need their moment, so only schedules of their own draw them. */
+/** The steps that need a particular moment, so that only schedules of their own draw them. */
 const aimedSteps: ReadonlyArray<ElectionStep["do"]> = [
   "lapse",
   "slow",
@@ -42,13 +42,19 @@ const spansOf =
   (...shares: Array<number>): Arbitrary<number> =>
     fc.constantFrom(...shares.map((share) => Math.ceil(share * timeout_ms)))
 
-/** Slow links widen every race. They last through the other faults, and through the elections before and after those. */
+/**
+ * A step that slows links down, which widens every race. It lasts through the other faults, and the elections before
+ * and after them.
+ */
 function slowStep(latency_ms: number, others: ReadonlyArray<ElectionStep>, timeout_ms: number): ElectionStep {
   const end_ms = Math.max(0, ...others.map(({ at_ms, for_ms }) => at_ms + for_ms))
   return { at_ms: 0, do: "slow", latency_ms, for_ms: Math.ceil(end_ms + 4 * timeout_ms) }
 }
 
-/** SIGTERM for the leader, which may be cut off. What it sends to give up its lease then arrives when another has it. */
+/**
+ * Steps that send SIGTERM to the leader, which may be cut off. What it sends to give up its lease then arrives when
+ * another node has it.
+ */
 function leaderStops(fc: FastCheck, spec: ElectionSpec): Arbitrary<ReadonlyArray<ElectionStep>> {
   const timeouts = spansOf(fc, spec)
   const cuts = wantedSteps(spec).filter((name) => name === "isolate" || name === "mute" || name === "deafen")
@@ -159,7 +165,7 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
     }),
   )
 
-  // It hits the first candidate after the boot, or after a restart of the leader.
+  // This fault hits the first candidate after the boot, or after a restart of the leader.
   const lateReplies = fc
     .record({ restarts: fc.boolean(), for_ms: timeouts(2, 4), size: fc.constantFrom(...sizes), seed: seeds(fc) })
     .map(({ restarts, for_ms, size, seed }): ElectionSchedule => {

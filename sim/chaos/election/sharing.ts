@@ -27,7 +27,7 @@ function isGlobalWebSocket({ id, world }: Process): boolean {
   return true
 }
 
-/** `user` writes to a connection, or gives its client a command. */
+/** Warns if a process writes to another's connection, or gives its client a command. */
 export function noteConnectionUse(user: Process, owner: Process | undefined): void {
   if (owner === undefined || owner === user || !user.isAlive) return
   if (user.world.warnings.has("connection") || isGlobalWebSocket(user)) return
@@ -39,7 +39,7 @@ export function noteConnectionUse(user: Process, owner: Process | undefined): vo
   )
 }
 
-/** `user` restarts or clears a timer. */
+/** Warns that a process has restarted or cleared another's timer. */
 export function noteTimerUse(user: Process, owner: Process): void {
   if (!user.isAlive || user.world.warnings.has("timer") || isGlobalWebSocket(user)) return
   const advice =

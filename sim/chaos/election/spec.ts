@@ -19,18 +19,21 @@ import { drift, type ElectionFault, faultNames, nodes_max, type Setup } from "./
 
 /** What one process can use. Messages and stored values are copied as JSON. */
 export interface ElectionNode<Message = unknown> {
-  /** "n1", "n2" and so on, or "store". */
+  /** The node's ID: "n1", "n2" and so on, or "store". */
   readonly id: string
-  /** The other nodes, without the store. */
+  /** The IDs of the other nodes, without the store. */
   readonly peers: ReadonlyArray<string>
   /** Its IPv4 address, at which it can listen on any port. */
   readonly address: string
-  /** The address of every node by its ID, with its own. IDs also work as host names. */
+  /** The address of every node by its ID, including this one. IDs also work as host names. */
   readonly addresses: Readonly<Record<string, string>>
   send(to: string, message: Message): void
-  /** Resolves with the first reply. It never settles if the request or the reply is lost: add your own timeout. */
+  /**
+   * Sends a request, and resolves with the first reply. It never settles if the request or the reply is lost: add your
+   * own timeout.
+   */
   request<Reply = Message>(to: string, message: Message): Promise<Reply>
-  /** `reply` answers a `request`. After a `send`, it sends an ordinary message back. */
+  /** Adds a listener for messages. `reply` answers a `request`. After a `send`, it sends an ordinary message back. */
   onMessage(listener: (from: string, message: Message, reply: (answer: unknown) => void) => unknown): void
   /** Reports that another process has died, as a closed connection would. It needs the transport "stream". */
   onDisconnect(listener: (id: string) => unknown): void
@@ -41,7 +44,7 @@ export interface ElectionNode<Message = unknown> {
   readonly folder: string
   readonly disk: {
     get<Value>(key: string): Value | undefined
-    /** Resolves when the value is durable. A crash before that may lose it. */
+    /** Saves a value, and resolves when it is durable. A crash before that may lose it. */
     set(key: string, value: unknown): Promise<void>
   }
 }
@@ -57,7 +60,7 @@ export interface NodeStatus {
 export interface NodeView {
   readonly id: string
   readonly state: "running" | "frozen" | "down"
-  /** Undefined while the node is down or starting. A frozen node keeps its last status. */
+  /** The node's status, or undefined while it is down or starting. A frozen node keeps its last status. */
   readonly status: NodeStatus | undefined
 }
 
@@ -95,15 +98,21 @@ export interface ElectionSpec<Message = unknown> {
    * cut it off, and restart it only if `faults` lists "outage".
    */
   store?: "redis" | "postgres" | { main(node: ElectionNode<Message>): unknown }["main"]
-  /** Datagrams (the default without Redis or Postgres) are lost, duplicated and reordered. A stream keeps its order, and a cut stalls it. */
+  /**
+   * How messages travel. Datagrams (the default without Redis or Postgres) are lost, duplicated and reordered. A stream
+   * keeps its order, and a cut stalls it.
+   */
   readonly transport?: "datagram" | "stream"
   /** Keeps listeners, UDP sockets and interfaces simulated although `allow` has "outside", which makes them real. */
   readonly simulateSockets?: boolean
   /** The numbers of nodes to draw from. Default: 3, 4 and 5. */
   readonly sizes?: ReadonlyArray<number>
-  /** Default: all but "late-replies", "stop" (SIGTERM) and "vanish" (a power cut). `["default", "stop"]` adds one. */
+  /**
+   * The faults to draw. Default: all but "late-replies", "stop" (SIGTERM) and "vanish" (a power cut).
+   * `["default", "stop"]` adds one.
+   */
   readonly faults?: ReadonlyArray<ElectionFault>
-  /** By which share a clock may run fast or slow. Default: 0.01. */
+  /** The share by which a clock may run fast or slow. Default: 0.01. */
   readonly drift?: number
   /** The check "overlap" accepts two leaders for less than this. Default: 0. */
   readonly overlap_ms?: Millis
@@ -111,7 +120,7 @@ export interface ElectionSpec<Message = unknown> {
   readonly recover_ms?: Millis
   /** More timers and messages than this within one timeout fail the run. Default: 10,000. */
   readonly maxEvents?: number
-  /** Accepts code that may not repeat with the same seed. */
+  /** The kinds of unrepeatable behaviour to accept. A run may then not repeat with the same seed. */
   readonly allow?: ReadonlyArray<Unrepeatable>
 }
 

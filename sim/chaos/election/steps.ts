@@ -20,7 +20,7 @@ export const nodes_max = 15
 /** The longest that a message takes between two hosts of a data centre. */
 export const healthyLatency_ms: Millis = 2
 
-/** As in `docker stop`. */
+/** The default time from SIGTERM to SIGKILL, as in `docker stop`. */
 export const defaultGrace_ms: Millis = 10_000
 
 type StepName =
@@ -58,7 +58,10 @@ export interface ElectionStep {
   readonly at_ms: Millis
   readonly for_ms: Millis
   readonly do: StepName
-  /** A node, "store" or "leader". "elected", "new-term" and "sender" wait for a win, a higher term, or a leader's message. */
+  /**
+   * The host to hit: a node, "store" or "leader". "elected", "new-term" and "sender" wait for a win, a higher term, or
+   * a leader's message.
+   */
   readonly host?: string
   /** How long after that event the fault begins. */
   readonly after_ms?: Millis
@@ -89,7 +92,7 @@ export interface ElectionSchedule {
 export interface Setup {
   readonly isStream: boolean
   readonly hasStore: boolean
-  /** The store is a simulated Redis or Postgres. */
+  /** Whether the store is a simulated Redis or Postgres. */
   readonly hasServer: boolean
 }
 
@@ -186,7 +189,7 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     describe: ({ host }) => `replies to ${host} wait for its next term, and its later messages are held`,
   },
   vanish: { kind: "vanish", fields: ["host"], describe: ({ host }) => `${host} has no power`, cuts: cutsBothWays },
-  // The timers of the two run out together, and those of the others start anew. So two campaign, and the others vote.
+  // The timers of the two run out together, and those of the others restart. So two campaign, and the others vote.
   duel: {
     kind: "duel",
     fields: ["host", "other"],

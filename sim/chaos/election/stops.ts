@@ -19,7 +19,7 @@ export class Stops {
     return process !== undefined && this.#stopping.has(process)
   }
 
-  /** Calls `done` when the host's time down is over. */
+  /** Stops a host's process, keeps it down for the step's `for_ms`, and then calls `done`. */
   stop(host: Host, { at_ms, for_ms, grace_ms = defaultGrace_ms }: ElectionStep, done: () => void): void {
     const world = this.#world
     const { process, id } = host

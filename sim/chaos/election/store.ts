@@ -13,7 +13,10 @@ interface Connection {
   output: string
   /** What the server has read since it last wrote. */
   readonly unanswered: Array<Exchange>
-  /** Replies that are still on their way are lost then, so the client cannot tell whether its command has run. */
+  /**
+   * Whether it was reset. Replies that are still on their way are lost then, so the client cannot tell whether its
+   * command has run.
+   */
   isReset: boolean
 }
 
@@ -54,7 +57,7 @@ export class StoreHost {
     }
   }
 
-  /** The kernel of a process that has died closes its connections, after what the process has written. */
+  /** Closes a dead process's connections as its kernel would, after what the process has written. */
   clientDied(client: NodeProcess, only?: Connection): void {
     const arrive = (): void => {
       for (const connection of this.#open)
@@ -81,7 +84,10 @@ export class StoreHost {
     }
   }
 
-  /** Any address leads to the store. Two would make the independent servers of a Redlock share their keys. */
+  /**
+   * Checks that nodes use only one server address. Every address reaches the store, so two would make the independent
+   * servers of a Redlock share their keys.
+   */
   #checkAddress(given: string, port: number): void {
     const host = ["127.0.0.1", "::1", storeAddress].includes(given) ? "localhost" : given
     this.#address ??= { host, port }
@@ -116,7 +122,7 @@ export class StoreHost {
     })
   }
 
-  /** One command can cause replies to many clients. */
+  /** Runs the server's code, and flushes all connections: one command can cause replies to many clients. */
   #serve(act: () => void): void {
     act()
     for (const connection of this.#open) this.#flush(connection)

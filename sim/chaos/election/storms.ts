@@ -8,15 +8,18 @@ import { type ElectionSchedule, type ElectionStep, healthyLatency_ms, nodeIds } 
 
 type Name = ElectionStep["do"]
 
-/** An opening causes an election. Faults then meet it, until the next opening. Times are in timeouts. */
+/**
+ * One round of a storm. Its opening causes an election, which faults then hit until the next opening. Times are in
+ * timeouts.
+ */
 interface Round {
   readonly opening: Name
   readonly calm: number
-  /** One for each kind of fault that the run has. It chooses among the variants of that fault, and 0 is none. */
+  /** One number for each kind of fault that the run has. It chooses among the variants of that fault, and 0 is none. */
   readonly variants: ReadonlyArray<number>
 }
 
-/** Two rivals compete for the votes of the other nodes. */
+/** The roles in a storm: two rivals compete for the votes of the other nodes. */
 interface Cast {
   readonly first: string
   readonly second: string
@@ -26,7 +29,7 @@ interface Cast {
 /** A step that lasts `for` timeouts. It begins at the end of the opening, or with the opening if it `isEarly`. */
 type Draft = Omit<ElectionStep, "at_ms" | "for_ms"> & { readonly isEarly?: boolean; readonly for: number }
 
-/** Long enough for every timer and lease to run out. */
+/** The length of an opening: long enough for every timer and lease to run out. */
 const opening_timeouts = 1.05
 const rounds_max = 40
 const roundsWithStore_max = 8
@@ -36,7 +39,7 @@ const variants_max = 6
 
 type Weights = ReadonlyArray<readonly [Name, number]>
 
-/** A kind is drawn more often if its bugs need more luck. */
+/** The kinds of faults without a store, and their weights. A kind is drawn more often if its bugs need more luck. */
 const kindsOfPeers: Weights = [
   ["flap", 2],
   ["hide", 1],
@@ -57,7 +60,7 @@ function open(name: Name, { first, second, voters }: Cast): ReadonlyArray<Draft>
   if (name === "duel") return [{ ...whole, do: name, host: first, other: second }]
   if (name !== "cut") return [{ ...whole, do: name, host: "leader" }]
 
-  // One rival challenges a leader that is well, just when the voters have forgotten that leader.
+  // One rival challenges a leader that is healthy, just when the voters have forgotten that leader.
   return [
     { ...whole, do: "freeze", host: second },
     { ...whole, do: "cut", host: "leader", other: second, for: opening_timeouts + 0.2 },
@@ -133,7 +136,7 @@ function stepsOf(
   return steps
 }
 
-/** Undefined if none of the `wanted` steps can cause an election. */
+/** Schedules of storms, or undefined if none of the `wanted` steps can cause an election. */
 export function storms(
   fc: FastCheck,
   { timeout_ms, store, sizes = [3, 4, 5], drift = 0.01 }: ElectionSpec,

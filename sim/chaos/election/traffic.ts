@@ -10,7 +10,7 @@ export interface Trip {
 export interface Exchange {
   readonly from: string
   readonly to: string
-  /** Only a report calls this, because it may parse a whole connection. */
+  /** Describes the request. Only a report calls this, because it may parse a whole connection. */
   readonly describe: () => string
   readonly request: Trip
   reply?: Trip
@@ -32,7 +32,7 @@ export class Traffic {
     this.#healthy_ms = healthy_ms
   }
 
-  /** In the order in which they were sent. */
+  /** The exchanges that were slow or lost, in the order in which they were sent. */
   get stalled(): ReadonlyArray<Exchange> {
     const late = [...this.#kept].filter((exchange) => this.#isLate(exchange))
     return late.sort((a, b) => a.request.sentAt - b.request.sentAt)

@@ -4,13 +4,13 @@ import { shapeOf } from "./news.ts"
 /** A message that a node has read. */
 export interface Received {
   readonly from: string
-  /** Of the sender's process. It is new at each boot. */
+  /** The sender's process ID, which is new at each boot. */
   readonly pid: number | undefined
   readonly sentAt: Millis
   readonly json: string
 }
 
-/** A node takes the lead. */
+/** The record of a node taking the lead. */
 export interface Win {
   readonly leader: string
   readonly pid: number
@@ -22,12 +22,12 @@ export interface Win {
   readonly inbox: ReadonlyArray<Received>
 }
 
-/** Enough for a few messages from every node. */
+/** How many messages an inbox keeps: enough for a few from every node. */
 export const inbox_max = 64
 
 /**
- * The message after which the node led, and each sender's last one of the same shape, with its copies. The protocol is
- * unknown, so a report quotes these messages, and no verdict depends on them.
+ * The messages that were probably votes: the message after which the node led, and each sender's last one of the same
+ * shape, with its copies. The protocol is unknown, so a report quotes these messages, and no verdict depends on them.
  */
 export function votesFor({ inbox }: Pick<Win, "inbox">): ReadonlyArray<Received> {
   const deciding = inbox.at(-1)

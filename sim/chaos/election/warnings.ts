@@ -1,4 +1,4 @@
-// What makes a run test less than it seems to. These only warn, so that a test which passes goes on passing.
+// Warnings that a run tests less than it seems to. They do not fail it, so that a test which passes goes on passing.
 import { fileURLToPath } from "node:url"
 
 type Kind = "files" | "bypass" | "connection" | "timer" | "dns" | "database" | "overlap" | "addon" | "websocket"
@@ -14,7 +14,10 @@ function placeOf(frame: string): string {
   return place.startsWith("file:") ? fileURLToPath(place) : place
 }
 
-/** The present call. `callers`: the places in the user's code and packages. `inner`: the frames of Node and Drydock above them. */
+/**
+ * The present call stack. `callers`: the places in the user's code and packages. `inner`: the frames of Node and
+ * Drydock above them.
+ */
 export function stackFrames(): { readonly inner: ReadonlyArray<string>; readonly callers: ReadonlyArray<string> } {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 60
@@ -47,7 +50,10 @@ export class Warnings {
     return this.#texts.has(kind)
   }
 
-  /** Call it from the code that causes the warning, whose line it names. */
+  /**
+   * Adds a warning, unless there is one of its kind. Call it from the code that causes the warning, whose line it
+   * names.
+   */
   add(kind: Kind, what: string, advice: string): void {
     if (!this.has(kind)) this.#texts.set(kind, `${what}${describeLine()}. ${advice}.`)
   }

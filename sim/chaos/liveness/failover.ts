@@ -51,7 +51,10 @@ export function checkFailover(cluster: Cluster, losses: ReadonlyArray<Loss>, run
   return missing && canDecide() ? `without ${lost.join(" and ")}, and ${missing}` : undefined
 }
 
-/** Finds a lost host that one leader has waited for at least twice as long as it may. */
+/**
+ * Returns a check that reports a lost host which is still ready after one leader has had at least twice the time to
+ * notice.
+ */
 function watchDetection(world: World, lost: ReadonlyArray<string>): (scene: Scene) => string | undefined {
   let reign: { readonly term: number | undefined; readonly since: number } | undefined
   return ({ store }) => {

@@ -1,4 +1,4 @@
-// The final checks for a user's stack. It is not mended first, and may have reasons of its own never to come to rest.
+// The final checks for a user's stack. It is not fixed first, and may have reasons of its own never to come to rest.
 import { nanosToMillis, seconds } from "../../../core/instant.ts"
 import { jobSizeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
@@ -22,10 +22,13 @@ import { isHeldByData, judgedServices, missingReplica } from "./missing.ts"
 import { mixedVersions, unfinishedRelease } from "./releases.ts"
 import { awaitScene, delay_ms_max, endedByItself, hasLongDelays, type Scene } from "./scene.ts"
 
-/** Longer than a heartbeat's timeout. */
+/** How long the cluster must be quiet: longer than a heartbeat's timeout. */
 const quiet_ms = seconds(20)
 
-/** After all faults have ended: nodes return, engines run just what is wanted, and it stays so. Returns what is wrong. */
+/**
+ * Checks that, after all faults have ended, nodes return, engines run just what is wanted, and it stays so. Returns
+ * what is wrong.
+ */
 export function checkRecovery(
   cluster: Cluster,
   monitor: Monitor,
@@ -92,7 +95,7 @@ function unfinishedWork(world: World, scene: Scene): string | undefined {
   return undefined
 }
 
-/** A job whose tasks have all succeeded goes on until it has its completions. */
+/** Reports a job whose tasks have all succeeded, but that stops short of its completions. */
 function stalledJob(scene: Scene): string | undefined {
   // A job's tasks are meant to end, so that is no excuse here.
   for (const { ID, Spec, JobStatus } of judgedServices({ ...scene, restless: new Set() })) {
@@ -107,7 +110,7 @@ function stalledJob(scene: Scene): string | undefined {
   return undefined
 }
 
-/** Removed tasks and services leave the store, and their containers leave the engines. */
+/** Reports a removed task or service that has not left the store, or whose containers have not left the engines. */
 function leftover(world: World, { store, alive }: Scene): string | undefined {
   const hasEnded = ({ Status, NodeID }: Task): boolean => isTerminal(Status.State) || NodeID === undefined
   const dead = [...store.all("tasks")].find((task) => task.DesiredState === "remove" && hasEnded(task))

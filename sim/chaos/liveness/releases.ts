@@ -14,7 +14,7 @@ const containersOf = (world: World, { alive }: Scene, name: string) =>
     .flatMap((nodeId) => world.host(nodeId)?.engine.containers() ?? [])
     .filter(({ Request }) => Request.labels["com.docker.swarm.service.name"] === name)
 
-/** For a service whose update is over: a container that runs in another version. */
+/** Reports a container that runs another version of a service whose update is over. */
 export function mixedVersions(world: World, scene: Scene, { Spec }: Service): string | undefined {
   const other = containersOf(world, scene, Spec.Name).find(({ State, Request }) => {
     const node = scene.store.get("nodes", Request.labels["com.docker.swarm.node.id"] ?? "")
@@ -25,7 +25,10 @@ export function mixedVersions(world: World, scene: Scene, { Spec }: Service): st
   return other && `has finished its update, but the container ${other.Name} runs another version`
 }
 
-/** A release that runs gets a verdict, and one that is broken is undone if the operator has asked for that. */
+/**
+ * Reports a release that runs but has no outcome, or that is broken and has not been undone although the operator asked
+ * for that.
+ */
 export function unfinishedRelease(
   world: World,
   scene: Scene,
@@ -59,7 +62,7 @@ export function unfinishedRelease(
 
 function runsWell({ store, running, restless }: Scene, { ID, Spec, Hold }: Service): boolean {
   const wanted = store.find("tasks", "service", ID).filter(isWanted)
-  // One that is not always restarted may be a script, for whose end the release waits.
+  // A service that is not always restarted may be a script, for whose end the release waits.
   const isServer = (Spec.TaskTemplate.RestartPolicy?.Condition ?? "any") === "any"
   return (
     isServer &&

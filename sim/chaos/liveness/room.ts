@@ -20,7 +20,7 @@ const hostPortsOf = (reader: Reader, task: Task): ReadonlyArray<number> =>
     ({ PublishMode, PublishedPort }) => (PublishMode === "host" && PublishedPort) || [],
   )
 
-/** On platforms, plug-ins and generic resources, the scheduler is believed. */
+/** A node that has room for the task, if any. On platforms, plug-ins and generic resources, it trusts the scheduler. */
 export function nodeWithRoom(scene: Nodes, task: Task): Node | undefined {
   const { store } = scene
   const spec = specOf(store, task) ?? {}

@@ -21,7 +21,7 @@ export interface Scene {
 
 export const endedByItself = ({ Status }: Task): boolean => ["complete", "failed", "rejected"].includes(Status.State)
 
-/** A run does not sit out longer delays than this. */
+/** The longest delay of a service that a run waits for. */
 export const delay_ms_max = minutes(2)
 
 /** For how long its own settings may hold up the replacement of one task. */
@@ -39,7 +39,10 @@ function delayOf({ Spec, PreviousSpec = Spec }: Service): Millis {
 
 export const hasLongDelays = (service: Service): boolean => delayOf(service) > delay_ms_max
 
-/** Enough for agents to come back, for a drain's deadline, and for an update and its rollback, one task at a time. */
+/**
+ * How long the cluster may take to settle: enough for agents to reconnect, for a drain's deadline, and for an update
+ * and its rollback, one task at a time.
+ */
 function deadlineFor(store: ClusterStore): Millis {
   const updates = [...store.all("services")].map((service) => {
     const tasks = service.Spec.Mode?.Global ? store.count("nodes") : replicasOf(service.Spec)

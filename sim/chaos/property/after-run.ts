@@ -24,7 +24,10 @@ export function afterRunCheck(afterRun: (cluster: Cluster) => unknown): Check {
   }
 }
 
-/** A step may have left a paused update or a drained node. The function can still ask about its data then. */
+/**
+ * Waits for convergence, and returns whether it came. A step may have left a paused update or a drained node, and
+ * `afterRun` can still check its data then.
+ */
 function hasSettled(cluster: Cluster): boolean {
   try {
     cluster.converge({ within: settling_ms_max, allowRollback: true })

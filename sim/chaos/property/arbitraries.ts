@@ -14,11 +14,17 @@ export type { FaultKind }
 export interface ScheduleOptions {
   /** The kinds of faults to draw. Default: all but those that change what you have deployed, such as drain and deploy. */
   readonly faults?: ReadonlyArray<FaultKind>
-  /** Default: 12 for a cluster (30 with `create`, `maintenance` or `replace-node`), and 30 for a Raft group. */
+  /**
+   * The most steps in a schedule. Default: 12 for a cluster (30 with `create`, `maintenance` or `replace-node`), and 30
+   * for a Raft group.
+   */
   readonly maxSteps?: number
 }
 
-/** A list of constants is shrunk with one attempt. A smaller seed is no simpler, so more attempts would be wasted. */
+/**
+ * Draws seeds from a list of constants, which is shrunk with one attempt. A smaller seed is no simpler, so more
+ * attempts would be wasted.
+ */
 export const seeds = (fc: FastCheck): Arbitrary<number> =>
   fc.constantFrom(...Array.from({ length: 1_000 }, (_, i) => i))
 

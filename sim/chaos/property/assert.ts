@@ -27,7 +27,10 @@ import { withoutDefaults } from "./short-schedule.ts"
 import { type ChaosRun, offset } from "./target.ts"
 
 export interface PropertyOptions extends Pick<RunOptions, (typeof runOptionNames)[number]> {
-  /** Default: that of your fast-check, usually 100. If neither is set, clusters stop after 50 once every `sometimes` is reached. */
+  /**
+   * How many schedules to run. Default: that of your fast-check, usually 100. If neither is set, clusters stop after 50
+   * once every `sometimes` is reached.
+   */
   readonly numRuns?: number
   /** fast-check's seed. Default: that of your fast-check, usually a new one each time. */
   readonly seed?: number
@@ -43,7 +46,10 @@ export interface PropertyResult {
   readonly summary?: string
 }
 
-/** A run of a cluster costs several of a Raft group, and a property should fit a test runner's default timeout. */
+/**
+ * The default number of runs of a cluster. One costs several of a Raft group, and a property should fit a test runner's
+ * default timeout.
+ */
 const clusterRuns = 50
 
 const shorten = (schedule: Schedule): WrittenSchedule =>
@@ -104,7 +110,7 @@ function describeOrchestrator(policy: Policy | undefined, checks: ReadonlyArray<
   return [`The orchestrator was ${orchestratorNames[policy.orchestrator]}.`, ...(leftOut.length > 0 ? [gaps] : [])]
 }
 
-/** The schedule of a failure, so that it fails again without the option `orchestrator`. */
+/** Adds the run's orchestrator to a failed schedule, so that it fails again without the option `orchestrator`. */
 function withOrchestrator<S extends Steps>(schedule: S, run: ChaosRun): S {
   const { orchestrator = "drydock" } = policyOfRun(run) ?? {}
   return orchestrator === "drydock" && !("orchestrator" in schedule) ? schedule : { ...schedule, orchestrator }
@@ -133,7 +139,7 @@ interface Explainable extends RunVerdict {
 }
 
 interface SearchOptions<S> extends Pick<PropertyOptions, "numRuns" | "seed"> {
-  /** After how many runs to skip this one, if the property would pass without it. */
+  /** The number of passed runs after which this schedule is skipped, if the property would pass without it. */
   readonly enoughRuns?: (schedule: S) => number | undefined
   /** The form in which a schedule is printed. */
   readonly shorten?: (schedule: S) => object

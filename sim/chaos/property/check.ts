@@ -5,15 +5,15 @@ import type { ChaosRun, RunUntil, Target } from "./target.ts"
 
 /** One check during one run. Its methods return what is wrong, or undefined. */
 export interface Watcher {
-  /** After every event, also while the cluster forms. */
+  /** Called after every event, also while the cluster forms. */
   early?(): string | undefined
-  /** After the setup, before the first step. */
+  /** Called after the setup, before the first step. */
   begin?(runUntil: RunUntil): void
-  /** After every event from the first step on. */
+  /** Called after every event from the first step on. */
   event?(): string | undefined
-  /** After the last step. It may heal the cluster and let time pass. */
+  /** Called after the last step. It may heal the cluster and let time pass. */
   finish?(runUntil: RunUntil): string | undefined
-  /** After all checks have finished. It may disturb the cluster, because `event` is no longer called. */
+  /** Called after all checks have finished. It may disturb the cluster, because `event` is no longer called. */
   last?(runUntil: RunUntil): string | undefined
   /** For `sometimes`: whether this run reached the case. */
   wasReached?(): boolean
@@ -43,7 +43,10 @@ export interface Check<Run extends TimedRun = ChaosRun> {
 
 export type Condition<Run> = (run: Run) => boolean
 
-/** Anything but a boolean is a mistake, such as a forgotten `return` or an `async`. */
+/**
+ * Evaluates a user's condition. Throws for anything but a boolean, which is a mistake such as a forgotten `return` or
+ * an `async`.
+ */
 export function holds<Run>(name: string, condition: Condition<Run>, run: Run): boolean {
   const result: unknown = condition(run)
   if (typeof result === "boolean") return result
@@ -74,7 +77,10 @@ export function watchRecovery(target: Target, runUntil: RunUntil, isDecided: () 
   runUntil(isDecided, Math.max(0, (target.healedAt ?? target.now) + recovery_ms - target.now))
 }
 
-/** The condition holds after every event from the first step (see `fromStart`) until at least 5 s after all faults have ended. */
+/**
+ * Checks that the condition holds after every event from the first step (see `fromStart`) until at least 5 s after all
+ * faults have ended.
+ */
 export function always<Run extends TimedRun = ChaosRun>(name: string, condition: Condition<Run>): Check<Run> {
   checkArguments(name, condition)
   return {
@@ -92,7 +98,10 @@ export function always<Run extends TimedRun = ChaosRun>(name: string, condition:
   }
 }
 
-/** After the last step all faults end, and the condition then holds at some moment within the time. Default: a minute. */
+/**
+ * Ends all faults after the last step, and checks that the condition then holds at some moment `within` the time.
+ * Default: a minute.
+ */
 export function eventually<Run extends TimedRun = ChaosRun>(
   name: string,
   condition: Condition<Run>,
@@ -124,7 +133,10 @@ export function eventually<Run extends TimedRun = ChaosRun>(
   }
 }
 
-/** At least one run of the property reaches this case. Without that, the property may pass only because it tests nothing. */
+/**
+ * Checks that at least one run of the property reaches this case. Without that, the property may pass only because it
+ * tests nothing.
+ */
 export function sometimes<Run extends TimedRun = ChaosRun>(name: string, condition: Condition<Run>): Check<Run> {
   checkArguments(name, condition)
   return {

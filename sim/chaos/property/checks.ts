@@ -12,7 +12,7 @@ import { type Check, eventually } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { leftOutOf } from "./left-out.ts"
 
-/** No two members win the election of one term. */
+/** Checks that no two members win the election of one term. */
 export const oneLeaderPerTerm = (): Check => ({
   name: "one leader per term",
   fitsAnyMembers: true,
@@ -42,7 +42,7 @@ export const oneLeaderPerTerm = (): Check => ({
   },
 })
 
-/** Every write that was acknowledged is still there when all faults have ended. */
+/** Checks that every write that was acknowledged is still there when all faults have ended. */
 export const noLostWrites = (): Check => ({
   name: "no lost writes",
   fitsAnyMembers: true,
@@ -57,7 +57,10 @@ export const noLostWrites = (): Check => ({
   }),
 })
 
-/** One order of all reads and writes agrees with real time and explains every result. A search that gives up fails too. */
+/**
+ * Checks that one order of all reads and writes agrees with real time and explains every result. A search that gives up
+ * fails too.
+ */
 export const linearizable = (): Check => ({
   name: "linearizability",
   fitsAnyMembers: true,
@@ -73,7 +76,9 @@ export const linearizable = (): Check => ({
   }),
 })
 
-/** Within this time after all faults have ended, a leader can commit, and every running member follows it. */
+/**
+ * Checks that, within this time after all faults have ended, a leader can commit, and every running member follows it.
+ */
 export const leaderWithin = (within: Duration): Check => ({
   ...eventually(
     "a leader after healing",
@@ -87,9 +92,10 @@ export const leaderWithin = (within: Duration): Check => ({
 })
 
 /**
- * Drydock's own invariants: Raft's rules, and in a cluster the orchestrator's too. A connected majority makes progress
- * during a partial partition, and every member catches up after the faults. Replicas return while hosts stay dead, and
- * the healed cluster comes to rest. As Docker's swarm, it leaves out what that does not promise, and a summary lists it.
+ * Checks Drydock's own invariants: Raft's rules, and in a cluster the orchestrator's too. A connected majority makes
+ * progress during a partial partition, and every member catches up after the faults. Replicas return while hosts stay
+ * down, and the healed cluster comes to rest. As Docker's swarm, it leaves out what that does not promise, and a
+ * summary lists it.
  */
 export const invariants = (): Check => ({
   name: "invariants",

@@ -17,15 +17,17 @@ import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
 
 export interface ClusterScheduleOptions extends ScheduleOptions {
   /**
-   * Default: 3 if `workers` is given, or the property has a setup or a check of your own.
+   * The number of managers. Default: 3 if `workers` is given, or the property has a setup or a check of your own.
    * Otherwise each run draws 3 to 5, and some runs demote and promote managers.
    */
   readonly managers?: number
-  /** Default: 0. */
+  /** The number of workers. Default: 0. */
   readonly workers?: number
   /** The longest wait that is drawn. Default: "2s", or with workers "20s", which is long enough for a node to be down. */
   readonly maxWait?: Duration
-  /** Steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed. */
+  /**
+   * If true, steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed.
+   */
   readonly fromStart?: boolean
 }
 
@@ -50,7 +52,7 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
     ...settings,
     ...(options.fromStart && { fromStart: true }),
     steps: withoutOrphans(steps).map(({ action, ...timing }): ClusterStep => {
-      // An `activate` has to reach the host that was drained, so no event chooses the host of these.
+      // An `activate` has to reach the host that was drained, so no event chooses the host of these steps.
       if (["drain", "pause", "activate"].includes(action.do)) return { ...action, wait_ms: timing.wait_ms }
       // An event may pick any manager. A user's filter that spares some host must not take the step for harmless.
       const aimed = timing.on && "host" in action ? { ...action, host: "leader" } : action
@@ -110,7 +112,8 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
     },
     raftTiming: { election_ms_max: timeout_ms },
     failover: true,
-    // It doubles the cost of a run, and a plain property should fit a test runner's default timeout.
+    // Watching the cluster at rest doubles the cost of a run, and a plain property should fit a test runner's default
+    // timeout.
     atRest: operatorKinds.some((kind) => options.faults?.includes(kind)) || seed % 8 === 0,
     writeEvery_ms: Math.max(1_000, Math.round(maxWait_ms / 5)),
   }
@@ -119,7 +122,7 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
   // What becomes of a release is judged only if no later request has come.
   if (isOfReleases || !routineKinds.some((kind) => options.faults?.includes(kind))) return { settings, steps: single }
 
-  // They are drawn last, so that listing them changes nothing else that a seed draws.
+  // Routines are drawn last, so that listing them changes nothing else that a seed draws.
   const limit = options.maxSteps ?? stepsWithRoutines
   const routines = drawRoutines(random, source, { hosts, workers: named("worker", workers) }, limit - single.length)
   return { settings, steps: [...single, ...routines] }

@@ -89,7 +89,7 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly #faults = new LastingFaults()
   #covered: Coverage | undefined
   #actions = 0
-  /** Of the step that is being carried out. */
+  /** The effect of the step that is being carried out. */
   #effect: Effect | undefined
   #skippedSteps = 0
   #failovers = 0
@@ -111,7 +111,7 @@ export class ClusterTarget implements Target, ClusterRun {
     const { seed, managers, workers, spares = 0, raftLimits, writeEvery_ms, steps } = schedule
     const orchestrator = options.orchestrator ?? options.as ?? schedule.orchestrator ?? "drydock"
     oneOf(Object.keys(orchestratorNames)).check(orchestrator, "orchestrator", {})
-    // A schedule varies Drydock's timeouts. Docker's are what they are.
+    // A schedule varies Drydock's timeouts. Docker's are fixed.
     const raftTiming = policies[orchestrator].electsQuickly ? schedule.raftTiming : swarmTiming
     this.#timeout_ms = raftTiming?.election_ms_max ?? defaultTiming.election_ms_max
     this.#schedule = schedule
@@ -186,7 +186,9 @@ export class ClusterTarget implements Target, ClusterRun {
 
   readonly raft = (): RaftView => this.cluster.raft()
 
-  /** Until the cluster has formed and is set up, except with `fromStart`. Users' checks begin after that. */
+  /**
+   * Lets time pass until the cluster has formed and is set up, except with `fromStart`. Users' checks begin after that.
+   */
   prepare(runUntil: RunUntil): void {
     if (this.#schedule.fromStart) {
       if (this.#options.setup) throw new CheckMisuse("a setup needs a leader, so it cannot be used with fromStart")
@@ -200,7 +202,7 @@ export class ClusterTarget implements Target, ClusterRun {
     this.#names.checkAfterSetup()
   }
 
-  /** The setup comes before any fault, so its failure is no finding about the schedule. */
+  /** Runs the user's setup. It comes before any fault, so its failure is a mistake in the test, and not a finding. */
   #setUp(): void {
     let result: unknown
     try {
@@ -227,7 +229,7 @@ export class ClusterTarget implements Target, ClusterRun {
     return this.#schedule.atRest ?? true
   }
 
-  /** Whether there is more to judge than Raft. A locked manager stays away until somebody unlocks it. */
+  /** Whether there is more to judge than Raft. A locked manager stays down until somebody unlocks it. */
   get hasOrchestration(): boolean {
     const [swarm] = this.cluster.world.bestStore()?.all("clusters") ?? []
     const isLocked = swarm?.Spec.EncryptionConfig?.AutoLockManagers
@@ -420,7 +422,7 @@ export class ClusterTarget implements Target, ClusterRun {
     return "other" in action ? { ...action, host, other: resolve(action.other) } : { ...action, host }
   }
 
-  /** Returns what happened, in words. */
+  /** Performs an action, and returns what happened, in words. */
   #perform(action: Exclude<ClusterAction, { do: "partial-partition" }>): string {
     const { cluster } = this
     switch (action.do) {
@@ -468,7 +470,10 @@ export class ClusterTarget implements Target, ClusterRun {
   }
 }
 
-/** A request without a definite answer, as during an election, may still take effect. */
+/**
+ * The error of a request that was definitely refused. One without a definite answer, as during an election, may still
+ * take effect.
+ */
 function definiteError(answer: Answer<unknown>): string | undefined {
   if (Result.isSuccess(answer)) return undefined
   const { status, message } = answer.failure

@@ -15,9 +15,9 @@ export interface Coverage {
   readonly runsWithWritesAcrossLeaders: number
   /** Lasting partitions during which the majority committed. */
   readonly partialPartitions: number
-  /** Of clusters: steps that were not possible at their moment, or that the cluster refused. */
+  /** For clusters only: steps that were not possible at their moment, or that the cluster refused. */
   readonly skippedSteps?: number
-  /** Of clusters with services: runs in which the replicas were checked while hosts stayed dead. */
+  /** For clusters with services only: runs in which the replicas were checked while hosts stayed down. */
   readonly failovers?: number
 }
 

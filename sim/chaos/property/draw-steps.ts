@@ -26,7 +26,7 @@ export interface StepSource<Action> {
   readonly ending: (action: Action) => Action | undefined
 }
 
-/** These events need an election, which one of these rows starts if it hits the leader. */
+/** The events that need an election. A step of `unseating` starts one if it hits the leader. */
 const electionEvents: ReadonlyArray<ProtocolEvent> = ["elected", "campaigns", "votes"]
 const unseating = ["transfer", "transfer", "transfer", "isolate", "crash"]
 

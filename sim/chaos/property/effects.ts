@@ -4,7 +4,7 @@ import type { FaultKind } from "../../actions/row.ts"
 /** The names under which `faults` can ask for one fault. */
 export type Effect = ReadonlyArray<string>
 
-/** Rows have a kind only if they are drawn one by one. */
+/** The fault kinds of further steps, by name. A row of the table has a kind only if it is drawn by itself. */
 const kindsOfSteps: Readonly<Record<string, ReadonlyArray<FaultKind>>> = {
   "partial-partition": ["partial-partition"],
   change: ["membership"],
@@ -45,7 +45,7 @@ export const needsLeader = (step: string): boolean => step === "change" || step.
 
 const clientSteps = ["read", "write", "load", "propose", "propose-to-leader"]
 
-/** Of a step that was carried out. Undefined if it is no fault. */
+/** The effect of a step that was carried out, or undefined if it is no fault. */
 export function effectOf(step: string, rowKind: FaultKind | undefined, isTriggered: boolean): Effect | undefined {
   if (repairs.includes(step) || clientSteps.includes(step)) return undefined
   return [...(rowKind ? [rowKind] : []), ...(kindsOfSteps[step] ?? []), ...(isTriggered ? ["trigger"] : [])]
@@ -56,7 +56,7 @@ export class Effects implements Iterable<Effect> {
   readonly #begun: Array<{ readonly effect: Effect; readonly hasHit: (() => boolean) | undefined }> = []
   readonly #skipped = new Set<Effect>()
 
-  /** `hasHit`: for a fault that waits for a message. */
+  /** Records a fault. For one that waits for a message, `hasHit` returns whether one came. */
   add(effect: Effect | undefined, hasHit?: () => boolean): void {
     if (effect) this.#begun.push({ effect, hasHit })
   }

@@ -17,7 +17,7 @@ export class CheckFailed extends Error {
 interface Hook {
   readonly name: string
   readonly look: () => string | undefined
-  /** It is being called, and is letting time pass. */
+  /** Whether it is being called now, and may be letting time pass. */
   isLooking: boolean
 }
 
@@ -32,7 +32,10 @@ export class Judge {
     this.#target = target
   }
 
-  /** Until this call, only `runUntil` calls the checks. So they do not see the inside of a setup. */
+  /**
+   * Calls the checks after every event from now on. Before this, only `runUntil` calls them, so they do not see the
+   * inside of a setup.
+   */
   watchAllEvents(): void {
     this.#target.queue.afterEvent = () => this.#afterEvent()
   }

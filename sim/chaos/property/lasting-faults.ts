@@ -11,12 +11,12 @@ const keyOf = (ending: ClusterAction): string => [ending.do, ...hostsOf(ending).
 
 /** The faults of a schedule that have not ended yet. The end of one must not end another that overlaps it. */
 export class LastingFaults {
-  /** The action that will end each. */
+  /** The action that will end each open fault. */
   #open: Array<ClusterAction> = []
   #postponed: ReadonlyArray<ClusterAction> = []
   readonly #losses: Array<Loss> = []
 
-  /** The hosts that were taken away at some time: those that still are, and then the latest. */
+  /** The hosts that were lost at some time: first those that still are, and then the latest. */
   get losses(): ReadonlyArray<Loss> {
     const isAway = ({ host }: Loss): boolean =>
       ["start", "thaw", "rejoin"].some((ending) => this.#has(`${ending} ${host}`))
@@ -37,7 +37,7 @@ export class LastingFaults {
     return this.#takeDue()
   }
 
-  /** A fault's time is up. Returns the endings to perform now. */
+  /** Notes that a fault's time is up. Returns the endings to perform now. */
   end(ending: ClusterAction): ReadonlyArray<ClusterAction> {
     const key = keyOf(ending)
     const index = this.#open.findIndex((open) => keyOf(open) === key)

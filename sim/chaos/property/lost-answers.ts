@@ -7,7 +7,8 @@ type Steps = ReadonlyArray<Step<ClusterAction>>
 
 /**
  * Sends some writes through a chosen manager, and loses their answers, so that it forwards them again. Dropping one
- * message would not do, because a follower also finds the answer in the log. So it hears nothing from the leader for a while.
+ * message would not do, because a follower also finds the answer in the log. So it receives nothing from the leader for
+ * a while.
  */
 export function withLostAnswers(
   random: Random,

@@ -13,9 +13,9 @@ interface Manager extends MemberView {
 /** Shows the Raft members of a cluster's managers to the checkers of Raft groups. */
 export class ManagerMonitor {
   readonly events = new ProtocolEvents()
-  /** The first one. It is not thrown here, because it must not interrupt a manager's step. */
+  /** The first violation. It is not thrown here, because it must not interrupt a manager's step. */
   violation: { readonly checker: string; readonly what: string } | undefined
-  /** Undefined until a forced new cluster or a restored backup has replaced the first log. */
+  /** The newest log, or undefined until a forced new cluster or a restored backup has replaced the first one. */
   history: LogHistory | undefined
   readonly #createCheckers: () => ReadonlyArray<Checker>
   readonly #founders = new Set<string>()
@@ -32,7 +32,7 @@ export class ManagerMonitor {
     return this.#members.find(({ id }) => id === member)?.host
   }
 
-  /** The host was asked to force a new cluster or to restore a backup. It may refuse. */
+  /** Notes that the host was asked to force a new cluster or to restore a backup. It may refuse. */
   expectNewLog(host: string): void {
     this.#founders.add(host)
   }

@@ -45,7 +45,9 @@ export function operatorDraws(
   return allowed.length === 0 ? [] : Array.from({ length: random.range(3, 12) }, () => choose(random, allowed))
 }
 
-/** All releases of a run are of one stack, and each deploy has a version of its own. */
+/**
+ * Ways to draw deploys and rollbacks. All releases of a run are of one stack, and each deploy has a version of its own.
+ */
 function releaseDraws(
   random: Random,
   faults: ReadonlyArray<FaultKind>,
@@ -74,7 +76,7 @@ function releaseDraws(
 const select = (names: ReadonlyArray<string>, name: string): string =>
   isNumbered(name) ? (nth(names.toSorted(), Number(name.slice(1))) ?? name) : name
 
-/** Puts a name in place of a number. It counts round and round through those to which the step can apply. */
+/** Replaces "#N" with a name: the Nth of those to which the step can apply, wrapping around. */
 export function withNames(world: World, action: Action): Action {
   const store = world.bestStore()
   if ("stack" in action && store) {

@@ -28,7 +28,7 @@ export interface Stage<Action> {
   note(words: string): void
   /** The action with its hosts resolved, and aimed at this member if one is given. */
   aim(action: Action, member: MemberId | undefined): Action
-  /** `isTriggered`: the event that the step waited for has come. */
+  /** Performs an action. `isTriggered`: the event that the step waited for has come. */
   perform(action: Action, isTriggered: boolean): void
   /** Performs an ending whose time has come. */
   end(ending: Action): void

@@ -7,12 +7,14 @@ import { lastRead_ms, type RunUntil } from "./target.ts"
 export const partitionShapes = ["isolated", "deaf", "mute", "one-link", "no-leader"] as const
 
 /**
- * All other faults end, and some members get faulty links. The step lasts until the others, which reach each other,
- * have a steady leader that commits.
+ * A step in which all other faults end, and some members get faulty links. The step lasts until the others, which reach
+ * each other, have a steady leader that commits.
  */
 export interface PartialPartition<Name> {
   readonly minority: ReadonlyArray<Name>
-  /** `one-link`: they reach one other member. `no-leader`: they reach all but the present leader. */
+  /**
+   * The minority's links. `one-link`: they reach one other member. `no-leader`: they reach all but the present leader.
+   */
   readonly shape: (typeof partitionShapes)[number]
 }
 
@@ -50,7 +52,7 @@ export interface Group {
   /** The longest election timeout. */
   readonly timeout_ms: Millis
   now(): Millis
-  /** Of the members that run. */
+  /** The status of each running member. */
   statuses(): ReadonlyArray<RaftStatus>
   /** Sends a write to the leader. */
   write(): void

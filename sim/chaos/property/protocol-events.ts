@@ -1,6 +1,6 @@
 import type { MemberId, RaftOutput } from "../../../raft/index.ts"
 
-/** What a step can wait for, and how a run's story puts it. */
+/** The events that a step can wait for, and their wording in a run's log. */
 export const eventWords = {
   leads: "leads",
   elected: "wins an election",

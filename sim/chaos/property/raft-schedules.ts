@@ -21,20 +21,20 @@ import type { RaftAction, RaftSchedule } from "./schedule.ts"
 import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
 import { defaultClient } from "./short-schedule.ts"
 
-/** Each run draws what is left out. */
+/** The options of `raftSchedules`. Each run draws those that are left out. */
 export interface RaftScheduleOptions extends ScheduleOptions {
   /**
-   * Default: 3 to 5, or 3 if the property has a check of your own. A fixed number also turns membership changes off,
-   * unless `faults` lists them.
+   * The number of members. Default: 3 to 5, or 3 if the property has a check of your own. A fixed number also turns
+   * membership changes off, unless `faults` lists them.
    */
   readonly members?: number
-  /** Clients that read and write at the same time. Default: 2. */
+  /** The number of clients that read and write at the same time. Default: 2. */
   readonly writers?: number
-  /** If given, the rest of it has Raft's defaults. So do `behaviour` and `limits`. */
+  /** Raft's timeouts. If given, missing fields have Raft's defaults, and so do those of `behaviour` and `limits`. */
   readonly timing?: Partial<Timing>
   readonly behaviour?: Partial<Behaviour>
   readonly limits?: Partial<Limits>
-  /** Faults and conditions begin at time zero, before the first election. Default: after 1.5 s. */
+  /** If true, faults and conditions begin at time zero, before the first election. Default: after 1.5 s. */
   readonly fromStart?: boolean
 }
 
@@ -112,7 +112,7 @@ function drawRun(random: Random, options: RaftScheduleOptions): Draft<Settings, 
   return { settings, steps }
 }
 
-/** Mostly changes that a leader accepts: spares come, and voters go. */
+/** Draws a membership change, mostly one that a leader accepts: spares are added, and voters removed. */
 function drawChange(random: Random, id: number, size: number): ConfigurationChange {
   if (id > size) return { type: choose(random, ["add-voter", "add-voter", "add-learner", "join", "demote"]), id }
   return { type: choose(random, ["demote", "demote", "add-voter", "remove"]), id }

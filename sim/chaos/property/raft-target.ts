@@ -46,7 +46,7 @@ export class RaftTarget implements Target {
   readonly effects = new Effects()
   readonly #schedule: RaftSchedule
   readonly elections: Array<Election> = []
-  /** Put into words only when somebody asks: seeds have hundreds of steps. */
+  /** The steps so far, which are put into words only on demand: seeds have hundreds of steps. */
   readonly #steps: Array<() => string> = []
   readonly #events = new ProtocolEvents()
   readonly #meter = new CoverageMeter(this)

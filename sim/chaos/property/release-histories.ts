@@ -30,7 +30,7 @@ export function drawReleaseHistory(random: Random, source: Source, maxSteps: num
     const deploy: ClusterAction = {
       do: "deploy-stack",
       stack,
-      // Those of single steps count from 1.
+      // The versions of single steps count from 1.
       version: 100 + n,
       ...(random.chance(isLast ? 0.6 : 0.15) && { broken: pick() }),
       ...(random.chance(isLast ? 0.1 : 0.5) && { without: pick() }),
@@ -51,7 +51,10 @@ export function drawReleaseHistory(random: Random, source: Source, maxSteps: num
   return steps.slice(0, maxSteps)
 }
 
-/** The leader carries a release, so it changes more often here than in other runs. */
+/**
+ * Draws the step in the middle of a release. The leader drives a release, so it changes more often here than in other
+ * runs.
+ */
 function drawInterruption(random: Random, source: Source): Omit<Step<ClusterAction>, "wait_ms"> {
   if (source.faults.includes("transfer") && random.chance(0.4)) return { action: { do: "transfer" } }
   return (random.chance(0.6) && drawSteps(random, source, 1)[0]) || { action: idle }

@@ -8,7 +8,10 @@ import type { ClusterRun } from "./target.ts"
 /** The longest that traffic waits for the cluster to converge after the faults. */
 const convergence_ms: Millis = seconds(600)
 
-/** No request of `cluster.traffic(url, options)` fails, from the first step until the cluster has converged after the last. */
+/**
+ * Checks that no request of `cluster.traffic(url, options)` fails, from the first step until the cluster has converged
+ * after the last.
+ */
 export const noLostRequests = (url: string, options: TrafficOptions = {}): Check<ClusterRun> =>
   trafficCheck("no lost requests", url, options, 0, ({ failed }) =>
     failed > 0 ? `a request to ${url} failed` : undefined,

@@ -40,7 +40,7 @@ export interface RunResult<S extends WrittenSchedule> {
   readonly run: S extends ClusterSchedule ? ClusterTarget : RaftTarget
 }
 
-/** A bug that causes a storm of messages must fail its run, not hang it. */
+/** The default of `maxEvents`. A bug that causes a storm of messages must fail its run, not hang it. */
 const defaultMaxEvents = 100_000
 
 /** The options that a property passes on to each of its runs. */

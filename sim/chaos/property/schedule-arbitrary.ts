@@ -37,15 +37,18 @@ function simplerSteps<Action>(steps: Steps<Action>): Attempts<Steps<Action>> {
   return simpler
 }
 
-/** What a property and the drafts in its arbitrary tell each other. */
+/** What a property shares with the drafts in its arbitrary. */
 interface DrawContext {
-  /** Its code may count on the default members. */
+  /** Whether the property's code may count on the default members. */
   readonly keepsMembers: boolean
-  /** Drafts add the kinds that their `faults` list. */
+  /** The fault kinds that the drafts list in their `faults`. Each draft adds its own. */
   readonly listed: Set<string>
 }
 
-/** The source of randomness is all that passes through a user's `map`, `filter` and `oneof`, so it carries the context. */
+/**
+ * The context of each draw, by its source of randomness. That is all that passes through a user's `map`, `filter` and
+ * `oneof`.
+ */
 const contexts = new WeakMap<FastCheckModule.Random, DrawContext>()
 
 /** The same arbitrary, whose drafts are drawn in this context. */
@@ -53,7 +56,7 @@ export function inContext<S>(fastCheck: FastCheck, schedules: Arbitrary<S>, draw
   return beforeEachDraw(fastCheck, schedules, (source) => contexts.set(source, drawContext))
 }
 
-/** The same arbitrary, which tells its property the kinds that its `faults` list. */
+/** The same arbitrary, which reports to its property the kinds that its `faults` list. */
 export function listing<S>(
   fastCheck: FastCheck,
   schedules: Arbitrary<S>,
@@ -110,7 +113,7 @@ export function draftArbitrary<Settings, Action>(
       return false
     }
 
-    /** The context is the position of the last attempt that worked. */
+    /** Shrinks a draft. `context` is the position of the last attempt that worked. */
     shrink({ settings, steps }: Drawn, context: unknown): FastCheckModule.Stream<FastCheckModule.Value<Drawn>> {
       const attempts = resumeAttempts(simplerSteps(steps), Number(context))
       return fc.stream(attempts).map(([steps, position]) => new fc.Value({ settings, steps }, position))

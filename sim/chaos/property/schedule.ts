@@ -26,30 +26,34 @@ export type ClusterStep = ClusterAction & StepTiming & { readonly wait_ms: Milli
 /** One run on a whole cluster, as plain JSON. It determines everything that happens. */
 export interface ClusterSchedule {
   readonly target: "cluster"
-  /** For a run whose options name none. A failure as Docker's swarm sets it. Default: "drydock". */
+  /**
+   * The orchestrator to use if the run's options name none. A failure as Docker's swarm sets it. Default: "drydock".
+   */
   readonly orchestrator?: Orchestrator
   readonly seed: number
   readonly managers: number
   readonly workers: number
-  /** Hosts that belong to no swarm at first. */
+  /** The number of hosts that belong to no swarm at first. */
   readonly spares?: number
   readonly raftLimits?: Partial<Limits>
-  /** Only for Drydock. Docker's swarm keeps its own timeouts. */
+  /** Raft's timeouts, for Drydock only. Docker's swarm keeps its own. */
   readonly raftTiming?: Partial<Timing>
   /** Clients also write at this interval, through each manager in turn, until the faults end. */
   readonly writeEvery_ms?: Millis
   /** How all links behave from the first step on. */
   readonly network?: NetworkFaults
-  /** Also without `invariants()`, replicas must return while hosts that the steps have hit stay dead. */
+  /** Whether replicas must return while hosts that the steps have hit stay down, even without `invariants()`. */
   readonly failover?: boolean
   /** Whether `invariants()` watches the recovered cluster for another minute. Default: true. */
   readonly atRest?: boolean
-  /** Steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed. */
+  /**
+   * If true, steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed.
+   */
   readonly fromStart?: boolean
   readonly steps: ReadonlyArray<ClusterStep>
 }
 
-/** `rate`: the speed of the minority's clocks. */
+/** Something that happens to a Raft group. `rate`: the speed of the minority's clocks. */
 export type RaftAction =
   | Fault
   | ({ readonly type: "partial-partition"; readonly rate?: number } & PartialPartition<MemberId>)
@@ -57,7 +61,7 @@ export type RaftAction =
 /** One run on a Raft group alone, with clients that read and write registers all the time. */
 export interface RaftSchedule extends Omit<RaftPlan, "steps"> {
   readonly target: "raft"
-  /** Steps and conditions begin at time zero. Default: after 1.5 s, which is time for the first election. */
+  /** If true, steps and conditions begin at time zero. Default: after 1.5 s, which is time for the first election. */
   readonly fromStart?: boolean
   readonly steps: ReadonlyArray<StepTiming & { readonly fault: RaftAction; readonly run_ms: Millis }>
 }

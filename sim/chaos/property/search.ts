@@ -28,7 +28,7 @@ export function askedRuns(fc: FastCheck, { numRuns }: { readonly numRuns?: numbe
   return numRuns ?? (fc as typeof FastCheckModule).readConfigureGlobal?.()?.numRuns
 }
 
-/** That of fast-check. */
+/** fast-check's default number of runs. */
 const defaultRuns = 100
 
 const describeSpan = (span: Millis): string =>
@@ -59,7 +59,7 @@ export class Search<Outcome extends RunVerdict> {
     this.#reached = new Map(cases.map((name) => [name, 0]))
   }
 
-  /** After a mistake in the test itself, the remaining runs are skipped. */
+  /** Whether a mistake in the test itself has ended the search. The remaining runs are then skipped. */
   get isAborted(): boolean {
     return this.#misuse !== undefined
   }
@@ -87,7 +87,7 @@ export class Search<Outcome extends RunVerdict> {
     return true
   }
 
-  /** Call it before or during each run. */
+  /** Updates the status line. Call it before or during each run. */
   readonly showProgress = (): void => this.#status.update((elapsed_ms) => `drydock: ${this.#describe(elapsed_ms)}`)
 
   #describe(elapsed_ms: Millis): string {
@@ -102,7 +102,7 @@ export class Search<Outcome extends RunVerdict> {
     return `run ${run} of ${this.#expectedRuns}, no failure so far (${elapsed}${left})`
   }
 
-  /** Call it after the last run. Throws if the search was aborted. */
+  /** Clears the status line, and throws if the search was aborted. Call it after the last run. */
   end(): void {
     this.#status.clear()
     if (this.#misuse instanceof CheckMisuse) throw new TypeError(this.#misuse.message)
@@ -121,7 +121,7 @@ export class Search<Outcome extends RunVerdict> {
   }
 }
 
-/** 'Passed "term" and "recovery" in 100 runs, with 642 faults and 436 elections.' */
+/** A summary such as 'Passed "term" and "recovery" in 100 runs, with 642 faults and 436 elections.' */
 export function describePass(
   checks: ReadonlyArray<string | Pick<Check, "name">>,
   runs: number,
@@ -133,7 +133,7 @@ export function describePass(
   return `Passed ${list.format(names) || "without checks"} in ${counted(runs, "run")}, with ${list.format(reached)}.`
 }
 
-/** "shrunk to 1 step (run 4 of fast-check's seed 1)" */
+/** A heading such as "shrunk to 1 step (run 4 of fast-check's seed 1)". */
 export function describeShrinking(steps: number, found: { readonly numRuns: number; readonly seed: number }): string {
   const meaning = steps === 0 ? ", so it fails even if no fault is injected" : ""
   return `shrunk to ${counted(steps, "step")}${meaning} (run ${found.numRuns} of fast-check's seed ${found.seed})`

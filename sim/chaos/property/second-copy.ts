@@ -4,8 +4,8 @@ import { always, type Check, CheckMisuse } from "./check.ts"
 import type { ClusterRun } from "./target.ts"
 
 /**
- * No replica of the service (of any, if none is named) ever runs in two containers at once. It reads the hosts, so it
- * finds the old copy on a node that is cut off, and the overlap of a `start-first` update.
+ * Checks that no replica of the service (of any, if none is named) ever runs in two containers at once. It reads the
+ * hosts, so it finds the old copy on a node that is cut off, and the overlap of a `start-first` update.
  */
 export function noSecondCopy(service?: string, ...more: []): Check<ClusterRun> {
   refuseMore("noSecondCopy takes one service", more)
@@ -29,7 +29,7 @@ export function noSecondCopy(service?: string, ...more: []): Check<ClusterRun> {
   }
 }
 
-/** Only at the end, because a step may create the service. */
+/** Throws if the service never existed. This is checked only at the end, because a step may create it. */
 function checkExisted({ cluster }: ClusterRun, service: string): void {
   try {
     cluster.containers(service)

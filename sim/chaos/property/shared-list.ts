@@ -32,7 +32,7 @@ export class SharedList {
     this.#cluster.createConfig(name, "x")
   }
 
-  /** Lets no time pass: each leader is asked, until the object exists. */
+  /** Creates the object later, without letting time pass now: the request goes to each leader until it exists. */
   createLater(): void {
     this.#createAt = this.#cluster.now
   }
@@ -51,7 +51,7 @@ export class SharedList {
     while (this.#followUps.length > 0) this.#followUps.shift()?.()
   }
 
-  /** `done` gets undefined if the manager answers with an error. */
+  /** Reads the list through a manager. `done` gets undefined if the manager answers with an error. */
   read(host: string, done: (values: ReadonlyArray<number> | undefined) => void = () => {}): void {
     this.#read(++this.#clients, host, (config) => done(config && valuesOf(config)))
   }

@@ -6,10 +6,10 @@ export interface Terminal {
   readonly stderr?: { readonly isTTY?: boolean; readonly columns?: number; write(text: string): unknown }
 }
 
-/** Taken at import, before a test can fake it. */
+/** The wall clock, taken at import, before a test can fake it. */
 const wallClock = performance.now.bind(performance)
 
-/** A search that is over sooner prints nothing. */
+/** The time before the first status line. A search that is over sooner prints nothing. */
 const quiet_ms = 3_000
 const intervals_ms = { redraw: 250, append: 10_000 }
 const eraseLine = "\r\x1b[K"
@@ -30,7 +30,7 @@ export class StatusLine {
   #due_ms: Millis = quiet_ms
   #isDrawn = false
 
-  /** A page has no `process`. */
+  /** `terminal` defaults to `process`, which a web page does not have. */
   constructor(terminal: Terminal = globalThis.process ?? {}, now: () => Millis = wallClock) {
     this.#terminal = terminal
     this.#mode = modeOf(terminal)
@@ -38,7 +38,7 @@ export class StatusLine {
     this.#began = now()
   }
 
-  /** Cheap enough to call after every event. */
+  /** Prints the progress if that is due. It is cheap enough to call after every event. */
   update(describe: (elapsed_ms: Millis) => string): void {
     if (this.#mode === undefined) return
     const elapsed_ms = this.#now() - this.#began

@@ -48,7 +48,10 @@ export class StepNames {
     }
   }
 
-  /** Call it before every step: a container that an earlier step has removed is no mistake. */
+  /**
+   * Throws if a step names a container that has never existed. Call it before every step: one that an earlier step has
+   * removed is no mistake.
+   */
   checkContainer(action: ClusterAction): void {
     for (const name of this.#unmatched) {
       if (this.#exists(name) || (action.do === "create-service" && action.spec.Name === name))

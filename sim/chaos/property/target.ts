@@ -37,9 +37,12 @@ export interface Target extends ChaosRun {
   readonly stall?: string | undefined
   /** Heals, and waits until all members have caught up. Returns why they did not. */
   catchUp?(runUntil: RunUntil): string | undefined
-  /** Keeps some hosts dead until their replicas run elsewhere, and returns why they do not. `isAsked`: by a check. */
+  /**
+   * Keeps some hosts down until their replicas run elsewhere, and returns why they do not. `isAsked`: a check asks for
+   * this.
+   */
   failOver?(runUntil: RunUntil, isAsked: boolean): string | undefined
-  /** The user's checks have finished. What follows does not count as covered. */
+  /** Called when the user's checks have finished. What follows does not count as covered. */
   endCoverage?(): void
   /** Lets time pass until the first step can come. */
   prepare(runUntil: RunUntil): void
@@ -58,5 +61,5 @@ export interface Target extends ChaosRun {
 /** The longest that a healed cluster may take to answer a read. */
 export const lastRead_ms: Millis = 60_000
 
-/** "+12.345s" */
+/** Formats a time since the start, such as "+12.345s". */
 export const offset = (at_ms: Millis): string => `+${(at_ms / 1_000).toFixed(3)}s`

@@ -3,13 +3,13 @@ import { type ClientHistory, describeOutcome, type Operation } from "./history.t
 import { checkLinearizable } from "./linearizability.ts"
 import { registerOfUniqueValues } from "./registers.ts"
 
-/** Calls before the impossible ones that a timeline shows. */
+/** How many calls a timeline shows before the impossible ones. */
 const context_max = 6
 
 export interface HistoryVerdict {
   /** Why it is not linearizable, with a timeline. */
   readonly violation?: string
-  /** Registers whose search took too many steps. */
+  /** The number of registers whose search took too many steps. */
   readonly undecided: number
 }
 

@@ -121,7 +121,7 @@ export class Client {
   #send(pending: Pending): void {
     const { network, queue, plan, members, random } = this.parts
     const next = () => members[this.#turn++ % members.length]
-    // At the end it asks the leader, so that chance does not delay the answer.
+    // At the end it asks the leader, so that a random choice does not delay the answer.
     const asksAnyMember = plan.asksAnyMember && !this.#stopped
     const to = (asksAnyMember ? random.pick(members) : this.#leader === none ? next() : this.#leader) ?? none
     const id = ++this.#request

@@ -19,10 +19,10 @@ export interface FaultScope {
 
 type Kind = Fault["type"]
 
-/** Faults that end others. In every run, so that there is always progress to disturb. */
+/** The faults that end others. Every run has them, so that there is always progress to disturb. */
 const recoveries: ReadonlyArray<Kind> = ["heal", "start-all", "resume"]
 
-/** Most of these are left out of a run, as they would hide each other's effects. */
+/** The other kinds of faults. Most are left out of each run, as they would hide each other's effects. */
 const disturbances: ReadonlyArray<Kind> = [
   "crash",
   "crash-leader",

@@ -145,7 +145,7 @@ class Search<State, Op extends Span> {
     return true
   }
 
-  /** A read-only operation that is possible now can be taken at once: no order is lost by that. */
+  /** Whether an operation is read-only and possible now. It can then be taken at once: no order is lost by that. */
   #canTakeAtOnce(state: State, place: number): boolean {
     const operation = this.#operations[place]
     if (operation?.end === undefined || !this.#model.isReadOnly?.(operation)) return false
@@ -194,8 +194,8 @@ class Search<State, Op extends Span> {
   }
 
   /**
-   * An idle operation is only useful to leave a state in which a known operation is impossible. Prefers one that is
-   * only possible in this state.
+   * Chooses an idle operation to try. One is only useful to leave a state in which a known operation is impossible.
+   * Prefers one that is only possible in this state.
    */
   #escape(state: State, known: ReadonlyArray<number>, idle: ReadonlyArray<number>): ReadonlyArray<number> {
     const { step, once } = this.#model

@@ -58,7 +58,7 @@ export function drawBasicPlan(seed: number, style?: FaultScope["style"]): RaftPl
   return (style ?? drawn) === "churn" ? drawChurn(seed, random) : drawStorm(seed, random)
 }
 
-/** Any kind of fault. */
+/** Draws a plan with any kind of fault. */
 function drawStorm(seed: number, random: Random): RaftPlan {
   const size = random.pick([1, 2, 3, 3, 3, 4, 5, 5, 6, 7]) ?? 3
   const spares = size <= 5 && random.chance(0.4) ? random.range(1, Math.min(3, 7 - size)) : 0
@@ -93,7 +93,10 @@ function drawStorm(seed: number, random: Random): RaftPlan {
   }
 }
 
-/** Leaders that fail soon after their election (figure 8): quick elections, slow disks, one entry per message. */
+/**
+ * Draws a plan with leaders that fail soon after their election (figure 8): quick elections, slow disks, one entry per
+ * message.
+ */
 function drawChurn(seed: number, random: Random): RaftPlan {
   const size = random.pick([3, 3, 4, 5, 5]) ?? 3
   const scope = {
@@ -124,7 +127,7 @@ function drawChurn(seed: number, random: Random): RaftPlan {
 
 const idsOf = (count: number): ReadonlyArray<number> => Array.from({ length: count }, (_, i) => i + 1)
 
-/** Short and nearly equal election timeouts lead to split votes. */
+/** The timeouts to draw from. Short and nearly equal election timeouts cause split votes. */
 const timings: ReadonlyArray<Timing> = [
   defaultTiming,
   { heartbeat_ms: 100, election_ms_min: 300, election_ms_max: 400, saveRetry_ms: 200 },

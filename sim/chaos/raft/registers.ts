@@ -14,7 +14,7 @@ export function encodeCommand(command: Command): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(command))
 }
 
-/** Undefined for entries that are not from encodeCommand(). */
+/** Decodes a log entry, or returns undefined if it is not from encodeCommand(). */
 export function decodeCommand(data: Uint8Array): Command | undefined {
   return data[0] === 0x7b ? JSON.parse(new TextDecoder().decode(data)) : undefined
 }
@@ -73,7 +73,7 @@ export const register: Model<Value> = {
   isReadOnly: ({ action, result }) => action.type === "read" || result === false,
 }
 
-/** The same for histories in which every written value is unique. */
+/** Specification of a register for histories in which every written value is unique. */
 export const registerOfUniqueValues: Model<Value> = {
   ...register,
   once: {

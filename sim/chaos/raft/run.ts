@@ -43,16 +43,22 @@ export const raftSuite: ChaosSuite<RaftPlan, Statistics> = {
   },
 }
 
-/** Seeds have far more load than properties. With one entry in each append, a link that reorders them causes large bursts. */
+/**
+ * The event limit of a seed, which has far more load than a property. With one entry in each append, a link that
+ * reorders them causes large bursts.
+ */
 const maxEvents = 10_000_000
 
-/** A random quorum is healed and must recover alone; then the others. */
+/** Checks that a random quorum recovers alone once it is healed, and then that the others do. */
 const liveness: Check = {
   name: "liveness",
   watch: (_, target) => ({ finish: () => (target instanceof RaftTarget ? checkLiveness(target.world) : undefined) }),
 }
 
-/** Unlike `linearizable`, it counts a search that gives up: seeds have far longer histories than properties. */
+/**
+ * Checks linearizability. Unlike `linearizable`, it only counts a search that gives up: seeds have far longer histories
+ * than properties.
+ */
 const linearizability: Check = {
   name: "linearizability",
   watch: (_, target) => ({

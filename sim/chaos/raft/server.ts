@@ -21,7 +21,7 @@ export interface Request {
 
 export type Answer = { readonly id: number } & (
   | { readonly outcome: "done"; readonly result: Result }
-  /** It has no effect. `leader`: the member to ask instead. */
+  /** The request has no effect. `leader`: the member to ask instead. */
   | { readonly outcome: "refused"; readonly leader: MemberId | typeof none }
 )
 
@@ -95,7 +95,7 @@ export class Server {
     this.parts.network.detach(serverEndpoint(this.parts.member.id))
   }
 
-  /** Requests wait for resumed(). */
+  /** Holds requests until resumed(). */
   paused(): void {
     if (this.parts.member.up) this.#paused ??= []
   }

@@ -18,10 +18,10 @@ export class Statistics {
   undecided = 0
   /** Longest time from the healing of a quorum to its election of a leader. */
   elected_ms_max = 0
-  /** Of one run: the kind of each fault, and the time of each election. */
+  /** For one run only: the kind of each fault, and the time of each election. */
   readonly kinds: Array<string> = []
   readonly elections_ms: Array<number> = []
-  /** Of one run: whether a read was answered, and whether a member was removed. */
+  /** For one run only: whether a read was answered, and whether a member was removed. */
   hasRead = false
   hasRemoval = false
   #committed = 0
@@ -67,7 +67,7 @@ const summed = [
   "undecided",
 ] as const
 
-/** For the counters whose names do not say what they count. */
+/** Labels for the counters whose names do not say what they count. */
 const labels: Partial<Record<keyof Statistics, string>> = {
   unknown: "operations with an unknown result",
   undecided: "histories too complex to check",

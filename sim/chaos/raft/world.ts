@@ -14,7 +14,7 @@ import { type ClientMessage, Server, type ServerParts, SnapshotStates } from "./
 import { newStatistics, type Statistics } from "./statistics.ts"
 
 export interface WorldOptions {
-  /** Default: allCheckers(). */
+  /** The checkers to run. Default: allCheckers(). */
   readonly checkers?: ReadonlyArray<Checker>
   /** Receives a line for each relevant event. */
   readonly log?: (at_ms: number, line: string) => void

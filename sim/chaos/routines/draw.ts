@@ -14,7 +14,7 @@ type Source = StepSource<ClusterAction>
 const servicesPerRun = 3
 const firstPort = 29_001
 
-/** Mostly long enough for the step before to take effect. */
+/** The gaps between a routine's steps, mostly long enough for the step before to take effect. */
 const gaps_ms = [300, 3_000, 6_000, 6_000, 9_000]
 
 function chooseRoutines(random: Random, { faults }: Source): ReadonlyArray<Routine> {
@@ -57,7 +57,7 @@ export function drawRoutines(
   })
 }
 
-/** If shrinking removes the creation of a service, its other steps go too. They would count as mistakes in the test. */
+/** Removes the steps of a service whose creation shrinking has removed. They would count as mistakes in the test. */
 export function withoutOrphans(steps: Steps): Steps {
   const created = new Set<string | undefined>()
   return steps.filter(({ action }) => {

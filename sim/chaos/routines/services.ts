@@ -36,7 +36,7 @@ const withContainer = (spec: ServiceSpec, container: NonNullable<TaskSpec["Conta
 const create = (spec: ServiceSpec): Action => ({ do: "create-service", spec })
 const update = (spec: ServiceSpec): Action => ({ do: "update-service", service: spec.Name, spec })
 
-/** A new image, and a second thought while it is rolled out. */
+/** Rolls out a new image, and may roll back or scale meanwhile. */
 const upgrade: Routine = (props) => {
   const { random, service } = props
   const spec = drawServer(props)
@@ -111,7 +111,7 @@ const changePlacement: Routine = (props) => {
   ]
 }
 
-/** A port has to be free again after a change or a removal. */
+/** Publishes a port again, which has to be free after a change or a removal. */
 const reusePort: Routine = (props) => {
   const { random, service, port } = props
   const PublishMode = choose(random, ["ingress", "host"])

@@ -8,14 +8,14 @@ import type { Checker, CommittedEntry, ObservedEngines } from "../cluster/observ
 import { type Site, sites } from "./services.ts"
 
 /**
- * A visitor asks every node for every site. No request fails while the container to which its node last knew to send
- * it still runs, unless that has had to give up its traffic.
+ * Requests every site from every node. Checks that no request fails while the container to which the node last knew to
+ * send it still runs, unless that has had to give up its traffic.
  */
 export class RequestsServed implements Checker {
   readonly name = "what runs serves"
   world: World | undefined
   requests = 0
-  /** Those that a task on a node that was down has answered. */
+  /** The number of requests that a task on a node that was down has answered. */
   requestsToLostTasks = 0
   /** The IDs of the tasks that have had to give up their traffic. */
   readonly #relieved = new Set<string>()
@@ -62,7 +62,7 @@ export class RequestsServed implements Checker {
   }
 }
 
-/** By the manual's rules, and without asking the scheduler. */
+/** Whether a task has to give up its traffic, by the manual's rules and without asking the scheduler. */
 function mustGiveUp(store: ClusterStore, task: Task): boolean {
   if (task.DesiredState === "running" || task.DesiredState === "ready") return false
   const service = store.get("services", task.ServiceID)

@@ -13,7 +13,10 @@ import { sites, specOfSite } from "./services.ts"
 
 type Count = "requests" | "requests to lost tasks"
 
-/** Only a daemon or only an engine is away, for seconds or minutes: its containers must go on serving. */
+/**
+ * The suite in which only a daemon or only an engine is down, for seconds or minutes. Its containers must go on
+ * serving.
+ */
 export const servingSuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos serving",
   draw: drawPlan,
@@ -31,7 +34,7 @@ function drawPlan(seed: number): ReleasePlan {
   return { seed, steps }
 }
 
-/** `disturbs` is called with each host whose containers a step may end. */
+/** The operations of this suite. `disturbs` is called with each host whose containers a step may end. */
 function operationsWith(disturbs: (host: string) => void): Operations {
   const ending = (action: "engine-down" | "crash" | "drain", host: string): Action => {
     disturbs(host)

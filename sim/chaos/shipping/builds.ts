@@ -16,15 +16,16 @@ import { archiveOf } from "../../docker/files/layer-archive.ts"
 
 export interface Build {
   readonly image: ShippedImage
-  /** Gzipped, by hash. */
+  /** The image's gzipped chunks, by hash. */
   readonly chunks: ReadonlyMap<string, Buffer>
 }
 
 const base = "nginx:alpine"
 
 /**
- * All versions share their base, and every third has the same libraries, so clean-up has to tell chunks apart. Even
- * versions have compressed layers on that plain base, so the same libraries also come in both forms. A patch gives plain layers.
+ * Builds a version of the image. All versions share their base, and every third has the same libraries, so clean-up has
+ * to tell chunks apart. Even versions have compressed layers on that plain base, so the same libraries also come in
+ * both forms. A patch gives plain layers.
  */
 export function buildVersion(version: number, isPatched = false): Build {
   const chunks = new Map<string, Buffer>()

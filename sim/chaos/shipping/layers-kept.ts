@@ -3,11 +3,17 @@ import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import type { Build } from "./builds.ts"
 
-/** No committed release lacks a layer. It compares the disks with what was built, and ignores the images' records. */
+/**
+ * Checks that no committed release lacks a layer. It compares the disks with what was built, and ignores the images'
+ * records.
+ */
 export class LayersKept {
   /** Every image that a release has had. */
   readonly released = new Set<string>()
-  /** While the managers change, a majority of them may still be catching up, but one disk must have each image. */
+  /**
+   * Whether managers were promoted or demoted. A majority may then still be catching up, but one disk must have each
+   * image.
+   */
   haveManagersChanged = false
   readonly #builds: ReadonlyMap<string, Build>
   #index = 0

@@ -11,16 +11,19 @@ import type { Build } from "./builds.ts"
 
 export interface Rebuilt {
   right: number
-  /** A sentence for each. */
+  /** A message for each layer that was rebuilt with wrong bytes. */
   readonly wrong: Array<string>
 }
 
-/** Each `yield` returns the body of the answer. */
+/** A sequence of requests. Each `yield` returns the body of the answer. */
 type Requests<A> = Generator<Input, A, unknown>
 
 const xor = (bytes: Buffer, base: Buffer): Buffer => Buffer.from(bytes.map((byte, at) => byte ^ (base[at] ?? 0)))
 
-/** Gives up if the base is lost or has expired meanwhile. The upload that follows then sends the layer. */
+/**
+ * Sends an image's top layer as a patch. Gives up if the base is lost or has expired meanwhile: the upload that follows
+ * then sends the layer.
+ */
 export function* patchTopLayer(host: string, { image, chunks }: Build, rebuilt: Rebuilt): Requests<void> {
   const repository = repositoryOf(image.Name)
   const known = (yield { type: "request", host, request: { op: "image.find", repository, layers: [] } }) as KnownImages
@@ -45,7 +48,7 @@ export function* patchTopLayer(host: string, { image, chunks }: Build, rebuilt: 
   rebuilt.right++
 }
 
-/** Returns the name of the chunk's batch. */
+/** Announces one chunk as a batch, and returns the batch's name. */
 function* announce(host: string, repository: string, hash: string): Requests<string> {
   const image = batchOf(repository, [hash])
   yield { type: "request", host, request: { op: "image.announce", image } }
@@ -63,7 +66,7 @@ function* read(host: string, image: string, hash: string): Requests<Buffer | und
   return packed ? gunzipSync(packed) : undefined
 }
 
-/** The top layer of a build has one chunk. */
+/** Downloads the top layer of a build, which has one chunk. */
 function* readLayer(host: string, image: string, layer: ShippedLayer): Requests<Buffer | undefined> {
   const stored = yield* read(host, image, layer.Chunks[0] ?? "")
   return stored && isCompressed(layer) ? gunzipSync(stored) : stored

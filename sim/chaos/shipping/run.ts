@@ -18,7 +18,7 @@ import { Uploader } from "./uploader.ts"
 
 type Count = "built" | "patched" | "released"
 
-/** Uploads, patches, releases and clean-up under faults: no committed release may lack a layer. */
+/** The suite of uploads, patches, releases and clean-up under faults. No committed release may lack a layer. */
 export const shippingSuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos shipping",
   draw: drawPlan,
@@ -26,7 +26,7 @@ export const shippingSuite: ReleaseSuite<Count> = releaseSuite({
   prepare,
 })
 
-/** Few, so that an image is often uploaded again around its clean-up. */
+/** The number of image versions. It is small, so that an image is often uploaded again around its clean-up. */
 const versions = 6
 
 function operationsFor(uploader: Uploader, kept: LayersKept): Operations {
@@ -73,7 +73,7 @@ function repairs({ hosts }: World): ReadonlyArray<Action> {
   return actions
 }
 
-/** Nearly an hour passes in the middle, so that the first half's uploads expire during the second. */
+/** Draws a plan in whose middle nearly an hour passes, so that the first half's uploads expire during the second. */
 function drawPlan(seed: number): ReleasePlan {
   const random = new Random(`shipping ${seed}`)
   const kinds = weightedKinds(operationsFor(new Uploader(), new LayersKept(new Map())))
@@ -121,7 +121,10 @@ const releasesHaveLayers = (uploader: Uploader, kept: LayersKept): Check<Cluster
   },
 })
 
-/** Without faults, all managers catch up and a new image runs everywhere. After the stack's removal, no chunk is left, nor that image. */
+/**
+ * Checks that, without faults, all managers catch up and a new image runs everywhere. After the stack's removal,
+ * neither that image nor any chunk may be left.
+ */
 function settle(cluster: Cluster, uploader: Uploader, kept: LayersKept, runUntil: RunUntil): void {
   const { world } = cluster
   const expect = (checker: string, holds: (host: Host) => boolean, within = minutes(5)): void => {

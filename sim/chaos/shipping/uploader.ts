@@ -31,7 +31,7 @@ const timeout_ms = 3_000
 
 /** Clients that upload and deploy while time passes. After an error or a timeout, one starts again at another manager. */
 export class Uploader {
-  /** By the name of the image. */
+  /** Every build so far, by the name of its image. */
   readonly builds = new Map<string, Build>()
   /** The layers that managers have rebuilt from patches. */
   readonly rebuilt: Rebuilt = { right: 0, wrong: [] }
@@ -42,7 +42,10 @@ export class Uploader {
     return this.#clients.size === 0
   }
 
-  /** Returns the image's name. The client does not wait for a majority: the managers must refuse it until there is one. */
+  /**
+   * Uploads and deploys a version, and returns the image's name. The client does not wait for a majority: the managers
+   * must refuse it until there is one.
+   */
   deploy(version: number, isPatched = false): string {
     const build = this.#build(version, isPatched)
     const { rebuilt } = this
@@ -116,7 +119,10 @@ export class Uploader {
   }
 }
 
-/** As in a first deploy, some chunks go ahead in a batch, whose record expires while the image still needs them. */
+/**
+ * Uploads an image. As in a first deploy, some chunks go ahead in a batch, whose record expires while the image still
+ * needs them.
+ */
 function* upload(host: string, { image, chunks }: Build, chunks_max: number): ReturnType<Script> {
   const batch = batchOf(repositoryOf(image.Name), [...chunks.keys()].slice(-3, -1))
   let left = chunks_max

@@ -20,7 +20,7 @@ export function prepareInputs(cluster: Cluster): void {
   cluster.request({ op: "network.create", spec: { Name: network, Driver: "overlay", Attachable: true } })
 }
 
-/** All replicas are on one host, so that they share a link. */
+/** Creates a large service. All its replicas are on one host, so that they share a link. */
 function create({ n, m, host }: Choice, container: Partial<ContainerSpec>, Ports?: ReadonlyArray<PortConfig>): Action {
   const spec: ServiceSpec = {
     Name: largeName(n),
@@ -72,7 +72,10 @@ const createConfigs = ({ world, n, m }: Choice): ReadonlyArray<Action> =>
     request: { op: "config.create", spec: { Name: `list${m}-${at}`, Data: "YWJj".repeat(limits.configBytes / 3) } },
   }))
 
-/** One with a typo in its address, one with an alias for each of many sites, or many with long aliases. */
+/**
+ * Attaches containers to the network: one with a typo in its address, one with an alias for each of many sites, or many
+ * with long aliases.
+ */
 function attach({ host, n, m }: Choice): Action {
   const container = (at: number, names: ReadonlyArray<string>) => ({
     id: `${n}x${at}`.padStart(25, "0"),

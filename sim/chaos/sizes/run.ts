@@ -14,7 +14,10 @@ import { prepareInputs, sizeOperations } from "./operations.ts"
 
 type Count = "tasks" | "megabytes on slow links"
 
-/** The largest inputs, many replicas and slow links, without any fault: they must harm no other service, node or leader. */
+/**
+ * The suite of the largest inputs, many replicas and slow links, without any fault. They must harm no other service,
+ * node or leader.
+ */
 export const sizeSuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos sizes",
   draw: drawPlan,
@@ -111,7 +114,10 @@ const startsHosts: Check<ClusterRun> = {
   }),
 }
 
-/** The links stay slow. The large services must come to run too, and then the bystander must still have its first containers. */
+/**
+ * Checks that, with the links still slow, the large services come to run, and that the bystander then still has its
+ * first containers.
+ */
 function checkBystander(cluster: Cluster, monitor: Monitor, runUntil: RunUntil, rebooted: string): string | undefined {
   const { world } = cluster
   const settles = (): boolean => {

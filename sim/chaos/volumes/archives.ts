@@ -35,8 +35,8 @@ export const archiveSequences = [
 const isReachable = (host: Host | undefined): host is Host => host?.hasEngine === true && !host.conditions.isFrozen
 
 /**
- * Takes the steps of the routes for exports and imports. "exports its data": an export has all that a task would have
- * to find. The ledger checks that an import loses no write.
+ * Exports and imports volumes in the same steps as the API's routes. It checks "exports its data": an export has all
+ * that a task would have to find. The ledger checks that an import loses no write.
  */
 export class Archives {
   readonly counts = { exports: 0, imports: 0 }
@@ -60,7 +60,7 @@ export class Archives {
     )
   }
 
-  /** Without `chosen`, the manager chooses the node. */
+  /** Imports the last export of a volume. Without `chosen`, the manager chooses the node. */
   import(name: string, chosen?: Host): undefined {
     const { world } = this.#cluster
     const leader = world.leader()

@@ -3,8 +3,8 @@ import type { Checker } from "../cluster/observation.ts"
 import { mountedVolumes, policyLabel } from "./services.ts"
 
 /**
- * A labelled service's task gets only the recorded home, and not during the last steps of a move. Agents refuse to start
- * on a wrong copy, so the disks alone would not show such a mistake of the scheduler.
+ * Checks that a labelled service's task is assigned only to the recorded home, and not during the last steps of a move.
+ * Agents refuse to start on a wrong copy, so the disks alone would not show such a mistake of the scheduler.
  */
 export const assignedAtHome: Checker = {
   name: "assigned at home",

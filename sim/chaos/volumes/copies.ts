@@ -2,7 +2,7 @@ import { file, folder } from "../../../core/files/entry.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 
-/** Writes are numbered from 1. A copy stores only its latest, which stands for all that the copy had before it. */
+/** The number of a write, from 1. A copy stores only its latest, which stands for all that the copy had before it. */
 export type Write = number
 
 /** What an empty or missing volume holds. */

@@ -63,7 +63,7 @@ class Database {
       )
   }
 
-  /** Returns whether it runs, and has taken the row. */
+  /** Inserts a row. Returns whether the database runs, and has taken it. */
   insert(): boolean {
     this.check()
     const host = this.#cluster.world.hosts.find(isServing)
@@ -135,7 +135,10 @@ const folderOperations = {
 
 export const folderKinds = Object.keys(folderOperations)
 
-/** These steps get a small cluster of their own: the others remove nodes, after which a database waits for good. */
+/**
+ * Runs the steps on the folder, in a small cluster of their own: the other steps remove nodes, after which a database
+ * waits for good.
+ */
 export function runFolderSteps(plan: ClusterPlan, options: Pick<RunOptions, "log">): Run<Figures> {
   let database: Database | undefined
   const operations = Object.entries(folderOperations).map(([kind, aim]) => {

@@ -26,7 +26,10 @@ export class HostChanges {
     this.#snapshot = { host, volumes: takeSnapshot(host) }
   }
 
-  /** Puts back the volumes of which the managers have heard since. Nothing could show that the others are older. */
+  /**
+   * Restores, from the snapshot, the volumes of which the managers have since learned a newer revision. Nothing could
+   * show that the others are older.
+   */
   restoreSnapshot(): undefined {
     const { world } = this.#cluster
     const { host, volumes = [] } = this.#snapshot ?? {}
@@ -67,7 +70,10 @@ export class HostChanges {
     this.#cluster.apply({ type: "remove", host: clone.name })
   }
 
-  /** As after an expired certificate: the host keeps its disk, and gets a new node ID. */
+  /**
+   * Makes a worker leave and join again, as after an expired certificate: the host keeps its disk, and gets a new node
+   * ID.
+   */
   rejoin(host: Host, removesNode: boolean): undefined {
     if (!isActiveWorker(host)) return
     const { name, nodeId } = host

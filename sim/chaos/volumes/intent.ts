@@ -15,12 +15,12 @@ import { isWriter, mountedVolumes, policyLabel, volumeNames } from "./services.t
  */
 export class Intent {
   readonly protections = new Map<string, Protection>()
-  /** By the ID of a task, and of a service. */
+  /** When each task was assigned, and when each service was removed, by ID. */
   readonly assignedAt = new Map<string, Instant>()
   readonly removedAt = new Map<string, Instant>()
   readonly #world: World
   readonly #copies: Copies
-  /** By the entry's index. */
+  /** When each entry was committed, by index. */
   readonly #committedAt: Array<Instant> = []
   #services: ReadonlyArray<Service> = []
 
@@ -39,7 +39,7 @@ export class Intent {
     return this.#committedAt[index] ?? 0
   }
 
-  /** The managers go back to an older state. Labels that were added since then are lost with it. */
+  /** Notes that the managers go back to an older state. Labels that were added since then are lost with it. */
   rewind(index: number, asOf: Instant): void {
     this.#committedAt.length = index + 1
     for (const [volume, { since }] of this.protections) if (since > asOf) this.protections.delete(volume)
@@ -83,7 +83,10 @@ export class Intent {
     this.protections.set(volume, new Protection(this.#copies, this.#world.now, required))
   }
 
-  /** A new label protects the copy that is in use. Undefined unless all writers run, and on one node. */
+  /**
+   * The latest write of the copy in use, which is the one that a new label protects. Undefined unless all writers run,
+   * and on one node.
+   */
   #readCopyInUse(store: ClusterStore, volume: string, writers: ReadonlyArray<ReadonlyArray<Task>>): Write | undefined {
     const isEarlier = (task: Task): boolean => isAlive(task) && this.assignedAt.get(task.ID) !== this.#world.now
     // A service that does not run may have left its data on another node.

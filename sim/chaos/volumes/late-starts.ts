@@ -1,7 +1,10 @@
 import type { World } from "../../cluster/world.ts"
 import type { SimulatedContainer } from "../../docker/engine/containers/container.ts"
 
-/** An agent lists the containers just before it asks for a start. It cannot know of one that somebody starts after that. */
+/**
+ * Tracks standalone containers that start while a task's start is under way. An agent lists the containers just before
+ * it asks for a start, so it cannot know of those.
+ */
 export class LateStarts {
   /** By the ID of a standalone container: the containers whose start was under way at its own. */
   readonly #overtaken = new Map<string, ReadonlyArray<string>>()

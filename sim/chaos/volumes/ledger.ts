@@ -28,12 +28,12 @@ const isReader = ({ Request }: Pick<SimulatedContainer, "Request">): boolean =>
 export class Ledger {
   readonly copies: Copies
   readonly intent: Intent
-  /** Writes of tasks to protected volumes. */
+  /** The number of writes of tasks to protected volumes. */
   protectedWrites = 0
   readonly #world: World
   readonly #lateStarts: LateStarts
   #dueAt: Instant = 0
-  /** By the ID of a standalone container. */
+  /** By the ID of a standalone container: whether it began to write after its volume was protected. */
   readonly #isLateWriter = new Map<string, boolean>()
 
   constructor(world: World) {
@@ -47,7 +47,7 @@ export class Ledger {
     })
   }
 
-  /** Call it after every event. Throws the first violation. */
+  /** Writes and checks if that is due, and throws the first violation. Call it after every event. */
   check(): void {
     if (this.#world.now < this.#dueAt) return
     this.#dueAt = this.#world.now + writeInterval_ms
@@ -66,7 +66,7 @@ export class Ledger {
     }
   }
 
-  /** Whatever disappears from the disks during `act` counts as deleted by the operator. */
+  /** Runs `act`. Whatever disappears from the disks meanwhile counts as deleted by the operator. */
   allowDeletion(act: () => void): void {
     this.#checkDisks()
     act()
@@ -116,7 +116,7 @@ export class Ledger {
   #checkStandalone(host: Host, standalone: SimulatedContainer, running: ReadonlyArray<SimulatedContainer>): void {
     const [volume = ""] = standalone.Volumes
     const since = fromRfc3339(standalone.State.StartedAt)
-    // One that ran when the protection began may share on purpose.
+    // A container that ran when the protection began may share the volume on purpose.
     if (!this.#isLateWriter.has(standalone.Id)) {
       const isGuarded = (host.engine.volumeMarks.get(volume)?.revision ?? 0) > 0 && this.intent.protections.has(volume)
       this.#isLateWriter.set(standalone.Id, isGuarded && !isReader(standalone))

@@ -23,11 +23,11 @@ const at = "leader"
 
 const findCopies = ({ world, n }: Choice): ReadonlyArray<Host> => findHolders(world, pickVolume(n))
 
-/** As `volume ls --cluster` shows it. */
+/** The host that is the volume's home, as `volume ls --cluster` shows it. */
 const findHome = ({ world, n }: Choice): Host | undefined =>
   world.host(world.bestStore()?.get("volumes", pickVolume(n))?.Home ?? "")
 
-/** If the volume's home is a manager, that of another volume. */
+/** A worker that is a home: that of the chosen volume, or else that of another. */
 function findWorkerHome(choice: Choice): Host | undefined {
   const { world } = choice
   const homes = [...(world.bestStore()?.all("volumes") ?? [])].map(({ Home = "" }) => world.host(Home))

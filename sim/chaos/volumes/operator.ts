@@ -19,7 +19,7 @@ interface Backup {
   readonly asOf: Instant
 }
 
-/** Performs the actions by which an operator gives up data or state, and tells the ledger of them. */
+/** Performs the actions by which an operator gives up data or state, and records them in the ledger. */
 export class Operator {
   readonly ledger: Ledger
   readonly hosts: HostChanges
@@ -74,7 +74,7 @@ export class Operator {
     this.#backup = { base64, index: store.index, asOf: this.ledger.intent.commitTime(store.index) }
   }
 
-  /** The other managers are lost, and this one runs `swarm init --force-new-cluster`. */
+  /** Removes the other managers, and runs `swarm init --force-new-cluster` on this one. */
   forceNewCluster(host: Host): undefined {
     const index = host.manager?.store.index
     if (index === undefined || !this.#loseOtherManagers(host)) return
@@ -84,7 +84,7 @@ export class Operator {
     this.#awaitLeader(host)
   }
 
-  /** The other managers are lost, and this one leaves the swarm to restore the last backup. */
+  /** Removes the other managers. This one then leaves the swarm, and restores the last backup. */
   restore(host: Host): undefined {
     const backup = this.#backup
     if (backup === undefined || !this.#loseOtherManagers(host)) return
@@ -96,7 +96,7 @@ export class Operator {
     this.#awaitLeader(host)
   }
 
-  /** A recovery that a fault interrupts would leave no manager at all, so the next step waits for it. */
+  /** Waits until the host leads. A recovery that the next fault interrupted would leave no manager at all. */
   #awaitLeader(host: Host): void {
     this.#cluster.runUntil(
       () => {
@@ -107,7 +107,7 @@ export class Operator {
     )
   }
 
-  /** Their disks go with them. Returns false if the survivor is in no state to take over. */
+  /** Removes the other managers with their disks. Returns false if the survivor is in no state to take over. */
   #loseOtherManagers(survivor: Host): boolean {
     const { conditions, isStopping, hasEngine, node } = survivor
     if (conditions.isFrozen || conditions.disk.full || isStopping || !hasEngine || node?.state !== "active")

@@ -72,7 +72,7 @@ const themes = {
   ],
 } satisfies Record<string, ReadonlyArray<ReadonlyArray<Kind>>>
 
-/** What manuals prescribe for a restart or a backup. */
+/** The sequences that manuals prescribe for a restart or a backup. */
 const restartSequences: ReadonlyArray<ReadonlyArray<Kind>> = [
   ["restart container", "restart container", "start old containers"],
   ["stop container", "start old containers", "restart writer", "start old containers"],

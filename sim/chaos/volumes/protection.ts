@@ -7,7 +7,7 @@ export interface CopyChoice {
   /** What the chosen copy held. */
   latest: Write
   readonly askedAt: Instant
-  /** Absent: there was no response, so it may take effect at any time, or never. */
+  /** When the managers accepted it. If absent, there was no response, so it may take effect at any time, or never. */
   acceptedAt?: Instant
 }
 
@@ -16,11 +16,14 @@ export class Protection {
   readonly since: Instant
   /** The latest write of its services. */
   required: Write
-  /** The operator has deleted a copy that its next task might have used. */
+  /** Whether the operator has deleted a copy that its next task might have used. */
   isDeleted = false
   readonly choices = new Set<CopyChoice>()
   readonly #copies: Copies
-  /** A task that was assigned earlier may run on an abandoned copy until its node learns of the choice. */
+  /**
+   * When the last choice took effect. A task that was assigned earlier may run on an abandoned copy until its node
+   * learns of the choice.
+   */
   #chosenAt: Instant
 
   /** Without `required`, it is not clear which copy is the data, and the next task may start on any. */
@@ -37,7 +40,7 @@ export class Protection {
     return this.#isCurrent(found) || assignedAt < this.#chosenAt || this.#findChoice(assignedAt, found) !== undefined
   }
 
-  /** A task has added `written` to a copy that held `found`. */
+  /** Notes that a task has added `written` to a copy that held `found`. */
   noteWrite(assignedAt: Instant, found: Write, written: Write): void {
     if (!this.#isCurrent(found)) {
       const choice = this.#findChoice(assignedAt, found)

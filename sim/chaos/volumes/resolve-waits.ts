@@ -6,7 +6,10 @@ import type { RunUntil } from "../property/target.ts"
 import { findHolders, noWrite, readLatest, type Write } from "./copies.ts"
 import type { Operator } from "./operator.ts"
 
-/** The operator pastes what a task prints, so this is the one thing that is read from a message. */
+/**
+ * Matches the command in a task's message. The operator pastes it, so this is the one thing that is read from a
+ * message.
+ */
 const printedCommand = /'drydock volume use (?<empty>--empty )?(?<volume>\S+) (?<node>\S+)'/
 
 /** What `docker service ps` shows for tasks that ask for `volume use`, by the volume's name. */
@@ -44,8 +47,8 @@ function findNewerCopy(world: World, { ledger }: Operator, volume: string, offer
 }
 
 /**
- * A cluster that always waited would never lose a write. So in a settled cluster the operator runs the command that
- * each waiting task prints. That must name the newest copy, and end the wait. Returns what is wrong.
+ * Runs the command that each waiting task prints, as an operator would in a settled cluster. It must name the newest
+ * copy, and end the wait: a cluster that always waited would never lose a write. Returns what is wrong.
  */
 export function resolveWaits(world: World, operator: Operator, runUntil: RunUntil): string | undefined {
   const decided = new Set<string>()

@@ -98,7 +98,10 @@ export function runVolumePlan(plan: ClusterPlan, options: Pick<RunOptions, "log"
   }
 }
 
-/** A recovery has ended the first monitor's log, so another one starts from the remaining manager's state. */
+/**
+ * Runs the final checks with a new monitor, which starts from the remaining manager's state. The recovery has ended the
+ * first monitor's log.
+ */
 function settleAfterRecovery(cluster: Cluster, runUntil: RunUntil): string | undefined {
   const { world } = cluster
   runUntil(() => !world.hosts.some(({ isStopping }) => isStopping), minutes(1))

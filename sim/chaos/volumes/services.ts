@@ -23,7 +23,7 @@ const expandSlots = (source: string, slot?: number): ReadonlyArray<string> =>
 
 export const volumeNames: ReadonlySet<string> = new Set(writerVolumes.flat().flatMap((source) => expandSlots(source)))
 
-/** Those of one slot, or of all. */
+/** The names of the volumes that one slot of a service mounts, or all its slots. */
 export const mountedVolumes = ({ TaskTemplate }: ServiceSpec, slot?: number): ReadonlyArray<string> =>
   (TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(({ Source = "" }) => expandSlots(Source, slot))
 
@@ -51,10 +51,13 @@ export const withPolicy = (spec: ServiceSpec, policy: VolumePolicy | undefined):
   Labels: policy === undefined ? {} : { [policyLabel]: policy },
 })
 
-/** As the first process of its container, sleep ignores SIGTERM, so it writes until its grace period ends. */
+/**
+ * A container that is slow to stop. As its first process, sleep ignores SIGTERM, so it writes until its grace period
+ * ends.
+ */
 const slowToStop = { Image: toolImage, Command: ["sleep", "86400"], StopGracePeriod: millisToNanos(seconds(4)) }
 
-/** `n` selects the writer, and `m` its variant. It has no label. */
+/** The spec of a writer, without a label. `n` selects the writer, and `m` its variant. */
 export function writerSpec(n: number, m: number): ServiceSpec {
   const sources = nth(writerVolumes, n) ?? []
   const { UpdateConfig, TaskTemplate } = specOf(0, m, [])

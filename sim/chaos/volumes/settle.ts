@@ -26,7 +26,10 @@ function waitsForUser(store: ClusterStore, task: Task): boolean {
   return areApart || !volumes.every(hasUsableHome) || reasonOfSurplus(store, task) !== undefined
 }
 
-/** With all nodes up and active: a move that has not ended, or a task that waits for its volume without a reason. */
+/**
+ * Reports a move that has not ended, or a task that waits for its volume without a reason. All nodes must be up and
+ * active.
+ */
 export function unsettledVolume(store: ClusterStore): string | undefined {
   for (const { ID, Home = "", Move, Stuck } of store.find("volumes", "state", "moving")) {
     const hasNoTarget = Move?.State === "waiting" && Stuck !== undefined

@@ -6,8 +6,8 @@ import type { NetworkRecord } from "../../../../nodes/network/record.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
 
 /**
- * A published port belongs to one service, a subnet to one network, an address to one task, node or virtual IP: each is
- * held by one at a time.
+ * Checks that a published port belongs to one service at a time, a subnet to one network, and an address to one task,
+ * node or virtual IP.
  */
 export class AllocatedOnce implements Checker {
   readonly name: string = "allocated once"
@@ -20,7 +20,7 @@ export class AllocatedOnce implements Checker {
   }
 
   committed({ changes }: CommittedEntry): string | undefined {
-    // What is given back in an entry may be given out again in it.
+    // What an entry releases may be allocated again in the same entry.
     for (const change of changes) this.#release(change.id)
     for (const { table, id, after } of changes) {
       if (!after) continue
@@ -47,7 +47,7 @@ export class AllocatedOnce implements Checker {
     return undefined
   }
 
-  /** Who has an address on a network; in CIDR form. */
+  /** The ID of the object that holds an address on a network. `address` is in CIDR form. */
   protected holderOf(address: string, networkId: string): string | undefined {
     return this.#holders.get(`address ${address} of ${networkId}`)
   }
@@ -65,7 +65,7 @@ const ofService = ({ Endpoint }: Service): ReadonlyArray<string> => [
   ...(Endpoint.VirtualIPs ?? []).flatMap(({ NetworkID, Addr }) => (Addr ? [`address ${Addr} of ${NetworkID}`] : [])),
 ]
 
-/** A task that has ended holds nothing. */
+/** The addresses that a task holds: none once it has ended. */
 const ofTask = (task: Task): ReadonlyArray<string> =>
   isTerminal(task.Status.State) ? [] : attached(task.NetworksAttachments)
 
@@ -75,10 +75,13 @@ const attached = (attachments: ReadonlyArray<NetworkAttachment> = []): ReadonlyA
 const ofNetwork = ({ Allocation }: Network): ReadonlyArray<string> =>
   (Allocation?.IPAM.Config ?? []).flatMap(({ Subnet }) => (Subnet ? [`subnet ${Subnet}`] : []))
 
-/** A node that cannot hear the managers goes on with what it knows, until they believe that it is lost. */
+/**
+ * How long a stale record is tolerated. A node that is cut off from the managers keeps its records until they mark it
+ * as down.
+ */
 const timeout_ms = seconds(30)
 
-/** No node that the managers believe to be there goes on sending to an address that somebody else has been given since. */
+/** Checks that no ready node keeps sending to an address that has since been given to something else. */
 export class AddressesFollowed extends AllocatedOnce {
   override readonly name = "addresses followed"
   readonly #since = new Map<string, Instant>()

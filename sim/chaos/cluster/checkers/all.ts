@@ -16,7 +16,7 @@ import { ReplicasSpread } from "./spread.ts"
 import { UpdateOrder } from "./update-order.ts"
 import { StopFirst, UpdatePace, UpdateStatusOnce } from "./updates.ts"
 
-/** Every property that always holds, each fresh for one run. */
+/** New instances, for one run, of the checkers of all properties that must always hold. */
 export const allCheckers = (): ReadonlyArray<Checker> => [
   new ForwardOnly(),
   new PlacedForGood(),
@@ -40,7 +40,10 @@ export const allCheckers = (): ReadonlyArray<Checker> => [
   new ExecutedOnce(),
 ]
 
-/** For a run in which `requests` has everything that is asked of the managers after the setup. */
+/**
+ * The checkers of an operator's requests. `requests` must get every request that is sent to the managers after the
+ * setup.
+ */
 export const operatorCheckers = (world: World, requests: ReadonlyArray<OperatorRequest>): ReadonlyArray<Checker> => [
   new RequestsAnswered(world),
   new RequestsTakeEffect(requests),

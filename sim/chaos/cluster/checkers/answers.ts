@@ -7,14 +7,14 @@ import type { World } from "../../../cluster/world.ts"
 import { goodConditions } from "../../../network/conditions.ts"
 import type { Checker, ObservedEngines, Reply } from "../observation.ts"
 
-/** Enough to forward a request several times. */
+/** How long a manager must have had a working leader: enough to forward a request several times. */
 const steady_ms_min = seconds(10)
 
-/** No request times out at a manager that has long been in touch with one working leader. */
+/** Checks that no request times out at a manager that has long been in touch with one working leader. */
 export class RequestsAnswered implements Checker {
   readonly name = "requests are answered"
   readonly #world: World
-  /** By host: since when nothing has stood between it and a commit. */
+  /** By host: since when a working leader has been able to commit its requests. */
   #steadySince = new Map<string, Instant>()
   /** The leader's log at the last sample. */
   #log = { term: 0, lastIndex: 0 }

@@ -9,14 +9,17 @@ import { hasVolumes } from "../../volumes/settle.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 import { describeSlot, isWanted, timeBetween, type Written, writtenAt } from "./tasks.ts"
 
-/** The deadline that the manual states, less what two leaders' clocks may differ by. */
+/** The drain deadline that the manual states, less the possible difference between two leaders' clocks. */
 const handover_ms = minutes(5) - seconds(1)
 
-/** A drain stops a running task of a start-first service only when another runs in its slot, or after five minutes. */
+/**
+ * Checks that a drain stops a running task of a start-first service only when another runs in its slot, or after five
+ * minutes.
+ */
 export class DrainStartsFirst implements Checker {
   readonly name = "drain starts first"
   isTested = false
-  /** By node ID. */
+  /** When each node was drained, by node ID. */
   readonly #drainedAt = new Map<string, Written>()
 
   committed({ at, changes, after: store }: CommittedEntry): string | undefined {
@@ -38,7 +41,10 @@ export class DrainStartsFirst implements Checker {
 const isStoppedByDrain = ({ Status, StopCause }: Task): boolean =>
   Status.State === "running" && typeof StopCause === "object" && StopCause.Type === "node-drained"
 
-/** A task that its restart policy may refuse to replace has nothing to wait for. Nor has one that is bound to a volume. */
+/**
+ * Whether a drain must start the task's replacement first. That is not so if its restart policy may refuse to replace
+ * it, or if it is bound to a volume.
+ */
 function startsFirst(store: ClusterStore, task: Task): boolean {
   const spec = store.get("services", task.ServiceID)?.Spec
   const { Condition = "any", MaxAttempts = 0 } = specOf(store, task)?.RestartPolicy ?? {}

@@ -5,7 +5,7 @@ import type { Checker, CommittedEntry } from "../observation.ts"
 
 const keyOf = (spec: ServiceSpec): string => `${spec.Name} ${versionOf(spec)}`
 
-/** The leader calls a deploy good only after the engines have started each replica in its version. */
+/** Checks that the leader calls a deploy good only after the engines have started each replica in its version. */
 export class GoodReleasesRan implements Checker {
   readonly name = "good releases ran"
   readonly #world: World

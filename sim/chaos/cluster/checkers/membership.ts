@@ -9,8 +9,9 @@ import type { Checker, CommittedEntry, ObservedRaftGroup } from "../observation.
 const lately_ms = seconds(4)
 
 /**
- * A join adds one node, a removed node stays removed, and IDs of nodes and Raft members are never reused. There is always
- * a manager, no node is removed while it is a Raft member, and no membership change leaves the majority unreachable.
+ * Checks that a join adds one node, a removed node stays removed, and IDs of nodes and Raft members are never reused.
+ * There is always a manager, no node is removed while it is a Raft member, and no membership change leaves the majority
+ * unreachable.
  */
 export class MembershipKept implements Checker {
   readonly name = "membership"

@@ -10,8 +10,8 @@ import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts
 import { isAlive, isAssignment, isWanted } from "./tasks.ts"
 
 /**
- * From `assigned` on a task has a node, and always the same; no task's ID is used twice; a task that is wanted has its
- * service, and its spec is on record.
+ * Checks that a task has a node from `assigned` on and never changes it, that no task ID is used twice, that a wanted
+ * task has its service, and that its spec is on record.
  */
 export class PlacedForGood implements Checker {
   readonly name = "placed for good"
@@ -36,7 +36,7 @@ export class PlacedForGood implements Checker {
 
 function placementError(before: Task | undefined, task: Task, store: ClusterStore): string | undefined {
   const placed = stateRank(task.Status.State) >= stateRank("assigned")
-  // What never ran may end without a node.
+  // A task that never ran may end without a node.
   if (placed && task.NodeID === undefined && stateRank(task.Status.State) <= stateRank("running"))
     return `is ${task.Status.State} without a node`
   if (before?.NodeID !== undefined && before.NodeID !== task.NodeID)
@@ -48,8 +48,8 @@ function placementError(before: Task | undefined, task: Task, store: ClusterStor
 }
 
 /**
- * Nothing is assigned to a node that is down, paused or drained, or that does not meet the task's constraints, in the
- * state on which that was decided.
+ * Checks that no task is assigned to a node that is down, paused or drained, or that does not meet its constraints, in
+ * the state on which that was decided.
  */
 export class EligibleNode implements Checker {
   readonly name = "eligible node"
@@ -69,7 +69,7 @@ export class EligibleNode implements Checker {
 
 function ineligibility(store: ClusterStore, node: Node, task: Task): string | undefined {
   if (node.Status.State !== "ready") return `which is ${node.Status.State}`
-  // A move of its volume does not leave a task without a node.
+  // A task may return to the node that has its volume, so that a move does not leave it without a node.
   const mayReturn = isAtSourceOfMove(store, task) || (node.Spec.Availability === "pause" && hasVolumes(store, task))
   if (node.Spec.Availability !== "active" && !mayReturn) return `which is set to ${node.Spec.Availability}`
   const broken = (specOf(store, task)?.Placement?.Constraints ?? []).find((constraint) => !meets(node, constraint))
@@ -77,7 +77,8 @@ function ineligibility(store: ClusterStore, node: Node, task: Task): string | un
 }
 
 /**
- * Labels, roles and host names are read without the scheduler's code, so that a mistake in it shows.
+ * Whether a node meets a constraint. Labels, roles and host names are read without the scheduler's code, so that a
+ * mistake in it shows.
  */
 function meets(node: Node, constraint: string): boolean {
   const [, key = "", operator, value = ""] = /^\s*(\S+?)\s*(==|!=)\s*(.*?)\s*$/.exec(constraint) ?? []
@@ -87,17 +88,20 @@ function meets(node: Node, constraint: string): boolean {
   return (has.toLowerCase() === value.toLowerCase()) === (operator === "==")
 }
 
-/** Every heartbeat says it anew, over networks that lose and delay them. */
+/**
+ * How long the managers may take to learn of it. Every heartbeat reports the engine's state, but networks lose and
+ * delay them.
+ */
 const timeout_ms = seconds(15)
 
 /**
- * A node whose engine does not answer is not taken for one that can run tasks, as long as its agent is in touch with the managers. That nothing is assigned
- * to nodes that are not ready is for EligibleNode.
+ * Checks that a node whose engine does not respond stops being ready, as long as its agent is in touch with the
+ * managers. `EligibleNode` checks that nothing is assigned to nodes that are not ready.
  */
 export class EngineKnownAway implements Checker {
   readonly name = "engine known away"
   isTested = false
-  /** By node and manager. */
+  /** Since when each engine has not responded, by node and manager. */
   readonly #since = new Map<string, Instant>()
 
   engines({ quorumTime: at, withoutEngine, store }: ObservedEngines): string | undefined {
@@ -115,8 +119,8 @@ export class EngineKnownAway implements Checker {
 }
 
 /**
- * Where tasks were assigned, reservations fit the node, its host ports are used once, and no service has more tasks
- * there than it allows.
+ * Checks each node that gets a task: reservations fit, each host port is used once, and no service has more tasks there
+ * than it allows.
  */
 export class WithinCapacity implements Checker {
   readonly name = "within capacity"
@@ -159,7 +163,7 @@ function overbooking(store: ClusterStore, node: Node, fresh: ReadonlySet<string>
       if (other !== undefined) return `has host port ${port} twice: tasks ${other} and ${task.ID}`
       ports.set(port, task.ID)
     }
-    // Those that are placed in the same entry and know no limit may come after one that does.
+    // A task without a limit that is placed in the same entry may have come after one with a limit.
     if (!isWanted(task) || (fresh.has(task.ID) && !spec?.Placement?.MaxReplicas)) continue
     perService.set(task.ServiceID, (perService.get(task.ServiceID) ?? 0) + 1)
   }

@@ -12,7 +12,7 @@ const describeVersion = (spec: ServiceSpec): string =>
 
 const describeVersions = (specs: Specs): string => specs.map(describeVersion).sort().join(", ")
 
-/** "shop_api v2 x3, shop_metrics original" */
+/** Describes a stack, such as "shop_api v2 x3, shop_metrics original". */
 function describeStack(specs: Specs): string {
   const scale = ({ Mode }: ServiceSpec): string => (Mode?.Replicated ? ` x${Mode.Replicated.Replicas ?? 1}` : "")
   return specs
@@ -21,17 +21,18 @@ function describeStack(specs: Specs): string {
     .join(", ")
 }
 
-/** `GoodReleasesRan` compares this verdict with the containers. */
+/** Whether the leader has judged the release good. `GoodReleasesRan` compares that with the containers. */
 const isGood = ({ Release }: ReleaseRecord): boolean => Release.Outcome?.State === "good"
 
 /**
- * Each deploy or rollback of the operator is committed at most once and whole. A rollback returns to the release that the
- * manual promises. It judges a stack from the operator's first release on, and only remembers those of the setup.
+ * Checks that each deploy or rollback of the operator is committed whole and at most once, and that a rollback returns
+ * to the release that the manual promises. It judges a stack from the operator's first release on, and only remembers
+ * those of the setup.
  */
 export class ReleasesAsRequested implements Checker {
   readonly name = "releases as requested"
   readonly #requests: ReadonlyArray<OperatorRequest>
-  /** By ID, also those that the cluster no longer keeps. */
+  /** All releases by ID, including those that the cluster no longer keeps. */
   readonly #releases = new Map<string, ReleaseRecord>()
   /** How many releases there have been of each deploy, and of all rollbacks of a stack. */
   readonly #counts = new Map<string, number>()
@@ -56,7 +57,10 @@ export class ReleasesAsRequested implements Checker {
     return undefined
   }
 
-  /** A user's setup or checks may also make releases, and their requests are not known here. */
+  /**
+   * Whether the schedule's steps have deployed or rolled back this stack. A user's setup or checks may also make
+   * releases, but their requests are not known here.
+   */
   #isReleasedBySteps(stack: string): boolean {
     return this.#requests.some(({ request }) =>
       request.op === "stack.deploy"
@@ -107,7 +111,7 @@ export class ReleasesAsRequested implements Checker {
     return wrong && `returns to release ${Restores}, ${wrong}`
   }
 
-  /** The leader undoes a deploy only if that has asked for it. */
+  /** Checks that the leader undoes a deploy only if the deploy has asked for that. */
   #judgeConsent(failed: ReleaseRecord | undefined): string | undefined {
     const version = failed?.Release.Action === "deploy" && versionOf(failed.Services[0])
     if (!failed || !version) return undefined
@@ -123,7 +127,7 @@ export class ReleasesAsRequested implements Checker {
     return isAsked ? undefined : `undoes release ${failed.Release.Number}, whose deploy has not asked for that`
   }
 
-  /** All services change in the entry that records the release. */
+  /** Checks that all services change in the entry that records the release. */
   #judgeServices(store: Reader, { Stack, Services }: ReleaseRecord): string | undefined {
     const mayBeOverwritten = this.#requests.some(
       ({ request, outcome }) => outcome === "unknown" && request.op.startsWith("service."),
@@ -135,7 +139,7 @@ export class ReleasesAsRequested implements Checker {
   }
 }
 
-/** Without `--to`, a rollback returns to the last good release that differs. */
+/** Checks that, without `--to`, a rollback returns to the last good release that differs. */
 function judgeDefaultTarget(target: ReleaseRecord, earlier: ReadonlyArray<ReleaseRecord>): string | undefined {
   const last = earlier.at(-1) ?? target
   if (last.Release.Action === "rollback") return "although a second rollback needs --to"
@@ -148,7 +152,7 @@ function judgeDefaultTarget(target: ReleaseRecord, earlier: ReadonlyArray<Releas
   return better && `although release ${better.Release.Number} is good and newer`
 }
 
-/** The leader's own rollback returns to the last good release, but keeps what users have scaled. */
+/** Checks that the leader's own rollback returns to the last good release, but keeps what users have scaled. */
 function judgeUndo(services: Specs, target: ReleaseRecord, earlier: ReadonlyArray<ReleaseRecord>): string | undefined {
   if (target !== earlier.findLast(isGood))
     return `returns to release ${target.Release.Number}, which is not the last good one`

@@ -9,7 +9,7 @@ import type { Checker, CommittedEntry, ObservedEngines, SentMessage } from "../o
 import { type OperatorRequest, outcomeOf } from "../operator-requests.ts"
 import { cycle_ms_max } from "../overdue-nodes.ts"
 
-/** A second execution of these is refused, because the name or the version has changed. */
+/** The operations whose second execution is refused, because the name or the version has changed. */
 const unrepeatable: ReadonlySet<ControlRequest["op"]> = new Set([
   "service.create",
   "service.update",
@@ -20,7 +20,10 @@ const unrepeatable: ReadonlySet<ControlRequest["op"]> = new Set([
   "network.remove",
 ] as const)
 
-/** A forwarded write that has succeeded gets the same answer when it is sent again, also from the next leader. */
+/**
+ * Checks that a forwarded write that has succeeded gets the same answer when it is sent again, also from the next
+ * leader.
+ */
 export class ExecutedOnce implements Checker {
   readonly name = "executed once"
   isTested = false
@@ -48,7 +51,9 @@ export class ExecutedOnce implements Checker {
   }
 }
 
-/** What the operator was told has happened is in some committed state. The other checkers take it from there. */
+/**
+ * Checks that every acknowledged request shows in some committed state. The other checkers cover what follows from it.
+ */
 export class RequestsTakeEffect implements Checker {
   readonly name = "requests take effect"
   readonly #requests: ReadonlyArray<OperatorRequest>
@@ -83,7 +88,7 @@ export class RequestsTakeEffect implements Checker {
   }
 }
 
-/** True also for a request whose effect is not known here. */
+/** Whether the store shows a request's effect. Also true for a request whose effect is not known here. */
 function showsEffect(store: Reader, request: ControlRequest): boolean {
   const specNamed = (name: string) => store.find("services", "name", name)[0]?.Spec
 

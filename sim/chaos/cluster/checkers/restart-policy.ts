@@ -9,37 +9,40 @@ import { newestOf } from "../../../../scheduler/tasks.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 import { describeSlot, isKept, isWanted, timeBetween, type Written, writtenAt } from "./tasks.ts"
 
-/** A task in the place of one of its own spec version that ended by itself. */
+/** A task that replaces one of the same spec version that ended by itself. */
 interface Restart {
   readonly endedAt: Written
   readonly delay_ms: number
 }
 
-/** What never ran is made `shutdown` when it is told to stop: that is no end of its own. */
+/**
+ * The states of a task that ended by itself. `shutdown` is not one: a task that never ran gets it when it is told to
+ * stop.
+ */
 const byItself: ReadonlySet<TaskState> = new Set(["complete", "failed", "rejected"])
 
 /**
- * Tasks that ended by themselves are replaced as their restart policy says: only then, not before its delay, not more
- * often than its attempts.
+ * Checks that tasks that ended by themselves are replaced as their restart policy says: only under its condition, not
+ * before its delay, and not more often than its attempts.
  */
 export class RestartPolicyKept implements Checker {
   readonly name = "restart policy"
   isTested = false
-  /** When a task that was still wanted was seen to have ended. */
+  /** By task ID: when a task that was still wanted was seen to have ended. */
   readonly #endedAt = new Map<string, Written>()
   readonly #waiting = new Map<string, Restart>()
-  /** Slot and spec version -> restarts. */
+  /** The number of restarts, by slot and spec version. */
   readonly #restarts = new Map<string, number>()
 
   /**
-   * When a node, or the rollback of a service, last came to something new: then there is more than one reason for a new
-   * task. What one cycle writes, in however many entries, bears one time.
+   * By ID: when a node last changed, or a service's rollback completed. A task that is created at that time may have a
+   * cause other than a restart. All that one cycle writes has the same time, however many entries it takes.
    */
   readonly #arrived = new Map<string, string>()
 
   committed({ at, changes, after }: CommittedEntry): string | undefined {
     for (const { table, id, before, after: task } of changes) {
-      // Another spec begins to count anew.
+      // A new spec resets the count of restarts.
       if (table === "services" && before?.SpecVersion.Index !== task?.SpecVersion.Index) this.#forgetSlots(id)
       if (table !== "tasks") continue
       if (!task) {
@@ -76,13 +79,13 @@ export class RestartPolicyKept implements Checker {
       (mode === "global" && this.#arrived.get(old.NodeID ?? "") === task.CreatedAt)
     )
       return undefined
-    // Whatever ended on a node that may not keep tasks has that for a reason.
+    // A task on a node that may not keep it is replaced for that reason, whatever its policy.
     if (!isKept(store, old)) return undefined
     // A start-first drain replaces a task that still runs, which may be older than the slot's failed ones.
     const isJustDrained = (other: Task): boolean =>
       isWanted(other) && !isKept(store, other) && this.#arrived.get(other.NodeID ?? "") === task.CreatedAt
     if (store.find("tasks", "slot", slotKey(task)).some(isJustDrained)) return undefined
-    // A rollback fills every slot again, and an update each that it has in its list.
+    // A rollback fills every slot again, and an update fills each slot in its list.
     if (service.UpdateStatus?.State === "rollback_started" || service.UpdateStatus?.State === "updating")
       return undefined
     this.isTested = true
@@ -118,13 +121,13 @@ export class RestartPolicyKept implements Checker {
   }
 }
 
-/** A rollback to what runs already is begun and completed in one entry. */
+/** Whether this change completes a rollback. One to the spec that already runs begins and completes in one entry. */
 const hasRolledBack = ({ before, after }: AppliedTo<"services">): boolean =>
   after?.UpdateStatus?.State === "rollback_completed" && before?.UpdateStatus?.State !== "rollback_completed"
 
 /**
- * The task of the slot that had ended and was given up in the same entry: it may be older than others, when an update
- * had begun beside it.
+ * The task of the same slot that had ended and was given up in this entry. It need not be the newest, if an update had
+ * begun beside it.
  */
 function replacedBy(task: Task, changes: ReadonlyArray<Applied>): Task | undefined {
   for (const { table, before, after } of changes)

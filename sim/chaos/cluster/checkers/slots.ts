@@ -12,9 +12,9 @@ import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts
 import { describeSlot, isKept, isWanted } from "./tasks.ts"
 
 /**
- * A task's observed state only moves on, along the edges that some writer may take: managers bring it to `assigned`,
- * its node's agent from there to its end, and only a manager ends what no agent reports on any more. What has ended
- * stays as it is.
+ * Checks that a task's observed state only moves forward, by steps that some writer may take. Managers bring it to
+ * `assigned`, its node's agent takes it from there to its end, and only a manager ends a task on which no agent reports
+ * any more. A task that has ended never changes its state.
  */
 export class ForwardOnly implements Checker {
   readonly name = "forward only"
@@ -42,14 +42,14 @@ function judge(before: Task, after: Task): string | undefined {
   return undefined
 }
 
-/** How a task may end that was never on a node. */
+/** The states in which a task that was never on a node may end. */
 const withoutNode: ReadonlySet<TaskState> = new Set(["shutdown", "rejected", "orphaned"])
 
-/** At most one task stands for a slot; two while an update starts the new one first. */
+/** Checks that a slot has at most one live task, or two while a start-first update replaces it. */
 export class OnePerSlot implements Checker {
   readonly name = "one per slot"
   isTested = false
-  /** Services of which some spec was to start first: what such an update began, the next one finds. */
+  /** The services that have ever had a start-first spec. An overlap that one update began may last into the next. */
   readonly #overlapping = new Set<string>()
 
   committed({ changes, after }: CommittedEntry): string | undefined {
@@ -73,7 +73,7 @@ export class OnePerSlot implements Checker {
   }
 }
 
-/** Whether it is meant to run, or to complete, and has not ended. */
+/** Whether the task occupies its slot: it is meant to run or to complete, and has not ended. */
 const standsForIt = (task: Task): boolean =>
   !isTerminal(task.Status.State) && (isWanted(task) || task.DesiredState === "complete")
 
@@ -82,12 +82,15 @@ const startsFirst = ({ Spec, PreviousSpec }: Service): boolean =>
     (spec) => spec?.UpdateConfig?.Order === "start-first" || spec?.RollbackConfig?.Order === "start-first",
   )
 
-/** A stop takes its grace period on a slow engine, and an agent that was cut off has to come back first. */
+/**
+ * How long two containers may overlap. A stop takes its grace period on a slow engine, and an agent that was cut off
+ * has to reconnect first.
+ */
 const timeout_ms = seconds(120)
 
 /**
- * Two containers of one slot really run for long only while the managers believe that the node of one is lost: once
- * every node is there, that ends within two minutes.
+ * Checks that two containers of one slot run for long only while the managers consider the node of one lost. Once both
+ * nodes are ready, the overlap must end within two minutes.
  */
 export class ContainersPerSlot implements Checker {
   readonly name = "containers per slot"
@@ -106,7 +109,7 @@ export class ContainersPerSlot implements Checker {
     for (const key of this.#since.keys()) if ((slots.get(key)?.length ?? 0) < 2) this.#since.delete(key)
     for (const [key, tasks] of slots) {
       this.isTested ||= tasks.length > 1
-      // Two that are both wanted are an update's that starts the new one first.
+      // Two tasks that are both wanted belong to a start-first update.
       if (tasks.length < 2 || tasks.every(isWanted)) {
         this.#since.delete(key)
         continue
@@ -125,8 +128,8 @@ export class ContainersPerSlot implements Checker {
 }
 
 /**
- * A task that is what its service asks for, on a node that may keep it, is not told to stop: neither by an update nor
- * by a rollback, nor because the leader changed.
+ * Checks that a task that matches its service, on a node that may keep it, is not told to stop: not by an update, a
+ * rollback or a change of leader.
  */
 export class LeftAlone implements Checker {
   readonly name = "left alone"
@@ -154,7 +157,7 @@ function wasRight(store: ClusterStore, service: Service, task: Task, made: Reado
   if (isLeaving(task) || isForVolume(task.StopCause)) return false
   if (isTerminal(task.Status.State) || task.NodeID === undefined) return false
   if (!isKept(store, task)) return false
-  // Where a node no longer meets the constraints the task is moved, and one of a global service ends.
+  // A task is moved, or stopped if it is global, when its node no longer meets the constraints.
   if ((service.Spec.TaskTemplate.Placement?.Constraints?.length ?? 0) > 0) return false
   // Of several that were wanted in one slot, one is kept.
   const others = store
@@ -164,7 +167,7 @@ function wasRight(store: ClusterStore, service: Service, task: Task, made: Reado
   return sameSpec(store, service, task)
 }
 
-/** Whether the task is of its service's spec, to the letter, whatever the version's number. */
+/** Whether the task's spec is identical to its service's, whatever its version number. */
 function sameSpec(store: ClusterStore, service: Service, task: Task): boolean {
   if (task.SpecVersion.Index === service.SpecVersion.Index) return true
   const record = specRecordOf(store, task)
@@ -175,5 +178,5 @@ function sameSpec(store: ClusterStore, service: Service, task: Task): boolean {
   )
 }
 
-/** Equal to the letter: what is only equal in meaning is not judged here. */
+/** Whether two values have the same JSON. Values that only mean the same are not judged here. */
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)

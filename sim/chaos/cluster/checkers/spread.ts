@@ -9,13 +9,16 @@ import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts
 import { cycle_ms_max } from "../overdue-nodes.ts"
 import { isAlive, isAssignment, isWanted } from "./tasks.ts"
 
-/** A replica does not join another while a node without any could take it. */
+/** Checks that a replica is not placed beside another while a node without any could take it. */
 export class ReplicasSpread implements Checker {
   readonly name = "replicas spread"
   isTested = false
-  /** As "service node". The scheduler may avoid a node on which the service has failed. */
+  /** Where services have failed, as "service node". The scheduler may avoid such a node. */
   readonly #failed = new Set<string>()
-  /** A cycle may be split, and a later entry may create the task that gets the empty node. */
+  /**
+   * A violation that is not certain yet. A cycle may be split, and a later entry may create the task that gets the
+   * empty node.
+   */
   #suspicion: { readonly what: string; readonly empty: string; since?: Instant } | undefined
 
   engines({ quorumTime }: ObservedEngines): string | undefined {
@@ -71,7 +74,10 @@ function mayRunAnywhere(reader: Reader, task: Task): boolean {
   return companionsOf(reader, service).length + reader.find("volumes", "service", service.Spec.Name).length === 0
 }
 
-/** A task that waits for this very node may have a claim to its room. */
+/**
+ * Whether the node has no replica of the task's service, and no task that waits for it and may have a claim to its
+ * room.
+ */
 const isFreeFor = (reader: Reader, node: Node, { ServiceID }: Task): boolean =>
   reader
     .find("tasks", "node", node.ID)

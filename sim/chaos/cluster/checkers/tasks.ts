@@ -9,26 +9,28 @@ import { slotKey } from "../../../../core/store/tables.ts"
 /** Whether the task is meant to run, now or soon. */
 export const isWanted = (task: Task): boolean => stateRank(task.DesiredState) <= stateRank("running")
 
-/** Whether its node has it and has not said that it ended. */
+/** Whether the task is assigned to a node and has not ended. */
 export const isAlive = (task: Task): boolean =>
   stateRank(task.Status.State) >= stateRank("assigned") && !isTerminal(task.Status.State)
 
-/** A task got its node. */
+/** Whether a change assigns a task to its node. */
 export function isAssignment(change: Applied): change is AppliedTo<"tasks"> & { readonly after: Task } {
   if (change.table !== "tasks" || !change.after || !isAlive(change.after)) return false
   return change.before === undefined || stateRank(change.before.Status.State) < stateRank("assigned")
 }
 
 /**
- * Whether a task may stay on its node. A node is unknown for moments after a change of leader. One whose engine is away keeps what has begun there: it may still
- * come back.
+ * Whether a task may stay on its node. A node is `unknown` for moments after a change of leader. A node whose engine is
+ * unreachable keeps the tasks that have started, because the engine may come back.
  */
 export const isKept = (store: ClusterStore, task: Task): boolean => {
   const node = store.get("nodes", task.NodeID ?? "")
   return node !== undefined && !isLostTo(node, task) && node.Spec.Availability !== "drain"
 }
 
-/** Whether nobody waits for the task's end: its node is down, or its engine went away before the task began. */
+/**
+ * Whether nobody waits for the task's end: its node is down, or its engine became unreachable before the task started.
+ */
 export const isLostTo = ({ Status }: Node, task: Task): boolean =>
   Status.State === "down" || (Status.State === "disconnected" && stateRank(task.Status.State) < stateRank("starting"))
 

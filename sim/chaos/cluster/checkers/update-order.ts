@@ -3,7 +3,10 @@ import { slotKey } from "../../../../core/store/tables.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 import { describeSlot, isKept, isWanted } from "./tasks.ts"
 
-/** In the entry in which an update stops a running task, its replacement either waits or already runs, as was asked. */
+/**
+ * Checks the entry in which an update stops a running task: its replacement must wait (stop-first) or already run
+ * (start-first).
+ */
 export class UpdateOrder implements Checker {
   readonly name = "update order"
   isTested = false

@@ -11,18 +11,18 @@ import type { Checker, CommittedEntry } from "../observation.ts"
 import { describeSlot, isAlive, isKept, isLostTo, isWanted, timeBetween, type Written, writtenAt } from "./tasks.ts"
 
 /**
- * The slots that one update has taken a running task from: those it still waits for, and those that were finished less
- * than a delay ago.
+ * The slots in which one update has replaced a running task: those that it still waits for, and those that finished
+ * less than its delay ago.
  */
 interface Rollout {
-  /** What the update works towards: another goal is another update. */
+  /** The spec and state that the update works towards. A different goal means a new update. */
   readonly goal: string
   readonly busy: Map<string, { readonly taskId: string; finished: Written | undefined }>
 }
 
 /**
- * A rolling update replaces running tasks in at most `parallelism` slots at once, and a slot that is finished counts
- * for `delay` longer, whoever leads.
+ * Checks that a rolling update replaces running tasks in at most `parallelism` slots at once, also across leaders. A
+ * finished slot counts for `delay` longer.
  */
 export class UpdatePace implements Checker {
   readonly name = "update pace"
@@ -71,7 +71,7 @@ export class UpdatePace implements Checker {
       busy.finished = change.after ? writtenAt(change.after, at) : { decided: Number.POSITIVE_INFINITY, committed: at }
   }
 
-  /** A task that the update made in the place of one that ran well. */
+  /** Counts the slot of a new task if the update created it to replace a running one, and checks the parallelism. */
   #begin(
     service: Service,
     task: Task,
@@ -93,8 +93,8 @@ export class UpdatePace implements Checker {
         isKept(after, other)
       )
     })
-    // The restart of another task of the slot, which an earlier update had begun and which ended or lost its node just
-    // now, is none of this update's.
+    // This update is not to blame for the restart of another task of the slot, which an earlier update created and
+    // which has just ended or lost its node.
     const isRestart = after
       .find("tasks", "slot", slot)
       .some(
@@ -116,7 +116,7 @@ export class UpdatePace implements Checker {
 
 const taskOf = (change: Applied & { table: "tasks" }): Task | undefined => change.after ?? change.before
 
-/** That of the update which is under way; undefined when none is. */
+/** The settings of the update or rollback that is under way, or undefined if none is. */
 function configOf({
   Spec,
   UpdateStatus,
@@ -131,8 +131,8 @@ function configOf({
 const timeout_ms = minutes(1)
 
 /**
- * A task that waits in its slot is let run only when the one before it has ended, or its node is lost, or a minute has
- * passed since that was told to stop.
+ * Checks that a task that waits in its slot may run only when its predecessor has ended, has lost its node, or was told
+ * to stop a minute ago.
  */
 export class StopFirst implements Checker {
   readonly name = "stop first"
@@ -160,7 +160,7 @@ export class StopFirst implements Checker {
         const node = after.get("nodes", other.NodeID ?? "")
         const told = this.#toldAt.get(other.ID) ?? now
         const waited = timeBetween(told, now)
-        // What is told to stop in the very entry ran beside it on purpose, as when an update starts the new one first.
+        // A task that is told to stop in this very entry ran beside it on purpose, as in a start-first update.
         if (!node || isLostTo(node, other) || waited >= timeout_ms || now.decided === told.decided) continue
         return `task ${change.id} may run, though ${other.ID} of its slot is still ${other.Status.State} and was told to stop ${waited} ms ago${describeSlot(after, change.after)}`
       }
@@ -169,7 +169,7 @@ export class StopFirst implements Checker {
   }
 }
 
-/** Where an update may go by itself from each state. Only a new spec begins another. */
+/** The states to which an update may go by itself from each state. Only a new spec begins another update. */
 const goesTo: { readonly [From in UpdateState]: ReadonlyArray<UpdateState> } = {
   updating: ["completed", "paused", "rollback_started"],
   rollback_started: ["rollback_completed", "rollback_paused"],
@@ -179,11 +179,13 @@ const goesTo: { readonly [From in UpdateState]: ReadonlyArray<UpdateState> } = {
   rollback_completed: [],
 }
 
-/** An update acts on its failures once, in the way that its failure action names, and stays as it ended. */
+/** Checks that an update acts on its failures once, as its failure action says, and keeps its final state. */
 export class UpdateStatusOnce implements Checker {
   readonly name = "update status"
   isTested = false
-  /** Services and images, where a node could not pull the image ahead. Its old task stays, so that update cannot complete. */
+  /**
+   * The images that a node could not prefetch, as "service image". Its old task stays, so that update cannot complete.
+   */
   readonly #unpulled = new Set<string>()
 
   committed({ changes, after: store }: CommittedEntry): string | undefined {
@@ -202,7 +204,10 @@ export class UpdateStatusOnce implements Checker {
   }
 }
 
-/** While a service waits for others, its status shows how they fare: it is paused if one of them has failed. */
+/**
+ * Checks the status of a service that waits for its dependencies: paused if one of them has failed, and otherwise
+ * updating.
+ */
 function judgeHeld({ Hold, UpdateStatus }: Service): string | undefined {
   const failed = Hold?.For.find(({ HasFailed }) => HasFailed)
   const state = UpdateStatus?.State
@@ -214,8 +219,8 @@ function judgeHeld({ Hold, UpdateStatus }: Service): string | undefined {
 }
 
 /**
- * A user resumes a paused update by sending its spec again, which makes that the previous one too, or with a deploy.
- * Either begins a new update.
+ * Whether a user may have resumed the update in this entry. A user resumes a paused update by sending its spec again,
+ * which makes that the previous one too, or with a deploy. Either begins a new update.
  */
 function mayBeResumed(store: Reader, changes: ReadonlyArray<Applied>, before: Service, after: Service): boolean {
   const { Spec, PreviousSpec, UpdateStatus } = after
@@ -231,7 +236,7 @@ function mayBeResumed(store: Reader, changes: ReadonlyArray<Applied>, before: Se
 
 const isDeploying = (record: ReleaseRecord | undefined): boolean => record?.Release.Outcome?.State === "deploying"
 
-/** A new release, or another try of a failed one. */
+/** Whether the change begins a new release of the stack, or another attempt at a failed one. */
 const beginsRelease = ({ table, before, after }: Applied, stack: string): boolean =>
   table === "releases" && after?.Stack === stack && isDeploying(after) && !isDeploying(before)
 

@@ -4,7 +4,7 @@ import type { NodeProcess } from "../process.ts"
 
 export const storeAddress = "192.0.2.1"
 
-/** "192.0.2.11" for "n1". */
+/** A host's address, such as "192.0.2.11" for "n1". */
 export const addressOf = (id: string): string => (id === "store" ? storeAddress : `192.0.2.${10 + Number(id.slice(1))}`)
 
 export const isWildcard = (address: string): boolean => address === "0.0.0.0" || address === "::"
@@ -21,7 +21,7 @@ export const endpoint = (address: string, port: number): AddressInfo => ({
   port,
 })
 
-/** The way to a host. */
+/** The host that a name or address resolves to. */
 export interface Route {
   readonly id: string
   readonly address: string
@@ -29,7 +29,10 @@ export interface Route {
   readonly source: string
 }
 
-/** Undefined if no host of the run has this name or address. Redis and Postgres have their own connections. */
+/**
+ * The route to a name or address, or undefined if no host of the run has it. Redis and Postgres have their own
+ * connections.
+ */
 export function routeTo({ id: own, world }: NodeProcess, given: string): Route | undefined {
   const name = given.replace(/^::ffff:/, "")
   if (name === "::1") return { id: own, address: name, source: name }

@@ -1,4 +1,4 @@
-// Where a node's connections and name lookups lead: to a node, to the store, or nowhere.
+// Routes a node's connections and name lookups: to a node, to the store, or nowhere.
 import dns from "node:dns"
 import http2 from "node:http2"
 import net from "node:net"
@@ -18,7 +18,7 @@ import { tcpOf, tcpRoute } from "./tcp.ts"
 function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   const socket = self as net.Socket
   const { store } = node.world
-  // One that is connected to a real server stays that server's.
+  // A socket that is connected to a real server does not become the node's.
   if (socket.pending && !socket.connecting) noteOwner(socket, node)
 
   // `net.connect` passes its arguments as one array.
@@ -54,7 +54,7 @@ function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   return socket
 }
 
-/** For every `http.Agent`, and for `fetch`. */
+/** Opens a node's connection for an `http.Agent` or for `fetch`. */
 export function connectHttp(node: NodeProcess, to: Destination): net.Socket {
   const isToNode = !to.socketPath && tcpRoute(node, to.host ?? "localhost", Number(to.port))
   if (isToNode) return net.connect(to as net.NetConnectOpts)
@@ -63,7 +63,7 @@ export function connectHttp(node: NodeProcess, to: Destination): net.Socket {
   throw new Error("a node's HTTP requests reach only nodes")
 }
 
-/** Undefined if the real resolver may be asked. */
+/** Resolves a name for a node. Returns undefined if the real resolver may be queried. */
 function lookUp(node: NodeProcess, name: string): dns.LookupAddress | Error | undefined {
   if (node.world.hasRealSockets) return node.world.store && { address: storeAddress, family: 4 }
   if (net.isIP(name)) return { address: name, family: net.isIP(name) }

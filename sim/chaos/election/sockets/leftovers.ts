@@ -2,8 +2,8 @@ import http from "node:http"
 import type { Socket } from "node:net"
 
 /**
- * Node holds on to open HTTP connections, and through them to their whole run. Destroying the sockets would run the
- * listeners of dead nodes, so this only drops Node's references.
+ * Drops Node's references to these sockets. Node holds on to open HTTP connections, and through them to their whole
+ * run. Destroying the sockets would run the listeners of dead nodes.
  */
 export function forgetSockets(sockets: ReadonlySet<Socket>): void {
   for (const socket of sockets) {

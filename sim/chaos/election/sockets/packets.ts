@@ -5,7 +5,7 @@ import { Network } from "../../../network/network.ts"
 import type { EventQueue } from "../../../time/event-queue.ts"
 import type { Envelope } from "../process.ts"
 
-/** Linux's shortest timeout. */
+/** Linux's shortest retransmission timeout. */
 const retransmit_ms: Millis = 200
 
 interface Kernels {
@@ -45,9 +45,12 @@ export class PacketNetwork {
   }
 }
 
-/** ws draws it without the seed, so it would make the reports of one schedule differ. */
+/**
+ * Matches the key of a WebSocket handshake. ws draws it without the seed, so it would make the reports of one schedule
+ * differ.
+ */
 const handshakeKey = /^(Sec-WebSocket-(?:Key|Accept): ).*/gim
 
-/** For reports: text is quoted, and other bytes are counted. */
+/** Describes data for a report: text is quoted, and other bytes are counted. */
 export const describeBytes = (latin1: string): string =>
   /^[ -~\t\r\n]*$/.test(latin1) ? JSON.stringify(latin1.replace(handshakeKey, "$1...")) : `(${latin1.length} bytes)`

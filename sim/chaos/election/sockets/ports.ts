@@ -7,7 +7,7 @@ export interface Binding {
   readonly port: number
 }
 
-/** Linux's default range. */
+/** Linux's default range of ephemeral ports. */
 const ephemeral = { first: 32_768, count: 28_232 }
 
 /** The bound ports of one protocol, on all hosts. */
@@ -15,7 +15,7 @@ export class Ports<Bound extends Binding> {
   readonly bound = new Set<Bound>()
   #drawn = 0
 
-  /** What gets the traffic for an address. For a wildcard, all that have the port. */
+  /** The bindings that get the traffic for an address and port. For a wildcard, that is all on the port. */
   at(id: string, address: string, port: number): Array<Bound> {
     const overlaps = (other: string): boolean => other === address || isWildcard(other) || isWildcard(address)
     return [...this.bound].filter((one) => one.node.id === id && one.port === port && overlaps(one.address))
@@ -36,7 +36,7 @@ export class Ports<Bound extends Binding> {
   }
 }
 
-/** State that each run has once. */
+/** Returns a function that gives each run its own state, which is created at its first use. */
 export function perRun<State>(create: () => State): (world: Surroundings) => State {
   const states = new WeakMap<Surroundings, State>()
   return (world) => {

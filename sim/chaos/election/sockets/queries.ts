@@ -1,4 +1,4 @@
-// `dns.resolve*` in a node. Every resolver asks its handle, so this also reaches functions that a module has kept.
+// `dns.resolve*` in a node. Every resolver calls its handle, so this also reaches functions that a module has kept.
 import dns from "node:dns"
 import { type NodeProcess, wrapInNodes } from "../process.ts"
 import { addressOf, routeTo, storeAddress } from "./addresses.ts"
@@ -12,7 +12,9 @@ interface Query {
 export const addressByName = (node: NodeProcess, name: string): string | undefined =>
   routeTo(node, name)?.address ?? (node.world.store && storeAddress)
 
-/** Undefined if no host has the name. A host has an IPv4 address, and no other records. */
+/**
+ * The DNS records for a query, or undefined if no host has the name. A host has an IPv4 address, and no other records.
+ */
 function recordsOf(node: NodeProcess, method: string, name: string): ReadonlyArray<unknown> | undefined {
   if (method === "getHostByAddr") {
     const id = node.world.ids.find((id) => addressOf(id) === name)

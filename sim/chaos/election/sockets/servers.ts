@@ -9,7 +9,7 @@ import { isOwnedByNode, warnOfRealSockets } from "../real-sockets.ts"
 import { canBind, endpoint } from "./addresses.ts"
 import { type ConnectionEnd, type Listener, tcpOf } from "./tcp.ts"
 
-/** With the fields that Node's types omit. */
+/** `net.Server` with the fields that Node's types omit. */
 interface Server extends net.Server {
   readonly allowHalfOpen: boolean
   readonly pauseOnConnect: boolean
@@ -39,7 +39,7 @@ function accept(server: Server, end: ConnectionEnd): void {
   server.emit("connection", socket)
 }
 
-/** An HTTP server looks for slow requests on the wall clock. It keeps its list of connections, but loses that timer. */
+/** Stops the wall-clock timer with which an HTTP server looks for slow requests. It keeps its list of connections. */
 function stopRequestTimeouts(server: Server): void {
   const setUp = server.listeners("listening").find(({ name }) => name === "setupConnectionsTracking")
   if (setUp === undefined) return
@@ -93,7 +93,9 @@ function listen({ node, self, original }: Call, host: string | null, asked: numb
   process.nextTick(() => server.listening && server.emit("listening"))
 }
 
-/** Node caches the header `Date` for the whole process, with a timer on the wall clock. */
+/**
+ * Writes the header `Date` from the node's clock. Node caches it for the whole process, with a timer on the wall clock.
+ */
 function storeHeader({ self, original }: Call): void {
   const response = self as http.ServerResponse & { _header: string }
   const { sendDate } = response

@@ -13,7 +13,7 @@ interface Wire {
   readonly local?: AddressInfo
   readonly remote: AddressInfo
   readonly transmit: Transmit
-  /** The socket is destroyed. Default: the connection ends as after `end()`. */
+  /** Called when the socket is destroyed. Default: the connection ends as after `end()`. */
   readonly close?: (isAbrupt: boolean) => void
 }
 
@@ -34,8 +34,9 @@ export function setIdleTimeout(socket: Socket, timeout: Millis, listener?: () =>
 }
 
 /**
- * Makes a `net.Socket` one end of a simulated connection. Clients create the object themselves, so its methods
- * are replaced in place. It never gets a handle of the operating system. Returns what takes the other end's segments.
+ * Makes a `net.Socket` one end of a simulated connection. Clients create the object themselves, so its methods are
+ * replaced in place. It never gets a handle of the operating system. Returns the function that receives the other end's
+ * segments.
  */
 export function attachSocket(socket: Socket, { local, remote, transmit, close }: Wire): (segment: Segment) => void {
   let isClosed = false

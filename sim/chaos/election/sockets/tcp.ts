@@ -25,7 +25,7 @@ export class ConnectionEnd {
   readonly local: AddressInfo
   readonly remote: AddressInfo
   peer: ConnectionEnd | undefined
-  /** Takes a segment in the process. */
+  /** Receives each segment, inside the process. */
   onSegment: (segment: Segment) => void = () => {}
   readonly #open: Set<ConnectionEnd>
   readonly #early = new Map<number, Arrival>()
@@ -65,7 +65,7 @@ export class ConnectionEnd {
     })
   }
 
-  /** As in Linux, closing with unread data resets the connection. */
+  /** Closes this end. As in Linux, closing with unread data resets the connection. */
   close(isAbrupt = false): void {
     if (!this.#open.delete(this)) return
     const isEstablished = this.#received > 0
@@ -73,7 +73,10 @@ export class ConnectionEnd {
     this.send(isOrderly ? "end" : "reset")
   }
 
-  /** Its host has lost power. The peer learns of that only if it sends something after the host is back. */
+  /**
+   * Drops this end silently, because its host has lost power. The peer learns of that only if it sends something after
+   * the host is back.
+   */
   forget(): void {
     this.#open.delete(this)
   }
@@ -90,7 +93,7 @@ export class ConnectionEnd {
     const exchange = hasData(segment) ? node.track(to, () => json) : undefined
     const isOfNextBoot = node.hasVanished
     const arrive = (): void => {
-      // A power cut has taken along whatever was not delivered, so the next boot's reset waits for none of that.
+      // A power cut has lost whatever was not delivered, so the next boot's reset does not wait for it.
       if (isOfNextBoot) peer.#take({ segment })
       // A client that is still connecting would try again. Its next segment gets it the reset instead.
       else if (!node.hasVanished || (segment === "accept" && peer.#sent === 0))
@@ -123,7 +126,7 @@ export class ConnectionEnd {
     this.node.enter(() => this.#read())
   }
 
-  /** Writes that have piled up are read as one chunk. */
+  /** Reads the next segment. Data that has piled up is read as one chunk. */
   #read(): void {
     let data = ""
     for (let [next] = this.#unread; next && hasData(next.segment); [next] = this.#unread) {
@@ -139,7 +142,7 @@ export class ConnectionEnd {
 /** The listeners and connections of one run. */
 export class Tcp {
   readonly ports = new Ports<Listener>()
-  /** Those that were not destroyed, also of dead processes. */
+  /** The sockets that were not destroyed, including those of dead processes. */
   readonly sockets = new Set<Socket>()
   readonly #open = new Set<ConnectionEnd>()
 
@@ -188,7 +191,10 @@ export class Tcp {
 
 export const tcpOf = perRun(() => new Tcp())
 
-/** A port of localhost at which the node does not listen is meant to be another program's, such as the store's. */
+/**
+ * The route for a TCP connection. There is none to a port of localhost on which the node does not listen: that is meant
+ * to be another program's, such as the store's.
+ */
 export function tcpRoute(node: NodeProcess, name: string, port: number): Route | undefined {
   const route = routeTo(node, name)
   if (route === undefined || !isLoopback(route.address)) return route

@@ -67,7 +67,7 @@ export class UdpHandle implements Binding {
     return 0
   }
 
-  /** Returns the size plus one, by which Node knows that the write is complete. */
+  /** Sends a datagram. Returns the size plus one, by which Node knows that the write is complete. */
   send(_request: unknown, parts: Array<Buffer>, _count: number, givenPort: number, givenAddress: string): number {
     const { node } = this
     const caller = currentNode()
@@ -106,7 +106,7 @@ export class UdpHandle implements Binding {
       const willing = udpOf(node.world)
         .at(id, address, port)
         .filter((handle) => handle.#accepts(from, address))
-      // Of sockets that share a port, the last one gets what is sent to the host alone.
+      // Of sockets that share a port, the last one gets unicast datagrams.
       for (const handle of isBroadcast(address) || isMulticast(address) ? willing : willing.slice(-1)) {
         handle.node.enter(() => {
           if (!udpOf(node.world).bound.has(handle)) return
@@ -167,7 +167,7 @@ export class UdpHandle implements Binding {
     throw this.node.world.notSimulated("source-specific multicast", socketAdvice)
   }
 
-  /** Buffers never fill up. This is Linux's default. */
+  /** Returns Linux's default size. Simulated buffers never fill up. */
   bufferSize(): number {
     return 212_992
   }
