@@ -14,7 +14,7 @@ import { hostNamed, runningHost } from "./lookup.ts"
 import type { RequestOptions, WaitOptions } from "./options.ts"
 import type { World } from "./world.ts"
 
-/** What it takes of a simulation to carry out an action and wait for its response. */
+/** The parts of a simulation that are needed to carry out an action and wait for its response. */
 interface Driven {
   readonly world: World
   readonly journal: Journal
@@ -23,7 +23,10 @@ interface Driven {
   runUntil(condition: () => boolean, options: WaitOptions & { readonly what: string }): Millis
 }
 
-/** Makes an update again from what the object has become, if something else wrote to it meanwhile. */
+/**
+ * Carries out an action. If an update fails because something else wrote to the object meanwhile, it is built again and
+ * retried.
+ */
 export function actInSequence(cluster: Driven, next: () => Action): void {
   for (let attempts = 0; ; attempts++) {
     const action = next()
@@ -93,7 +96,7 @@ export function answerTo(cluster: Driven, input: Input, what: string, within: Mi
   return answer
 }
 
-/** Lets time pass until the host has answered; throws what it refuses. */
+/** Sends an input to a host, and lets time pass until it answers. Throws if it refuses. */
 export function askHost(cluster: Driven, what: string, input: Extract<Input, { readonly host: string }>): unknown {
   if (hostNamed(cluster.world, input.host).conditions.isFrozen) throw new Error(`${input.host} is frozen`)
   const answer = answerTo(cluster, input, `${what} on ${input.host}`, seconds(120))

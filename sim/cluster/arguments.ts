@@ -25,7 +25,7 @@ export function shown(value: unknown): string {
 
 export const isPromise = (value: unknown): boolean => typeof value === "object" && value !== null && "then" in value
 
-/** `what` names the argument in the error. */
+/** Converts a duration to milliseconds. `what` names the argument in the error. */
 export function toMillis(what: string, duration: Duration): Millis {
   // Go's durations have no days.
   const inHours = (text: string): string => text.replace(/^(\d+(?:\.\d+)?)d/, (_, days) => `${Number(days) * 24}h`)
@@ -51,7 +51,7 @@ export function checkNames(method: string, options: unknown, known: ReadonlyArra
   throw new TypeError(`unknown option ${unknown} of ${method}; ${describeUnknown(unknown, known)}`)
 }
 
-/** The name that may be meant, or else all of them. */
+/** A hint for an unknown name: the closest known one, or else all of them. */
 export function describeUnknown(name: string, known: ReadonlyArray<string>): string {
   const meant = closestMatch(name, known)
   return meant === undefined ? `there are ${known.join(", ") || "none"}` : `did you mean ${meant}?`

@@ -4,7 +4,10 @@ import { isControlOp } from "../../nodes/manager/controlapi/handle-request.ts"
 import { isRecord } from "../actions/fields.ts"
 import { shown } from "./arguments.ts"
 
-/** The Engine API reads a body before a manager sees it. The requests of tests and schedules skip that step. */
+/**
+ * Validates a request of a test or a schedule. Those skip the Engine API, which would have read the body before a
+ * manager sees it.
+ */
 export function checkRequest(request: unknown): void {
   const { op, spec, filters } = isRecord(request) ? request : {}
   if (typeof op !== "string" || !isControlOp(op)) throw new TypeError(`there is no request with the op ${shown(op)}`)

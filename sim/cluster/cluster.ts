@@ -63,12 +63,12 @@ export class Cluster extends Simulation {
   readonly #log: TestLog
   readonly #strict: boolean | undefined
   readonly #unmatchedImages: UnmatchedImages
-  /** Of every service that has existed: its containers can outlive it. */
+  /** The name of every service that has existed: its containers can outlive it. */
   readonly #serviceNames = new Set<string>()
 
   constructor(options: ClusterOptions) {
     const own = readOptions(copy(options))
-    // Cold at first: an error while it forms would need the log.
+    // Start cold, because an error while the cluster forms needs the log.
     super({ ...own, cold: true })
     checkSwitches(own)
     warnOfUnknown(
@@ -169,7 +169,7 @@ export class Cluster extends Simulation {
     this.act({ do: "remove-service", service: name })
   }
 
-  /** A task's program exits, by default with 1. */
+  /** Makes a task's program exit, by default with 1. */
   failTask(task: Task | undefined, options: { readonly exitCode?: number } = {}): void {
     checkOptionNames("failTask", options, ["exitCode"])
     this.act({ do: "exit", ...this.#container(task), ...options })
@@ -192,13 +192,13 @@ export class Cluster extends Simulation {
     this.act({ do: "drain", host: this.nodeIdOf(node) })
   }
 
-  /** The node keeps its tasks, and gets no new ones. */
+  /** `docker node update --availability pause`: the node keeps its tasks, and gets no new ones. */
   pause(node: HostName, ...more: []): void {
     refuseMore("pause takes one node", more)
     this.act({ do: "pause", host: this.nodeIdOf(node) })
   }
 
-  /** The node gets new tasks again. */
+  /** `docker node update --availability active`: the node gets new tasks again. */
   activate(node: HostName, ...more: []): void {
     refuseMore("activate takes one node", more)
     this.act({ do: "activate", host: this.nodeIdOf(node) })
@@ -359,7 +359,7 @@ export class Cluster extends Simulation {
 
   /**
    * Makes the link between two hosts slow or lossy, for their daemons, their tasks and the routing mesh. It does not
-   * reach pulls, volume copies, tools, or the backend calls of built-in sample applications.
+   * affect pulls, volume copies, tools, or the backend calls of built-in sample applications.
    */
   setLink(a: HostName, b: HostName, options: LinkOptions): void {
     checkOptionNames("setLink", options, ["latency", "loss", "bandwidth", "oneWay"])
@@ -383,8 +383,8 @@ export class Cluster extends Simulation {
   }
 
   /**
-   * Makes all links unreliable. `loss`, `duplication` and `delay` (by 30 to 300 ms) are shares of messages. `{}` ends it.
-   * It reaches what `setLink` reaches. TCP hides duplication and `reorder` from containers.
+   * Makes all links unreliable. `loss`, `duplication` and `delay` (by 30 to 300 ms) are shares of messages. `{}` ends
+   * it. It affects the same traffic as `setLink`. TCP hides duplication and `reorder` from containers.
    */
   setNetwork(options: NetworkFaults): void {
     checkOptionNames("setNetwork", options, ["loss", "duplication", "delay", "reorder"])
@@ -400,45 +400,47 @@ export class Cluster extends Simulation {
   }
 
   /**
-   * Until `recover`, a task's health check times out and it accepts no new connections. Its processes and open
-   * connections go on.
+   * Makes a task hang. Until `recover`, its health check times out and it accepts no new connections. Its processes and
+   * open connections go on.
    */
   hangTask(task: Task | undefined, ...more: []): void {
     warnOfMore("hangTask", more)
     this.act({ do: "hang", ...this.#container(task) })
   }
 
-  /** The kernel kills a task's program for lack of memory: it exits with 137. */
+  /** Kills a task's program as the kernel does for lack of memory: it exits with 137. */
   oomKill(task: Task | undefined, ...more: []): void {
     warnOfMore("oomKill", more)
     this.act({ do: "oom", ...this.#container(task) })
   }
 
-  /** A task's container becomes unhealthy at once. It needs a health check. */
+  /** Makes a task's container unhealthy at once. It needs a health check. */
   markUnhealthy(task: Task | undefined, ...more: []): void {
     warnOfMore("markUnhealthy", more)
     this.act({ do: "unhealthy", ...this.#container(task) })
   }
 
-  /** A host's engine stops responding, until `startEngine`. Its containers stay up, but their programs stand still. */
+  /**
+   * Makes a host's engine stop responding, until `startEngine`. Its containers stay up, but their programs stand still.
+   */
   hangEngine(name: HostName, ...more: []): void {
     warnOfMore("hangEngine", more)
     this.act({ do: "engine-hangs", host: this.host(name).name })
   }
 
-  /** A host's engine takes `factor` times as long for everything. 1 ends it. */
+  /** Makes a host's engine take `factor` times as long for everything. 1 ends it. */
   slowEngine(name: HostName, factor: number, ...more: []): void {
     warnOfMore("slowEngine", more)
     this.act({ do: "slow-engine", host: this.host(name).name, factor })
   }
 
-  /** The next pull, creation or start of a task's container on a host fails. */
+  /** Makes the next pull, creation or start of a task's container on a host fail. */
   failNext(name: HostName, operation: EngineOperation, ...more: []): void {
     warnOfMore("failNext", more)
     this.act({ do: "fail-next", host: this.host(name).name, operation, error: `injected failure of ${operation}` })
   }
 
-  /** Whether a host's engine can pull images. */
+  /** Sets whether a host's engine can pull images. */
   setRegistry(name: HostName, options: { readonly reachable: boolean }): void {
     checkOptionNames("setRegistry", options, ["reachable"])
     this.act({ do: "registry", host: this.host(name).name, ...options })
@@ -570,7 +572,7 @@ export class Cluster extends Simulation {
     return savesFailures() ? `${message}\n\n${this.recordingHint()}` : message
   }
 
-  /** Saves a recording, and says how to open it or why that failed. */
+  /** Saves a recording, and returns a hint on how to open it or why that failed. */
   recordingHint(): string {
     try {
       return `to see this moment (add --web for the page):\n  ${this.saveRecording().command}`

@@ -5,16 +5,19 @@ import type { World } from "./world.ts"
 /** A task's container that runs on a host, whatever the managers believe. */
 export interface ContainerView {
   readonly id: string
-  /** As `docker ps` shows it: "shop_web.1.<task ID>". */
+  /** The container's name, as `docker ps` shows it: "shop_web.1.<task ID>". */
   readonly name: string
   readonly host: string
   readonly service: string
   readonly taskId: string
-  /** Undefined for a task of a global service. */
+  /** The task's slot, or undefined for a task of a global service. */
   readonly slot: number | undefined
 }
 
-/** Reads the engines, not the store. `wanted`: the name of a service; default: all. */
+/**
+ * The running containers of tasks, read from the engines and not from the store. `wanted`: the name of a service;
+ * default: all.
+ */
 export function listContainers(world: World, wanted?: string): ReadonlyArray<ContainerView> {
   const found: Array<ContainerView> = []
   for (const { name: host, running, engine } of world.hosts) {

@@ -9,12 +9,12 @@ import type { DurableEngine, EngineInput, EngineOutput, SimulatedEngine } from "
 import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
 
-/** How long a command waits for an engine that does not answer, as with a real one (nodes/engine/docker/client.ts). */
+/** How long a command waits for an engine that does not respond, as with a real one (nodes/engine/docker/client.ts). */
 const timeout_ms = seconds(30)
 
 export interface EngineProcessOptions {
   readonly queue: EventQueue
-  /** `runs`: its containers have gone on running meanwhile. */
+  /** Creates an engine from saved state. `runs`: its containers have gone on running meanwhile. */
   readonly restore: (restored: DurableEngine, runs: boolean) => SimulatedEngine
   readonly clients: EngineClients
   readonly event: (event: EngineEvent) => void
@@ -23,14 +23,14 @@ export interface EngineProcessOptions {
   readonly observe?: ((now: number, input: unknown, outputs: ReadonlyArray<unknown>) => void) | undefined
 }
 
-/** The process of a host's engine: it may end and start again while the host goes on, and commands wait for it. */
+/** The process of a host's engine. It may stop and start again while the host stays up, and commands wait for it. */
 export class EngineProcess {
   readonly #options: EngineProcessOptions
   #engine: SimulatedEngine
   #driver: StateMachineDriver<EngineInput, EngineOutput>
   /** Commands that are not answered yet. */
   readonly #asked = new Map<number, EngineCommand>()
-  /** While it is away: what it had when it went, and whether its containers run without it. */
+  /** While the engine is down: its last state, and whether its containers run without it. */
   #away: { readonly left: DurableEngine; readonly runs: boolean } | undefined
   #ended = false
 
@@ -40,7 +40,7 @@ export class EngineProcess {
     this.#driver = this.#drive()
   }
 
-  /** What the host's containers are, also while nobody can ask the engine. */
+  /** The engine's state, which can be read even while it does not respond. */
   get engine(): SimulatedEngine {
     return this.#engine
   }
@@ -68,7 +68,7 @@ export class EngineProcess {
     this.#driver.wake()
   }
 
-  /** `runs`: its containers do not end with it, as under live-restore, or when it only hangs. */
+  /** Stops the engine. `runs`: its containers do not stop with it, as under live-restore, or when it only hangs. */
   stop(runs: boolean): void {
     if (this.#away !== undefined) return
     this.#driver.stop()
@@ -96,13 +96,15 @@ export class EngineProcess {
     this.#tell({ type: "back" })
   }
 
-  /** The host is off. */
+  /** Ends the process for good, because the host is off. */
   end(): void {
     this.#ended = true
     this.#driver.stop()
   }
 
-  /** A stream breaks at once, and so do pulls; everything else is tried again for a while. */
+  /**
+   * Fails a command if the engine stays down. Logs and pulls fail at once, and everything else is retried for a while.
+   */
   #expire(number: number, command: EngineCommand): void {
     const isStream = command.op === "pull" || command.op === "logs"
     this.#options.queue.after(isStream ? 0 : timeout_ms, () => {

@@ -16,26 +16,28 @@ interface Surroundings {
 }
 
 /**
- * How long a node that does not answer goes unnoticed by the others, at least and at most. `answering`: how many of the nodes still hear each other.
+ * The shortest and longest time until the other nodes notice an unreachable one. `answering`: how many nodes still
+ * reach each other.
  */
 function unnoticed(policy: Policy, nodes: number, answering: number): readonly [Millis, Millis] {
   if (policy.probesNodes) return [2_000, 3_000]
-  // Docker's nodes ask one of the others a second, and believe what they suspect the sooner the more others confirm it, up to two (memberlist).
+  // Docker's nodes probe one other node a second. The more others confirm a suspicion, up to two, the sooner it counts
+  // (memberlist).
   const least = 4_000 * Math.max(1, Math.log10(nodes))
   const confirmed = nodes < 4 ? 2 : Math.min(2, answering - 1)
   const suspected = least * (6 - (5 * Math.log(confirmed + 1)) / Math.log(3))
   return [suspected + 1_000, suspected + 4_000]
 }
 
-/** For each host that is up, the others that do not answer it; without those that all others answer. */
+/** For each host that is up, the hosts that it cannot reach. The map is empty if no host is down or has a cut link. */
 type Unreachable = ReadonlyMap<Host, ReadonlyArray<Host>>
 
-/** Tells the hosts of a world which others do not answer them, as late as real ones find out by asking each other. */
+/** Notifies each host of the others that it cannot reach, as late as real nodes find that out by probing each other. */
 export class FailureDetector {
   readonly #world: Surroundings
   readonly #random: Random
   #isLooking = false
-  /** Somebody was told of a node that does not answer. */
+  /** Whether some host was last notified of an unreachable node. */
   #hasTold = false
 
   constructor(world: Surroundings) {
@@ -43,7 +45,7 @@ export class FailureDetector {
     this.#random = new Random(`${world.seed}/failure detector`)
   }
 
-  /** The network has changed. */
+  /** Starts a detection. Call it when the network has changed. */
   look(): void {
     if (this.#isLooking) return
     this.#isLooking = true
@@ -58,7 +60,7 @@ export class FailureDetector {
     })
   }
 
-  /** Whom each host that is up has not reached `since` then. */
+  /** Notifies each running host of the nodes that were unreachable in `since`, and still are. */
   #tell(since: Unreachable): void {
     this.#hasTold = false
     const now = this.#unreachable()

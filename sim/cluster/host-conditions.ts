@@ -21,10 +21,10 @@ export class HostConditions {
   work_us = 0
   /** The longest step that was charged. */
   longestStep_ms: Millis = 0
-  /** While the daemon works: until when, and what waits for it. */
+  /** While the daemon is busy: until when, and the inputs that wait for it. */
   #busy: { until: Instant; readonly waiting: Array<() => void> } | undefined
   #clock: ClockState = { wallOffset: 0, paused_ms: 0 }
-  /** While the daemon is frozen: since when, and what waits for it. */
+  /** While the daemon is frozen: since when, and the inputs that wait for it. */
   #frozen: { readonly since: Instant; readonly waiting: Array<() => void> } | undefined
 
   #slackUntil: Instant = 0
@@ -55,7 +55,7 @@ export class HostConditions {
     else act()
   }
 
-  /** The daemon has done so much work. It does nothing else for as long as that takes. */
+  /** Charges the daemon for units of work. It does nothing else for as long as those take. */
   charge(units: number, queue: EventQueue): void {
     const took_ms = (units * this.work_us) / 1_000
     this.longestStep_ms = Math.max(this.longestStep_ms, took_ms)
@@ -104,7 +104,7 @@ export class HostConditions {
   readonly postponeCheck = (due: Instant): Instant =>
     Math.max(due, Math.min(due + (this.#clock.heartbeatSlack_ms ?? 0), this.#slackUntil))
 
-  /** The daemon is gone, with all that waited for it. The clock and the disk stay as they are. */
+  /** Drops all that waited for the daemon, which has crashed. The clock and the disk stay as they are. */
   crash(): void {
     this.#busy = undefined
     this.#frozen = undefined

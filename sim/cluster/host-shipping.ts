@@ -15,7 +15,7 @@ interface SimulatedHost {
   readonly chunks: Map<string, Uint8Array>
   ownImages: OwnImages | undefined
   readonly conditions: HostConditions
-  /** Another one after each restart. */
+  /** The host's swarm node, which is a new object after each restart. */
   readonly node: object | undefined
   readonly hasEngine: boolean
   readonly engine: SimulatedEngine
@@ -119,7 +119,7 @@ function loadRequest(archive: Uint8Array): Answer<EngineRequest> {
   }))
 }
 
-/** A simulated engine has its layers in memory. */
+/** The limit on a layer's size, because a simulated engine keeps its layers in memory. */
 const layer_bytes_max = 2 ** 28
 
 const decompressed = (archive: Buffer | undefined): Buffer | undefined =>

@@ -26,7 +26,7 @@ const silence_ms: Millis = 6_000
 /** The copier of a simulated host. Its passes reach the target while both hosts are up and not cut off from each other. */
 export class HostVolumes {
   readonly incoming = new Map<string, IncomingCopy>()
-  /** Undefined while the host is down. */
+  /** The running copier, or undefined while the host is down. */
   copier: SimulatedVolumes | undefined
   readonly #host: CopyingHost
   readonly #world: CopyingWorld

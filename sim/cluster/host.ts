@@ -49,9 +49,7 @@ export interface HostOptions {
   /** An IP address. */
   readonly addr: string
   readonly random: Random
-  /**
-   * What its secrets are drawn from: sequences of their own, so that what they draw leaves everything else as it is.
-   */
+  /** The source of its secrets. It is separate, so that drawing them does not change other random choices. */
   readonly secrets: Random
   readonly size: HostSize
   readonly raftLimits?: Partial<Limits> | undefined
@@ -69,7 +67,7 @@ export interface HostEnvironment {
   readonly dialling: Map<string, SimulatedPlatform>
   readonly observe: (host: Host, output: ManagerOutput) => void
   readonly observeRaft: ((host: Host, ...seen: Parameters<RaftObserver>) => void) | undefined
-  /** Hears what an engine tells of its containers. */
+  /** Receives an engine's events about its containers. */
   readonly hear: (host: Host, message: EngineMessage) => void
   readonly hosts: () => ReadonlyArray<Host>
   readonly images: ReadonlyArray<ImageBehaviour>
@@ -89,7 +87,7 @@ interface Running {
 }
 
 /**
- * A simulated host: a container engine, disks, a socket in the network, and what it is to a swarm, if it belongs to
+ * A simulated host: a container engine, disks, a socket in the network, and its identity in a swarm, if it belongs to
  * one.
  */
 export class Host {
@@ -101,7 +99,7 @@ export class Host {
   readonly dataPlane: DataPlane
   /** The gzipped chunks of shipped images on its disk, by hash. */
   readonly chunks = new Map<string, Uint8Array>()
-  /** The hashes of those whose reads fail. */
+  /** The hashes of the chunks whose reads fail. */
   readonly unreadableChunks = new Set<string>()
   /** What a daemon would log about shipped images. */
   readonly shippingWarnings = new Set<string>()
@@ -120,7 +118,10 @@ export class Host {
   /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
   #hasAttached = false
   #isDaemonKilled = false
-  /** What a killed daemon has left in the kernel. It holds until the next one has heard from the leader. */
+  /**
+   * The networks that a killed daemon has left in the kernel. They apply until the next daemon gets its own from the
+   * leader.
+   */
   #leftNetworks: NodeNetworks | undefined
 
   constructor(options: HostOptions, world: HostEnvironment) {
@@ -165,12 +166,12 @@ export class Host {
     return this.#running?.node.identity ?? this.#identity.identity
   }
 
-  /** Empty for a host that belongs to no swarm. */
+  /** Its node's ID, or "" for a host that belongs to no swarm. */
   get nodeId(): string {
     return this.identity?.nodeId ?? ""
   }
 
-  /** Undefined for a host that belongs to no swarm. */
+  /** Its node's role, or undefined for a host that belongs to no swarm. */
   get role(): Role | undefined {
     return this.identity?.role
   }
@@ -180,7 +181,7 @@ export class Host {
     return this.#running?.node.manager
   }
 
-  /** What its node believes of its networks. */
+  /** Its node's view of its networks. */
   get view(): NetworkView | undefined {
     return this.#networks?.view
   }
@@ -204,7 +205,7 @@ export class Host {
     return this.#disk.storage
   }
 
-  /** Whether its engine answers. */
+  /** Whether its engine responds. */
   get hasEngine(): boolean {
     return this.#running?.engine.isAway === false
   }
@@ -214,7 +215,7 @@ export class Host {
     return this.#engineFault === "stopped"
   }
 
-  /** NanoCPUs: 1e9 is one CPU. */
+  /** Its CPUs and memory. In NanoCPUs, 1e9 is one CPU. */
   get size(): NodeDescription["Resources"] {
     return describeHost(this.name, this.#options.size).Resources
   }
@@ -243,7 +244,7 @@ export class Host {
     node.start()
   }
 
-  /** Stops in good order: a manager that leads hands over first, for as long as `timeout` allows. */
+  /** Stops the host cleanly: a manager that leads hands over first, for as long as `timeout` allows. */
   stop(timeout: Millis): void {
     // Docker's managers notice a stop as they do a crash, and its tasks count as failed whatever their exit codes.
     if (!this.#world.policy.announcesStop) this.crash()
@@ -276,7 +277,7 @@ export class Host {
     )
   }
 
-  /** Only the daemon dies. Its containers run on, and connections are forwarded as before. `thaw` starts it again. */
+  /** Kills only the daemon. Its containers run on, and connections are forwarded as before. `thaw` starts it again. */
   killDaemon(): void {
     if (!this.#running) return
     this.#isDaemonKilled = true
@@ -298,7 +299,7 @@ export class Host {
     if (!hasEngine) this.#running?.engine.stop(true)
   }
 
-  /** Power is lost: processes, containers and whatever was not yet on disk are gone. */
+  /** Cuts the power: processes, containers and whatever was not yet on disk are lost. */
   crash(): void {
     this.#end(false)
   }
@@ -345,7 +346,7 @@ export class Host {
     if (request.op === "plugins") this.#running?.node.runtime.describe()
   }
 
-  /** A client's request at this manager's API. `reply` is never called if the host crashes first. */
+  /** Sends a client's request to this manager's API. `reply` is never called if the host crashes first. */
   request(request: ControlRequest, reply: (answer: Answer<unknown>) => void): void {
     const { node } = this.#running ?? {}
     if (node) this.conditions.deliver(() => node.control.request(withEngineNetworks(request, node), reply))
@@ -435,7 +436,7 @@ export class Host {
 
   #member(): MemberStorage {
     const { conditions } = this
-    // Set from a failed save until the manager has heard of it. A save in between would leave a gap in the log.
+    // Set from a failed save until the manager has learned of it. A save in between would leave a gap in the log.
     let isRefusing = false
     const refuse = (done: (durable: boolean) => void): void => {
       if (isRefusing) return
@@ -523,7 +524,7 @@ export class Host {
   }
 }
 
-/** A deploy names the networks of the engine that takes it, as a real client's does. */
+/** Adds to a deploy the networks of the engine that receives it, as a real client does. */
 function withEngineNetworks(request: ControlRequest, node: SwarmNode): ControlRequest {
   if (request.op !== "stack.deploy") return request
   const names = (node.agent?.engineNetworks() ?? []).map(({ Spec }) => Spec.Name)

@@ -9,7 +9,10 @@ interface Record {
   readonly unlockKey: string | undefined
 }
 
-/** Where a simulated host keeps who it is: a crash leaves what was durable. Sealing is a matter of honour. */
+/**
+ * The disk on which a simulated host keeps its identity. A crash leaves what was durable. Nothing is encrypted:
+ * unlocking only compares the key.
+ */
 export class IdentityDisk implements IdentityStorage {
   readonly #disk: Disk<Record | undefined>
   #kept: Record | undefined
@@ -22,12 +25,12 @@ export class IdentityDisk implements IdentityStorage {
     })
   }
 
-  /** Who the host is, or was when it was last up; also while it is locked. */
+  /** The host's identity, also while it is down or locked. */
   get identity(): Identity | undefined {
     return this.#written?.identity
   }
 
-  /** The host was made with this on its disk. */
+  /** Puts an identity on the disk, as if the host had been created with it. */
   preset(identity: Identity): void {
     this.#kept = { identity, unlockKey: undefined }
     this.#written = this.#kept

@@ -16,7 +16,8 @@ interface Founder {
 }
 
 /**
- * What hosts remember that have formed a swarm before anybody looks, in which nothing has happened yet: by node ID.
+ * The identities, by node ID, of hosts that have formed a swarm before the simulation begins. Nothing has happened in
+ * it yet.
  */
 export function initialIdentities(
   nodes: ReadonlyArray<Founder>,

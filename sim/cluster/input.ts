@@ -75,7 +75,7 @@ export type Disturbance =
     }
   | { readonly type: "heal-link"; readonly a: string; readonly b: string }
   | { readonly type: "heal" }
-  /** Heartbeats are rare for so long. */
+  /** Makes heartbeats rare for this long. */
   | { readonly type: "skip"; readonly span_ms: number }
   | { readonly type: "rejoin"; readonly host: string }
   | ({ readonly type: "messages" } & MessageFault)
@@ -95,7 +95,10 @@ export const hostsIn = (input: Input): ReadonlyArray<string> =>
 /** How all links differ from good ones. */
 export type NetworkFaults = Partial<Pick<Conditions, "loss" | "duplication" | "delay" | "reorder">>
 
-/** Called with what an input leads to, while the event that caused it still runs: act on it only after that event. */
+/**
+ * Callbacks for an input's results. They are called while the event that caused the result still runs: act on it only
+ * after that event.
+ */
 export interface InputCallbacks {
   readonly answer?: (answer: Answer<unknown>) => void
   readonly chunk?: (chunk: LogChunk) => void
@@ -159,7 +162,10 @@ export function inputOf(json: unknown): Input | undefined {
   return isInput(input) ? input : undefined
 }
 
-/** Requests to engines had other words in 0.1.0, and in 0.2.0 a key under which their outcome was kept. */
+/**
+ * Converts an input of an earlier release. Requests to engines had other names in 0.1.0, and in 0.2.0 a key under which
+ * their outcome was kept.
+ */
 function ofToday(json: unknown): unknown {
   if (isRecord(json) && json.type === "engine" && isRecord(json.request)) {
     const { key: _, ...request } = json.request

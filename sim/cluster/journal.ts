@@ -31,7 +31,7 @@ export class Journal {
     this.close = world.observe((host, output) => this.#see(host, output))
   }
 
-  /** Newest last; the oldest are forgotten. */
+  /** The events so far, newest last. The oldest are forgotten. */
   get events(): ReadonlyArray<StatusEvent> {
     return this.#events
   }

@@ -9,7 +9,7 @@ import type { Host } from "./host.ts"
 import type { HostName } from "./options.ts"
 import type { World } from "./world.ts"
 
-/* These find what a test names, and throw if it is not there. */
+/* These functions find what a test names, and throw if it is not there. */
 
 /** A task as the Engine API shows it: with the spec it was made from. */
 export type TaskView = Task & { readonly Spec: TaskSpec }

@@ -3,10 +3,10 @@ import type { MessageView } from "../../nodes/protocol/status.ts"
 import type { Message } from "../../raft/index.ts"
 import type { World } from "./world.ts"
 
-/** More than fit on a screen would not be looked at. */
+/** The most messages to show. More would not fit on a screen. */
 const shownMessages = 60
 
-/** What the managers have on its way to each other, the first to arrive first. */
+/** The messages in flight between managers, in the order of their arrival. */
 export function messagesOf({ network }: World): ReadonlyArray<MessageView> {
   const views: MessageView[] = []
   for (const { from, to, message: packet, sentAt, at } of network.inFlight()) {
@@ -18,7 +18,7 @@ export function messagesOf({ network }: World): ReadonlyArray<MessageView> {
   return views
 }
 
-/** What managers say to each other; undefined for what nodes do. */
+/** The view of a message between managers, or undefined for one between a manager and an agent. */
 export function messageView(
   envelope: Envelope,
   way: Pick<MessageView, "from" | "to" | "sentAt" | "arrivesAt">,
@@ -32,7 +32,7 @@ export function messageView(
   return undefined
 }
 
-/** What a message says besides its type and term. */
+/** A message's content in words, without its type and term. */
 function textOf(message: Message): string {
   switch (message.type) {
     case "vote":

@@ -13,11 +13,11 @@ import type { World } from "./world.ts"
 /** One line that a task's program printed. */
 export interface LogLine {
   readonly at: Instant
-  /** "shop_web.2" */
+  /** The task's name, such as "shop_web.2". */
   readonly task: string
   readonly host: string
   readonly stream: "stdout" | "stderr"
-  /** Without the newline. */
+  /** The line, without the newline. */
   readonly text: string
 }
 
@@ -42,7 +42,7 @@ export function readLogs(world: World, store: Reader, tasks: ReadonlyArray<Task>
 export interface RaftMemberView {
   readonly name: string
   readonly role: ManagerView["role"]
-  /** 0 while it is stopped, like the indexes. */
+  /** Its term. Like the indexes, it is 0 while the manager is stopped. */
   readonly term: number
   /** The manager that it takes for the leader. */
   readonly leader: string | undefined

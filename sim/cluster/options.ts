@@ -63,30 +63,33 @@ export interface SimulationOptions extends Partial<Omit<WorldOptions, "seed">>, 
 export interface ClusterOptions extends Omit<SimulationOptions, "images" | "size" | "sizes"> {
   /** The same as `orchestrator`. */
   readonly as?: WorldOptions["orchestrator"]
-  /** How images behave that the engines do not know, or know otherwise: as a list, or by repository. */
+  /**
+   * How images behave that the engines do not know, or that should differ from their defaults: as a list, or by
+   * repository.
+   */
   readonly images?: ReadonlyArray<ImageOptions> | Readonly<Record<string, Omit<ImageOptions, "repository">>> | undefined
   /** What each host has. Default: 4 CPUs and 8 GiB. */
   readonly size?: SizeOptions
-  /** By name, the hosts that differ. */
+  /** The sizes of the hosts that differ from `size`, by name. */
   readonly sizes?: Readonly<Record<string, SizeOptions>> | undefined
 }
 
 export interface ImageOptions extends Omit<ImageBehaviour, "healthcheck"> {
   /** The same as `startup_ms`, such as "12s". */
   readonly startup?: Duration
-  /** With `true`, one that passes after the startup. */
+  /** The image's health check. `true` gives it one that passes after the startup. */
   readonly healthcheck?: ImageBehaviour["healthcheck"] | boolean
 }
 
 export interface SizeOptions extends HostSize {
   readonly cpus?: number
-  /** Such as "64G". */
+  /** The host's memory, such as "64G". */
   readonly memory?: string
   /** A count or names for each kind, such as `{ gpu: 2 }` or `{ gpu: ["GPU-a", "GPU-b"] }`. */
   readonly genericResources?: Readonly<Record<string, number | ReadonlyArray<string>>>
 }
 
-/** Every option that there is: a misspelt one would be taken in silence. */
+/** All options, so that a misspelt one is not silently ignored. */
 const known: Readonly<Record<keyof SimulationOptions, true>> = {
   seed: true,
   managers: true,

@@ -6,8 +6,8 @@ import type { Peer } from "../../nodes/protocol/peer.ts"
 /** What passes between simulated hosts. */
 export type Packet =
   /**
-   * From one node to another. `from` is what the sender's certificate says; a host that is not `to` (any more) does
-   * not take it.
+   * A message between nodes. `from` is what the sender's certificate says. A host that is not `to`, or no longer is,
+   * drops it.
    */
   | { readonly kind: "envelope"; readonly from: Peer; readonly to: string; readonly envelope: Envelope }
   /** Another host with the same node ID has the link. */
@@ -27,7 +27,7 @@ export type CertificateCall =
       readonly lostMember: number | undefined
     }
 
-/** The name by which faults of single messages select a packet. Undefined: they leave it alone. */
+/** The name by which message faults select a packet, or undefined if they leave it alone. */
 export function messageType(packet: Packet): string | undefined {
   if (packet.kind !== "envelope") return packet.kind === "ask" ? "request" : undefined
   const { envelope } = packet

@@ -15,7 +15,7 @@ export interface Placeholder {
   readonly reason: string
 }
 
-/** A placeholder, with what a note about several of them says of it. */
+/** A placeholder, with the details that a note about several of them lists. */
 export interface FoundPlaceholder extends Placeholder {
   /** The image whose program is not simulated, if that is the reason. */
   readonly image?: string
@@ -50,7 +50,7 @@ export function describePlaceholders(all: ReadonlyArray<FoundPlaceholder>): Read
 
 const testPage = "answers every request with a test page"
 
-/** A stock web server shows a test page on a real engine too. */
+/** Whether a placeholder is only a stock web server's test page, which a real engine shows too. */
 export const isTestPage = ({ reason }: Placeholder): boolean => reason.endsWith(testPage)
 
 /** Whether it replaces the task's own program, and so never exits. */
@@ -93,11 +93,13 @@ export function placeholdersOf(
   return [...found.keys()].sort().flatMap((key) => found.get(key) ?? [])
 }
 
-/** Servers that answer without a process. Asking the userland would load it, which most tests never need. */
+/**
+ * Matches the servers that respond without a process. Asking the userland would load it, which most tests never need.
+ */
 const builtIn =
   /^(redis|valkey\/valkey|postgres|mysql|mariadb|mongo|memcached|registry|dockersamples\/examplevotingapp_\w+)$/
 
-/** What can keep a real server from starting, but means little to the simulated one. */
+/** A container's options that can keep a real server from starting, but mean little to the simulated one. */
 function uncheckedOptions(container: SimulatedContainer): ReadonlyArray<string> {
   const server = originOf(baseOf(container))
   const isDatabase = /^(postgres|mysql|mariadb|mongo)$/.test(server)

@@ -36,9 +36,9 @@ import { digestInToken, rootOfKeys, testCertificate, testRoot, testSecrets } fro
 
 /** What the links between daemons report. It has no effect on a run. */
 export interface WireObserver {
-  /** A real node would refuse an envelope. The simulated one takes it. */
+  /** Called if a real node would refuse an envelope. The simulated one accepts it. */
   refused: (text: string) => void
-  /** Sent over links that have a bandwidth. */
+  /** The bytes sent over links that have a bandwidth. */
   bytes: number
 }
 
@@ -56,7 +56,10 @@ export interface SimulatedPlatformOptions {
   readonly endpointAt: (ip: string) => string | undefined
   /** By node ID, the hosts that have had a session. Like real ones, they keep a link to every manager that they know. */
   readonly dialling: Map<string, SimulatedPlatform>
-  /** The address of `endpoint`, if another host that responds has the link of that node. `linked`: the last one that had. */
+  /**
+   * The address of `endpoint`, if another host that responds has the link of that node. `linked`: the last endpoint
+   * that had it.
+   */
   readonly cloneAddress?: (nodeId: string, endpoint: string, linked: string | undefined) => string | undefined
   readonly describe: () => NodeDescription
   readonly engine: (number: number, command: EngineCommand) => void
@@ -76,8 +79,8 @@ export interface SimulatedPlatformOptions {
 const timeout_ms = 3_000
 
 /**
- * What a SwarmNode stands on in a simulation: the virtual clock, the simulated network, disks whose crash loses what
- * was not durable.
+ * The platform of a SwarmNode in a simulation: the virtual clock, the simulated network, and disks that lose what was
+ * not durable in a crash.
  */
 export class SimulatedPlatform implements Platform {
   readonly address: string
@@ -99,13 +102,13 @@ export class SimulatedPlatform implements Platform {
   readonly trace?: NonNullable<Platform["trace"]>
   readonly #options: SimulatedPlatformOptions
   readonly #secrets: Random
-  /** The endpoint of each node that was heard of. */
+  /** The endpoint of each known node, by node ID. */
   readonly #book = new Map<string, string>()
   readonly #slowLinks = new Map<string, SlowLink>()
   readonly #asked = new Map<number, (outcome: CertificateOutcome) => void>()
   #asks = 0
   #self: Identity | undefined
-  /** As whom it sends. */
+  /** The identity that its messages carry. */
   #peer: Peer | undefined
   #ended = false
 
@@ -177,13 +180,13 @@ export class SimulatedPlatform implements Platform {
     return (at) => timer.set(at)
   }
 
-  /** The host is off: nothing calls back any more. */
+  /** Stops all callbacks, because the host is off. */
   end(): void {
     this.#ended = true
     this.#asked.clear()
   }
 
-  /** What the network brought. */
+  /** Handles a packet from the network. */
   receive(node: SwarmNode, from: string, packet: Packet): void {
     switch (packet.kind) {
       case "envelope":
@@ -228,7 +231,7 @@ export class SimulatedPlatform implements Platform {
     return true
   }
 
-  /** Other nodes refuse an expired certificate, as TLS does on real hosts. */
+  /** Whether this node's certificate has expired. Other nodes then refuse it, as TLS does on real hosts. */
   get #isExpired(): boolean {
     return this.#self !== undefined && this.#wall > this.#self.certificate.expiresAt
   }
@@ -250,7 +253,10 @@ export class SimulatedPlatform implements Platform {
     else deliver()
   }
 
-  /** Undefined if the link has no bandwidth, and nothing waits from the time when it had one. */
+  /**
+   * The queue of the link to an endpoint. Undefined if the link has no bandwidth limit, and nothing waits from the time
+   * when it had one.
+   */
   #slowLinkTo(endpoint: string): SlowLink | undefined {
     const { network, endpoint: own, queue } = this.#options
     const bandwidth = (): number | undefined => network.linkConditions(own, endpoint).bandwidth
@@ -291,7 +297,7 @@ export class SimulatedPlatform implements Platform {
     this.#options.network.send(this.#options.endpoint, endpoint, { kind: "ask", number, port: portOf(remote), ask })
   }
 
-  /** As a manager: what a host is told that asks for a certificate. */
+  /** Answers a host's request for a certificate, if this node is a manager. */
   #answer(
     node: SwarmNode,
     { ask, port }: Extract<Packet, { kind: "ask" }>,
@@ -300,7 +306,7 @@ export class SimulatedPlatform implements Platform {
     const self = this.#self
     const authority = node.authority()
     if (self === undefined || authority === undefined || portOf(self.listenAddr) !== port) return
-    // Any manager of the cluster signs, whichever node is reached there by now.
+    // Any manager of the same cluster may sign, whichever node now has this address.
     if (ask.type === "renew" && ask.clusterId !== self.clusterId) return
     if (ask.type === "join" && parseToken(ask.token)?.digest !== digestInToken(authority.previous ?? authority.root)) {
       done(refuse(500, `remote CA does not match fingerprint. Expected: ${parseToken(ask.token)?.digest}`))
@@ -320,12 +326,12 @@ export class SimulatedPlatform implements Platform {
             joinId: ask.joinId,
           } as const)
     node.control.request(request, (answer) => {
-      // Without a manager that can answer, it is as if nobody had been there.
+      // An error of the managers counts as no response.
       if (Result.isFailure(answer) && answer.failure.status >= 500) return done(undefined)
       const present = node.authority() ?? authority
       done(
         Result.map(answer, (admission) => ({
-          // What answers these requests is an Admission; requests know answers only as bodies to be sent on.
+          // These requests are answered with an Admission, but `request` does not know the type of its answer.
           admission: admission as Admission,
           certificate: testCertificate(present.root, present.expiry, this.#wall, present.previous),
         })),
@@ -346,7 +352,7 @@ export class SimulatedPlatform implements Platform {
   }
 }
 
-/** To a user, all simulated hosts seem to be at 127.0.0.1. */
+/** A hint for a join to 127.0.0.1, where all simulated hosts seem to a user to be. */
 const loopbackHint =
   "On each simulated host, 127.0.0.1 is that host itself. Create the swarm with: docker swarm init --advertise-addr eth0"
 

@@ -34,7 +34,10 @@ function faultOf({ running, conditions, node, hasEngine }: Host, isCutOff: boole
   return conditions.disk.full ? "disk full" : undefined
 }
 
-/** The diagnosis of a simulated cluster. Logs are read from the hosts: a request would change the run, and the past takes none. */
+/**
+ * The diagnosis of a simulated cluster. Logs are read from the hosts: a request would change the run, and a past moment
+ * cannot be sent one.
+ */
 export function problemsOf(world: World, reader: Reader = listReader({})): ReadonlyArray<Problem> {
   const quote = ({ Task, Since }: WantedLog): Quote | undefined => {
     const task = reader.get("tasks", Task)

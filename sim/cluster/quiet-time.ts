@@ -2,7 +2,10 @@ import { type Instant, type Millis, minutes, seconds } from "../../core/instant.
 import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
 import type { Host } from "./host.ts"
 
-/** Added to the intervals of heartbeats and passing health checks. They are nearly all that a quiet cluster does. */
+/**
+ * The time that is added to the intervals of heartbeats and passing health checks. They are nearly all that a quiet
+ * cluster does.
+ */
 const slack_ms = minutes(10)
 
 /** Exact time at the start, in which the cluster notices earlier faults as quickly as ever. */
@@ -25,7 +28,7 @@ export class QuietTime {
     this.#hosts = hosts
   }
 
-  /** The next `span_ms` are quiet. This replaces an earlier span. */
+  /** Makes the next `span_ms` quiet. This replaces an earlier span. */
   begin(span_ms: Millis): void {
     this.#until = this.#queue.now + span_ms - leadOut_ms
     this.interrupt()

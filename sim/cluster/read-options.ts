@@ -52,12 +52,15 @@ export function warnOfUnknown(
 const warnOfKeys = (place: string, options: object | undefined, known: ReadonlyArray<string>): void =>
   warnOfUnknown(`in ${place}, the option`, Object.keys(options ?? {}), known)
 
-/** For a method without options that has always ignored them, so that an error would fail tests that pass. */
+/**
+ * Warns of options that are passed to a method without any. It has always ignored them, so an error would fail tests
+ * that pass.
+ */
 export function warnOfMore(method: string, [extra]: ReadonlyArray<unknown>): void {
   if (typeof extra === "object" && extra !== null && !Array.isArray(extra)) warnOfKeys(method, extra, [])
 }
 
-/** The same for one whose only option is the manager to ask. */
+/** Returns a method's only option, the manager to ask, and warns of any others. */
 export function askedAt(method: string, options: { readonly at?: string | undefined }): { readonly at?: string } {
   if (typeof options !== "object" || options === null || Array.isArray(options)) return {}
   warnOfKeys(method, options, ["at"])
@@ -102,7 +105,7 @@ function readImage(image: ImageOptions): ImageBehaviour {
   }
 }
 
-/** Images are looked up by their short names. */
+/** Warns of an entry of `images` that cannot match. Images are looked up by their short names. */
 function warnOfRepository(repository: unknown): void {
   if (typeof repository !== "string") warnOnce("in images, an entry without a repository is ignored")
   else if (withoutHub(repository) !== repository)

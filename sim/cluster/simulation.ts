@@ -169,7 +169,7 @@ export class Simulation {
   /** Lets time pass until a cluster that was started `cold` has formed. */
   form(): void {
     let seen: string | undefined
-    // Only an entry changes the answer, and a look reads every node.
+    // Only a new entry or leader changes the answer, and `hasFormed` reads every node.
     const hasNews = (): boolean => {
       const leader = this.world.leader()
       const before = seen
@@ -184,7 +184,7 @@ export class Simulation {
     return this.world.leader()?.name
   }
 
-  /** From the store of the named manager, or the leader, or without a leader the most up-to-date manager. */
+  /** The nodes, from the store of the named manager, or the leader, or without a leader the most up-to-date manager. */
   nodes(at?: string): ReadonlyArray<Node> {
     const kept = at === undefined ? this.#keptStore() : undefined
     if (kept) return [...kept.all("nodes")]
@@ -251,7 +251,7 @@ export class Simulation {
     const within = toMillis("within", options.within ?? seconds(30))
     const host = options.at === undefined ? managerToAsk(this.world) : this.host(options.at)
     if (!host) throw new TimeoutError("no manager is up to ask")
-    // Answers lose their type on the way between hosts. `handleRequest` holds the leader to it.
+    // Answers lose their type on the way between hosts. `handleRequest` ensures that the leader returns the right one.
     return answerTo(this, { type: "request", host: host.name, request }, request.op, within) as Answer<AnswerTo<R>>
   }
 
@@ -383,7 +383,10 @@ export class Simulation {
     return leader && leader.status().lastIndex < newest.index ? undefined : newest
   }
 
-  /** Tasks go on running while no manager does, and while one that has restarted catches up with its own log. */
+  /**
+   * The newest state that is known, also from before an outage. Tasks go on running while no manager does, and while
+   * one that has restarted catches up with its own log.
+   */
   #newestStore(): ClusterStore | undefined {
     const leader = this.world.leader()?.manager
     if (leader && leader.store.index === leader.status().lastIndex) return leader.store

@@ -29,7 +29,7 @@ export class SlowLink {
     return this.#isBusy
   }
 
-  /** Calls `deliver` when the last byte has left. Returns the envelope's size, or 0 if it is left out. */
+  /** Queues an envelope, and calls `deliver` when its last byte has left. Returns its size, or 0 if it is left out. */
   send(envelope: Envelope, deliver: () => void): number {
     if (this.#outbox.repeats(envelope)) return 0
     const length = sizeOfEnvelope(envelope)

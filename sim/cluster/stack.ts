@@ -27,15 +27,15 @@ import { RequestError } from "./errors.ts"
  */
 export type StackFile = { readonly path: string } | { readonly text: string; readonly dir?: string }
 
-/** Each file overrides those before it. Relative paths start at the first. */
+/** One or more compose files. Each overrides those before it. Relative paths start at the first. */
 export type StackFiles = StackFile | ReadonlyArray<StackFile>
 
 export const listOfFiles = (files: StackFiles): ReadonlyArray<StackFile> => [files].flat()
 
 export interface ReadOptions {
-  /** For interpolation. Default: nothing is set. */
+  /** The variables for interpolation. Default: nothing is set. */
   readonly env?: Readonly<Record<string, string>>
-  /** For what the file names. */
+  /** Reads the files that the compose file refers to. */
   readonly readFile?: ReadFile
 }
 
@@ -44,10 +44,10 @@ export class StackError extends Error {
   override readonly name = "StackError"
 }
 
-/** Asks the cluster and gives back what was answered; throws what was refused. */
+/** Sends a request to the cluster and returns the answer. Throws if it is refused. */
 export type ClusterRequest = <R extends ControlRequest>(request: R) => AnswerTo<R>
 
-/** Loads and converts a stack file. What Docker leaves out is in `ignored`, in its words. */
+/** Loads and converts a stack file. `ignored` has Docker's warnings about the options that it leaves out. */
 export function readStack(
   file: StackFile,
   stack: string,
@@ -119,7 +119,7 @@ export function removeStack(stack: string, ask: ClusterRequest): boolean {
   return removed.length > 0
 }
 
-/** Or says why there is none, in Go's words. */
+/** Reads a file, or fails with Go's error message. */
 export const readWhole: ReadFile = (path) => {
   try {
     return Result.succeed(readFileSync(path))

@@ -13,7 +13,7 @@ import { messagesOf } from "./messages.ts"
 import { problemsOf } from "./problems.ts"
 import type { World } from "./world.ts"
 
-/** What a world does not know of itself. */
+/** The parts of a status that a world does not know. */
 export interface StatusExtra {
   readonly speed: number
   /** Where a host's API listens. */
@@ -25,7 +25,7 @@ export interface StatusExtra {
 const shownEvents = 100
 
 /**
- * The picture of a world as one of its managers knows the cluster; with every host's own state, which only a
+ * The status of a world: the cluster as one of its managers knows it, and every host's own state, which only a
  * simulation can know.
  */
 export function statusOf(

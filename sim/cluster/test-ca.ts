@@ -8,9 +8,9 @@ import type { SecretsRequest } from "../../nodes/node/platform.ts"
 import { issuerInfo, type RootKeys } from "../../nodes/transport/ca/root-ca.ts"
 
 /**
- * A certificate authority that signs nothing: in a simulation a link vouches for who is at its other end by
- * construction. Its root certificate is one in form (X.509, P-256, CN=swarm-ca), so that tokens, `docker swarm ca` and
- * `docker node inspect` look as they should, and a pure function of the seed. Its signature is made of chance.
+ * A root CA that signs nothing, since a simulated link always knows who is at its other end. Its certificate has the
+ * real form (X.509, P-256, CN=swarm-ca), so that tokens, `docker swarm ca` and `docker node inspect` look right. It is
+ * a pure function of the seed, and its signature is random bytes.
  */
 export function testRoot(random: Random, now: Instant): RootCa {
   const ecdh = createECDH("prime256v1")
@@ -43,7 +43,10 @@ export function testRoot(random: Random, now: Instant): RootCa {
   }
 }
 
-/** "SWMTKN-1-<digest, base 36, 50 digits>-<16 bytes, base 36, 25 digits>" (swarmkit ca/config.go GenerateJoinToken). */
+/**
+ * Join tokens of the form "SWMTKN-1-<digest, base 36, 50 digits>-<16 bytes, base 36, 25 digits>" (swarmkit ca/config.go
+ * GenerateJoinToken).
+ */
 export function testTokens(root: RootCa, random: Random): JoinTokens {
   const digest = BigInt(`0x${root.Digest}`).toString(36).padStart(50, "0")
   const secret = () =>
@@ -55,7 +58,7 @@ export function testTokens(root: RootCa, random: Random): JoinTokens {
 
 export const digestInToken = (root: RootCa): string => BigInt(`0x${root.Digest}`).toString(36).padStart(50, "0")
 
-/** Somebody's own, which is as good as any: its key signs nothing here. */
+/** A root CA from a user's own certificate and key. Any will do, because the key signs nothing here. */
 export function rootOfKeys({ CACert, CAKey }: RootKeys): RootCa {
   const { CertIssuerSubject: Subject, CertIssuerPublicKey: PublicKey } = issuerInfo(CACert)
   return { CACert, CAKey, Digest: createHash("sha256").update(CACert).digest("hex"), Subject, PublicKey }
@@ -74,7 +77,7 @@ export function testSecrets(
   return { tokens, unlockKey, rotation: { Root: coming, JoinTokens: testTokens(coming, random) } }
 }
 
-/** `expiry`: nanoseconds. */
+/** A node's certificate. `expiry` is in nanoseconds. */
 export const testCertificate = (root: RootCa, expiry: number, now: Instant, previous?: RootCa): Certificate => ({
   tls: {
     TrustRoot: (previous?.CACert ?? "") + root.CACert,
@@ -94,7 +97,7 @@ function bytes(random: Random, count: number): Buffer {
   return Buffer.from(Array.from({ length: count }, () => random.int(256)))
 }
 
-/** DER: a tag, the length, what is inside. */
+/** A DER value: the tag, the length and the content. */
 function tagged(tag: number, ...inside: ReadonlyArray<Buffer>): Buffer {
   const content = Buffer.concat(inside)
   const { length } = content
@@ -108,7 +111,7 @@ const bits = (content: Buffer): Buffer => tagged(0x03, Buffer.from([0]), content
 const oid = (hex: string): Buffer => tagged(0x06, Buffer.from(hex, "hex"))
 const yes = tagged(0x01, Buffer.from([255]))
 
-/** Positive, with no leading zeros. */
+/** A DER integer: positive, with no leading zeros. */
 function integer(value: Buffer): Buffer {
   const start = value.findIndex((byte) => byte !== 0)
   const digits = start < 0 ? Buffer.from([0]) : value.subarray(start)

@@ -11,11 +11,11 @@ import { sinceStart } from "./world.ts"
 /** A recording on disk. */
 export interface SavedRecording {
   readonly path: string
-  /** Opens it in the terminal at the moment when it was saved. */
+  /** The command that opens it in the terminal, at the moment when it was saved. */
   readonly command: string
 }
 
-/** The last steps that an error lists. */
+/** How many of the latest steps an error lists. */
 const steps_max = 20
 
 /** Everything that a test did to its cluster: for error messages, and as a recording for `drydock watch --replay`. */
@@ -23,7 +23,7 @@ export class TestLog {
   readonly #world: World
   readonly #options: SessionOptions
   readonly #entries: Array<Entry> = []
-  /** An input came in the middle of an event, where a replay cannot repeat it. */
+  /** Whether an input came in the middle of an event, where a replay cannot repeat it. */
   #isBroken = false
 
   constructor(

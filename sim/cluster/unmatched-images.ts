@@ -33,7 +33,10 @@ export class UnmatchedImages {
     this.#given = new Set(this.#names.map(repositoryOf))
   }
 
-  /** An entry may be meant for a later deploy, so it is named only if an image that is in use could be the one that it means. */
+  /**
+   * Warns of entries that match no image. An entry may be meant for a later deploy, so it is named only if it could
+   * mean an image that is in use.
+   */
   warn(world: World): void {
     if (this.#names.length === 0) return
     const ofServices = Array.from(

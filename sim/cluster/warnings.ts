@@ -22,7 +22,7 @@ import { containerOf } from "./convergence/tasks.ts"
 import { describePlaceholders, isTestPage, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
 import type { World } from "./world.ts"
 
-/** A chaos test builds hundreds of clusters with the same stack. */
+/** The warnings that were printed already. A chaos test builds hundreds of clusters with the same stack. */
 const printed = new Set<string>()
 
 export function warnOnce(text: string, key = text): void {
@@ -30,7 +30,10 @@ export function warnOnce(text: string, key = text): void {
   printed.add(key)
 }
 
-/** A stack file's database leaves its volume behind, as in Docker, and a test that only waits for it would not notice. */
+/**
+ * Warns if a stack file's database has moved and left its volume behind, as in Docker. A test that only waits for it
+ * would not notice.
+ */
 export function warnOfLeftData(reader: Reader, record: VolumeRecord): void {
   // The node may yet answer that the volume is on a file server.
   if (record.Query !== undefined || record.Users.every(({ DataOn }) => DataOn === undefined)) return
@@ -45,7 +48,10 @@ export function warnOfLeftData(reader: Reader, record: VolumeRecord): void {
   }
 }
 
-/** Names the placeholders of strict tasks. If the test has not chosen, it also says what `strict` would make fail. */
+/**
+ * Warns of the placeholders of strict tasks. If the test has not set `strict`, it also reports what `strict` would make
+ * fail.
+ */
 export function warnOfGuesses(world: World, strict: boolean | undefined): void {
   if (strict === false) return
   const placeholders = placeholdersOf(world, ({ IsStrict }) => IsStrict === true).filter((one) => !isTestPage(one))
@@ -61,7 +67,7 @@ export function warnOfGuesses(world: World, strict: boolean | undefined): void {
   }
 }
 
-/** Such a check fails no wait, whatever it has printed. */
+/** Warns of checks that the simulation cannot judge. Such a check fails no wait, whatever it has printed. */
 export function warnOfUnjudgedChecks(world: World, reader: Reader): void {
   for (const service of reader.all("services")) {
     if (!isCheck(service.Spec)) continue

@@ -22,14 +22,17 @@ import { initialIdentities } from "./initial-identities.ts"
 import { messageType, type Packet } from "./packet.ts"
 import { QuietTime } from "./quiet-time.ts"
 
-/** By the hosts' names. */
+/** The sizes of hosts, by name. */
 export type HostSizes = Readonly<Record<string, HostSize>>
 
 export interface WorldOptions {
-  /** 1 to 7; 0: there is no swarm yet, and `workers` hosts that belong to none. Default: three of each. */
+  /**
+   * The number of managers, 1 to 7. With 0, there is no swarm yet, only `workers` hosts that belong to none. Default:
+   * three of each.
+   */
   readonly managers: number
   readonly workers: number
-  /** The same seed gives the same run. */
+  /** The value from which all random choices follow. The same seed gives the same run. */
   readonly seed: string | number
   /** What the clock shows at first; milliseconds since the epoch. */
   readonly start?: Instant
@@ -39,7 +42,7 @@ export interface WorldOptions {
   readonly nodes?: ReadonlyArray<{ readonly name: string; readonly role: Role }> | undefined
   /** What each host has. NanoCPUs: 1e9 is one CPU. Default: 4 CPUs, 8 GiB. */
   readonly size?: HostSize
-  /** What hosts have that differ from the others. */
+  /** The sizes of the hosts that differ from `size`, by name. */
   readonly sizes?: HostSizes | undefined
   /** Raft's limits, such as `snapshotInterval_entries`. */
   readonly raftLimits?: Partial<Limits> | undefined
@@ -49,16 +52,16 @@ export interface WorldOptions {
   readonly observeRaft?: HostEnvironment["observeRaft"]
   /** What to simulate: "drydock", the default, or "swarm" for Docker's. */
   readonly orchestrator?: Orchestrator | undefined
-  /** Tasks fail where real ones would. Default: only those of projects do, and others cause a warning. */
+  /** Whether tasks fail where real ones would. Default: only those of projects do, and others cause a warning. */
   readonly strict?: boolean | undefined
-  /** How images behave that the engines do not know, or know otherwise. */
+  /** How images behave that the engines do not know, or that should differ from their defaults. */
   readonly images?: ReadonlyArray<ImageBehaviour> | undefined
 }
 
-/** Docker's managers elect after 10 to 20 s without a leader. */
+/** Raft's timeouts in Docker's swarm, whose managers elect after 10 to 20 s without a leader. */
 export const swarmTiming: Partial<Timing> = { heartbeat_ms: 1_000, election_ms_min: 10_000, election_ms_max: 20_000 }
 
-/** 2026-01-01 09:00 UTC: a Thursday, for runs that name no start. */
+/** The start time of runs that set none: Thursday, 2026-01-01 09:00 UTC. */
 export const defaultStart: Instant = Date.UTC(2026, 0, 1) + hours(9)
 
 /** Hosts in a network, on one virtual clock. */
@@ -84,7 +87,7 @@ export class World {
   readonly #hosts: Array<Host> = []
   readonly #byName = new Map<string, Host>()
   readonly #byAddr = new Map<string, Host>()
-  /** Where a node was found last; hosts join and leave. */
+  /** A cache of each node's host, by node ID. It can be outdated, because hosts join and leave. */
   readonly #byNode = new Map<string, Host>()
   /** The hosts on which a manager ran at some time. */
   readonly #withManager = new Set<Host>()
@@ -192,24 +195,24 @@ export class World {
     return this.leader() ?? this.managers.filter((host) => host.running).sort((a, b) => indexOf(b) - indexOf(a))[0]
   }
 
-  /** What that manager knows; undefined while none is up. */
+  /** The store of the most up-to-date manager, or undefined while none is up. */
   bestStore(): ClusterStore | undefined {
     return this.mostUpToDateManager()?.manager?.store
   }
 
-  /** Sees what every manager puts out. Returns how to stop. */
+  /** Observes the outputs of every manager. Returns a function that stops it. */
   observe(observer: (host: Host, output: ManagerOutput) => void): () => void {
     this.#observers.add(observer)
     return () => this.#observers.delete(observer)
   }
 
-  /** Receives every engine's container and image events. Returns how to stop. */
+  /** Receives every engine's container and image events. Returns a function that stops it. */
   listen(listener: (host: Host, message: EngineMessage) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Another host, which belongs to no swarm yet; it is off. */
+  /** Adds a host that is switched off, and belongs to no swarm yet. */
   addHost(name: string, size: HostSize = {}): Host {
     if (this.#byName.has(name)) throw new Error(`machine ${name} already exists`)
     const host = new Host(
@@ -267,9 +270,7 @@ export class World {
   }
 }
 
-/**
- * The address of the host that was made as this one, counted from 0: 10.77.0.11 and up. There is room for 65,000.
- */
+/** The address of the host with this number, counted from 0: 10.77.0.11 and up. There is room for 65,000. */
 const addressOf = (machine: number): string => {
   const number = 11 + machine
   return `10.77.${number >>> 8}.${number & 255}`
@@ -278,5 +279,5 @@ const addressOf = (machine: number): string => {
 const numbered = (name: string, role: Role | undefined, count: number) =>
   Array.from({ length: count }, (_, i) => ({ name: `${name}${i + 1}`, role }))
 
-/** "+12.345s" */
+/** The time since the world's start, such as "+12.345s". */
 export const sinceStart = ({ start }: World, at: Instant): string => `+${((at - start) / 1_000).toFixed(3)}s`

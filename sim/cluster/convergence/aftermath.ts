@@ -3,15 +3,18 @@ import type { Input } from "../input.ts"
 import type { World } from "../world.ts"
 import { containerOf } from "./tasks.ts"
 
-/** Longer than every timeout after which a node is down or a leader is replaced. */
+/**
+ * How long a degraded link or disk is watched: longer than every timeout after which a node is down or a leader is
+ * replaced.
+ */
 const timeouts_ms = seconds(30)
 
 /** The longest wait for the next run of a health check. */
 const nextCheck_ms = seconds(120)
 
 /**
- * Some effects of a fault cannot be read from the hosts: whether a lossy link will cost a node its session, or whether a
- * health check needs a host that is now cut off. Only time shows them.
+ * Tracks whether faults have had the time to show their effects. Some cannot be read from the hosts: whether a lossy
+ * link will cost a node its session, or whether a health check needs a host that is now cut off.
  */
 export class Aftermath {
   readonly #world: World

@@ -44,8 +44,8 @@ export class Convergence {
   }
 
   /**
-   * Yields the spans of time that the caller must let pass, until it holds or cannot. `within` does not limit the time
-   * for which good tasks are watched.
+   * Yields the spans of time that the caller must let pass, until the cluster has converged or cannot. `within` does
+   * not limit the time for which good tasks are watched.
    */
   *wait(within: Millis, allowRollback: boolean): Generator<Millis, ConvergenceResult> {
     const { queue } = this.#world
@@ -100,7 +100,7 @@ export class Convergence {
     return services.filter((service) => wasRolledBack(service) && !this.#reported.has(updateKey(service)))
   }
 
-  /** The automatic rollbacks that stacks are at. */
+  /** The automatic rollbacks that are the latest release of their stack, and were not reported yet. */
   #newlyUndone(): ReadonlyArray<ReleaseRecord> {
     const store = this.#world.bestStore()
     if (store === undefined) return []
@@ -115,7 +115,7 @@ export class Convergence {
     if (quorumProblem(this.#world) === undefined) yield* this.#disagreements()
   }
 
-  /** Enough to know whether to go on waiting. No problem of a host is final. */
+  /** Enough of the problems to decide whether to go on waiting. No problem of a host is final. */
   #someProblems(): ReadonlyArray<Problem> {
     const problems = [...this.#problemsInStore()]
     if (problems.length > 0) return problems
@@ -158,7 +158,10 @@ export class Convergence {
       yield { text: `volume ${record.ID}: ${showVolume(store, record).Status}` }
   }
 
-  /** A test may go on to check what `compose run -d` has done. But that may also be a server, so it fails no wait. */
+  /**
+   * The containers of `compose run -d` that have not ended. A test may go on to check what one has done, so it is
+   * awaited. But it may also be a server, so it fails no wait.
+   */
   #oneOffs(): ReadonlyArray<Problem> {
     const store = this.#world.bestStore()
     const atWork = store ? [...store.all("services")].filter((service) => isOneOffAtWork(store, service)) : []

@@ -63,7 +63,10 @@ export function* disagreements(world: World, leader: Host, store: ClusterStore):
   }
 }
 
-/** A demotion needs only the other managers. A promotion needs the host, and ends when it has a vote. */
+/**
+ * Whether a node's promotion or demotion is still under way. A demotion needs only the other managers. A promotion
+ * needs the host, and ends when it has a vote.
+ */
 function isChangingRole(leader: Host, node: Node, working: Host | undefined): boolean {
   const isManager = node.Spec.Role === "manager"
   if (working && (working.role !== node.Spec.Role || (node.ManagerStatus !== undefined) !== isManager)) return true
@@ -133,7 +136,7 @@ function taskDisagreement(task: Task, host: Host): string | undefined {
   // The managers know that this watching check fails, or cannot be run.
   if (task.Status.Check?.IsFailing || task.Status.Check?.Gap) return undefined
   if (container.State.Health === "unhealthy" || host.node?.agent?.isUnhealthy(task.ID)) return "is unhealthy"
-  // One that often fails is only a warning.
+  // A check that often fails is only a warning.
   return task.Status.CheckTrend?.Rate ? undefined : lastFailedCheck(host, task)
 }
 

@@ -6,6 +6,6 @@ export interface Problem {
   readonly text: string
   /** The service that it is about. */
   readonly service?: Service
-  /** Waiting does not help: the update was paused, or the restart policy allows no further attempt. */
+  /** Whether waiting cannot help: the update was paused, or the restart policy allows no further attempt. */
   readonly isFinal?: boolean
 }

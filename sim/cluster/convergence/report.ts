@@ -37,7 +37,7 @@ export function reportOf(world: World, missed: ReadonlyArray<Problem>): Readonly
   return [...entries, ...[...untold].map((problem) => entry(problem.Cause, problem))]
 }
 
-/** A placeholder never exits, although the real program may. */
+/** Explains a job that never ends because it runs a placeholder. That never exits, although the real program may. */
 function endlessJob(world: World, store: Reader, service: Service): string | undefined {
   if (!service.JobStatus && !runsOnce(store, service)) return undefined
   const found = placeholdersOf(world, (container) => serviceNameOf(container) === service.Spec.Name).find(
@@ -46,7 +46,10 @@ function endlessJob(world: World, store: Reader, service: Service): string | und
   return found && `the simulation cannot judge this job (${found.reason}). In the test, give it the entrypoint "true"`
 }
 
-/** For a service that has no problem yet: the task that is not up, or the last one that has ended. */
+/**
+ * Describes the task that a service without a problem waits for: the one that is not up, or the last one that has
+ * ended.
+ */
 function awaitedTask(world: World, store: Reader, { ID }: Service): string | undefined {
   const tasks = store.find("tasks", "service", ID)
   const isAwaited = (task: Task): boolean =>

@@ -26,12 +26,15 @@ function perEntry<A>(
   }
 }
 
-/** Tests set the hosts' clocks, so `verifiedAt` measures a crash loop's probation by the world's time instead. */
+/**
+ * A service's condition, without the probation of crash loops. Tests set the hosts' clocks, so `verifiedAt` measures
+ * that by the world's time instead.
+ */
 const conditionOf = perEntry(
   (store, service): ServiceCondition<Task> => complete(conditionIn(store, service, Number.POSITIVE_INFINITY)),
 )
 
-/** Why a service is not well, or not at rest. Undefined if it is both. */
+/** Why a service is not healthy, or not at rest. Undefined if it is both. */
 export const serviceProblem = perEntry((store, service): Problem | undefined => {
   const dependants = store.find("services", "dependency", service.Spec.Name).map(({ Spec }) => Spec)
   const waitsFor =
@@ -58,7 +61,7 @@ function runningSince(world: World, task: Task): Instant {
 
 /** When the youngest task of the service will have run for the time that `stack deploy` watches it. */
 export function verifiedAt(world: World, store: ClusterStore, service: Service): Instant {
-  // In a large cluster the news of a task is held back, and then has to travel.
+  // In a large cluster a task's status report is held back, and then has to travel.
   const news_ms = 2 * pauseFor(store.count("nodes"))
   let latest = 0
   for (const slot of conditionOf(store, service).slots) {

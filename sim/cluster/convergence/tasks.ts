@@ -5,10 +5,10 @@ import { isUp, type SimulatedContainer } from "../../docker/engine/containers/co
 import { gapOfCheck } from "../../docker/engine/containers/gaps.ts"
 import type { Host } from "../host.ts"
 
-/** Characters of a health check's output that a message quotes. */
+/** How many characters of a health check's output a message quotes. */
 const quoted_max = 200
 
-/** "shop_web.2", or "shop_agent" for a task of a global service. */
+/** A task's name in messages: "shop_web.2", or "shop_agent" for a task of a global service. */
 export function taskLabel(store: Reader, task: Task): string {
   const service = specRecordOf(store, task)?.ServiceName ?? task.ServiceID
   return task.Slot === undefined ? service : `${service}.${task.Slot}`
@@ -17,7 +17,7 @@ export function taskLabel(store: Reader, task: Task): string {
 export const containerOf = (host: Host, task: Task): SimulatedContainer | undefined =>
   host.engine.container(task.Status.ContainerStatus?.ContainerID ?? "")
 
-/** The managers may still report a task as running whose container has gone. */
+/** Whether a task's container really runs. The managers may still report a task as running whose container has gone. */
 export function containerRuns(host: Host, task: Task): boolean {
   const container = containerOf(host, task)
   return container !== undefined && isUp(container.State)
