@@ -1,8 +1,8 @@
-// Runs a small eventful story from a seed and prints the hash of its whole course: two processes must print the same.
+// Runs a short, eventful scenario from a seed and prints the hash of its trace. Two processes must print the same.
 import { seconds } from "../core/instant.ts"
 import { Cluster } from "./cluster/cluster.ts"
 
-/** The story: a service, a crash of the leader, a cut, a drain. Returns the trace's hash and length. */
+/** Runs the scenario: a service, a crash of the leader, a cut, a drain. Returns the trace's hash and length. */
 export function traceOfSeed(seed: string): { readonly digest: string; readonly steps: number } {
   const cluster = new Cluster({ seed, managers: 3, workers: 3, trace: true })
   cluster.createService({

@@ -2,8 +2,8 @@ import type { Instant } from "../core/instant.ts"
 import { createHash, type Hash } from "../core/platform/crypto.ts"
 
 /**
- * The whole course of a run as one hash: every input that a machine got and every output it gave, with its instant. Two
- * runs of one seed and program have the same, to the last message.
+ * The whole course of a run as one hash: every input that a state machine got and every output it gave, with its
+ * instant. Two runs of one seed and program have the same, to the last message.
  */
 export class Trace {
   readonly #hash: Hash = createHash("sha256")
