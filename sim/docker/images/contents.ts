@@ -13,21 +13,21 @@ import { type ImageRow, imageTable } from "./table.ts"
 /** What a container finds in the image of a registry. */
 export interface ImageContents extends Pick<ImageRow, "command" | "entrypoint" | "user"> {
   readonly files: Folder
-  /** The table of images describes it. */
+  /** Whether the table of images describes it. */
   readonly isListed: boolean
   readonly needs?: KnownImage["needs"]
-  /** "NAME=value", beneath those of its settings. */
+  /** Its variables as "NAME=value". Those of its settings override them. */
   readonly env: ReadonlyArray<string>
   /** Whether it may have users that its /etc/passwd lacks. `isLoose`: it may stand for an image that is built on it. */
   readonly mayHaveUsers: (isLoose: boolean) => boolean
-  /** The same for a program that is not among a container's files. */
+  /** Whether it may have a program that is not among a container's files. */
   readonly mayHave: (name: string, files: FileSystem, isLoose: boolean) => boolean
 }
 
 const known = new Map<string, ImageContents>()
 const known_max = 200
 
-/** The same object each time. "": an image that is built on none. */
+/** The contents of an image, which are cached. `reference` is "" for an image without a base. */
 export function contentsOf(reference: string): ImageContents {
   const name = reference && familiarName(reference)
   const found = known.get(name) ?? makeContents(name)
@@ -36,7 +36,7 @@ export function contentsOf(reference: string): ImageContents {
   return found
 }
 
-/** Tools whose absence people stumble over: where the distribution is known, so is whether they are there. */
+/** Tools that people often miss in an image. If its distribution is known, so is whether it has them. */
 const oftenMissing =
   /(^|\/)(apk|apt|apt-get|yum|bash|curl|wget|ping|nc|ps|sudo|useradd|groupadd|vim|nano|git|gcc|g\+\+|make|jq|dig)$/
 const buildTools = "curl wget git gcc g++ make ssh unzip openssl ps top free kill pgrep pkill"
@@ -72,7 +72,7 @@ function makeContents(reference: string): ImageContents {
   const hasOwnUser = repository === "ubuntu" && release.version >= "23"
   const users = hasOwnUser ? "ubuntu:1000:1000:/home/ubuntu:/bin/bash" : row.users
   const files = merge([
-    // Which programs there are is for the table to say.
+    // The table decides which programs there are.
     ...knownFiles(reference).layers.map((layer) => new Map([...layer].filter(([, entry]) => !isProgram(entry)))),
     new Map([...releaseFiles(distribution, release), ...accountFiles(distribution, users)]),
     new Map(isSure && /debian|ubuntu/.test(distribution.id) ? [[releasePath, file(release.codeName)]] : []),

@@ -2,17 +2,17 @@ import { applets, coreutils } from "../files/image-files.ts"
 
 /** The operating system that an image is built on. Lists are words, separated by blanks. */
 export interface Distribution {
-  /** As in /etc/os-release; "": it has no such file. */
+  /** Its ID in /etc/os-release, or "" if it has no such file. */
   readonly id: string
   readonly name: string
   /** Version numbers by code name. The first is that of a tag that names none. */
   readonly releases: Readonly<Record<string, string>>
   readonly shell: string
-  /** By folder. */
+  /** Its programs, by folder. */
   readonly programs: Readonly<Record<string, string>>
-  /** "name:uid:gid:home"; the group is the user's own unless one of `groups` has its number. */
+  /** Its users as "name:uid:gid:home". The group is the user's own unless one of `groups` has its number. */
   readonly users: string
-  /** "name:gid" */
+  /** Its groups as "name:gid". */
   readonly groups: string
 }
 
@@ -88,7 +88,7 @@ export const distributions = {
   oraclelinux: redHat("ol", "Oracle Linux Server", "9"),
   amazonlinux: redHat("amzn", "Amazon Linux", "2023"),
   distroless: { ...debian, programs: {}, users: "nonroot:65532:65532:/home/nonroot nobody:65534" },
-  /** Of an image that is not in the table: all that a script may look for is there. */
+  /** The distribution of an image that is not in the table. It has all that a script may look for. */
   unknown: { ...debian, programs: { ...debian.programs, "/bin": `${busybox} ${gnu} curl pg_isready envsubst apk` } },
 } as const satisfies Readonly<Record<string, Distribution>>
 

@@ -1,4 +1,4 @@
-// Hosts outside the simulation answer with nothing, but for what later steps of many builds rely on.
+// Downloads from hosts outside the simulation. They are empty, except for what later steps of many builds rely on.
 
 import { file } from "../../../core/files/entry.ts"
 import { gunzipSync, gzipSync } from "../../../core/platform/zlib.ts"
@@ -6,12 +6,15 @@ import { pack } from "../../../core/tar/tar.ts"
 import { programHeader } from "../files/image-files.ts"
 import type { Url } from "../http/url.ts"
 
-/** What the file that `ADD` makes of a URL begins with. */
+/** The first line of the file that `ADD` makes of a URL. */
 export const downloadNote = "# Downloads are not simulated."
 
 const nodeSource = "echo deb nodesource > /etc/apt/sources.list.d/nodesource.list\n"
 
-/** A tool's release, "dockerize-linux-amd64-v0.6.1.tar.gz" or "yq_linux_amd64", is a program of that name, simulated or saying that it is not. */
+/**
+ * The content of a download, if it has any. A tool's release, such as "dockerize-linux-amd64-v0.6.1.tar.gz" or
+ * "yq_linux_amd64", gives a program of that name, which is simulated or reports that it is not.
+ */
 export function downloadOf({ host, path }: Url): string | undefined {
   if (/nodesource\.com$/.test(host)) return nodeSource
   const [, name] =

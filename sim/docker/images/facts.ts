@@ -3,7 +3,7 @@
 import { type Millis, seconds } from "../../../core/instant.ts"
 import { builtOnPostgres } from "./table.ts"
 
-/** A fact that is left out is unknown, not false. */
+/** What is known about an image. A fact that is left out is unknown, not false. */
 export interface KnownImage {
   /** "none": replicas are interchangeable. "own": each has its own data. "replicated": replicas can form a cluster. */
   readonly state?: "none" | "own" | "replicated" | undefined
@@ -50,7 +50,10 @@ export interface KnownImage {
   readonly writesAtStart?: ReadonlyArray<string>
   /** The user that it runs as, if that is not root. */
   readonly uid?: number
-  /** MiB. With less, it is killed at startup or under light load. Far below what its makers recommend. */
+  /**
+   * Its minimum memory in MiB. With less, it is killed at startup or under light load. This is far below what its
+   * makers recommend.
+   */
   readonly memory_min?: number
   readonly startup_ms?: Millis
   /** Whether the image has its own health check. */
@@ -59,7 +62,7 @@ export interface KnownImage {
   readonly check?: string
   /** The image has curl, and its server speaks HTTP on these ports. */
   readonly httpPorts?: ReadonlyArray<number>
-  /** HTTP clients that it lacks, where table.ts does not know its distribution. Ask `missingClients`. */
+  /** HTTP clients that it lacks, where table.ts does not know its distribution. Use `missingClients` to read it. */
   readonly lacks?: ReadonlyArray<string>
   readonly removed?: ReadonlyArray<Removal>
 }
@@ -73,7 +76,7 @@ export interface Removal {
   readonly pattern: RegExp
 }
 
-/** Every row that matches applies, and later rows override earlier ones. */
+/** The facts of some images. Every row that matches applies, and later rows override earlier ones. */
 export interface Row extends KnownImage {
   /** Repositories, separated by spaces: they have no health check, unless a later row says so. Or a pattern for any maker's image. */
   readonly images: string | RegExp

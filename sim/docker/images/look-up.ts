@@ -7,14 +7,17 @@ import { type ImageRow, imageTable } from "./table.ts"
 const isListed = ({ images }: Row, name: string): boolean =>
   typeof images === "string" && ` ${images} `.includes(` ${name} `)
 
-/** Removes public mirrors only: in a company's own registry, "nginx" may be anything. */
+/**
+ * An image's repository without the prefix of a public mirror. Other prefixes stay: in a company's own registry,
+ * "nginx" may be anything.
+ */
 export const wellKnownName = (image: string): string =>
   repositoryOf(image)
     .replace(/^(registry\.hub\.docker\.com|public\.ecr\.aws\/docker|mirror\.gcr\.io)\/library\//, "")
     .replace(/^(quay\.io|ghcr\.io|docker\.elastic\.co|mcr\.microsoft\.com)\//, "")
     .replace(/^(\w+)\/\1$/, (both, name: string) => (factRows.some((row) => isListed(row, name)) ? name : both))
 
-/** `isListed`: a row names this very repository, and not only its program. */
+/** The facts about an image. `isListed`: a row names this very repository, and not only its program. */
 export function factsOf(image: string, command = ""): KnownImage & { readonly isListed?: true } {
   const name = wellKnownName(image)
   const rows = factRows.filter(
@@ -50,7 +53,7 @@ export function missingClients(image: string): ReadonlyArray<string> {
 
 export const tagOf = (image: string): string => familiarName(image).slice(repositoryOf(image).length + 1)
 
-/** The numbers in an image's tag: [16, 2]. Of "2.14-pg16" those of PostgreSQL. */
+/** The version in an image's tag, such as [16, 2]. For "2.14-pg16", it is that of PostgreSQL. */
 export const versionOf = (image: string): ReadonlyArray<number> | undefined =>
   (/(?:^|-)pg(\d+)\b/.exec(tagOf(image)) ?? /^v?(\d+(?:\.\d+)*)(-|$)/.exec(tagOf(image)))?.[1]?.split(".").map(Number)
 
@@ -58,7 +61,10 @@ export const versionOf = (image: string): ReadonlyArray<number> | undefined =>
 export const isFloating = (image: string): boolean =>
   /^(latest|stable|mainline|lts|alpine|apache)(-[a-z]+)*$/.test(tagOf(image)) && !image.includes("@")
 
-/** Whether an image has this version or a later one. "10.4" counts as the newest 10.4.x. Undefined: its tag does not say. */
+/**
+ * Whether an image has this version or a later one. "10.4" counts as the newest 10.4.x. Undefined if its tag has no
+ * version.
+ */
 function isAtLeast(image: string, ...version: ReadonlyArray<number>): boolean | undefined {
   if (isFloating(image)) return true
   const parts = versionOf(image)

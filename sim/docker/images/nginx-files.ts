@@ -1,4 +1,7 @@
-/** Fills in the templates with the variables that are set, so that nginx's own, such as $uri, stay. */
+/**
+ * The entrypoint of nginx. It fills in templates only with the variables that are set, so that nginx's own, such as
+ * $uri, stay.
+ */
 const entrypoint = `#!/bin/sh
 set -e
 case "$1" in nginx | nginx-debug)
@@ -20,7 +23,7 @@ esac
 exec "$@"
 `
 
-/** What configurations of nginx include, and what starts it. */
+/** The files of the nginx image: its entrypoint, and those that configurations include. */
 export const nginxFiles: Readonly<Record<string, string>> = {
   "/docker-entrypoint.sh": entrypoint,
   "/docker-entrypoint.d/README": "Executable *.sh files in this folder run before nginx starts.\n",
@@ -32,7 +35,7 @@ export const nginxFiles: Readonly<Record<string, string>> = {
   "/etc/nginx/scgi_params": "",
 }
 
-/** The same for a server that is not root, and so has another port. */
+/** The files of the unprivileged nginx image, whose server is not root, and so has another port. */
 export const unprivilegedNginxFiles: Readonly<Record<string, string>> = {
   ...nginxFiles,
   "/etc/nginx/nginx.conf":
@@ -43,7 +46,7 @@ export const unprivilegedNginxFiles: Readonly<Record<string, string>> = {
   "/var/log/nginx/access.log": "",
 }
 
-/** What the package of a distribution brings. */
+/** The files of a distribution's nginx package. */
 export const packagedNginxFiles: Readonly<Record<string, string>> = {
   "/etc/nginx/nginx.conf":
     "events {}\nhttp {\n    include conf.d/*.conf;\n    include http.d/*.conf;\n    include sites-enabled/*;\n}\n",

@@ -2,7 +2,7 @@ import type { FileSystem } from "../files/file-system.ts"
 
 /** What a package of apt, apk or dnf brings. */
 export interface Package {
-  /** In /usr/bin, unless they have a path. */
+  /** Its programs, which are in /usr/bin unless they have a path. */
   readonly programs: ReadonlyArray<string>
   readonly user?: string | undefined
 }
@@ -104,16 +104,16 @@ export const packageFiles: ReadonlyMap<string, ReadonlyArray<string>> = new Map<
   ...["openssh", "openssh-server"].map((name) => [name, ["/etc/ssh/sshd_config", "/etc/pam.d/sshd"]] as const),
 ])
 
-/** Undefined: what it brings is not known. */
+/** A package by its name, or undefined if its contents are not known. */
 export const packageOf = (name: string): Package | undefined =>
   packageTable.get(name) ??
   packageTable.get(name.replace(/-?\d+(?=$|-)/, "")) ??
   (/^lib(?!reoffice|.*-(bin|tools|utils)$)|^fonts?-|-dev(el)?$/.test(name) ? { programs: [] } : undefined)
 
-/** Has the code name of an image's release, where that is sure. */
+/** The file with the code name of an image's release, if that is certain. */
 export const releasePath = "/var/lib/package-release"
 
-/** Has the name of each package that was installed, on a line of its own. */
+/** The file with the name of each installed package, on a line of its own. */
 export const installedPath = "/var/lib/installed-packages"
 
 export function installedPackages(files: FileSystem): ReadonlyArray<string> {

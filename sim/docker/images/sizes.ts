@@ -13,7 +13,7 @@ const megabytes: ReadonlyMap<string, readonly [full: number, slim: number, alpin
   ["postgres", [432, 432, 275]],
 ])
 
-/** In bytes. Undefined for other repositories. */
+/** An image's rough size in bytes, or undefined for a repository that is not in the table. */
 export function knownSize(repository: string, tag: string): number | undefined {
   const [full, slim, alpine] = megabytes.get(repository) ?? []
   const plain = tag.includes("alpine") ? alpine : full

@@ -4,30 +4,30 @@ import { nginxFiles, unprivilegedNginxFiles } from "./nginx-files.ts"
 
 /** What is in the images of a repository beside their distribution. Lists are words, separated by blanks. */
 export interface ImageRow {
-  /** Where the tag names none. Default: Debian. */
+  /** Its distribution if the tag names none. Default: Debian. */
   readonly distribution?: keyof typeof distributions
-  /** Where the tag names none, and the variable that has it. */
+  /** Its version if the tag names none, and the variable that has it. */
   readonly version?: readonly [version: string, variable: string]
-  /** The versions of tags that name only the beginning of one. */
+  /** Full versions, for tags that name only the beginning of one. */
   readonly releases?: string
-  /** In /usr/local/bin, unless they have a path. */
+  /** Its programs, which are in /usr/local/bin unless they have a path. */
   readonly programs?: string
-  /** It gets programs in ways that are not simulated, so that whatever is called counts as there. */
+  /** Whether it gets programs in ways that are not simulated, so that whatever is called counts as present. */
   readonly isOpen?: boolean
-  /** Programs that it lacks all the same, until a package brings them. */
+  /** Programs that it lacks despite `isOpen`, until a package brings them. */
   readonly lacks?: string
-  /** Its tags without "slim" or "alpine" have compilers, git, curl and wget. */
+  /** Whether its tags without "slim" or "alpine" have compilers, git, curl and wget. */
   readonly hasBuildTools?: boolean
-  /** "name:uid:gid:home:shell"; the end may be left out. */
+  /** Its users as "name:uid:gid:home:shell". The end may be left out. */
   readonly users?: string
-  /** They belong to the first of `users`, as do the `files` in them. */
+  /** Its folders. They belong to the first of `users`, as do the `files` in them. */
   readonly folders?: string
-  /** By path. What begins with "#!" is executable. */
+  /** Its files by path. One that begins with "#!" is executable. */
   readonly files?: Readonly<Record<string, string>>
   readonly env?: string
-  /** What it runs unless its settings say it. Without it, something stands in that only accepts connections. */
+  /** The command that it runs unless its settings have one. Without it, a stand-in only accepts connections. */
   readonly command?: ReadonlyArray<string>
-  /** What stands before a container's command, where its settings have no entrypoint. */
+  /** Its entrypoint, unless its settings have one. */
   readonly entrypoint?: string
   /** The user that runs its programs, unless its settings name one. */
   readonly user?: string
@@ -39,7 +39,7 @@ export interface ImageRow {
   readonly alpine?: ImageRow
 }
 
-/** Runs its arguments; options alone are for the server. */
+/** An entrypoint script that runs its arguments, and passes bare options to the server. */
 const entrypoint = (server: string): Readonly<Record<string, string>> => ({
   "/usr/local/bin/docker-entrypoint.sh": `#!/bin/sh\ncase "$1" in -* | *.conf) set -- ${server} "$@" ;; esac\nexec "$@"\n`,
 })
@@ -130,7 +130,10 @@ export const builtOnPostgres: ReadonlyArray<string> = [
   "timescale/timescaledb",
 ]
 
-/** By repository. An image that is not here has every tool and every user. No image's ID depends on this table. */
+/**
+ * The contents of images, by repository. An image that is not here has every tool and every user. No image's ID depends
+ * on this table.
+ */
 export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
   Object.entries<ImageRow>({
     busybox: { distribution: "busybox" },
