@@ -12,11 +12,11 @@ import type { ImageBehaviour } from "./image-behaviour.ts"
 export interface CatalogueLayer {
   readonly DiffID: string
   readonly files: Layer
-  /** Bytes of its archive. */
+  /** The size of its archive in bytes. */
   readonly length: number
 }
 
-/** By their files, which images share. */
+/** A cache of layers by their files, which images share. */
 const layers = new WeakMap<Layer, CatalogueLayer>()
 const images = new Map<string, SimulatedImage>()
 const known_max = 500
@@ -34,7 +34,7 @@ export const catalogueLayers = (reference: string): ReadonlyArray<CatalogueLayer
 /** What a distribution adds to the size of the images that are built on it. */
 const distributionSizes: Readonly<Record<string, number>> = { alpine: 8_310_000, debian: 74_800_000 }
 
-/** When official images were built: some time in the half year before this. */
+/** Official images get a build time in the half year before this date. */
 const newest = Date.parse("2025-12-01T00:00:00Z")
 
 /** The image of a reference as registries have it: the same on every engine, since all of it follows from its name and behaviour. */

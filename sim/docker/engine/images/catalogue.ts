@@ -17,7 +17,7 @@ export class ImageCatalogue {
   readonly #misspelt = new Map<string, boolean>()
   readonly #behaviours = new WeakMap<SimulatedImage, ImageBehaviour>()
 
-  /** `images`: those whose behaviour is to differ from what is known. */
+  /** The shared catalogue for these `images`, whose behaviour is to differ from what is known. */
   static of(images: ReadonlyArray<ImageBehaviour> = none): ImageCatalogue {
     const catalogue = catalogues.get(images) ?? new ImageCatalogue(images)
     catalogues.set(images, catalogue)
@@ -41,7 +41,7 @@ export class ImageCatalogue {
     return release ? { ...ordinary, ...release, repository } : ordinary
   }
 
-  /** Whether it is said to exist, so that no registry of the simulation is asked, whatever its name. */
+  /** Whether an image is declared to exist, so that no registry of the simulation is queried, whatever its name. */
   isGiven(image: string): boolean {
     return this.#known.get(repositoryOf(image))?.exists === true
   }
@@ -87,12 +87,12 @@ export class ImageCatalogue {
     return behaviour
   }
 
-  /** Whether anything is said of it. */
+  /** Whether the catalogue has an entry for an image's repository or release. */
   has(image: string): boolean {
     return this.#known.has(repositoryOf(image)) || this.hasRelease(image)
   }
 
-  /** Whether something is said of this very release. */
+  /** Whether the catalogue has an entry for this very release. */
   hasRelease(image: string): boolean {
     return this.#known.has(familiarName(image))
   }

@@ -5,13 +5,13 @@ import type { ImageSettings } from "./image.ts"
 /** Behaviour of a repository's images. Defaults are those of an ordinary server. */
 export interface ImageBehaviour {
   /**
-   * As `docker images` lists it: "nginx", "bitnami/redis", or with its registry "ghcr.io/acme/api". With a tag, what is
-   * said holds for that release: "nginx:1.29".
+   * The repository, as `docker images` lists it: "nginx", "bitnami/redis", or with its registry "ghcr.io/acme/api".
+   * With a tag, the entry applies only to that release: "nginx:1.29".
    */
   readonly repository: string
-  /** False: no registry has it. */
+  /** False if no registry has it. */
   readonly exists?: boolean
-  /** Undefined: a server of which one knows only that it runs until it is stopped. */
+  /** The image's entrypoint. If undefined, it is a server that only runs until it is stopped. */
   readonly entrypoint?: ReadonlyArray<string>
   readonly cmd?: ReadonlyArray<string>
   /** Image settings that the other fields do not imply. */
@@ -20,15 +20,15 @@ export interface ImageBehaviour {
   readonly server?: string
   readonly healthcheck?: Healthcheck
   readonly stopSignal?: string
-  /** The exit code after its stop signal. 143 when left out, as of a process that SIGTERM ends. */
+  /** The exit code after its stop signal. 143 when left out, as for a process that SIGTERM kills. */
   readonly stopExitCode?: number
   readonly size?: number
   /** What its server writes when it starts. */
   readonly banner?: string
   /** Its server's ports. Undefined if they are unknown, and empty if it is no server. */
   readonly ports?: ReadonlyArray<number>
-  /** From its start until it accepts connections. Default: at once. */
+  /** The time from its start until it accepts connections. Default: 0. */
   readonly startup_ms?: Millis
-  /** A broken release. Whatever its command, it exits with 1 at once, or runs without responding. */
+  /** Makes it a broken release. Whatever its command, it exits with 1 at once, or runs without responding. */
   readonly defect?: "exits" | "hangs"
 }

@@ -40,7 +40,7 @@ function namesGivenBy(request: ImageRequest): ReadonlyArray<string> {
   return (request.op === "tag-image" || request.op === "make-image") && request.reference ? [request.reference] : []
 }
 
-/** Gets images from registries, archives and containers, and gives them away. */
+/** Handles requests that get images from registries, archives and containers, and that tag, push or remove them. */
 export class ImageRequestHandler {
   readonly #engine: EngineParts
   #uploads: Uploads | undefined
@@ -107,7 +107,7 @@ export class ImageRequestHandler {
     return isAffected ? registries.condition : "working"
   }
 
-  /** Returns the error if the pull fails. */
+  /** Pulls an image, and returns the error if that fails. */
   pull(now: Instant, image: string, auth?: string): string | undefined {
     const { registries, rules, outbox } = this.#engine
     const name = familiarName(image)
@@ -173,7 +173,7 @@ export class ImageRequestHandler {
     return images.add(description, sizes, added ? [added] : [], reference ? [reference] : [], before?.Id)
   }
 
-  /** Undefined: its upload has not arrived. */
+  /** The layer of a "make-image" request, or undefined if its upload has not arrived. */
   #layerOf(given: NonNullable<Request<"make-image">["layer"]>): StoredLayer | undefined {
     if ("containerId" in given) {
       const files = this.#engine.changes(given.containerId)

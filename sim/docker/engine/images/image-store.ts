@@ -22,7 +22,7 @@ const images_max = 5_000
 export class ImageStore {
   readonly #engine: EngineParts
   readonly #images = new Map<string, SimulatedImage>()
-  /** The ID of the image that has a name. */
+  /** Image IDs by name. */
   readonly #names = new Map<string, string>()
   /** Images that were removed while containers were made of them. */
   readonly #removed = new Map<string, SimulatedImage>()
@@ -43,12 +43,12 @@ export class ImageStore {
     return [...this.#images.values()]
   }
 
-  /** What has to be kept: also images that were removed while containers were made of them. */
+  /** The images that have to be kept, including those that were removed while containers used them. */
   held(): ReadonlyArray<SimulatedImage> {
     return [...this.#images.values(), ...this.#removed.values()]
   }
 
-  /** The image of a reference or ID, also of the beginning of one, when the engine has it. */
+  /** The engine's image with this reference, ID or ID prefix, if it has one. */
   find(image: string): SimulatedImage | undefined {
     const id = this.#names.get(familiarName(image))
     if (id !== undefined) return this.#images.get(id)
@@ -58,7 +58,7 @@ export class ImageStore {
     return image.includes("@") ? this.list().find(({ Digests }) => Digests.includes(withoutTag(image))) : undefined
   }
 
-  /** Also one that was removed while containers were made of it. */
+  /** An image by its ID, even one that was removed while containers used it. */
   get(id: string): SimulatedImage | undefined {
     return this.#images.get(id) ?? this.#removed.get(id)
   }
@@ -73,13 +73,13 @@ export class ImageStore {
     return this.#engine.catalogue.behaviourOf(image)
   }
 
-  /** Puts an image of the catalogue there, as a pull that succeeds does. */
+  /** Adds an image of the catalogue, as a successful pull does. */
   addKnown(reference: string): void {
     const made = this.#engine.catalogue.image(reference)
     if (this.#names.get(familiarName(reference)) !== made.Id) this.#put(made)
   }
 
-  /** Adds an image by its description. `sizes`: of its layers; `layers`: those that are new here. */
+  /** Adds an image by its description. `sizes`: the sizes of its layers; `layers`: those that are new here. */
   add(
     description: string,
     sizes: ReadonlyArray<number>,
@@ -96,7 +96,7 @@ export class ImageStore {
     return { id: image.Id }
   }
 
-  /** A registry knows an image by a digest: "nginx@sha256:..." */
+  /** Adds the digest by which a registry knows an image, such as "nginx@sha256:...". */
   addDigest(id: string, digest: string): void {
     const image = this.#images.get(id)
     if (image && !image.Digests.includes(digest))
@@ -142,7 +142,7 @@ export class ImageStore {
       removed.push({ Untagged: reference })
     }
     const isCache = this.#images.get(imageId)?.IsCache
-    // What an image was built from goes with it, unless it has a name or other images.
+    // An image's parent is removed with it, unless it has a name or other children.
     for (let id = imageId; id !== ""; ) {
       const one = this.#images.get(id)
       const isUsed = containers.use(id)
@@ -159,12 +159,15 @@ export class ImageStore {
     return removed
   }
 
-  /** The build cache lives on without the images that it begins with. */
+  /**
+   * Whether other images are built on this one. Build cache does not count for a visible image, since it lives on
+   * without its base.
+   */
   #hasChildren({ Id, IsCache }: SimulatedImage): boolean {
     return this.list().some((one) => one.Parent === Id && one.IsCache === IsCache)
   }
 
-  /** An image loses its last container: one that was removed before is forgotten. */
+  /** Forgets a removed image when it loses its last container. */
   release(id: string): void {
     const image = this.#removed.get(id)
     if (image === undefined) return
@@ -173,5 +176,5 @@ export class ImageStore {
   }
 }
 
-/** "nginx:alpine@sha256:..." is "nginx@sha256:..." */
+/** Removes the tag from a reference with a digest: "nginx:alpine@sha256:..." becomes "nginx@sha256:...". */
 const withoutTag = (image: string): string => `${repositoryOf(image)}@${image.slice(image.indexOf("@") + 1)}`

@@ -26,7 +26,7 @@ export const ImageSettings = Schema.Struct({
 })
 export interface ImageSettings extends Schema.Schema.Type<typeof ImageSettings> {}
 
-/** One step of how an image came to be; `empty_layer`: it changed no files. */
+/** One step of an image's history. `empty_layer`: it changed no files. */
 const HistoryEntry = Schema.Struct({
   created: text,
   created_by: text,
@@ -46,7 +46,7 @@ const ImageFile = Schema.Struct({
   history: Schema.optionalKey(Schema.Array(HistoryEntry)),
   /** The base image, which determines its programs' behaviour. */
   "drydock.base": text,
-  /** It is a step of a build, kept for the next one. */
+  /** Whether it is a step of a build, cached for the next build. */
   "drydock.cache": Schema.optionalKey(Schema.Boolean),
 })
 export interface ImageFile extends Schema.Schema.Type<typeof ImageFile> {}
@@ -57,28 +57,28 @@ export interface ImageLayer {
   readonly Size: number
 }
 
-/** An image on an engine. It never changes but for its names. */
+/** An image on an engine. It never changes except for its names. */
 export interface SimulatedImage {
-  /** "sha256:..." */
+  /** Its ID, such as "sha256:...". */
   readonly Id: string
   /** Its description as it was written. */
   readonly Text: string
   readonly File: ImageFile
   readonly Settings: ImageSettings
-  /** RFC 3339. */
+  /** When it was created, in RFC 3339. */
   readonly Created: string
-  /** Lowest first. */
+  /** Its layers, the lowest first. */
   readonly Layers: ReadonlyArray<ImageLayer>
   readonly Size: number
-  /** "nginx:alpine"; none: it dangles. */
+  /** Its names, such as "nginx:alpine". Without any, it is dangling. */
   readonly References: ReadonlyArray<string>
   /** What registries call it: "nginx@sha256:..." */
   readonly Digests: ReadonlyArray<string>
   /** The ID of the image that a build made it from, or "". */
   readonly Parent: string
-  /** The image of a registry that it is built on, "nginx:alpine". "": none. */
+  /** The registry image that it is built on, such as "nginx:alpine", or "". */
   readonly Base: string
-  /** It belongs to the build cache and is no image that anybody sees. */
+  /** Whether it belongs to the build cache, and is hidden from users. */
   readonly IsCache: boolean
 }
 
@@ -88,7 +88,10 @@ export const sha256 = (data: string | Uint8Array): string => `sha256:${createHas
 const text_max = 2 ** 20
 const layers_max = 127
 
-/** Reads an image's description, which may come from anybody. A text: why it is none. `sizes`: the bytes of each layer. */
+/**
+ * Reads an image's description, which may come from anybody. Returns an error message if it is invalid. `sizes`: the
+ * bytes of each layer.
+ */
 export function imageOf(
   Text: string,
   sizes: ReadonlyArray<number>,
@@ -118,7 +121,7 @@ export function imageOf(
   }
 }
 
-/** What is null there is as good as absent. */
+/** Parses an image's description, in which null counts as absent. */
 function readFile(Text: string): ImageFile | undefined {
   try {
     const read = Schema.decodeUnknownResult(ImageFile)(JSON.parse(Text, (_, value) => value ?? undefined))

@@ -11,7 +11,7 @@ import { type ImageLayer, type SimulatedImage, sha256 } from "./image.ts"
 /** A layer that no image of the catalogue has. */
 export interface StoredLayer extends ImageLayer {
   readonly files: Layer
-  /** As it came from elsewhere: its digest is that of these very bytes. */
+  /** The archive as it came from elsewhere. The layer's digest is that of these very bytes. */
   readonly archive?: Buffer
 }
 
@@ -20,7 +20,7 @@ const noFiles = folder()
 /** The files of images, in layers that they share. Those of the catalogue are not kept: they follow from its images' names. */
 export class LayerStore {
   readonly #layers = new Map<string, StoredLayer>()
-  /** What a layer makes of the files below it. */
+  /** A cache of each layer merged onto the files below it. */
   readonly #merged = new WeakMap<Layer, WeakMap<Folder, Folder>>()
   readonly #quota: Quota | undefined
   #bytes = 0
@@ -57,7 +57,7 @@ export class LayerStore {
     return complete(this.unpack(image))
   }
 
-  /** The same in steps; `files` has them at hand afterwards. */
+  /** As `files`, but in steps. `files` finds the result cached afterwards. */
   *unpack({ Base, Layers }: SimulatedImage): Work<Folder> {
     const own = Base ? catalogueLayers(Base) : []
     const isPlain = own.length > 0 && own.every(({ DiffID }, at) => Layers[at]?.DiffID === DiffID)

@@ -20,10 +20,13 @@ export interface RemoteImage {
   readonly layers: ReadonlyArray<Buffer>
 }
 
-/** Where a reference names a registry on a host: "worker1:5000/shop/web:2". */
+/** Matches a reference that names a registry on a host, such as "worker1:5000/shop/web:2". */
 const pattern = /^(localhost|[\w.-]+)(?::(\d+))?\/(.+?)(?::([\w.-]+))?(?:@(sha256:[0-9a-f]{64}))?$/
 
-/** Speaks with registries: with those that run in the simulation, and with all others, which have what the catalogue knows. */
+/**
+ * The engine's client of registries: those that run in the simulation, and all others, which have what the catalogue
+ * knows.
+ */
 export class RegistryClient {
   readonly #catalogue: ImageCatalogue
   readonly #machineAt: (name: string, port: number) => Machine | undefined
@@ -58,7 +61,7 @@ export class RegistryClient {
     const refusal = conditionError(this.condition, auth)
     if (refusal !== undefined) return refusal
     if (exists === false || this.#catalogue.isMisspelt(repository)) return accessDenied(repository)
-    // Only a registry can have told a digest.
+    // A digest can only have come from a registry.
     const isPinned = image.includes("@") && !isLocalName(image)
     if (this.#rules.strict && !isPinned && this.isUnpushed(image)) return accessDenied(repository)
     const remote = this.#manifest(image, auth)
@@ -79,7 +82,7 @@ export class RegistryClient {
     return isLocalName(image) || (origins?.get(familiarName(image)) === "host" && this.#find(image) === undefined)
   }
 
-  /** What its registry calls an image that can be pulled: "sha256:...". */
+  /** The digest that its registry has for an image that can be pulled: "sha256:...". */
   digest(image: string, auth?: string): string {
     const remote = this.#manifest(image, auth)
     if (typeof remote === "object") return remote.digest
@@ -87,7 +90,10 @@ export class RegistryClient {
     return known?.replace(/^.*@/, "") ?? ""
   }
 
-  /** Undefined: its registry is none of the simulation's. A text: why it cannot be had, in the engine's words. */
+  /**
+   * Gets a manifest from a simulated registry. Returns undefined if the registry is not simulated, and the engine's
+   * error message if the request fails.
+   */
   #manifest(reference: string, auth?: string): { readonly digest: string; readonly text: string } | string | undefined {
     const found = this.#find(reference, auth)
     if (found === undefined || typeof found === "string") return found
@@ -99,7 +105,7 @@ export class RegistryClient {
     return { digest: sha256(Buffer.from(body, "latin1")), text: body }
   }
 
-  /** An image of a registry that runs in the simulation; otherwise as `#manifest`. */
+  /** Pulls an image from a simulated registry. Other results are as for `#manifest`. */
   pull(reference: string, auth?: string): RemoteImage | string | undefined {
     const manifest = this.#manifest(reference, auth)
     const found = this.#find(reference, auth)
@@ -224,7 +230,7 @@ const isTagOf = (repository: string, tag: string): boolean =>
 
 const verdicts = new Map<string, boolean>()
 
-/** Remembered, as each task of a large cluster asks again. */
+/** As `isTagOf`, but cached, since each task of a large cluster asks again. */
 function hasSuchTag(repository: string, tag: string): boolean {
   const key = `${repository}:${tag}`
   if (!verdicts.has(key)) remember(verdicts, key, isTagOf(repository, tag))

@@ -4,7 +4,7 @@ import { isLogin } from "../../../../core/registry-errors.ts"
 export const registryConditions = ["working", "expired", "throttled", "failing", "slow", "stalled"] as const
 export type RegistryCondition = (typeof registryConditions)[number]
 
-/** Docker's error for a manifest. */
+/** Docker's error for a manifest request under this condition, if any. */
 export function conditionError(condition: RegistryCondition, auth: string | undefined): string | undefined {
   if (condition === "throttled") return "toomanyrequests: You have reached your pull rate limit"
   if (condition === "failing") return "received unexpected HTTP status: 503 Service Unavailable"

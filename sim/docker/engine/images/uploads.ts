@@ -4,7 +4,7 @@ import { TarReader } from "../../../../core/tar/tar-reader.ts"
 import type { Layer } from "../../files/layer.ts"
 import { LayerBuilder } from "../../files/layer-archive.ts"
 
-/** Bytes of all uploads that are under way, or were given up. The oldest make room. */
+/** The limit on the bytes of all uploads that are under way or were given up. The oldest are dropped to make room. */
 const held_max = 2 * limits.uploadBytes
 
 interface Upload {
@@ -20,7 +20,7 @@ function uploadOf(size: number): Upload {
   return { archive, hash: createHash("sha256"), reader: new TarReader(archive), builder: new LayerBuilder(), filled: 0 }
 }
 
-/** The archive of a layer, with what follows from it. */
+/** The archive of a layer, with its digest and files. */
 export interface ReadArchive {
   readonly archive: Buffer
   readonly digest: string
@@ -31,7 +31,7 @@ export interface ReadArchive {
 export class Uploads {
   readonly #uploads = new Map<string, Upload>()
 
-  /** False: it is too large. */
+  /** Appends a piece to an upload. Returns false if that is too large. */
   append(id: string, size: number, piece: Buffer): boolean {
     if (!Number.isInteger(size) || size < 0 || size > held_max) return false
     const upload = this.#uploads.get(id) ?? uploadOf(size)
@@ -46,7 +46,7 @@ export class Uploads {
     return true
   }
 
-  /** Undefined: it has not arrived whole. */
+  /** Removes and returns an upload, or undefined if it has not arrived whole. */
   take(id: string): ReadArchive | undefined {
     const upload = this.#uploads.get(id)
     this.#uploads.delete(id)
