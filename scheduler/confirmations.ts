@@ -9,9 +9,9 @@ export type HasConfirmed = (nodeId: string, since: Instant) => boolean
 /** What nodes have confirmed. Only the leader knows. */
 export interface Confirmations {
   readonly hasConfirmed: HasConfirmed
-  /** Grows with each awaited answer. A control cycle follows. */
+  /** The number of awaited answers that have arrived. A control cycle follows each. */
   readonly answers: number
 }
 
-/** For previews, whose nodes report at once. */
+/** Confirmations for previews, whose nodes report at once. */
 export const allConfirmed: Confirmations = { hasConfirmed: () => true, answers: 0 }

@@ -44,7 +44,10 @@ import { isOnWayOut } from "./way-out.ts"
 interface Stage {
   readonly loop: ControlLoop
   readonly subject: AssertionSubject
-  /** Without it, the others could start a task too early, away from its data, or with another's address. */
+  /**
+   * Whether the other loops need it: without it, they could start a task too early, away from its data, or with
+   * another's address.
+   */
   readonly isGuard: boolean
   first: boolean
   /** How many writes of the present cycle there were when its turn ended. */
@@ -62,7 +65,9 @@ export interface Silences {
 interface ControlPlaneOptions extends Silences {
   readonly random: Random
   readonly confirmations?: Confirmations
-  /** No job starts on its schedule, or the cluster would never come to rest. */
+  /**
+   * Whether this is a preview, in which no job starts on its schedule. Otherwise the cluster would never come to rest.
+   */
   readonly isPreview?: boolean
 }
 
@@ -83,7 +88,9 @@ export class ControlPlane {
   readonly #pauses = new Pauses()
   #isUnstoppable = false
 
-  /** Both change only in a turn, and are asked for in every step of the leader. */
+  /**
+   * The results of `pending` and `nextWake`. They change only in a turn, and every step of the leader asks for them.
+   */
   #isPending = false
   #nextWake: Instant | undefined
 
@@ -114,7 +121,7 @@ export class ControlPlane {
     if (this.#isUnstoppable) this.#pauses.clear()
   }
 
-  /** Stops at a loop that fails an assertion on a real manager, and returns it. */
+  /** Runs each loop that is due. Stops at one that fails an assertion on a real manager, and returns it. */
   *#runLoops(now: Instant, tx: Transaction): Work<Stage | undefined> {
     for (const stage of this.#stages) {
       const { loop, first, missed } = stage

@@ -1,4 +1,4 @@
-// Whether a task is current. Whatever judges a release, a service or a dependency asks here.
+// Whether a task is current. All code that judges a release, a service or a dependency uses these functions.
 
 import type { Service } from "../core/model/service.ts"
 import type { Task } from "../core/model/task.ts"
@@ -13,10 +13,13 @@ import { isOfIteration } from "./tasks.ts"
 export const isCurrentTask = (reader: Reader, service: Service, task: Task): boolean =>
   service.JobStatus ? isOfIteration(task, service) : !isTaskDirty(reader, service, task)
 
-/** For the screen, which has the versions of specs and not their content. */
+/**
+ * Whether a task has its service's latest spec version. This is for the screen, which has only the versions of specs
+ * and not their content.
+ */
 export const hasLatestVersion = (service: Pick<Service, "SpecVersion">, task: Pick<Task, "SpecVersion">): boolean =>
   task.SpecVersion.Index === service.SpecVersion.Index
 
-/** The same for the version that new tasks get: while a new spec is held back, that is the one before it. */
+/** Whether a task has the version that new tasks get. While a new spec is held back, that is the one before it. */
 export const hasServingVersion = ({ Hold, SpecVersion }: Service, task: Task): boolean =>
   hasLatestVersion({ SpecVersion: Hold?.Serving ?? SpecVersion }, task)

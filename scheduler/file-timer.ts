@@ -48,7 +48,7 @@ interface ShippedMount {
   readonly image: string
 }
 
-/** A seed is left out: it fills its volume only once. */
+/** The mounts of shipped files in a spec. A seed is left out: it fills its volume only once. */
 const shippedMounts = (spec: TaskSpec | undefined): ReadonlyArray<ShippedMount> =>
   (spec?.ContainerSpec?.Mounts ?? []).flatMap((mount) => {
     const image = filesImageOf(mount)
@@ -78,7 +78,7 @@ function* noteMount(tx: Transaction, service: Service, { target, image }: Shippe
   tx.update("images", { ...previous, MountedAt: previous.MountedAt?.filter((other) => other !== place) ?? [] })
   tx.update("images", { ...record, MountedAt, Times: timesAfter(timedFiles(previous), timedFiles(record), now) })
 
-  // Some have these files already: those of other services, and those that a failed release never replaced.
+  // Some tasks have these files already: those of other services, and those that a failed release never replaced.
   for (const name of new Set(MountedAt.map((other) => other.replace(/ .*/s, ""))))
     for (const { ID } of tx.find("services", "name", name))
       yield* each(tx.find("tasks", "service", ID), (task) => {

@@ -59,7 +59,10 @@ export function keptHostname(service: Service | undefined, spec: TaskSpec, task:
   return name && mayKeepName(spec) ? name : undefined
 }
 
-/** An older node gives each container a new name. Once it is upgraded, the last of those names counts. */
+/**
+ * Whether a node can keep host names. An older one gives each container a new name. Once it is upgraded, the last of
+ * those names counts.
+ */
 const keepsNames = (node: Node | undefined): boolean => supports(node, "hostnames")
 
 const replicaOf = ({ Slot, NodeID }: Task): string => String(Slot ?? NodeID)

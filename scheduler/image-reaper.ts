@@ -8,7 +8,7 @@ import type { ControlLoop, CycleInput } from "./loop.ts"
 
 const watchedTables: ReadonlySet<TableName> = new Set(["images", "services", "specs", "revisions", "releases"])
 
-/** A scan reads every spec, so changes are gathered for this long. */
+/** How long changes are gathered before a scan, which reads every spec. */
 const scanDelay_ms = 60_000
 
 /** Deletes the records of shipped images that nothing names any more. Each manager then deletes their chunks, and each node its copy. */

@@ -2,7 +2,7 @@ import { stateRank, type Task } from "../core/model/task.ts"
 import type { Applied } from "../core/store/change.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 
-/** Fails for a write of a control loop that agents could not follow. */
+/** Fails an assertion for a write of a control loop that agents could not follow. */
 export function checkWrite(tx: Transaction, loop: string, write: Applied): void {
   if (write.table !== "tasks" || write.after === undefined) return
   const broken = brokenInvariant(write.before ?? write.after, write.after)

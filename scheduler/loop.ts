@@ -8,7 +8,10 @@ import type { Work } from "../core/work.ts"
 export interface CycleInput {
   readonly now: Instant
   readonly tx: Transaction
-  /** Every write since this loop's last turn ended, by whomever but itself, in order. Empty on a first turn, when it looks at everything. */
+  /**
+   * Every write since this loop's last turn ended, except its own, in order. Empty on a first turn, when it looks at
+   * everything.
+   */
   readonly changes: ReadonlyArray<Applied>
   readonly first: boolean
   readonly random: Random

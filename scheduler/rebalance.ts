@@ -81,13 +81,16 @@ function* movesOf(
 const mayMove = (task: Task): boolean =>
   task.Status.State === "running" && task.DesiredState === "running" && !isLeaving(task)
 
-/** The places for tasks of one kind. */
+/** The ranking of nodes for tasks of one kind. */
 interface Places {
   readonly request: Request
   readonly ranking: Ranking
 }
 
-/** A node with tasks that may move: how many of the service and in all it had, and the place of the first of them among all. */
+/**
+ * A node with tasks that may move: its number of tasks of the service and in all, and the index of its first movable
+ * task.
+ */
 interface Load {
   readonly info: NodeInfo
   readonly service: number
@@ -95,10 +98,13 @@ interface Load {
   readonly first: number
 }
 
-/** The tasks of a service that may move, those on the node that has most of the service, then most in all, first. What has changed of a node is to be told. */
+/**
+ * The tasks of a service that may move. First come those on the node with most tasks of the service, and then most in
+ * all. Call `changed` when a node's numbers change.
+ */
 class Loaded {
   readonly #serviceId: string
-  /** By node, the last of each first. */
+  /** The tasks by node, each list in reverse order. */
   readonly #tasks = new Map<NodeInfo, Array<{ readonly at: number; readonly task: Task }>>()
   readonly #heap = new Heap<Load>(
     (a, b) =>
@@ -118,13 +124,13 @@ class Loaded {
     for (const info of this.#tasks.keys()) this.changed(info)
   }
 
-  /** The node has other numbers now: what is known of it under the old ones stands no longer. */
+  /** Queues a node under its present numbers. Its entries under the old ones become void. */
   changed(info: NodeInfo): void {
     const load = this.#loadOf(info)
     if (load) this.#heap.push(load)
   }
 
-  /** The next task. Its node is out until it is told to have changed. */
+  /** Removes and returns the next task. Its node is left out until `changed` is called for it. */
   take(): Task | undefined {
     for (let load = this.#heap.pop(); load; load = this.#heap.pop()) {
       const now = this.#loadOf(load.info)

@@ -6,7 +6,7 @@ export interface Change {
   readonly path: string
   readonly before: unknown
   readonly after: unknown
-  /** whether tasks with the old value are replaced */
+  /** Whether tasks with the old value are replaced. */
   readonly restarts: boolean
 }
 
@@ -33,11 +33,14 @@ const defaults: Readonly<Record<string, unknown>> = {
   "RollbackConfig.Monitor": 5e9,
 }
 
-/** What no file says: IDs that names stand for, what a registry was asked and how, and what was forced by hand. */
+/**
+ * The paths that no compose file sets: the IDs behind names, what a registry has reported and the login for it, and
+ * forced updates.
+ */
 const ignored =
   /^TaskTemplate\.(ForceUpdate|Placement\.Platforms|ContainerSpec\.(PullOptions|(Secret|Config)s\.\d+\.(Secret|Config)ID))$/
 
-/** Docker's swarm does not store this, and it has no effect on Linux. */
+/** The path of a field that Docker's swarm does not store, and that has no effect on Linux. */
 const unstored = /\.Mounts\.\d+\.Consistency$/
 
 /** Mappings whose keys are the user's. An entry counts there even if its value is empty. */
@@ -63,7 +66,7 @@ const normal = (value: unknown, path: string): unknown => {
   const fields = Object.entries(value).flatMap(([key, inner]) => {
     const at = under(path, key)
     const kept = normal(inner, at)
-    // Some zeros are not the default; the mode says something though it is empty.
+    // Some zeros are not the default, and the mode has a meaning even if it is empty.
     const meant =
       kept === 0 || kept === false ? explicitMembers.has(key) || key === "Parallelism" : /^Mode\.\w+$/.test(at)
     return isEmpty(kept) && !(meant && kept !== undefined) ? [] : [[key, kept] as const]
@@ -71,7 +74,7 @@ const normal = (value: unknown, path: string): unknown => {
   return Object.fromEntries(fields)
 }
 
-/** Lists of which the order means nothing, by what tells their items apart. */
+/** The key that identifies an item of a list whose order means nothing. Undefined for other items. */
 const keyOf = (item: unknown): string | undefined => {
   if (typeof item === "string") return undefined
   if (!isPlain(item)) return undefined
@@ -122,7 +125,7 @@ const compare = (before: unknown, after: unknown, path: string): ReadonlyArray<C
   return [{ path, before: before ?? defaults[path], after: after ?? defaults[path], restarts: restarting(path) }]
 }
 
-/** In the cluster networks are IDs, in the files names. */
+/** Replaces the IDs of a spec's networks with their names, as files have them, and sorts them. */
 const withNetworkNames = (spec: ServiceSpec, nameOf: (id: string) => string): ServiceSpec => {
   const networks = spec.TaskTemplate.Networks
   if (networks === undefined) return spec

@@ -6,7 +6,10 @@ import type { Reader } from "../core/store/reader.ts"
 import { scan, type Work } from "../core/work.ts"
 import { liveUsers } from "./volumes/binding.ts"
 
-/** Whether a rollback or a cancelled move still needs the control loops. It reads much: ask only after a failed assertion. */
+/**
+ * Whether a rollback or a cancelled move still needs the control loops. It reads much: call it only after a failed
+ * assertion.
+ */
 export function* isOnWayOut(reader: Reader): Work<boolean> {
   let isFound = false
   yield* scan(reader.all("services"), ({ UpdateStatus }) => (isFound ||= UpdateStatus?.State === "rollback_started"))

@@ -37,7 +37,7 @@ export const within = ({ base, size }: Subnet, address: number): boolean => addr
 
 export const overlap = (a: Subnet, b: Subnet): boolean => a.base < b.base + b.size && b.base < a.base + a.size
 
-/** The first address that a network gives: that of its gateway, unless it asks for another. */
+/** The first usable address of a network's range. It is the gateway's, unless the network asks for another. */
 export const firstAddressIn = (subnet: Subnet, range: Subnet): number =>
   range.base === subnet.base && subnet.size > 2 ? subnet.base + 1 : range.base
 
@@ -52,7 +52,7 @@ export class AddressSpace {
   #next: number
   readonly #subnet6: Cidr | undefined
 
-  /** The first and the last address of the subnet (of two or one: none) and its gateway are never given. */
+  /** The subnet's first and last address (unless it has only one or two) and its gateway are never allocated. */
   constructor(subnet: Subnet, gateway: number, subnet6?: Cidr, range = subnet) {
     this.subnet = subnet
     this.#range = range
@@ -67,14 +67,14 @@ export class AddressSpace {
     return this.#free
   }
 
-  /** Less than half is left. */
+  /** Whether less than half of the range is free. */
   get isHalfUsed(): boolean {
     return this.#free < this.#range.size / 2
   }
 
   /**
-   * The address asked for, else the next free one. Undefined when that is taken, or all are. `isReserved`: addresses
-   * that something outside the network has.
+   * Allocates the requested address, or else the next free one. Undefined if that is taken, or all are. `isReserved`:
+   * whether something outside the network has an address.
    */
   take(requested?: number, isReserved: (address: number) => boolean = () => false): number | undefined {
     const { base, size } = this.#range
@@ -93,7 +93,7 @@ export class AddressSpace {
     return undefined
   }
 
-  /** Marks an address as taken that was given before. */
+  /** Marks an address that was allocated earlier as taken. */
   claim(address: number): void {
     if (!within(this.subnet, address)) return
     this.#use(address)
@@ -115,7 +115,7 @@ export class AddressSpace {
     return `${formatIpv4(address)}/${prefixLength(this.subnet)}`
   }
 
-  /** The IPv6 address that goes with it: the one at the same place in the network's IPv6 subnet. None without such a subnet. */
+  /** The matching IPv6 address, at the same offset in the network's IPv6 subnet. Empty without such a subnet. */
   formatIpv6(address: number): ReadonlyArray<string> {
     const subnet = this.#subnet6
     return subnet ? [`${ipv6At(subnet, address - this.subnet.base)}/${subnet.prefix}`] : []

@@ -26,15 +26,17 @@ export class Allocation {
   readonly networks = new Networks()
   readonly #ports = new PortPool()
   readonly #endpoints = new Map<string, Endpoint>()
-  /** By task, and by node. */
+  /** The addresses of each task, node and attached container, by its ID. */
   readonly #attachments = new Map<string, ReadonlyArray<NetworkAttachment>>()
   /**
-   * Networks in which a node has found no address, until a task or service frees one. Each has the versions of services
-   * that were rejected for that. Their tasks do not get the last address: each would be rejected in its turn, without end.
-   * Another version may run on a node that has its address already.
+   * The networks in which a node has found no address, until a task or service frees one. Each has the service versions
+   * whose tasks were rejected for that. Those do not get the last address, or each would be rejected in turn, without
+   * end. Another version may run on a node that has its address already.
    */
   readonly #exhausted = new Map<string, Set<string>>()
-  /** Grows whenever something is given to a network or service, or freed: what could not be given may then be tried again. */
+  /**
+   * Grows whenever something is allocated to a network or service, or freed. Failed allocations may then be retried.
+   */
   generation = 0
 
   claimNetwork(network: Network): void {
@@ -113,7 +115,7 @@ export class Allocation {
     }
     for (const vip of current.VirtualIPs ?? [])
       if (!isAmong(virtualIps, vip.NetworkID)) this.#release(vip.NetworkID, vip.Addr)
-    // A service with nothing to be allocated is never given an endpoint, not even its mode.
+    // A service with nothing to allocate gets an empty endpoint, without even its mode.
     const isUsed = networks.length > 0 || ports.length > 0
     const endpoint = {
       ...(spec && isUsed ? { Spec: { ...spec, Mode: spec.Mode ?? "vip" } } : {}),
@@ -131,7 +133,7 @@ export class Allocation {
     this.#ports.release(ID, former ?? [])
   }
 
-  /** A new task's addresses, one on each of its networks. Undefined when they cannot be given yet. */
+  /** Allocates a new task's addresses, one on each of its networks. Undefined if they are not available yet. */
   attachments(reader: Reader, task: Task, service: Service): ReadonlyArray<NetworkAttachment> | undefined {
     if (!this.#endpoints.has(service.ID)) return undefined
     const ingress = publishesThroughIngress(endpointOf(reader, task))
@@ -150,7 +152,7 @@ export class Allocation {
     return attachments
   }
 
-  /** The place on its network of a container that is no task. Undefined when it cannot be given yet. */
+  /** Allocates the address of a standalone container on its network. Undefined if that is not available yet. */
   container(reader: Reader, attachment: ContainerAttachment): ReadonlyArray<NetworkAttachment> | undefined {
     const { ID, Requested, NetworksAttachments } = attachment
     const network = reader.get("networks", NetworksAttachments[0]?.NetworkID ?? "")
@@ -161,7 +163,10 @@ export class Allocation {
     return attachments
   }
 
-  /** A node's own address on each of these networks, those it had kept; none on those that have none left. */
+  /**
+   * Allocates a node's own address on each of these networks, and keeps those that it has. A network without a free
+   * address is left out.
+   */
   nodeAttachments(nodeId: string, networks: ReadonlyArray<Network>): ReadonlyArray<NetworkAttachment> {
     const current = this.#attachments.get(nodeId) ?? []
     const given = networks.flatMap((network): ReadonlyArray<NetworkAttachment> => {
@@ -188,7 +193,9 @@ export class Allocation {
     return "a published port of its service is in use, or no port is free"
   }
 
-  /** One address on each network, those it had kept. */
+  /**
+   * Allocates a virtual IP on each network, and keeps those that the service has. Undefined if one is not available.
+   */
   #virtualIps(networks: ReadonlyArray<Network>, current: VirtualIps): VirtualIps | undefined {
     const given: Array<VirtualIps[number]> = []
     for (const network of networks) {
@@ -214,7 +221,10 @@ export class Allocation {
     return address === undefined ? [] : [text, ...(this.networks.space(ID)?.formatIpv6(address) ?? [])]
   }
 
-  /** Undefined when there is none left. Networks of other drivers give theirs on each host: "". */
+  /**
+   * Allocates an address, or returns undefined if none is left. Networks of other drivers allocate on each host, and
+   * get "".
+   */
   #take(network: Network, requested?: number): string | undefined {
     if (!isOverlay(network)) return ""
     const space = this.networks.space(network.ID)
@@ -238,8 +248,9 @@ const addressOf = (text = ""): number | undefined => parseIpv4(text.split("/")[0
 const isAmong = (vips: VirtualIps, networkId: string): boolean => vips.some((vip) => vip.NetworkID === networkId)
 
 /**
- * The networks that something of the service is on, ingress first, but for those that every engine has of its own. Error: why there is one
- * that cannot be had. It is waited for, since a task without a network that its spec names would run beside others' on the default one.
+ * The networks of a service or task, ingress first, without those that every engine has of its own. Fails with the
+ * reason if one does not exist. The task then waits, since without a network that its spec names it would run beside
+ * others on the default one.
  */
 function networksOf(
   reader: Reader,

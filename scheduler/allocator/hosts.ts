@@ -46,7 +46,7 @@ export class Hosts {
 
   readonly hasAddress = (address: number): boolean => this.#addresses.has(`${formatIpv4(address)}/32`)
 
-  /** Takes note of a node as it is now; undefined: it was removed. */
+  /** Records a node's present addresses and routes. `node` is undefined if it was removed. */
   set(id: string, node: Node | undefined): void {
     const before = this.#nodes.get(id)
     this.#nodes.delete(id)

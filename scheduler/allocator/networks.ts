@@ -16,11 +16,11 @@ import {
 } from "./address-space.ts"
 import { Hosts } from "./hosts.ts"
 
-/** VXLAN network numbers that nobody asked for begin here. They have 24 bits. */
+/** The first VXLAN ID that is assigned automatically. They have 24 bits. */
 const firstVni = 4096
 const vni_max = 2 ** 24 - 1
 
-/** Option of an overlay network: its VXLAN number. */
+/** The option of an overlay network that sets its VXLAN ID. */
 export const vxlanIds = "com.docker.network.driver.overlay.vxlanid_list"
 
 /** Whether the cluster allocates the network's addresses. It does so for overlay networks only. */
@@ -39,7 +39,7 @@ export class Networks {
     return this.#spaces.get(networkId)
   }
 
-  /** Takes note of what a network has been given. */
+  /** Records the subnets and VXLAN ID that a network already has. */
   claim(id: string, { IPAM, VNI }: NetworkAllocation): void {
     const configs = (IPAM.Config ?? []).filter(isIpv4)
     const [config = {}] = configs
@@ -61,8 +61,8 @@ export class Networks {
   }
 
   /**
-   * A subnet, its own if it asks for one, and a number for the network. Undefined when its subnet overlaps another network's, the
-   * number that it asks for is another's or none, or the cluster's address pool is exhausted.
+   * Allocates a subnet and a VXLAN ID for a network, or those that it asks for. Undefined if its subnet overlaps
+   * another network's, its ID is taken or invalid, or the cluster's address pool is exhausted.
    */
   allocate(reader: Reader, network: Network): NetworkAllocation | undefined {
     const configs = (network.Spec.IPAM?.Config ?? []).map(({ AuxiliaryAddresses: _, ...config }) => config)
@@ -108,7 +108,7 @@ export class Networks {
   #nextFree(reader: Reader): ReadonlyArray<Subnet> | undefined {
     const [cluster] = reader.all("clusters")
     const own = cluster?.DefaultAddrPool.length ? cluster : undefined
-    // A size without pools is kept and shown, and changes nothing.
+    // A subnet size without pools is stored and shown, but has no effect.
     const size = 2 ** (32 - (own?.SubnetSize || defaultSubnetSize))
     const pools = (own?.DefaultAddrPool ?? defaultPool).flatMap((text) => parseSubnet(text) ?? [])
     const networks = [...this.#subnets.values()].flat()

@@ -26,7 +26,7 @@ export class NodeAllocator implements ControlLoop {
 
   *turn({ tx, first, changes }: CycleInput): Work<void> {
     const changed = new Set<string>()
-    /** By node: those that were placed there just now. */
+    /** The IDs of the tasks that were just placed, by node. */
     const placed = new Map<string, Array<string>>()
     if (first) {
       yield* scan(tx.all("tasks"), (task) => this.#count(task, 1, changed))
@@ -97,7 +97,10 @@ export class NodeAllocator implements ControlLoop {
     }
   }
 
-  /** A node works without an ingress address, but a task does not. So new nodes get none once half of them are used. */
+  /**
+   * The ingress network, if this node is to have an address in it. A node works without one, but a task does not. So
+   * new nodes get none once half of them are used.
+   */
   #ingress(tx: Transaction, { Attachments = [] }: Node): Network | undefined {
     const network = ingressNetwork(tx)
     const isOn = Attachments.some(({ NetworkID }) => NetworkID === network?.ID)

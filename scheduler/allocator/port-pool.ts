@@ -12,7 +12,10 @@ export class PortPool {
   /** The next dynamic port to try, by protocol. */
   readonly #next = new Map<string, number>()
 
-  /** Takes note of ports that a service has. Dynamic numbers go on after them, so that one just freed is not the next one given. */
+  /**
+   * Records the ports that a service has. Dynamic numbers continue after them, so that one just freed is not the next
+   * one allocated.
+   */
   claim(serviceId: string, ports: ReadonlyArray<PortConfig>): void {
     for (const port of ports) {
       if (!isIngressPort(port) || !port.PublishedPort) continue
@@ -23,8 +26,9 @@ export class PortPool {
   }
 
   /**
-   * The wanted ports with a number for each that goes through the routing mesh. Dynamic ones keep the number they had. What the service
-   * had and no longer has is freed. Undefined, with nothing changed, when a number belongs to another service or none is left.
+   * Allocates the requested ports, with a number for each that goes through the routing mesh. Dynamic ones keep the
+   * number they had, and ports that the service no longer has are freed. Undefined, with nothing changed, if a number
+   * belongs to another service or none is left.
    */
   allocate(
     serviceId: string,
@@ -66,7 +70,10 @@ export class PortPool {
     return this.#next.get(protocolOf(port)) ?? dynamicPorts.first
   }
 
-  /** `earlier`: the dynamic ports that had the same purpose. Those that are tried are removed from it. */
+  /**
+   * Chooses the number of a dynamic port. `earlier`: the dynamic ports that had the same purpose. Those that are tried
+   * are removed from it.
+   */
   #fill(port: PortConfig, earlier: Array<PortConfig>, taken: ReadonlySet<number>): PortConfig | undefined {
     const free = (candidate: PortConfig): boolean => {
       const key = portCode(candidate)

@@ -12,7 +12,7 @@ export const portKey = (port: PortConfig): string => `${protocolOf(port)}/${port
 
 const protocolNumbers = { tcp: 0, udp: 1, sctp: 2 } as const
 
-/** The same as a number, which is far cheaper in a set of thousands. */
+/** A port's identity as a number, which is far cheaper than `portKey` in a set of thousands. */
 export const portCode = (port: PortConfig): number => 3 * (port.PublishedPort ?? 0) + protocolNumbers[protocolOf(port)]
 
 /** Ports that a task publishes on its own node. */

@@ -84,7 +84,7 @@ export class ServiceAllocator implements ControlLoop {
     } else if (table === "attachments" && !tx.get("attachments", id)) this.#allocation.releaseAttachments(id)
   }
 
-  /** The ingress network comes first, so that it has the pool's first subnet. */
+  /** Allocates the networks' subnets. The ingress network comes first, so that it has the pool's first subnet. */
   *#allocateNetworks(tx: Transaction, fresh: ReadonlySet<string>): Work<void> {
     const again = this.#allocation.generation !== this.#lastGeneration
     const networks = [...new Set([...(again ? this.#networks : []), ...fresh])].flatMap(

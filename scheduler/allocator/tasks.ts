@@ -8,7 +8,7 @@ import type { Allocation } from "./allocation.ts"
 
 /**
  * Allocates addresses for new tasks and passes them to the scheduler: NEW -> PENDING. A task stays NEW while its
- * networks or service are not allocated. Containers that are no tasks get their addresses here, too.
+ * networks or service are not allocated. Standalone containers get their addresses here, too.
  */
 export class TaskAllocator implements ControlLoop {
   readonly name = "allocate tasks"
@@ -48,7 +48,10 @@ export class TaskAllocator implements ControlLoop {
     return NetworksAttachments !== undefined
   }
 
-  /** False when it has to wait. A task that was told to stop meanwhile, or is gone, needs nothing. */
+  /**
+   * Allocates a task's addresses, and returns false if it has to be retried. A task that was told to stop meanwhile, or
+   * is deleted, needs nothing.
+   */
   #allocate({ tx }: CycleInput, task: Task | undefined): boolean {
     if (!task || !isNew(task) || shutDownUnassigned(tx, task) || task.DesiredState === "remove") return true
     const service = tx.get("services", task.ServiceID)

@@ -2,22 +2,22 @@ import { type CheckResult, checkKindOf, type FailureRate, notRunMessage } from "
 import { blamedTask, type SeenService, type ServiceCondition } from "./condition.ts"
 import type { SeenTask } from "./slot.ts"
 
-/** What a check says of its stack. */
+/** The result of a check so far. */
 export type CheckState<Task> =
   | { readonly state: "pending" }
   /** `rate`: a watching check often fails, but not often enough in a row. That decides nothing. */
   | { readonly state: "passed"; readonly rate?: FailureRate }
   /** `gap`: what a simulated engine lacks to run it. Without one, it was skipped. */
   | { readonly state: "not run"; readonly gap: string | undefined }
-  /** A watching check, which goes on. */
+  /** A watching check fails, and keeps running. */
   | { readonly state: "failing"; readonly task: Task; readonly result: CheckResult }
   /** A script has used up its attempts, or the container of a watching check does not stay up. */
   | { readonly state: "failed"; readonly task: Task | undefined }
 
-/** As many as a script's default attempts. */
+/** The crashes in a row after which a watching check has failed: as many as a script's default attempts. */
 const crashes_max = 3
 
-/** Everything that asks for a check's result asks this. */
+/** The state of a check. All code that needs a check's result gets it here. */
 export function checkStateOf<Task extends SeenTask>(
   { Spec }: SeenService,
   condition: ServiceCondition<Task>,

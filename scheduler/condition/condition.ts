@@ -11,7 +11,7 @@ import { scan, type Work } from "../../core/work.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/constraint.ts"
 import { probationOf, type SeenTask, type SlotCondition, type SlotFacts, slotCondition } from "./slot.ts"
 
-/** What the store and the Engine API both say of a service. */
+/** The fields of a service that both the store and the Engine API have. */
 export type SeenService = Pick<Service, "Spec" | "UpdateStatus" | "JobStatus" | "Hold">
 
 /** Each state of a service, and its outlook. "stuck": waiting does not help. */
@@ -19,7 +19,7 @@ export const outlooks = {
   running: "well",
   completed: "well",
   starting: "changing",
-  /** A job. */
+  /** A job has yet to complete. */
   working: "changing",
   waiting: "changing",
   updating: "changing",
@@ -40,7 +40,7 @@ export type Reason<T> =
 
 export interface ServiceCondition<T> {
   readonly state: ServiceState
-  /** The most telling comes first. */
+  /** The reasons for the state, the most important first. */
   readonly reasons: ReadonlyArray<Reason<T>>
   readonly desired: number
   readonly running: number
@@ -49,9 +49,9 @@ export interface ServiceCondition<T> {
 }
 
 export interface Facts<T> extends SlotFacts<T> {
-  /** By the cluster's clock. */
+  /** The present time, by the cluster's clock. */
   readonly now: Instant
-  /** Says where the service's data is, if it runs somewhere else. */
+  /** A message on where the service's data is, if it runs somewhere else. */
   readonly withoutData?: string | undefined
   readonly nodeOf?: (nodeId: string) => (NodeAttributes & Pick<Node, "Spec">) | undefined
 }
@@ -59,7 +59,7 @@ export interface Facts<T> extends SlotFacts<T> {
 /** How long new tasks must keep running before a wait for them ends. The default is the docker CLI's. */
 export const monitorOf = (spec: ServiceSpec): Millis => nanosToMillis(spec.UpdateConfig?.Monitor ?? 0) || seconds(5)
 
-/** For whoever shows a job with triggers. Nothing waits for one, so its condition is always "completed". */
+/** The state to show for a job with triggers. Nothing waits for such a job, so its condition is always "completed". */
 export const stateOfRuns = (job: Pick<Service, "Spec" | "Runs">): ServiceState =>
   failedRunOf(job) && !isStopped(job.Spec) && !isRetired(job.Spec) ? "degraded" : "completed"
 
@@ -67,7 +67,7 @@ export const stateOfRuns = (job: Pick<Service, "Spec" | "Runs">): ServiceState =
 export const blamedTask = <T>({ reasons }: ServiceCondition<T>): T | undefined =>
   reasons.flatMap((reason) => ("tasks" in reason ? reason.tasks : []))[0]
 
-/** Whether a service is well, and why not. Everything that judges a service asks this. */
+/** Whether a service is healthy, and why not. All code that judges a service uses this. */
 export function* conditionOf<T extends SeenTask>(
   service: SeenService,
   tasks: Iterable<T>,
@@ -108,7 +108,7 @@ function* slotsOf<T extends SeenTask>(
   })
   const { Condition, MaxAttempts } = Spec.TaskTemplate.RestartPolicy ?? {}
   const mayGiveUp = (Condition ?? "any") !== "any" || Boolean(MaxAttempts)
-  /** A service keeps the history of places in which it should no longer run. */
+  /** Whether a slot is only history: a service keeps the old tasks of places in which it should no longer run. */
   const isHistory = ({ state, task }: SlotCondition<T>): boolean => {
     // A job that was cut off on a node has not been done there.
     if (JobStatus) return false

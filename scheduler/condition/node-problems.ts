@@ -2,7 +2,7 @@ import { type Node, type NodeProblem, nodeName } from "../../core/model/node.ts"
 
 type FindNode = (id: string) => Node | undefined
 
-/** What a node reports to be broken. That a node does not answer is no news if it is not ready. */
+/** The problems that a ready node reports. Silence from a peer is left out if that peer is not ready anyway. */
 export function problemsOf({ Status }: Node, find: FindNode): ReadonlyArray<NodeProblem> {
   if (Status.State !== "ready") return []
   return (Status.Problems ?? []).filter(
@@ -11,7 +11,7 @@ export function problemsOf({ Status }: Node, find: FindNode): ReadonlyArray<Node
   )
 }
 
-/** The port, or the name of the other node. */
+/** What a problem is about: the port, or the name of the other node. */
 export function subjectOf({ Subject }: NodeProblem, find: FindNode): string {
   const peer = find(Subject)
   return peer ? nodeName(peer) : Subject

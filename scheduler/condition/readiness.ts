@@ -11,7 +11,10 @@ import { restartDelayOf } from "../orchestrator/restart-policy.ts"
 import { isDesiredRunning, newestOf } from "../tasks.ts"
 import { hasCompleted } from "./slot.ts"
 
-/** By its node's last report. A task becomes "running" when its hooks have finished and its health check has passed. */
+/**
+ * Whether a task is ready, by its node's last report. It becomes "running" when its hooks have finished and its health
+ * check has passed.
+ */
 export const isReady = (task: Task): boolean =>
   task.Status.State === "running" && isDesiredRunning(task) && !task.Status.IsUnhealthy && !task.IsMissing
 
@@ -26,7 +29,10 @@ export const startDueAt = (reader: Reader, task: Task): Instant =>
 export const asksForReplicas = (spec: ServiceSpec): boolean =>
   hasReplicas(spec) && !isStopped(spec) && spec.Mode?.Replicated?.Replicas !== 0
 
-/** False for jobs, for a stopped service, and for a script that has finished or waits for its next period. */
+/**
+ * Whether a service is meant to have a running replica. False for jobs, for a stopped service, and for a script that
+ * has finished or waits for its next period.
+ */
 export function shouldRun(reader: Reader, { ID, Spec }: Service): boolean {
   if (!asksForReplicas(Spec)) return false
   const tasks = reader.find("tasks", "service", ID).filter(({ DesiredState }) => DesiredState !== "remove")

@@ -14,13 +14,13 @@ import { probationOf, type SlotCondition } from "./slot.ts"
 
 export interface NotConverged {
   readonly text: string
-  /** Waiting does not help. */
+  /** Whether waiting cannot help. */
   readonly isFinal?: boolean
 }
 
 /**
- * Why a service is not well, or not at rest. Undefined if it is both, or if its kind is not waited for.
- * `stack`: see `kindOf`.
+ * Why a service is not healthy, or not at rest. Undefined if it is both, or if its kind is not waited for. `stack`: see
+ * `kindOf`.
  */
 export function whyNotConverged(
   service: Service,
@@ -45,7 +45,7 @@ export function whyNotConverged(
   return { text: `${Name}: ${progressOf(service, condition)}`, isFinal: outlook === "stuck" }
 }
 
-/** What `whyNotConverged` says of a replicated service that is being updated. It needs no task for that. */
+/** The result of `whyNotConverged` for a replicated service that is being updated, found without reading any task. */
 export function unfinishedUpdateOf(
   { Spec, UpdateStatus }: Service,
   stack: ReadonlyArray<ServiceSpec>,
@@ -56,11 +56,11 @@ export function unfinishedUpdateOf(
   return { text: `${Spec.Name}: ${updateWords[state]}`, isFinal: false }
 }
 
-/** How long a slot's task must have run. */
+/** How long a slot's task must have run to count as working. */
 export const timeToProve = ({ Spec }: Service, slot: SlotCondition<Task>): Millis =>
   Math.max(monitorOf(Spec), probationOf(slot))
 
-/** Waiting may help, since a watching check goes on. */
+/** Why a watching check has not passed yet. It keeps running, so waiting may help. */
 function awaitedCheck(service: Service, condition: ServiceCondition<Task>): string | undefined {
   if (checkKindOf(service.Spec) !== "watching" || condition.desired === 0) return undefined
   const { state } = checkStateOf(service, condition)

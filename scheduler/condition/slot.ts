@@ -3,10 +3,10 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { isTerminal, isToRun } from "../../core/model/task-state.ts"
 
-/** What the store and the Engine API both say of a task. */
+/** The fields of a task that both the store and the Engine API have. */
 export type SeenTask = Pick<Task, "ID" | "CreatedAt" | "Slot" | "NodeID" | "Status" | "DesiredState" | "JobIteration">
 
-/** How one replica is. `task` is the one that shows it: for "failing", the one that has failed. */
+/** The condition of one replica. `task` is the one that shows it: for "failing", the one that has failed. */
 export interface SlotCondition<T> {
   readonly state: "running" | "completed" | "starting" | "unplaced" | "failing" | "lost" | "given-up" | "stopped"
   readonly task: T
@@ -26,7 +26,7 @@ export interface SlotFacts<T> {
 export const hasEndedByItself = ({ Status: { State } }: SeenTask): boolean =>
   State === "failed" || State === "rejected" || State === "complete"
 
-/** A restart delay of this length is how Swarm's users run a program periodically. */
+/** The shortest restart delay that counts as a period. Swarm's users run a program periodically with such a delay. */
 const period_ms_min = minutes(1)
 
 /**
@@ -48,7 +48,7 @@ export function hasFinishedRound(spec: ServiceSpec, task: SeenTask): boolean {
   return State === "complete" && !Failure && !NeverHealthy && !wasInterrupted(task) && lifeOf(task) >= life_ms_min
 }
 
-/** Most slots need no sorting: one task runs, and all others were shut down. */
+/** The running task of a slot whose other tasks were all shut down. Most slots are like that, and need no sorting. */
 function onlyServing<T extends SeenTask>(tasks: ReadonlyArray<T>): T | undefined {
   let only: T | undefined
   for (const task of tasks) {
@@ -59,7 +59,7 @@ function onlyServing<T extends SeenTask>(tasks: ReadonlyArray<T>): T | undefined
   return only
 }
 
-/** Undefined for a slot without tasks. */
+/** The condition of a slot, or undefined if it has no tasks. */
 export function slotCondition<T extends SeenTask>(
   spec: ServiceSpec,
   tasks: ReadonlyArray<T>,
@@ -82,7 +82,7 @@ export function slotCondition<T extends SeenTask>(
   const serving = live.find((task) => task.Status.State === "running" && !isLost(task))
   if (serving) return as("running", serving)
   if (next?.Status.State === "pending" && next.Status.Err) return as("unplaced", next)
-  // One that has got as far as running is out of sight now, which has nothing to do with those before it.
+  // A task that is reported as running here is on a lost node, which has nothing to do with earlier failures.
   if (next && failures[0] && next.Status.State !== "running") return as("failing", failures[0])
   const [previous] = past
   if (next?.DesiredState === "ready" && previous && isCurrent(previous) && hasCompleted(spec, previous))
@@ -105,7 +105,10 @@ export const lifeOf = ({ CreatedAt, Status }: SeenTask): Millis => Date.parse(St
 
 /** A task that lived longer was not part of a crash loop. */
 export const shortLife_ms = minutes(2)
-/** The same for lives of equal length. Beyond it, they are more likely a nightly restart. */
+/**
+ * The limit in place of `shortLife_ms` if the tasks lived equally long. Beyond it, they are more likely a nightly
+ * restart.
+ */
 export const regularLife_ms = minutes(15)
 /** How much the lives of a program that always crashes the same way may differ. */
 const tolerance = 1.1

@@ -9,7 +9,10 @@ import { connectedTo, tiesBetween } from "../../core/model/together.ts"
 import { boundClaims } from "../volumes/claims.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 
-/** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */
+/**
+ * The data that a service would wait for: volumes by name, and other data by its path. `declared`: the volumes of the
+ * image. `stack`: all its services.
+ */
 export function awaitedData(
   spec: ServiceSpec,
   declared: ReadonlyArray<string>,
@@ -25,7 +28,7 @@ export function awaitedData(
       case "anonymous":
         return !isDisposable && target
       case "path": {
-        // At a volume of the image, it counts as written from the start.
+        // A path that is mounted at a volume of the image counts as written from the start.
         const isWritten = volumes.some(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name) === volume)
         return (isWritten || (isWritable && ofImage.some((use) => use.target === target))) && target
       }
@@ -66,11 +69,14 @@ export function pinningMounts(
   )
 }
 
-/** Those of them that stand for a host folder. */
+/** The pinning mounts that are anchors, which stand for a host folder. */
 export const pinningAnchors: typeof pinningMounts = (spec, stack, volumes) =>
   pinningMounts(spec, stack, volumes).filter(({ kind }) => kind === "anchor")
 
-/** A service's own data. One without any is of no use until its group is back, so it waits for those that have some. */
+/**
+ * What a service waits for: its own data. One without any is of no use until its group is back, so it waits for the
+ * members that have some.
+ */
 export function neededBy(
   spec: ServiceSpec,
   stack: ReadonlyArray<ServiceSpec>,

@@ -1,4 +1,4 @@
-// When a deploy may take a node's word that a volume is empty.
+// When a deploy may trust a node's report that a volume is empty.
 
 import type { ShownVolume } from "../volumes/view.ts"
 import { type DataFinding, takesData } from "./finding.ts"
@@ -6,7 +6,10 @@ import { type DataFinding, takesData } from "./finding.ts"
 const takes = (finding: DataFinding, { Name }: ShownVolume): boolean =>
   takesData(finding) && finding.Stake === "data" && finding.Volume === Name
 
-/** The anonymous volumes that a deploy drops. One without a record is none of them, because nothing would keep it. */
+/**
+ * The anonymous volumes that a deploy drops, and that may prove to be empty. One without a record is left out, because
+ * nothing would keep it.
+ */
 export const worthAsking = (
   findings: ReadonlyArray<DataFinding>,
   volumes: ReadonlyArray<ShownVolume>,
@@ -15,7 +18,10 @@ export const worthAsking = (
 
 export const mayProveEmpty = (volume: ShownVolume): boolean => volume.Origin?.Kind === "anonymous" && isAtHome(volume)
 
-/** Otherwise the home may have an empty volume under the name of data that is elsewhere. */
+/**
+ * Whether a volume's data is known to be at its home. Otherwise the home may have an empty volume under the name of
+ * data that is elsewhere.
+ */
 const isAtHome = ({ IsMissing, IsUnconfirmed, Move, Import, WithoutData }: ShownVolume): boolean =>
   !IsMissing && !IsUnconfirmed && !Move && !Import && !WithoutData
 

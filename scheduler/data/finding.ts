@@ -6,7 +6,7 @@
  */
 export type Stake = "data" | "possible data" | "files"
 
-/** A service would find nothing at `Target`, or other data. */
+/** A finding that a service would see nothing at `Target`, or other data. */
 export type TakenData = {
   readonly Service: string
   readonly Target: string
@@ -15,7 +15,9 @@ export type TakenData = {
   readonly Stake: Stake
 } & ({ readonly Kind: "loses" } | { readonly Kind: "swaps"; readonly With: string })
 
-/** Tasks would write to one volume beside each other, or services that need one node could not be on one. */
+/**
+ * A finding that tasks would write to one volume beside each other, or services that need one node could not be on one.
+ */
 export interface DataConflict {
   readonly Kind: "second writer" | "apart"
   readonly Services: ReadonlyArray<string>

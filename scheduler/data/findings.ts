@@ -5,7 +5,7 @@ import { separatedHomes, separatedWriters, surplusWriters } from "./separated-da
 import { takenData } from "./taken-data.ts"
 
 /**
- * What a change of a stack does to its data. A client also asks this itself, because a leader with Drydock 0.6.0 finds
+ * What a change of a stack does to its data. A client also calls this itself, because a leader with Drydock 0.6.0 finds
  * nothing.
  *
  * @param staying - The stack's present services, without those that the change removes.

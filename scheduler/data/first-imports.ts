@@ -9,7 +9,10 @@ import type { DataWarning } from "../folders/advice.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
 
-/** Nothing shows that a user has checked the data, so the warning has to end by itself. */
+/**
+ * How long the warning about an interrupted import lasts. Nothing shows that a user has checked the data, so it has to
+ * end by itself.
+ */
 const warning_ms = hours(24)
 
 function importOf(task: Task | undefined): "running" | "cut" | undefined {

@@ -10,7 +10,9 @@ import { factsAbout } from "./known-data.ts"
 import { hadContainer } from "./past-tasks.ts"
 import { takenData } from "./taken-data.ts"
 
-/** What speaks against it, as the end of a sentence. */
+/**
+ * The risk to a service's data of returning to an earlier spec, as the end of a sentence. Undefined if there is none.
+ */
 export function dataRiskOf(reader: Reader, service: Service, earlier: ServiceSpec): string | undefined {
   const since = specsSince(reader, service, earlier)
   if (since.some((spec) => imageOf(spec) !== imageOf(earlier)))

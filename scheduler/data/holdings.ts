@@ -14,7 +14,7 @@ import { type Claim, claimsOfTask } from "../volumes/claims.ts"
 /** Where the files behind a mount are. An "unnamed" volume is on its node too, but only that node knows its name. */
 export type Store = "volume" | "unnamed" | "folder" | "remote"
 
-/** Undefined if the mount holds no data. */
+/** Where a mount's files are, or undefined if it holds no data. */
 export function storeOf({ mount, kind, isVolume, isDisposable, isOnHostDisk }: MountUse): Store | undefined {
   switch (kind) {
     case "named":
@@ -36,7 +36,7 @@ export function storeOf({ mount, kind, isVolume, isDisposable, isOnHostDisk }: M
   }
 }
 
-/** A plugin may keep its volumes anywhere. */
+/** Whether a volume is on a file server or belongs to a plugin, which may keep it anywhere. */
 export function isRemote({ VolumeOptions }: Mount): boolean {
   const { Name, Options } = VolumeOptions?.DriverConfig ?? {}
   return (Name || "local") !== "local" || /^(nfs|cifs|smb|ceph|gluster)/.test(Options?.type ?? "")
@@ -49,7 +49,7 @@ const usesIn = (spec: TaskSpec | undefined): ReadonlyArray<MountUse> =>
 export const localVolumes = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
   usesIn(spec).flatMap((use) => (storeOf(use) === "volume" && use.volume) || [])
 
-/** The same for a task, with the names of its slot. */
+/** The local volumes of a task, under the names that they have in its slot. */
 export function volumesOfTask(reader: Reader, task: Task): ReadonlyArray<string> {
   const claims = claimsOfTask(reader, task)
   return localVolumes(specOf(reader, task)).map(
@@ -67,7 +67,7 @@ export const dataFoldersIn = (mounts: ReadonlyArray<Mount> = []): ReadonlyArray<
     .map((mount) => useOf(mount))
     .flatMap(({ folder, isWritable, isDisposable }) => (isWritable && !isDisposable && folder) || [])
 
-/** Unlike `writtenFolders`, with system paths such as `/`. */
+/** The paths of its node that a task writes to. Unlike `writtenFolders`, it includes system paths such as `/`. */
 export const writtenHostPaths = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
   usesIn(spec).flatMap((use) => (use.isWritable && storeOf(use) === "folder" ? (use.hostPath ?? []) : []))
 
@@ -75,10 +75,10 @@ export const writesToHost = (spec: TaskSpec | undefined): boolean => writtenHost
 
 const isWrittenData = (use: MountUse): boolean => use.isWritable && !use.isDisposable && storeOf(use) !== undefined
 
-/** For a container's mounts, which include the volumes of its image. */
+/** Whether a container writes data to any of its mounts, which include the volumes of its image. */
 export const mountsData = (mounts: ReadonlyArray<Mount>): boolean => mounts.some((mount) => isWrittenData(useOf(mount)))
 
-/** As far as the spec shows it. The volumes of its image are known only from its tasks. */
+/** Whether a service writes data, as far as its spec shows. The volumes of its image are known only from its tasks. */
 export const writesData = (spec: ServiceSpec): boolean => usesOf(spec).some(isWrittenData)
 
 /** Whether a newer image might meet data. Even a socket counts. `hasStarted`: one of its tasks has had a container. */
@@ -99,13 +99,16 @@ export function mayHaveData(
 /** Whether a task writes to the volume, and another node's copy will not do. */
 export const isOwnData = ({ isWritable, label }: Claim): boolean => isWritable && label !== "per-node"
 
-/** The volumes and paths that a migration has to find again on each host. */
+/** Whether a mount is a volume or path that a migration has to find again on each host. */
 export function isNamedData(mount: Mount): boolean {
   const { isVolume } = useOf(mount)
   return isVolume ? Boolean(mount.Source) : needsOneWriter(mount)
 }
 
-/** The system paths that any number of programs use at once. A serial port or a program's own folder in /run is none. */
+/**
+ * The system paths that any number of programs use at once. A serial port or a program's own folder in /run is not one
+ * of them.
+ */
 const openToAll = [
   /\.sock(et)?$/,
   /^\/(proc|sys|lib\/modules|usr\/share\/zoneinfo|var\/lib\/docker\/containers)(\/|$)/,
@@ -114,11 +117,11 @@ const openToAll = [
   /^(\/var)?\/run(\/(dbus|udev|systemd|log|docker|containerd|podman)(\/.*)?)?\/?$/,
 ]
 
-/** Whether it shows only what its node offers to every program. It makes no difference that it is writable. */
+/** Whether a mount shows only what its node offers to every program. It makes no difference that it is writable. */
 export const isOpenToAll = ({ kind, volume = "" }: MountUse): boolean =>
   kind === "system" && openToAll.some((path) => path.test(volume))
 
-/** Whether a task and its replacement would get in each other's way there. */
+/** Whether a task and its replacement would get in each other's way in this mount. */
 export function needsOneWriter(mount: Mount): boolean {
   const use = useOf(mount)
   return use.isWritable && Boolean(mount.Source) && use.kind !== "tmpfs" && !isOpenToAll(use)

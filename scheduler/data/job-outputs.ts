@@ -44,11 +44,17 @@ export const mountsOtherData = (job: ServiceSpec, outputs: ReadonlyArray<string>
     return name !== undefined && !outputs.includes(name)
   })
 
-/** A shipped image is named after one of the services that use it, so only its digest shows whether it is another. */
+/**
+ * The digest in an image's reference, if any. A shipped image is named after one of the services that use it, so only
+ * its digest identifies it.
+ */
 const digestOf = (image: string): string | undefined =>
   isShipped(image) || image.includes("@") ? image.slice(image.lastIndexOf(":") + 1) : undefined
 
-/** A deploy that could not reach the registry stores no digest. That is no evidence of another image. */
+/**
+ * Whether two references mean the same image. A deploy that could not reach the registry stores no digest, which is no
+ * evidence of another image.
+ */
 function isSameImage(a: string, b: string): boolean {
   if (digestOf(a) && digestOf(b)) return digestOf(a) === digestOf(b)
   return familiarName(a) === familiarName(b)

@@ -20,7 +20,10 @@ export interface DataFacts {
   readonly nodes: ReadonlyArray<NodeAttributes>
   /** Services whose every task was refused by its node, so that they have written nothing. */
   readonly neverRan?: ReadonlyArray<string>
-  /** No spec shows the volumes of its image. Without these facts, each image counts as declaring all that are recorded. */
+  /**
+   * Whether a spec's image declares a volume at a target, which no spec shows. Without these facts, each image counts
+   * as declaring all that are recorded.
+   */
   readonly declares?: { readonly before: DeclaresVolume; readonly after: DeclaresVolume }
 }
 
@@ -49,7 +52,10 @@ export function* factsAbout(reader: Reader, specs: ReadonlyArray<ServiceSpec>, s
   }
 }
 
-/** For a rollback. Its images have run before, so one that has never had an anonymous volume does not declare it. */
+/**
+ * Whether a spec's image declares a volume at `target`, for a rollback. Its images have run before, so one that has
+ * never had that anonymous volume does not declare it.
+ */
 export function hasMounted(reader: Reader, { Name, Labels, TaskTemplate }: ServiceSpec, target: string): boolean {
   const images = reader
     .find("volumes", "origin", Name)
@@ -58,7 +64,10 @@ export function hasMounted(reader: Reader, { Name, Labels, TaskTemplate }: Servi
   return !hasKeepLabel(Labels) || images.includes(TaskTemplate.ContainerSpec?.Image ?? "")
 }
 
-/** For a rollback from the present specs. A task of an earlier release may still run, if its successor cannot start. */
+/**
+ * The volumes that images declare, for a rollback from the present specs. A task of an earlier release may still run,
+ * if its successor cannot start.
+ */
 export const declaredSoFar = (reader: Reader): NonNullable<DataFacts["declares"]> => ({
   before: (spec, target) => hasMounted(reader, spec, target) || isMountedNow(reader, spec, target),
   after: (spec, target) => hasMounted(reader, spec, target),

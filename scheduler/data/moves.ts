@@ -53,7 +53,7 @@ export function policiesOf(
   })
 }
 
-/** The written folders that no anchor keeps the service with. */
+/** The host folders that a service writes to, and that have no anchor to keep the service on their node. */
 export const looseFolders = (spec: ServiceSpec): ReadonlyArray<string> =>
   writtenFolders(spec.TaskTemplate).filter(
     (path) => !mountsOf(spec).some(({ Target }) => Target === anchorTarget(path)),

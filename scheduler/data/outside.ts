@@ -15,8 +15,8 @@ import { hostOf } from "../volumes/records.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 
 /**
- * The host with the data, if a new volume of that name on this node would be an empty namesake. While the home is lost
- * or lacks the data, a user may be restoring a backup here.
+ * The name of the host that has a volume's data, if a new volume of that name on this node would be an empty namesake.
+ * Undefined while the home is lost or lacks the data, since a user may be restoring a backup here.
  */
 export function homeElsewhere(reader: Reader, name: string, nodeId: string): string | undefined {
   const { Home, Fixed, Missing, NewBy, NotLocal } = reader.get("volumes", name) ?? {}
@@ -92,7 +92,10 @@ export function notesOf({ ID, Origin }: VolumeRecord, users: ReadonlyArray<LiveU
   return { ...(paths.find(({ PathAnswer }) => PathAnswer) ?? paths[0]), ...(HostFolder && { HostFolder }) }
 }
 
-/** Under docker compose this data is in the project's folder, where neither a prune nor `down --volumes` reaches it. */
+/**
+ * Whether a volume stands for a folder of the project. Under docker compose, neither a prune nor `down --volumes` would
+ * delete that data.
+ */
 export const isProjectFolder = ({
   ProjectPath,
   PathAnswer,

@@ -26,7 +26,10 @@ export function hasRefused(reader: Reader, task: Task, nodeId: string): boolean 
   return last !== undefined && (lacksPath(last.Status.Err) || lacksUnpushableImage(last))
 }
 
-/** A stack's single replica has no record, and neither has one that has yet to run. */
+/**
+ * The node on which a single replica has last written to host folders, by its past tasks. A stack's single replica has
+ * no record of that, and neither has one that has yet to run.
+ */
 export function nodeOfLastWriter(reader: Reader, task: Task): string | undefined {
   if (!writesToHost(specOf(reader, task)) || !policyOf(reader).knowsVolumes) return undefined
   const spec = reader.get("services", task.ServiceID)?.Spec
@@ -43,7 +46,10 @@ const lacksPath = (error = ""): boolean => /invalid mount config|failed to mount
 /** Nodes that have a volume, by volume name. */
 type VolumeNodes = ReadonlyMap<string, ReadonlySet<string>>
 
-/** Volumes that several replicas mount have no record, so the tasks that the cluster remembers count too. */
+/**
+ * The nodes that have each volume. Volumes that several replicas mount have no record, so the tasks that the cluster
+ * remembers count too.
+ */
 function* volumeNodes(reader: Reader): Work<VolumeNodes> {
   const nodes = new Map<string, Set<string>>()
   for (const task of reader.all("tasks")) {

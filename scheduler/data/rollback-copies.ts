@@ -14,7 +14,10 @@ import { each, scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { changeVolume, copyOn, withCopy } from "../volumes/records.ts"
 
-/** `outputs`: what the job fills for other services, from `outputsOf`. */
+/**
+ * The copies to make before a rollback runs this job again. `outputs`: what the job fills for other services, from
+ * `outputsOf`.
+ */
 export function copiesBefore(
   job: ServiceSpec,
   outputs: ReadonlyArray<string>,
@@ -72,7 +75,9 @@ function rejectOnOlderNode(tx: Transaction, taskId: string): void {
   tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, State: "rejected", Err } })
 }
 
-/** A node copies while the task is "starting". One that is rejected has not got that far. */
+/**
+ * Whether a task is past the state "starting", in which its node makes the copies. A rejected one has not got that far.
+ */
 const isPastCopying = ({ Status: { State } }: Task): boolean =>
   stateRank(State) > stateRank("starting") && State !== "rejected"
 

@@ -17,7 +17,10 @@ const nodesFor = (specs: Specs, nodes: DataFacts["nodes"]): DataFacts["nodes"] =
 
 const namesOf = (specs: Specs): ReadonlyArray<string> => specs.map(({ Name }) => Name)
 
-/** The update would stop one of these services, and neither its new task nor that of a rollback could start. */
+/**
+ * Finds services that share written files, but whose constraints no node meets together. The update would stop one of
+ * them, and neither its new task nor that of a rollback could start.
+ */
 export const separatedWriters = (specs: Specs, { nodes, volumes }: DataFacts): ReadonlyArray<DataConflict> =>
   volumes.flatMap(({ Name, Origin }) => {
     if (Origin?.Kind !== "path") return []
@@ -34,7 +37,10 @@ export const separatedWriters = (specs: Specs, { nodes, volumes }: DataFacts): R
     return { Kind: "apart", Services, Volume: Name, Message }
   })
 
-/** The managers would run one replica, and keep the others waiting until the deploy times out. */
+/**
+ * Finds services with several replicas on a volume that allows one writer. The managers would run one replica, and keep
+ * the others waiting until the deploy times out.
+ */
 export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyArray<DataConflict> =>
   specs
     .filter((spec) => modeOf(spec) === "replicated" && replicasOf(spec) > 1)
@@ -52,7 +58,7 @@ export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyAr
       }),
     )
 
-/** A move stops its services, so the user decides when it happens. */
+/** Finds groups whose volumes have different homes. A move stops its services, so the user decides when it happens. */
 export const separatedHomes = (specs: Specs, { nodes, volumes }: DataFacts): ReadonlyArray<DataConflict> =>
   groupsAmong(specs.map((Spec) => ({ Spec }))).flatMap((group) => {
     const members = group.map(({ Spec }) => Spec)

@@ -35,7 +35,7 @@ import { dataOfPath, hasAnonymousData, keepsVolumes } from "../volumes/project-f
 import { isOwnData } from "./holdings.ts"
 import { waitsForItself } from "./second-servers.ts"
 
-/** `docker stack deploy` does not say what its file has, but creates its services within this time. */
+/** The time within which one `docker stack deploy` creates its services. It does not send what its file has. */
 const oneDeploy_ms = seconds(30)
 
 /** Who may write to a protected volume together. Its home enforces this before each start. */
@@ -100,11 +100,13 @@ const areReleasedTogether = (reader: Reader, stack: string, names: ReadonlyArray
     .find("releases", "stack", stack)
     .some(({ Services }) => names.every((name) => Services.some(({ Name }) => Name === name)))
 
-/** A new service would write to a volume beside one that is not part of the same deploy. */
+/** A new service that would write to a volume beside one that is not part of the same deploy. */
 export interface SecondWriter {
   readonly services: readonly [added: string, earlier: string]
   readonly volume: string
-  /** Both have the same image or mount point, so the new one is probably the old one under another name. */
+  /**
+   * Whether both have the same image or mount point, so that the new one is probably the old one under another name.
+   */
   readonly isRenamed: boolean
   readonly message: string
 }
@@ -115,7 +117,10 @@ const writtenClaims = (spec: ServiceSpec): ReadonlyArray<Claim> =>
 const repository = ({ Labels, TaskTemplate }: ServiceSpec): string | undefined =>
   (Labels?.[deployedImageLabel] ?? TaskTemplate.ContainerSpec?.Image)?.replace(/(:[^/@]+)?(@.*)?$/, "")
 
-/** `wanted`: the services of a deploy. `present`: those that exist, and that it does not remove. */
+/**
+ * Finds the second writers that a deploy would add. `wanted`: the services of a deploy. `present`: those that exist,
+ * and that it does not remove.
+ */
 export function secondWriters(
   wanted: ReadonlyArray<ServiceSpec>,
   present: ReadonlyArray<ServiceSpec>,
@@ -150,7 +155,10 @@ export function mustStopFirst(reader: Reader, service: Service, task: Task): boo
 export const allowsOverlap = (spec: ServiceSpec): boolean =>
   spec.Labels?.[overlapLabel] === "true" && !isKnownDatabase(spec)
 
-/** A service that has the label from an earlier release can still be changed. The label does nothing there. */
+/**
+ * Refuses the label `drydock.overlap` on a database. A service that has it from an earlier release can still be
+ * changed: the label does nothing there.
+ */
 export function overlapError(spec: ServiceSpec, before: ServiceSpec | undefined): string | undefined {
   const isWrong = (given: ServiceSpec): boolean => given.Labels?.[overlapLabel] === "true" && isKnownDatabase(given)
   if (!isWrong(spec) || (before && isWrong(before))) return undefined

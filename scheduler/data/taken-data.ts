@@ -28,7 +28,10 @@ interface Context extends DataFacts {
   readonly written: ReadonlyArray<string | undefined>
 }
 
-/** `after`: all of the stack's services after the change, also those that it leaves alone. */
+/**
+ * Finds the data that a change takes from services. `after`: all of the stack's services after the change, including
+ * those that it leaves alone.
+ */
 export function takenData(before: Specs, after: Specs, facts: DataFacts): ReadonlyArray<TakenData> {
   const written = after.flatMap(usesOf).flatMap(({ isWritable, volume }) => (isWritable ? volume : []))
   const context = { ...facts, folders: before.flatMap(dataFoldersOf), written }
@@ -133,7 +136,7 @@ function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: C
   return kind === "named" && data === "protected" && isWritable && !written.includes(volume)
 }
 
-/** For a place that changes without leaving data behind. Undefined if that does not matter. */
+/** What is at stake in a mount that changes without leaving data behind. Undefined if the change does not matter. */
 function whatIsLost(old: Place | undefined, next: Place | undefined, hasRun: boolean): Stake | undefined {
   if (old?.kind === "anchor" || next?.kind === "anchor") return undefined
   if (old && next && hasRun && holdsData(old)) return "data"
@@ -147,15 +150,24 @@ function whatIsLost(old: Place | undefined, next: Place | undefined, hasRun: boo
 
 const holdsData = (place: Place): boolean => mayBeWritten(place) && isMeantForData(place) && !isOpenToAll(place)
 
-/** A deploy swaps the others unasked: its author has written that edit. */
+/**
+ * Whether a mount is of a kind that holds data. A deploy swaps the others without asking, since its author has written
+ * that edit.
+ */
 const isMeantForData = ({ kind, isDisposable, target }: Place): boolean =>
   kind !== "anonymous" && !isDisposable && !target.endsWith(".sock")
 
-/** The nodes report on mounts without a name. Of the others, nobody knows what they hold. */
+/**
+ * Whether a writable mount may have been written to. The nodes report on mounts without a name, but nobody knows what
+ * the others hold.
+ */
 const mayBeWritten = (place: Place | undefined): boolean =>
   place?.isWritable === true && (Boolean(place.mount.Source) || place.data !== "unknown")
 
-/** Two mounts have the same text if they show the same data. Undefined for what belongs to the task alone. */
+/**
+ * Describes a mount, so that two have the same text if they show the same data. Undefined for what belongs to the task
+ * alone.
+ */
 function describe(place: Place | undefined): string | undefined {
   if (place?.kind === "anonymous") return "an anonymous volume"
   if (place?.volume === undefined) return undefined
@@ -163,7 +175,7 @@ function describe(place: Place | undefined): string | undefined {
   return cleanPath(`${name}/${place.mount.VolumeOptions?.Subpath ?? ""}`)
 }
 
-/** By their targets. A mount of the spec covers a volume of the image. */
+/** A service's mounts and the volumes of its image, by target. A mount of the spec covers a volume of the image. */
 function placesOf(
   spec: ServiceSpec,
   declared: ReadonlyArray<{ readonly Target: string }>,
@@ -203,13 +215,13 @@ function anonymousOf(spec: ServiceSpec, { volumes, unrecorded }: DataFacts) {
   )
 }
 
-/** Says what becomes of the data. `service`: its name as the user knows it. */
+/** Describes what becomes of the data. `service`: its name as the user knows it. */
 export function describeTaken(finding: TakenData, service = finding.Service): string {
   const kept = finding.Volume ? `, which stays in ${finding.Volume}` : ""
   return `${service} would no longer see its present data in ${finding.Target}${kept}`
 }
 
-/** For `stack deploy`, which asks nothing, as in Docker. */
+/** The warnings about lost data for `stack deploy`, which asks no questions, as in Docker. */
 export const lossWarnings = ({
   Findings = [],
 }: {

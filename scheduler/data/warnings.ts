@@ -1,4 +1,4 @@
-// What the managers say about the volumes in a service's spec.
+// The managers' warnings about the volumes in a service's spec.
 
 import { isKnownDatabase } from "../../core/model/data/databases.ts"
 import { hasKeepLabel } from "../../core/model/data/kept-volumes.ts"
@@ -16,7 +16,7 @@ import { hostOf } from "../volumes/records.ts"
 import { replicaAdvice } from "../volumes/waiting.ts"
 import { allowsOverlap, returningWriter, secondWriters } from "./sharing.ts"
 
-/** Says where volumes make a service run otherwise than its spec suggests. */
+/** Warnings for the cases in which volumes make a service run otherwise than its spec suggests. */
 export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<string> | null {
   if (!policyOf(reader).knowsVolumes) return null
   const homes = boundByHomes(reader, service)
@@ -89,7 +89,10 @@ function changedOrder(reader: Reader, service: Service): ReadonlyArray<string> {
   return [`${fact}. If they may, and it has no embedded database, set ${labels.join(" and ")}`]
 }
 
-/** `docker stack deploy` leaves a renamed service running. Two that run the same command are probably such a pair. */
+/**
+ * Warns of two services with the same command that write to one volume. They are probably a renamed service and its old
+ * self, which `docker stack deploy` leaves running.
+ */
 function twins(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
   const program = ({ TaskTemplate: { ContainerSpec } }: ServiceSpec) => [
     ContainerSpec?.Image,
@@ -103,7 +106,10 @@ function twins(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
   return secondWriters([Spec], alike).map(({ message }) => `${message}. If one replaces the other, remove the old one`)
 }
 
-/** A label moves no data, so a group stays split until the user moves a volume. */
+/**
+ * Warns of a service that cannot join its group. A label moves no data, so the group stays split until the user moves a
+ * volume.
+ */
 function apartFromGroup(reader: Reader, service: Service): ReadonlyArray<string> {
   const volumesOf = (member: Service) =>
     recordsOf(reader, claimsOfService(reader, member, 1)).filter(({ Fixed }) => Fixed)

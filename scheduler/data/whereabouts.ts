@@ -42,11 +42,11 @@ import { copyOn } from "../volumes/records.ts"
 import { volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./holdings.ts"
 import { hadContainer, hasRefused, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
 
-/** "none": the data is there, but placement does not act on this row. Plans and `why` name it. */
+/** How a row binds the task. "none": the data is there, but placement does not act on it. Plans and `why` name it. */
 export type Strength = "must" | "prefers" | "none"
 
 export interface Whereabouts {
-  /** "slot" stands for all data of a replica. */
+  /** The kind of data. "slot" stands for all data of a replica. */
   readonly store: "slot" | "volume" | "folder"
   /** A volume's name, a folder's path, or a slot's label with its value. */
   readonly data: string
@@ -54,13 +54,13 @@ export interface Whereabouts {
   readonly nodes: ReadonlyArray<string>
   readonly source: "slot label" | "volume home" | "folder home" | "volume use" | "inheritance" | "survey" | "past tasks"
   readonly strength: Strength
-  /** Of a volume home. */
+  /** For a volume home: the volume's record. */
   readonly record?: VolumeRecord
-  /** Other replicas mount the same name, so the node is of no use if one of them runs there. */
+  /** Whether other replicas mount the same name, so the node is of no use if one of them runs there. */
   readonly isShared?: boolean
-  /** Of a folder that the task must have: another node may see the same one. */
+  /** For a folder that the task must have: whether a node will do. Another node may see the same folder. */
   readonly admits?: (nodeId: string) => boolean
-  /** Of a survey: how much a node has of the folder. Higher is better. */
+  /** For a survey: how much a node has of the folder. Higher is better. */
   readonly filesOn?: (nodeId: string) => number
 }
 
@@ -88,7 +88,7 @@ const readers: ReadonlyArray<
   ["folder", "none", pastFolders],
 ]
 
-/** The strongest row comes first. */
+/** The rows that say where a task's data is, the strongest first. */
 export function whereabouts(reader: Reader, task: Task, question: Question = {}): ReadonlyArray<Whereabouts> {
   const rows: Array<Whereabouts> = []
   for (const [store, strength, read] of readers) {
@@ -98,7 +98,7 @@ export function whereabouts(reader: Reader, task: Task, question: Question = {})
   return rows
 }
 
-/** Such data has one name on all hosts, so it cannot have a home. */
+/** The node whose label pins this slot. Such data has one name on all hosts, so it cannot have a home. */
 function slotLabel(reader: Reader, { ServiceID, Slot }: Task): Rows {
   // The labels outlive their service, and the next one of that name may have no data.
   const spec = reader.get("services", ServiceID)?.Spec
@@ -178,7 +178,9 @@ function inheritedVolumes(_: Reader, { Inherited }: Task): Rows {
   return Inherited?.Volumes.map(({ Name }) => ({ source: "inheritance", data: Name, nodes: [Inherited.NodeID] })) ?? []
 }
 
-/** A node with files is not known to have this task's. */
+/**
+ * The rows from a survey of host folders. They name no node, because one with files is not known to have this task's.
+ */
 function surveyedFolders(reader: Reader, task: Task): Rows {
   const spec = task.Folders && mountingSpec(reader, task)
   if (spec === undefined || !runsAlone(spec)) return []
@@ -214,7 +216,7 @@ function pastFolders(reader: Reader, task: Task, { past }: Question): Rows {
   return [...homes, ...written]
 }
 
-/** A quick test. Most tasks have no data. */
+/** A quick test of whether a task may have any rows. Most tasks have no data. */
 export function mayHaveWhereabouts(reader: Reader, task: Task): boolean {
   if (task.Folders || task.Inherited || claimsOfTask(reader, task).length > 0) return true
   return Boolean(specOf(reader, task)?.ContainerSpec?.Mounts) && whereabouts(reader, task).length > 0
@@ -228,7 +230,7 @@ export const pinOf = (reader: Reader, task: Task): Whereabouts | undefined =>
 export const requiredVolumes = (reader: Reader, task: Task): ReadonlyArray<VolumeRecord> =>
   whereabouts(reader, task, { store: "volume", strength: "must" }).flatMap(({ record }) => record ?? [])
 
-/** The first of them that has a home. */
+/** The first of the task's required volumes that has a home. */
 export const volumeHomeOf = (reader: Reader, task: Task): Whereabouts | undefined =>
   whereabouts(reader, task, { store: "volume", strength: "must" }).find(({ nodes }) => nodes.length > 0)
 
@@ -245,11 +247,14 @@ export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean 
   return whereabouts(reader, task, { store: "folder", strength: "must" }).some(({ admits }) => !admits?.(nodeId))
 }
 
-/** A database does not leave a node only because that is slow to answer. */
+/**
+ * Whether a node has yet to report on a database's folder. The database does not leave a node only because that is slow
+ * to answer.
+ */
 export const isAnswerDue = (reader: Reader, task: Task, nodeId: string): boolean =>
   guardedFolders(reader, task).some((path) => obstacleOn(reader, task, path, nodeId) === "unanswered")
 
-/** For a whole service or slot, which may have no task: the IDs of the nodes on which it has last written data. */
+/** The IDs of the nodes on which a whole service or one slot, which may have no task, has last written data. */
 export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: number): ReadonlySet<string> {
   const homes = reader
     .find("volumes", "service", Spec.Name)

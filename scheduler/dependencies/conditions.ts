@@ -42,7 +42,7 @@ export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<W
 }
 
 interface Obstacle extends Pick<Wait, "Problem" | "HasFailed" | "SawUpdate"> {
-  /** It may still succeed, but that is not worth waiting for if it is optional. */
+  /** Whether the dependency is failing. It may still succeed, but that is not worth waiting for if it is optional. */
   readonly isInTrouble?: boolean
 }
 
@@ -73,11 +73,11 @@ function* obstacleTo(reader: Reader, dependency: Dependency, sawUpdate: boolean)
 }
 
 interface Survey {
-  /** All replicas meet the condition, with the service's current spec. */
+  /** Whether all replicas meet the condition, with the service's current spec. */
   readonly areReady: boolean
-  /** A task has failed, or fits on no node. */
+  /** Whether a task has failed, or fits on no node. */
   readonly isInTrouble: boolean
-  /** A replica has ended, and its restart policy does not replace it. */
+  /** Whether a replica has ended, and its restart policy does not replace it. */
   readonly isGivenUp: boolean
 }
 

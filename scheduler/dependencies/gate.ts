@@ -60,7 +60,10 @@ export class DependencyGate implements ControlLoop {
     }
   }
 
-  /** Also adds to `due` the held services that have changed, or whose dependencies have. */
+  /**
+   * Finds the rollouts and changed tasks. Also adds to `due` the held services that have changed, or whose dependencies
+   * have.
+   */
   *#readChanges(reader: Reader, changes: ReadonlyArray<Applied>, due: Set<string>): Work<News> {
     const rollouts: Rollouts = new Map()
     const withChangedTasks = new Set<string>()
@@ -105,7 +108,7 @@ export class DependencyGate implements ControlLoop {
   }
 }
 
-/** A rollout is held first. If it has nothing to wait for, its check lifts the hold in the same turn. */
+/** Puts each rollout on hold. If it has nothing to wait for, its check lifts the hold in the same turn. */
 function* holdRollouts(tx: Transaction, rollouts: Rollouts, due: Set<string>): Work<void> {
   yield* each([...rollouts], ([id, before]) => restartDependants(tx, id, before, rollouts))
   for (const [id, before] of rollouts) {

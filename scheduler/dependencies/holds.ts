@@ -79,7 +79,10 @@ export function* liftHold(tx: Transaction, held: Service): Work<void> {
   yield* explainTasks(tx, tx.update("services", Hold?.IsRollback ? rollingBack(service, tx.wallTime) : service))
 }
 
-/** The write also makes the allocator look at a task again. */
+/**
+ * Writes the reason for a hold into a service's unplaced tasks, or clears it. The write also makes the allocator look
+ * at a task again.
+ */
 function* explainTasks(tx: Transaction, service: Service): Work<void> {
   const Err = holdReason(service)
   yield* each(unplacedTasks(tx, service), (task) => {

@@ -41,7 +41,10 @@ export const skippedMessage = "skipped by a rollback"
 export const isRunSkipped = (reader: Reader, job: Service): boolean =>
   currentRun(reader, job).some(({ Status }) => Status.Message === skippedMessage)
 
-/** A rollback is the way out of a bad release, so a job that fails in it must not keep that release running. */
+/**
+ * Whether a rollback has started this job's run. A rollback is the way out of a bad release, so a job that fails in it
+ * must not keep that release running.
+ */
 export const isRunByRollback = (reader: Reader, name: string): boolean =>
   reader.find("services", "name", name).some(hasRollbackRun)
 

@@ -16,7 +16,7 @@ export interface NodeCapacity {
   readonly ReservedNanoCPUs: number
   readonly MemoryBytes: number
   readonly ReservedMemoryBytes: number
-  /** Tasks that are meant to be there. */
+  /** The number of tasks that are meant to be there. */
   readonly Tasks: number
 }
 
@@ -40,13 +40,13 @@ export function* capacity(reader: Reader): Work<ReadonlyArray<NodeCapacity>> {
   }))
 }
 
-/** More than this is not counted. */
+/** The number of tasks at which counting stops. */
 const enough = 10_000
 
 /** How many more tasks of a service would fit. */
 export interface Room {
   readonly Fit: number
-  /** Nothing that such a task takes up can run out, or there is room for more than is counted. */
+  /** Whether nothing that such a task takes up can run out, or there is room for more than is counted. */
   readonly Unlimited: boolean
 }
 

@@ -30,15 +30,15 @@ export interface Explanation {
   readonly Slot?: number
   readonly State: string
   readonly NodeID?: string
-  /** In one sentence. */
+  /** The explanation in one sentence. */
   readonly Summary: string
-  /** Its volumes that are on some nodes only, with these nodes' names: on another it starts with an empty one. */
+  /** Its volumes that are on some nodes only, with these nodes' names: on another node it starts with an empty one. */
   readonly Data?: ReadonlyArray<{ readonly Volume: string; readonly Nodes: ReadonlyArray<string> }>
-  /** It runs only at the home of its volumes. */
+  /** Whether it runs only at the home of its volumes. */
   readonly IsBound?: true
   /** For a task that fits nowhere: what would have to change, together. */
   readonly NearestChange?: ReadonlyArray<string>
-  /** Best first; those that do not fit last. */
+  /** The nodes, the best first. Those that do not fit come last. */
   readonly Nodes: ReadonlyArray<NodeExplanation>
 }
 

@@ -1,4 +1,4 @@
-// What a user is told about files that stay behind in a host folder, and how they accept that.
+// The warnings about files that stay behind in a host folder, and how a user accepts that.
 
 import type { FolderFacts, FolderHome } from "../../core/model/data/folders.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
@@ -20,7 +20,7 @@ import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./
 import { standaloneAgainst } from "./standalone-servers.ts"
 
 export interface DataWarning {
-  /** Tells the warnings of one service apart. */
+  /** Distinguishes the warnings of one service. */
   readonly key: string
   readonly cause: string
   readonly advice: string
@@ -83,22 +83,25 @@ export interface ShownFolder {
   readonly Service: string
   /** The host name of the node on which the replica has last run. */
   readonly Node: string
-  /** Absent unless it was seen to have files. */
+  /** What the node has reported about the folder. Absent unless it was seen to have files. */
   readonly Facts?: FolderFacts
-  /** An anchor stands for it among the volumes. */
+  /** Whether an anchor stands for it among the volumes. */
   readonly HasAnchor: boolean
-  /** It was emptied while its service was stopped, which has then started on it. */
+  /** Whether it was emptied while its service was stopped, and the service has then started on it. */
   readonly WasReset: boolean
 }
 
-/** Jobs and global services have no record, but in place their node is known. */
+/**
+ * The records of a service's host folders. Jobs and global services have none, but their node is known if they are
+ * deployed in place.
+ */
 function homesOf({ Spec, FolderHomes }: Service): ReadonlyArray<FolderHome> {
   if (FolderHomes) return Object.values(FolderHomes)
   const Node = isOfProject(Spec.Labels) && checkoutOf(Spec.Labels)?.NodeID
   return Node ? [{ Node, Paths: usesOf(Spec).flatMap(({ folder }) => folder ?? []), Left: {} }] : []
 }
 
-/** Those that a service writes to. */
+/** The host folders that a service writes to. */
 export const showFolders = (reader: Reader, service: Service): ReadonlyArray<ShownFolder> =>
   homesOf(service).flatMap(({ Node, Paths, Filled, Reset = [], WasRemoved, WasStopped }) =>
     usesOf(service.Spec)

@@ -1,4 +1,4 @@
-// A host folder is in no volume, so no move copies it. Its anchor only says on which node it is.
+// A host folder is in no volume, so no move copies it. Its anchor only records on which node it is.
 
 import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"

@@ -12,7 +12,7 @@
 import { type FolderFacts, type FolderHome, type FolderLook, haveSameIdentity } from "../../core/model/data/folders.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 
-/** Rule 1. */
+/** Rule 1: whether the empty folder is the one that had the files. */
 export const isSameWhenEmpty = (home: FolderHome | undefined, path: string, facts: FolderFacts | undefined): boolean =>
   haveSameIdentity(home?.Filled?.[path], facts) && home?.Filled?.[path]?.Storage === facts?.Storage
 

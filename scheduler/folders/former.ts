@@ -7,13 +7,13 @@ import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { foldersOf } from "./rules.ts"
 
-/** Nothing reports that a folder was deleted, so the oldest go. */
+/** How many folders are remembered. Nothing reports that one was deleted, so the oldest are dropped. */
 const remembered_max = 100
 
 const hasDataAt = (spec: ServiceSpec, { Paths }: FolderHome): boolean =>
   foldersOf(spec).some((use) => use.policy !== "per-node" && isDataFolder(spec, use) && Paths.includes(use.folder))
 
-/** For a service that is being removed. */
+/** Records where a database that is being removed has its data. */
 export function noteFormerFolders(tx: Transaction, { Spec, FolderHomes }: Service): void {
   const [cluster] = tx.all("clusters")
   const Home = FolderHomes?.[1]
@@ -23,7 +23,7 @@ export function noteFormerFolders(tx: Transaction, { Spec, FolderHomes }: Servic
   tx.update("clusters", { ...cluster, FormerFolders })
 }
 
-/** For a service that is being created. */
+/** The recorded home of a former database of this name, for a service that is being created. */
 export function formerFoldersOf(reader: Reader, spec: ServiceSpec): Pick<Service, "FolderHomes"> {
   const [cluster] = reader.all("clusters")
   const home = cluster?.FormerFolders?.find((entry) => entry.Service === spec.Name)?.Home

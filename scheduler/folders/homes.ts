@@ -87,7 +87,10 @@ function nodeWithLeftFiles(
   return isWritable || state !== "filled" ? earlier : undefined
 }
 
-/** After a reset, an old copy is not where the files have gone. */
+/**
+ * A node that has the folder's files and meets the task's constraints. After a reset, an old copy does not count: that
+ * is not where the files have gone.
+ */
 function allowedNodeWith(reader: Reader, task: Task, path: string): string | undefined {
   const isHomeBlank = isBlank(stateOn(task, path, folderHomeOf(reader, task)?.Node ?? ""))
   const constraints = constraintsOf(specOf(reader, task) ?? {})

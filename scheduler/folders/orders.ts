@@ -35,6 +35,8 @@ import {
 import { serverOrders, withServers } from "./standalone-servers.ts"
 
 /**
+ * A question to a node about a folder, with one of these purposes:
+ *
  * - `first`: a new task's survey. It stands until the task has a node, so a node that joins meanwhile answers too.
  * - `again`: while a database waits, so that it starts when its files are back.
  * - `watch`: while a task runs. Its node reports the first files. For a database the others report too, for dry runs.
@@ -107,7 +109,9 @@ export function changesFolderOrders(reader: Reader, { table, before, after }: Ap
   return isWatched(before) !== isWatched(after) && task !== undefined && folderHomeOf(reader, task) !== undefined
 }
 
-/** What a report changes. Undefined if it was not asked for, or is no news: nodes repeat theirs. */
+/**
+ * The write that a node's report causes. Undefined if it was not asked for, or has nothing new: nodes repeat theirs.
+ */
 function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: Transaction) => void) | undefined {
   const task = reader.get("tasks", report.id.split(" ")[0] ?? "")
   const listed = task && withServers(reader, task, nodeId, report)
@@ -156,7 +160,10 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
   }
 }
 
-/** Undefined if the record stays as it is. The home's files are not forgotten when they vanish. */
+/**
+ * The record after a node's report on a folder, or undefined if it stays as it is. The home's files are not forgotten
+ * when they vanish.
+ */
 function homeWith(home: FolderHome, path: string, nodeId: string, look: FolderLook): FolderHome | undefined {
   if (nodeId === home.Node) {
     const known = home.Filled?.[path]

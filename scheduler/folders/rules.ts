@@ -45,7 +45,7 @@ export interface FolderUse extends MountUse {
   readonly folder: string
 }
 
-/** A template may name another folder on each node. */
+/** Whether nodes can be asked about a mount's folder. A template may name another folder on each node. */
 const canBeAskedFor = (use: MountUse): use is FolderUse => use.folder !== undefined && !/\0|\{\{/.test(use.folder)
 
 export const canAnswer = (node: Node | undefined, path: string): boolean =>
@@ -62,7 +62,9 @@ export function mountingSpec(reader: Reader, task: Task): ServiceSpec | undefine
   return spec && TaskTemplate?.ContainerSpec?.Mounts && { ...spec, TaskTemplate }
 }
 
-/** The job of `compose run` has no labels of a project, but uses the data of the service that it copies. */
+/**
+ * Adds a project's labels to the job of `compose run`. It has none, but uses the data of the service that it copies.
+ */
 function asOfProject(reader: Reader, spec: ServiceSpec): ServiceSpec {
   const copied = spec.Labels?.[oneOffLabel]
   if (copied === undefined) return spec
@@ -87,18 +89,21 @@ export const stateOn = ({ Folders }: Task, path: string, nodeId: string): Folder
 export const reportedFacts = ({ Folders }: Task, path: string, nodeId: string): FolderFacts | undefined =>
   Folders?.Facts?.[path]?.[nodeId]
 
-/** Only of a folder with files. */
+/** What the node reported about this folder, or undefined unless it has files. */
 export const factsOn = (task: Task, path: string, nodeId: string): FolderFacts | undefined =>
   stateOn(task, path, nodeId) === "filled" ? reportedFacts(task, path, nodeId) : undefined
 
-/** Rule 2. Higher is better. An empty folder beats a missing one: somebody has prepared it, or another project uses it. */
+/**
+ * Rule 2: a node's score for the state of a folder. Higher is better. An empty folder beats a missing one: somebody has
+ * prepared it, or another project uses it.
+ */
 export function filesScore(spec: ServiceSpec, use: FolderUse, state: FolderState | undefined): number {
   if (state !== "filled") return Number(state === "empty")
   if (isDataFolder(spec, use)) return 1e6
   return use.isWritable ? 1e4 : 1e2
 }
 
-/** The home, if the folder has files there. One that is lost cannot say so, and is believed to have them. */
+/** The home, if the folder has files there. A home that is lost cannot report, and is assumed to have them. */
 export function filledHome(task: Task, home: FolderHome | undefined, path: string): string | undefined {
   if (home === undefined) return undefined
   const state = stateOn(task, path, home.Node)
@@ -109,7 +114,10 @@ export function filledHome(task: Task, home: FolderHome | undefined, path: strin
 export const hadLastingFiles = (home: FolderHome | undefined, path: string): boolean =>
   home?.Filled?.[path]?.Inode !== undefined && home.Filled[path].Storage !== "memory"
 
-/** Rule 5. */
+/**
+ * Rule 5: whether the folder must still have files, because it had lasting ones and its service was not stopped or
+ * removed.
+ */
 export const expectsFiles = (home: FolderHome, path: string): boolean =>
   hadLastingFiles(home, path) && !home.WasRemoved && !home.WasStopped
 
@@ -119,7 +127,7 @@ export const databaseFoldersOf = (spec: ServiceSpec | undefined): ReadonlyArray<
     ? foldersOf(spec).flatMap((use) => (use.policy !== "per-node" && isDataFolder(spec, use) ? use.folder : []))
     : []
 
-/** Rule 4: those of them that limit where a new task may start. */
+/** Rule 4: the data folders of a database that limit where a new task may start. */
 export function guardedFolders(reader: Reader, task: Task): ReadonlyArray<string> {
   const home = task.Folders && folderHomeOf(reader, task)
   if (home === undefined) return []
@@ -128,7 +136,10 @@ export function guardedFolders(reader: Reader, task: Task): ReadonlyArray<string
   )
 }
 
-/** A folder that was replaced at the home is a restore, so the home's present answer comes before its record. */
+/**
+ * The facts of the folder at its home. One that was replaced there is a restore, so the home's present answer comes
+ * before its record.
+ */
 export const homeFacts = (task: Task, home: FolderHome, path: string): FolderFacts | undefined =>
   factsOn(task, path, home.Node) ?? home.Filled?.[path]
 
@@ -189,7 +200,7 @@ export function neededFolders(reader: Reader, task: Task): ReadonlyArray<string>
   )
 }
 
-/** Those of them that may be empty, each with the facts that show it to be the same folder. */
+/** The needed folders that may be empty, each with the facts that show it to be the same folder. */
 export function emptiedFolders(reader: Reader, task: Task): ReadonlyArray<readonly [string, FolderFacts]> {
   const home = task.Folders?.Emptied && folderHomeOf(reader, task)
   if (home === undefined || home.Node !== task.NodeID) return []

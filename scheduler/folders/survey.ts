@@ -40,7 +40,7 @@ const survey_ms_max = seconds(5)
 /** Opens a survey for each new task with host folders, closes it, and records where the task has come to run. */
 export class FolderSurveyor implements ControlLoop {
   readonly name = "survey folders"
-  /** No node answers in a dry run, so a database gets their last answers. */
+  /** Whether this is a dry run. No node answers in one, so a database gets their last answers. */
   readonly #isPreview: boolean
   /** The deadlines of open surveys by task, the earliest first. */
   readonly #open = new Map<string, Instant>()
@@ -118,7 +118,10 @@ function noteEnd(tx: Transaction, before: Task, after: Task): void {
   if (home) putFolderHome(tx, after, homeAfterEnd(home, before, after, scriptedFoldersOf(tx, after)))
 }
 
-/** A survey is closed without the nodes that are down. A home that returns may have lost its files, so it gets time to answer. */
+/**
+ * Reopens the surveys that were closed while this node, their home, was down. It may have lost its files, so it gets
+ * time to answer.
+ */
 function reopenSurveys(tx: Transaction, node: Node): ReadonlyArray<Task> {
   return tx.find("tasks", "state", "surveying").flatMap((task) => {
     const { Folders } = task

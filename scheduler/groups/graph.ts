@@ -16,7 +16,9 @@ export interface Member {
   readonly slot?: number | undefined
 }
 
-/** It is the same from whichever member or volume it is found. Both lists are sorted by name. */
+/**
+ * The members and volumes of a group. It is the same from whichever of them it is found. Both lists are sorted by name.
+ */
 export interface Group {
   readonly members: ReadonlyArray<Member>
   readonly volumes: ReadonlyArray<VolumeRecord>
@@ -25,13 +27,16 @@ export interface Group {
 /** Which ties a search follows. */
 export type Reach = (tie: Tie) => boolean
 
-/** The whole group, for which a node is chosen. */
+/** Follows all ties, which gives the whole group, for which a node is chosen. */
 export const allTies: Reach = () => true
 
-/** The part of a group that moves as one. Readers and jobs connect no parts, so they block no move. */
+/**
+ * Follows firm ties, which gives the part of a group that moves as one. Readers and jobs connect no parts, so they
+ * block no move.
+ */
 export const firmTies: Reach = ({ isFirm }) => isFirm
 
-/** What the user has asked for with a label. */
+/** Follows the ties that the user has asked for with a label. */
 export const keyTies: Reach = ({ kind }) => kind === "key"
 
 type Vertex = Member | VolumeRecord
@@ -49,7 +54,7 @@ interface Use {
 
 const isMember = (vertex: Vertex): vertex is Member => "service" in vertex
 
-/** It remembers what it has read, so it is valid only until a service or a volume changes. */
+/** Finds groups. It caches what it has read, so it is valid only until a service or a volume changes. */
 export class TieGraph {
   readonly #reader: Reader
   readonly #bindings = new Map<string, Binding>()
@@ -81,7 +86,7 @@ export class TieGraph {
     return member
   }
 
-  /** The ties of its spec to other services. */
+  /** The ties that a service's spec has to other services. */
   tiesOf(service: Service): ReadonlyArray<Tie> {
     return this.#edgesToServices(service)
   }
@@ -104,7 +109,10 @@ export class TieGraph {
     })
   }
 
-  /** A reader can wait for its volumes to meet, unless it has data or companions that would wait with it. */
+  /**
+   * The tie between a member and its volume. A reader's is not firm: it can wait for its volumes to meet, unless it has
+   * data or companions that would wait with it.
+   */
   #volumeEdge(member: Member, to: Vertex): Edge {
     const isFirm = this.#usesOf(member).some(({ isOwner }) => isOwner) || this.tiesOf(member.service).some(firmTies)
     return { kind: "volume", isFirm, to }

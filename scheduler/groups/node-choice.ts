@@ -37,7 +37,7 @@ export interface Wanted {
 /** The tasks of a group, or of one of its parts. */
 export interface Crew {
   readonly wanted: ReadonlyArray<Wanted>
-  /** Those that occupy a node, even if they are to stop. */
+  /** The tasks that occupy a node, even if they are to stop. */
   readonly alive: ReadonlyArray<{ readonly nodeId: string | undefined; readonly request: Request }>
 }
 
@@ -90,7 +90,10 @@ function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> 
   }
 }
 
-/** The choices of one turn. Nodes reserve nothing for them before the next step, so they are counted here. */
+/**
+ * Chooses the nodes of groups in one turn. Nodes reserve nothing for a choice before the next step, so the choices are
+ * counted here.
+ */
 export class NodeChoice {
   readonly #nodes: NodeIndex
   readonly #isOverdue: (info: NodeInfo) => boolean
@@ -129,7 +132,7 @@ export class NodeChoice {
     return best.info
   }
 
-  /** Lower is better. */
+  /** Ranks how well a node fits these tasks. Lower is better. */
   #fit(info: NodeInfo, crew: Crew): ReadonlyArray<number> {
     const promised = this.#promised.get(info.id) ?? []
     return [
@@ -172,10 +175,16 @@ const count = ({ wanted }: Crew, test: (entry: Wanted) => boolean): number => wa
 const filesOn = ({ id }: NodeInfo, wanted: ReadonlyArray<Wanted>): number =>
   wanted.reduce((sum, entry) => sum + entry.filesOn(id), 0)
 
-/** A job or a check needs the folder that its group uses, even if another node has more files. */
+/**
+ * Whether a task is neither a job nor a check. Those need the folder that their group uses, even if another node has
+ * more files.
+ */
 const isServer = ({ member: { service } }: Wanted): boolean => !service.JobStatus && !isCheck(service.Spec)
 
-/** A group stays on a node that is paused, or has yet to register with a new leader, unless it is better off elsewhere. */
+/**
+ * Whether a node may be chosen for these tasks. A group stays on a node that is paused, or has yet to register with a
+ * new leader, unless it is better off elsewhere.
+ */
 function isCandidate({ id, node, isOpen }: NodeInfo, { wanted }: Crew): boolean {
   if (isOpen || mustGiveUpTasks(node)) return isOpen
   if (wanted.some(({ home }) => home === id)) return true

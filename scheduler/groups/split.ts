@@ -24,15 +24,15 @@ import { type Group, type Member, type Reach, servicesOf, TieGraph, tasksOf } fr
 
 export interface ShownGroup {
   readonly Services: ReadonlyArray<string>
-  /** Only in a preview: the release creates it, or changes its services or the reason for its split. */
+  /** Set in a preview if the release creates the group, or changes its services or the reason for its split. */
   readonly IsNew?: true
-  /** Only if they do not run on one node: a sentence that says why, and what unites them. */
+  /** Only if the services do not run on one node: a sentence that says why, and what unites them. */
   readonly Split?: string
   /** The commands in that sentence. */
   readonly Commands?: ReadonlyArray<string>
 }
 
-/** Project files that nothing has written are the same on every node. */
+/** Follows all ties except shared paths: project files that nothing has written are the same on every node. */
 const neededTies: Reach = ({ kind }) => kind !== "path"
 
 /** The groups of these services that have more than one service. */
@@ -68,7 +68,7 @@ export function previewGroups(
   })
 }
 
-/** The volumes that have a home, as they would move. */
+/** The volumes that have a home, divided into the parts that would move together. */
 export function movingParts(reader: Reader, volumes: ReadonlyArray<VolumeRecord>): ReadonlyArray<VolumeGroup> {
   const parts: Array<VolumeGroup> = []
   for (const record of volumes) {
@@ -87,7 +87,7 @@ export const wasLeft = (volumes: ReadonlyArray<VolumeRecord>, nodeId: string): b
     return !isPath(record) && Home !== nodeId && LastMove?.Result === "moved" && LastMove.From === nodeId
   })
 
-/** Written project files are small beside a database. */
+/** Whether a volume holds written project files, which are small beside a database. */
 const isPath = ({ Origin }: VolumeRecord): boolean => Origin?.Kind === "path"
 
 /** How good a node is for these volumes to meet at. Lower is better. */
@@ -109,9 +109,9 @@ export function meetingRank(
 interface Place {
   readonly service: Service
   readonly nodeId: string
-  /** It goes where a volume goes. */
+  /** Whether the service follows a volume. */
   readonly isBound: boolean
-  /** It has files there that no move takes along. */
+  /** Whether it has files there that no move takes along. */
   readonly isRooted: boolean
 }
 

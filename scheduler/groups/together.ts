@@ -133,7 +133,7 @@ const isToBePlaced = (task: Task): boolean =>
 
 const awaitsAnswers = (task: Task | undefined): boolean => task?.Folders?.IsOpen === true && isBeingSurveyed(task)
 
-/** Returns whether nothing is left to do. */
+/** Brings a group's tasks onto one node. Returns whether nothing is left to do. */
 function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
   const parts = partsOf(turn, group)
   const whole = joinCrews(parts)
@@ -219,11 +219,17 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
   }
 }
 
-/** The node has yet to register with a new leader, or a task that is replaced still holds its ports and reservations. */
+/**
+ * Whether a node is about to fit: it has yet to register with a new leader, or a task that is replaced still holds its
+ * ports and reservations.
+ */
 const isAboutToFit = ({ id, node }: NodeInfo, { alive }: Crew): boolean =>
   node?.Status.State === "unknown" || alive.some(({ nodeId }) => nodeId === id)
 
-/** A port or a folder moves only a task that it has placed or found beside its group, so a new tie restarts nothing. */
+/**
+ * Marks a task as following its group. A shared port or folder moves only a task that it has placed or found beside its
+ * group, so a new tie restarts nothing.
+ */
 function noteTie(turn: Turn, entry: Wanted): void {
   const { task, home, data } = entry
   const mayFollow = (home ?? data) === undefined && sharesHost(turn, entry)

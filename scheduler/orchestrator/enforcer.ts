@@ -42,7 +42,10 @@ export class ConstraintEnforcer implements ControlLoop {
   }
 }
 
-/** Also on paused nodes: after a downgrade, the agent would start a task without its container keys. */
+/**
+ * Rejects the tasks whose container keys or hooks a node no longer supports. This includes paused nodes: after a
+ * downgrade, the agent would start a task without them.
+ */
 function* enforceNeeds(tx: Transaction, node: Node): Work<void> {
   for (const task of tx.find("tasks", "node", node.ID)) {
     yield
@@ -71,19 +74,22 @@ function* enforce(tx: Transaction, node: Node): Work<void> {
   }
 }
 
-/** As in a drain, it may finish: stopping it halfway would fail its release. */
+/** Whether a task is a migration at work. As in a drain, it may finish: stopping it halfway would fail its release. */
 function isRunningMigration(tx: Transaction, task: Task): boolean {
   const service = tx.get("services", task.ServiceID)
   return service !== undefined && isAtWork(task) && runsOnce(tx, service)
 }
 
-/** The service's present constraints count: a task that an update of them left alone still has the old ones. */
+/**
+ * Whether a node meets the service's present constraints. A task that an update of them left alone still has the old
+ * ones.
+ */
 function meetsConstraints(tx: Transaction, task: Task, node: Node): boolean {
   const spec = tx.get("services", task.ServiceID)?.Spec.TaskTemplate ?? specOf(tx, task)
   return spec === undefined || nodeMatches(constraintsOf(spec), node)
 }
 
-/** Sets only the observed state. The restart supervisor decides whether to replace the task. */
+/** Rejects a task. It sets only the observed state: the restart supervisor decides whether to replace the task. */
 function reject(tx: Transaction, task: Task, failure: Incident): void {
   tx.update("tasks", {
     ...task,

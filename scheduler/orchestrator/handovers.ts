@@ -59,7 +59,10 @@ export class Handovers {
     return this.#deadlines.next()
   }
 
-  /** The drain was called off. A replacement that does not run yet is no longer needed, unless an update waits for it. */
+  /**
+   * Ends a handover because the drain was cancelled. A replacement that does not run yet is no longer needed, unless an
+   * update waits for it.
+   */
   #cancel(tx: Transaction, service: Service, task: Task, node: Node | undefined): void {
     const others = othersIn(tx, task)
     const cause = onNode("drain-cancelled", node)

@@ -67,7 +67,7 @@ function isGivenUp(tx: Transaction, task: Task): boolean {
   return !tx.find("tasks", "service", task.ServiceID).some(hasEndedSince)
 }
 
-/** Removes a task of an earlier iteration, unless it has finished or is left to. */
+/** Removes a task of an earlier iteration, unless it has finished or is left to finish. */
 function stopOldIteration(tx: Transaction, job: Service, task: Task): void {
   if (!isTerminal(task.Status.State) && !isLeftToFinish(tx, job, task))
     stopTask(tx, task.ID, "remove", job.Deploy?.Revision)

@@ -77,7 +77,10 @@ export class Orchestrator implements ControlLoop {
     else if (change.table === "volumes" && this.#global.size > 0) this.#observeVolume(reader, change, agenda)
   }
 
-  /** A global service that mounts a protected volume runs only at its home. */
+  /**
+   * Reconciles the global services with volumes if a home has changed. One that mounts a protected volume runs only at
+   * its home.
+   */
   #observeVolume(reader: Reader, { before, after }: AppliedTo<"volumes">, agenda: Agenda): void {
     if ((before?.Fixed && before.Home) !== (after?.Fixed && after.Home)) this.#addGlobalWithVolumes(reader, agenda)
   }

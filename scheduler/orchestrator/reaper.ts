@@ -69,7 +69,10 @@ export class Reaper implements ControlLoop {
     this.#noteSlot(task, slots)
   }
 
-  /** Also for a deleted task: a slot that has lost all its tasks must be forgotten. */
+  /**
+   * Notes a task's slot if that may be overfull. This includes deleted tasks: a slot that has lost all its tasks must
+   * be forgotten.
+   */
   #noteSlot(task: Task, slots: Map<string, Task>): void {
     if (this.#overfullSlots.size === 0) return
     const key = slotKey(task)

@@ -28,7 +28,7 @@ export function mayRestart(reader: Reader, task: Task): boolean {
   })
 }
 
-/** The same without a store. `slot` returns the tasks of the task's slot. */
+/** As `mayRestart`, but without a store. `slot` returns the tasks of the task's slot. */
 export function allowsRestart(spec: TaskSpec | undefined, task: Task, slot: () => ReadonlyArray<Task>): boolean {
   const { RestartPolicy: policy, ContainerSpec } = spec ?? {}
   const condition = policy?.Condition ?? defaultRestartPolicy.Condition

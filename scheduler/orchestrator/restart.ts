@@ -85,7 +85,9 @@ export class RestartSupervisor implements ControlLoop {
     this.#starts.observe(tx, now, change)
   }
 
-  /** `handover`: the task has waited for its replacement as long as it may. */
+  /**
+   * Keeps, stops or replaces a task. `handover` is "overdue" if it has waited for its replacement as long as it may.
+   */
   #examine(turn: CycleInput, taskId: string, handover?: "overdue"): void {
     const task = turn.tx.get("tasks", taskId)
     if (!task || !isDesiredRunning(task)) return
@@ -154,7 +156,7 @@ function remainingDelay(tx: Transaction, task: Task, others: ReadonlyArray<Task>
   return isRestart ? Math.max(0, restartDelayOf(specOf(tx, task)) - waited) : 0
 }
 
-/** A task stays on its drained node while its volumes are being copied from there. */
+/** Shows a drained node as paused to a task whose volumes are being copied from there, so that the task stays. */
 const withoutDrainDuringMove = (reader: Reader, task: Task, node: Node): Node =>
   node.Spec.Availability === "drain" && isKeptForMove(reader, task)
     ? { ...node, Spec: { ...node.Spec, Availability: "pause" } }

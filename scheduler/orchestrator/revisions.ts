@@ -15,7 +15,7 @@ export function firstDeploy(tx: Transaction, spec: ServiceSpec, by: Actor | unde
   }
 }
 
-/** A service that is older than the history is at its first revision. */
+/** A service's present revision. One that is older than the history is at its first. */
 export const presentDeploy = (service: Service): Deploy =>
   service.Deploy ?? { Revision: 1, Action: "unknown", At: service.CreatedAt }
 
@@ -58,7 +58,7 @@ export function withRevision(
   return { ...after, Deploy: deploy }
 }
 
-/** Specs can hold passwords, so they do not outlive their service. */
+/** Deletes a service's revisions. Specs can hold passwords, so they do not outlive their service. */
 export function deleteRevisions(tx: Transaction, serviceId: string): void {
   for (const { ID } of tx.find("revisions", "service", serviceId)) tx.delete("revisions", ID)
 }

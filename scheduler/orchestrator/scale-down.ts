@@ -58,7 +58,10 @@ function byPreferences(
   return ordered
 }
 
-/** Within a tier, each group's first slot comes before any group's second. Slots of no group keep their order. */
+/**
+ * Orders slots by tier. Within a tier, each group's first slot comes before any group's second. Slots of no group keep
+ * their order.
+ */
 function inTurns(
   slots: ReadonlyArray<Slot>,
   groupOf: (slot: Slot) => string | undefined,

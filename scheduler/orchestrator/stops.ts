@@ -36,7 +36,10 @@ export class Stops implements ControlLoop {
     }
   }
 
-  /** Also at the start, because the spec may have changed since the stop. */
+  /**
+   * Replaces a task when its service is stopped, and again when it is started, because the spec may have changed in
+   * between.
+   */
   #replace(turn: CycleInput, service: Service, task: Task): void {
     const { tx, now } = turn
     if (!isDesiredRunning(task) || isTerminal(task.Status.State)) return

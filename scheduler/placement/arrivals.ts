@@ -4,7 +4,10 @@ import { policyOf } from "../../core/store/policy.ts"
 import { scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 
-/** Healthy nodes usually register within a second. One that does not must not delay new tasks for long. */
+/**
+ * The longest wait for nodes to register. Healthy ones usually do within a second, and one that does not must not delay
+ * new tasks for long.
+ */
 const wait_ms_max = seconds(5)
 
 /** Whether this node was the last leader, and has been silent since. Only the new leader's Raft member knows. */
@@ -24,7 +27,7 @@ export class Arrivals implements ControlLoop {
     this.#isLostLeader = isLostLeader
   }
 
-  /** The loops that wait set their own timers. */
+  /** This loop has no timer: the loops that wait set their own. */
   nextWake(): undefined {
     return undefined
   }
@@ -47,7 +50,7 @@ export class Arrivals implements ControlLoop {
     return this.#awaited.size > 0
   }
 
-  /** Until when a choice has to wait, if a node that it could fall on is still missing. */
+  /** Until when a choice has to wait, if a candidate node has yet to register. */
   waitUntil(now: Instant, isCandidate: (nodeId: string) => boolean = () => true): Instant | undefined {
     if (now >= this.#deadline) return undefined
     for (const nodeId of this.#awaited) if (!this.#isLostLeader(nodeId) && isCandidate(nodeId)) return this.#deadline

@@ -33,7 +33,7 @@ export function parseConstraints(texts: ReadonlyArray<string>): Result.Result<Re
 export const constraintsOf = (spec: TaskSpec): ReadonlyArray<Constraint> =>
   Result.getOrElse(parseConstraints(spec.Placement?.Constraints ?? []), () => [])
 
-/** What constraints look at. */
+/** The parts of a node that constraints test. */
 export interface NodeAttributes extends Pick<Node, "ID" | "Description"> {
   readonly Spec: Pick<Node["Spec"], "Role" | "Labels">
   readonly Status: Partial<Node["Status"]>
@@ -42,7 +42,7 @@ export interface NodeAttributes extends Pick<Node, "ID" | "Description"> {
 type Test = (node: NodeAttributes) => boolean
 type Attribute = (node: NodeAttributes) => string
 
-/** Constraints are met by many nodes and read once. */
+/** A cache of each constraint's test, because it is parsed once and applied to many nodes. */
 const tests = new WeakMap<Constraint, Test>()
 
 function testOf(constraint: Constraint): Test {
@@ -111,7 +111,7 @@ export function labelOf(descriptor: string, lower = descriptor.toLowerCase()): A
 const valueIn = (labels: Readonly<Record<string, string>>, name: string): string =>
   Object.hasOwn(labels, name) ? (labels[name] ?? "") : ""
 
-/** IPv4 and IPv6, an address or a network. A malformed one is met by nothing. */
+/** The test of `node.ip`, whose value is an IPv4 or IPv6 address or network. No node meets a malformed one. */
 function addressTest(value: string, equal: boolean): Test {
   const subnet = parseCidr(value.includes("/") ? value : `${value}/${value.includes(":") ? 128 : 32}`)
   if (!subnet) return () => false

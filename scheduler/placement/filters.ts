@@ -8,13 +8,13 @@ import type { Plugin, Request } from "./request.ts"
 /** A scheduling filter with its explanation. Source: swarmkit manager/scheduler/filter.go. */
 export interface Filter {
   readonly name: string
-  /** Whether what it looks at changes as tasks come and go; otherwise only with the node's object. */
+  /** Whether its result changes as tasks come and go. Otherwise it changes only with the node's object. */
   readonly varies: boolean
-  /** Whether the filter has anything to say about such tasks. */
+  /** Whether the filter applies to such tasks. */
   applies(request: Request): boolean
   /** Whether the node passes. */
   check(request: Request, info: NodeInfo): boolean
-  /** Swarm's words for so many nodes (at least one) that do not pass. */
+  /** Swarm's message for this many nodes (at least one) that do not pass. */
   explain(nodes: number): string
 }
 
@@ -72,7 +72,9 @@ const needFilter = (name: NeedGroup, explain: Filter["explain"]): Filter => ({
   explain,
 })
 
-/** For a node that has joined, or was downgraded, after the image was shipped. */
+/**
+ * Filters out nodes that cannot load compressed layers, having joined or been downgraded after the image was shipped.
+ */
 const layers: Filter = {
   name: "layers",
   varies: false,
@@ -98,7 +100,7 @@ const maxReplicas: Filter = {
   explain: () => "max replicas per node limit exceed",
 }
 
-/** The cluster keeps no volumes of its own (CSI), so none can be given. */
+/** Refuses every task with a cluster volume (CSI), since the cluster has none. */
 const volumes: Filter = {
   name: "volumes",
   varies: false,
@@ -126,7 +128,10 @@ export const filters: ReadonlyArray<Filter> = [
   volumes,
 ]
 
-/** An engine that reports no plug-ins, or none for logs, is too old to: it is believed to have what is wanted. */
+/**
+ * The required plug-ins that a node lacks. An engine that reports none, or none for logs, is too old to report them,
+ * and is assumed to have what is wanted.
+ */
 export const missingPlugins = ({ plugins }: Request, { node }: NodeInfo): ReadonlyArray<Plugin> =>
   plugins.filter((required) => !hasPlugin(node?.Description.Engine.Plugins, required))
 
@@ -136,7 +141,7 @@ function hasPlugin(has: ReadonlyArray<Plugin> | undefined, { Type, Name }: Plugi
   return ofType.some((one) => withTag(one.Name) === withTag(Name))
 }
 
-/** Managed plug-ins are reported with their tag. */
+/** A plug-in's name with its tag, as managed plug-ins are reported. */
 const withTag = (name: string): string => (name.includes(":") ? name : `${name}:latest`)
 
 const architectures: ReadonlyMap<string, string> = new Map([

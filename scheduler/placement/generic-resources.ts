@@ -9,7 +9,7 @@ const kindOf = (resource: GenericResource): string =>
  * others by number. Source: swarmkit api/genericresource.
  */
 export class GenericClaims {
-  /** Kind -> names that are taken. */
+  /** The names that are taken, by kind. */
   readonly #names = new Map<string, Set<string>>()
   readonly #numbers = new Map<string, number>()
 

@@ -12,7 +12,7 @@ export type IsOverdue = (now: Instant, nodeId: string) => boolean
 const lacksOverlay = ({ needsOverlay }: Request, { node }: NodeInfo): boolean =>
   needsOverlay && node?.Description.Engine.Labels?.[networksLabel] === "host"
 
-/** 0 for a node that is not a last resort. */
+/** A node's penalty for being overdue or lacking overlay networks, or 0 if it is not a last resort. */
 export const penaltyOf = (request: Request, info: NodeInfo, isOverdue: boolean): number =>
   Number(isOverdue) + 2 * Number(lacksOverlay(request, info))
 

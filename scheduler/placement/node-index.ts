@@ -17,9 +17,9 @@ export class NodeIndex {
   changed = new Set<NodeInfo>()
   readonly #nodes = new Map<string, NodeInfo>()
   readonly #reservations = new Map<string, Reservation>()
-  /** Service -> node -> active tasks. */
+  /** The number of active tasks, by service and node. */
   readonly #services = new Map<string, Map<NodeInfo, number>>()
-  /** By spec ID, for as long as something is reserved or asked under it. */
+  /** A cache of requests by spec ID, kept for as long as something is reserved or requested under it. */
   readonly #requests = new Map<string, Request>()
   #numbers = 0
 
@@ -39,17 +39,17 @@ export class NodeIndex {
     this.#forgetIfEmpty(info)
   }
 
-  /** The nodes that are there. */
+  /** The nodes that exist. */
   *present(): Iterable<NodeInfo> {
     for (const info of this.#nodes.values()) if (info.node) yield info
   }
 
-  /** How many different orders its nodes may have. */
+  /** How many `order` numbers its nodes have been given, which is the size of a table by node. */
   get capacity(): number {
     return this.#numbers
   }
 
-  /** Undefined for nodes that are neither there nor have tasks. */
+  /** A node by its ID. Undefined if it neither exists nor has tasks. */
   get(id: string): NodeInfo | undefined {
     return this.#nodes.get(id)
   }
@@ -97,7 +97,7 @@ export class NodeIndex {
     this.#count(reservation, 1)
   }
 
-  /** Reserves what the task takes up now in place of what it took. Whether something became free by it. */
+  /** Updates a task's reservation to what it takes up now. Returns whether that has freed something. */
   updateReservation(reader: Reader, id: string, task: Task | undefined): boolean {
     const reservation = this.#reservations.get(id)
     const holds = task !== undefined && isHolding(task)

@@ -21,17 +21,17 @@ export class NodeInfo {
   readonly id: string
   /** A small number of its own, for tables by node. */
   readonly order: number
-  /** Undefined while the node is not there (its tasks may outlive it for a moment). */
+  /** The node's object, or undefined if it does not exist (its tasks may outlive it for a moment). */
   node: Node | undefined
   /** Whether it takes new tasks. */
   isOpen = false
   reservations = 0
-  /** Active ones. */
+  /** The number of its active tasks. */
   tasks = 0
   /** Its neighbours among the nodes with as many tasks, see LoadOrder. */
   before: NodeInfo | undefined
   after: NodeInfo | undefined
-  /** The number of tasks it stands under in that order, -1 while it has no place there. */
+  /** The number of tasks under which it is listed in that order, or -1 if it is not listed. */
   load = -1
   readonly #services: ReadonlyMap<string, Spread>
   #nanoCpus = 0
@@ -45,7 +45,7 @@ export class NodeInfo {
     this.#services = services
   }
 
-  /** The node as it is now; undefined when it has gone. */
+  /** Updates the node's object, which is undefined once it has been removed. */
   become(node: Node | undefined): void {
     this.node = node
     this.isOpen = node?.Status.State === "ready" && node.Spec.Availability === "active"

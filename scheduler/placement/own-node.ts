@@ -52,7 +52,10 @@ export interface Search {
   readonly nodeOfVolume: ReadonlyMap<string, string>
 }
 
-/** `isGroupUndecided`: the task's group has yet to choose its node. */
+/**
+ * Decides whether a task goes to a node of its own, waits, or is placed anywhere. `isGroupUndecided`: its group has yet
+ * to choose its node.
+ */
 export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGroupUndecided: boolean): Destination {
   const { reader, now, nodeOfVolume } = search
   const { nodes, failures } = facts
@@ -75,7 +78,7 @@ export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGr
   return info ? { type: "node", info } : { type: "anywhere" }
 }
 
-/** `among`: the only nodes that its files allow. */
+/** The best of the nodes that have pulled the task's image ahead. `among`: the only nodes that its files allow. */
 function nodePulledAhead(
   { reader, now }: Search,
   facts: NodeFacts,
@@ -108,7 +111,10 @@ function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabou
   return { type: "wait", reason }
 }
 
-/** "anywhere" if its host folders and other servers make no difference between the nodes that have room. */
+/**
+ * Chooses a node by the task's host folders and other servers. "anywhere" if they make no difference between the nodes
+ * that have room.
+ */
 function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destination {
   const { reader, now } = search
   if (task.Folders === undefined && !mayMeetHolder(reader, task)) return { type: "anywhere" }
@@ -130,7 +136,7 @@ function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destinatio
 
 /** The pending tasks that may have a node of their own. One that waits for that node is *held*, and is in no group. */
 export class Returning {
-  /** With the names of the volumes that each has for itself. */
+  /** The tasks by ID, with the names of the volumes that each has for itself. */
   readonly #tasks = new Map<string, ReadonlyArray<string>>()
   readonly #held = new Set<string>()
   #undecided: ReadonlySet<string> = new Set()
@@ -152,7 +158,7 @@ export class Returning {
     this.#tasks.set(task.ID, volumes)
   }
 
-  /** Returns the task's own volumes. */
+  /** Removes a task, and returns its own volumes. */
   remove(id: string): ReadonlyArray<string> {
     const volumes = this.#tasks.get(id)
     if (volumes === undefined) return []
@@ -165,7 +171,7 @@ export class Returning {
     this.#held.add(id)
   }
 
-  /** Returns whether it was held. */
+  /** Stops holding a task, and returns whether it was held. */
   release(id: string): boolean {
     return this.#held.delete(id)
   }

@@ -34,13 +34,13 @@ export class Pipeline {
     return !this.#skips?.(info)
   }
 
-  /** Whether a node that suits has room for one more such task. */
+  /** Whether an eligible node has room for one more such task. */
   hasRoom(info: NodeInfo): boolean {
     for (const filter of this.#dynamic) if (!filter.check(this.request, info)) return false
     return true
   }
 
-  /** The first filter that the node fails: its place among all filters from 1 on, 0 when it passes. */
+  /** The first filter that the node fails, as its position among all filters from 1 on, or 0 if it passes. */
   verdict(info: NodeInfo): number {
     const failed = this.#filters.find((filter) => !filter.check(this.request, info))
     return failed ? filters.indexOf(failed) + 1 : 0

@@ -27,7 +27,7 @@ import { type Group, Verdicts, Waiting } from "./waiting.ts"
 export interface Placed {
   readonly taskId: string
   readonly nodeId: string
-  /** The node was given with the task, and is only confirmed. */
+  /** Whether the node came with the task, and is only confirmed. */
   readonly preassigned: boolean
   readonly generic: ReadonlyArray<GenericResource> | undefined
 }
@@ -36,7 +36,7 @@ export interface Placed {
 export interface Unplaced {
   readonly taskId: string
   readonly reason: string
-  /** The reason is about to change, so it should not replace one that the task already has. */
+  /** Whether the reason is about to change, so that it should not replace one that the task already has. */
   readonly isProvisional?: boolean
 }
 
@@ -45,7 +45,7 @@ export interface Decisions {
   readonly unplaced: ReadonlyArray<Unplaced>
 }
 
-/** One call of `decide`. */
+/** The state of one call of `decide`. */
 interface Round extends Search {
   readonly placed: Array<Placed>
   readonly unplaced: Array<Unplaced>
@@ -127,7 +127,7 @@ export class Placer implements NodeFacts {
     }
   }
 
-  /** Takes note of the task as it is now. */
+  /** Updates the placer with the task as it is now. */
   take(reader: Reader, id: string, task: Task | undefined): void {
     if (this.nodes.updateReservation(reader, id, task)) {
       if (task?.NodeID) this.#changedNodes.add(task.NodeID)
@@ -157,7 +157,10 @@ export class Placer implements NodeFacts {
     this.#returning.setUndecided(taskIds)
   }
 
-  /** Places the pending tasks. Unplaced tasks are returned only if they were tried in this call. With `ties`, chance chooses among equal nodes. */
+  /**
+   * Places the pending tasks. Unplaced tasks are returned only if they were tried in this call. With `ties`, the choice
+   * among equal nodes is random.
+   */
   *decide(reader: Reader, now: Instant, ties?: Random): Work<Decisions> {
     const round: Round = { reader, now, ties, placed: [], unplaced: [], nodeOfVolume: new Map() }
 
@@ -188,7 +191,7 @@ export class Placer implements NodeFacts {
     return { pipeline, spread: this.nodes.spreadOf(serviceId), avoided: this.failures.avoided(specId, now) }
   }
 
-  /** The nodes for tasks of one kind. `passing`: the only nodes that may have room, if that is known. */
+  /** Ranks the nodes for tasks of one kind. `passing`: the only nodes that may have room, if that is known. */
   ranking(now: Instant, request: Request, passing?: ReadonlyArray<NodeInfo>, ties?: Random): Ranking {
     const drawn = ties && inMapOrder([...this.nodes.present()], ties)
     const listed = drawn ?? passing
@@ -271,7 +274,10 @@ export class Placer implements NodeFacts {
     }
   }
 
-  /** Tasks follow those with the same volume that this round has placed. Returns whether the group has others. */
+  /**
+   * Places the tasks that share a volume with those that this round has placed. Returns whether the group has tasks
+   * left.
+   */
   *#joinSharers(round: Round, { request, ids }: Group): Work<boolean> {
     if (request.hasLocalVolumes && round.nodeOfVolume.size > 0) yield* this.#placeReturning(round, ids)
     return ids.size > 0
@@ -299,7 +305,7 @@ export class Placer implements NodeFacts {
     if (!this.#isProvisional) yield* this.#explainRefusal(round, group, verdicts)
   }
 
-  /** Whether all tasks of the group have a node now. */
+  /** Assigns a group's tasks to the nodes of a ranking. Returns whether all of them have a node now. */
   *#distribute(round: Round, group: Group, ranking: Ranking): Work<boolean> {
     const given: Array<string> = []
     for (const id of round.ties?.shuffled(group.ids) ?? group.ids) {
@@ -333,7 +339,10 @@ export class Placer implements NodeFacts {
     yield* each(group.ids, (taskId) => round.unplaced.push({ taskId, reason: text, isProvisional }))
   }
 
-  /** Explanations count nodes. While those register with a new leader, every cycle would rewrite all pending tasks. */
+  /**
+   * Whether explanations are provisional. They count nodes, so while those register with a new leader, every cycle
+   * would rewrite all pending tasks.
+   */
   get #isProvisional(): boolean {
     return this.#arrivals.isIncomplete && this.#waiting.size > limits.changesPerEntry
   }
@@ -343,7 +352,10 @@ function explainWait(round: Round, task: Task, reason: string | undefined): void
   if (reason !== undefined && reason !== task.Status.Err) round.unplaced.push({ taskId: task.ID, reason })
 }
 
-/** Of the tasks that may share a volume, the one with most constraints chooses the node. Others keep their turn. */
+/**
+ * Orders the groups so that, of the tasks that may share a volume, the one with most constraints chooses the node.
+ * Others keep their turn.
+ */
 function constrainedFirst(groups: ReadonlySet<Group>): ReadonlyArray<Group> {
   const sharing = [...groups].filter(({ request }) => request.hasLocalVolumes)
   sharing.sort((a, b) => b.request.constraints.length - a.request.constraints.length)

@@ -9,7 +9,7 @@ import { slotKey } from "../../core/store/tables.ts"
 import { hadContainer } from "../data/past-tasks.ts"
 import { newestOf } from "../tasks.ts"
 
-/** Those that have pulled a job's image for a deploy, or have run it. */
+/** The nodes that have pulled a job's image for a deploy, or have run it. */
 export function nodesWithJobImage(reader: Reader, { ID, Spec, Pulled = [] }: Service): ReadonlyArray<string> {
   const { Image = "" } = Spec.TaskTemplate.ContainerSpec ?? {}
   if (isShipped(Image)) return []
@@ -19,7 +19,7 @@ export function nodesWithJobImage(reader: Reader, { ID, Spec, Pulled = [] }: Ser
   return [...Pulled.filter((pulled) => pulled.Image === Image), ...runs].flatMap(({ NodeID }) => NodeID ?? [])
 }
 
-/** For the run of a job, and for a task that replaces one on a drained node. */
+/** The nodes that have pulled a task's image ahead, if it is the run of a job or replaces one on a drained node. */
 export function nodesPulledAhead(reader: Reader, task: Task): ReadonlyArray<string> {
   const job = task.JobIteration && reader.get("services", task.ServiceID)
   if (job && hasTriggers(job.Spec)) return nodesWithJobImage(reader, job)

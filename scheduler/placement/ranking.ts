@@ -71,7 +71,7 @@ class LevelRanking implements Ranking {
   }
 }
 
-/** Two lists in the order of the numbers of tasks as one. */
+/** Merges two lists of nodes that are each sorted by their number of tasks. */
 function merge(a: ReadonlyArray<NodeInfo>, b: ReadonlyArray<NodeInfo>): ReadonlyArray<NodeInfo> {
   if (a.length === 0) return b
   if (b.length === 0) return a
@@ -147,7 +147,7 @@ export class ClusterRanking implements Ranking {
     const { pipeline, spread, avoided } = this.#context
     while (this.#walk) {
       const info = this.#walk
-      // Before it is booked, which moves it.
+      // Advance before the node gets its task, which moves it in the order.
       this.#walk = this.#order.following(info)
       if (!spread.has(info) && !avoided?.has(info) && pipeline.passes(info)) return info
     }
@@ -165,14 +165,14 @@ export class ClusterRanking implements Ranking {
 /** Failures are held against a node for this long. */
 const memory: Millis = minutes(5)
 
-/** From so many recent failures of a spec on, a node is avoided for it. */
+/** The number of recent failures of a spec from which a node is avoided for it. */
 const many = 5
 
 /** Recent task failures by node and spec. A new spec starts with none. */
 export class Failures {
   readonly #bySpec = new Map<string, Map<NodeInfo, ReadonlyArray<Instant>>>()
 
-  /** `isLasting`: it would fail there again, so the node is avoided at once. */
+  /** Records a failure. `isLasting`: the task would fail there again, so the node is avoided at once. */
   note(specId: string, info: NodeInfo, at: Instant, isLasting = false): void {
     const nodes = this.#bySpec.get(specId) ?? new Map<NodeInfo, ReadonlyArray<Instant>>()
     this.#bySpec.set(specId, nodes)

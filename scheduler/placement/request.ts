@@ -34,7 +34,7 @@ export interface Request {
   /** Whether one of its shipped images has layers that nodes before 0.8.0 cannot load. */
   readonly hasCompressedLayers: boolean
   readonly hostPorts: ReadonlyArray<string>
-  /** At most so many tasks of the service on a node; 0 for no limit. */
+  /** The most tasks of the service on one node, or 0 for no limit. */
   readonly maxReplicas: number
   /** Cluster volumes by name. */
   readonly volumes: ReadonlyArray<string>
@@ -44,9 +44,9 @@ export interface Request {
   readonly needsOverlay: boolean
   /** Spread descriptors, the first the coarsest. */
   readonly preferences: ReadonlyArray<string>
-  /** Of one task: its node may be drained or paused, because the move of its volumes is not over. */
+  /** Set for a single task whose node may be drained or paused, because the move of its volumes is not over. */
   readonly returnsHome?: boolean
-  /** Of one task: a node before 0.8.0 that has its image already. */
+  /** Set for a single task: a node before 0.8.0 that has its image already. */
   readonly olderNodeId?: string
 }
 
@@ -61,7 +61,10 @@ export function requestOf(reader: Reader, task: Task, specId: string): Request {
 export const hasCompressedLayers = (reader: Reader, spec: TaskSpec | undefined): boolean =>
   shippedImagesOf(spec).some((name) => reader.get("images", name)?.Image.Layers.some(isCompressed))
 
-/** An older node may have the image from before its downgrade, or have pulled it: the classic image store detects gzip. */
+/**
+ * Lets a task use an older node that has its compressed image already. The node may have it from before its downgrade,
+ * or have pulled it: the classic image store detects gzip.
+ */
 export function withOlderNode(reader: Reader, task: Task, request: Request): Request {
   if (!request.hasCompressedLayers) return request
   const image = specOf(reader, task)?.ContainerSpec?.Image

@@ -48,7 +48,10 @@ export function nodeWithData(
   return undefined
 }
 
-/** The best first. A reader leaves its folder if it cannot start there, as when another program has its port. */
+/**
+ * The nodes that a task prefers for its data, the best first. A reader leaves its folder if it cannot start there, as
+ * when another program has its port.
+ */
 export const preferredPlaces = (
   reader: Reader,
   task: Task,
@@ -63,7 +66,10 @@ export const preferredPlaces = (
 export const writesToFolder = (reader: Reader, task: Task): boolean =>
   writesToHost(specOf(reader, task)) || foldersOfTask(reader, task).some(({ isWritable }) => isWritable)
 
-/** Files do not draw a task to a node on which it cannot start. */
+/**
+ * Returns a function that scores a node by the task's files that it has. Files do not draw a task to a node on which it
+ * cannot start.
+ */
 export function pullOfFiles(reader: Reader, task: Task): (nodeId: string) => number {
   const rows = task.Folders ? whereabouts(reader, task, { store: "folder", strength: "prefers" }) : []
   return (nodeId) => {
@@ -99,13 +105,18 @@ export function hostTiesOf(spec: ServiceSpec): ReadonlyArray<string> {
   return [...new Set([...ports, ...(usesHostNetwork(spec) ? ["the host's network"] : []), ...sockets])]
 }
 
-/** A stack's tasks are placed as in Docker's swarm. */
+/**
+ * Whether a project's service stays on its node because of `hostTiesOf`. A stack's tasks are placed as in Docker's
+ * swarm.
+ */
 export const staysOnNode = (spec: ServiceSpec | undefined): boolean =>
   spec !== undefined && isOfProject(spec.Labels) && hostTiesOf(spec).length > 0
 
 const failedStarts_max = 3
 
-/** A health check may take minutes to give up on a start. */
+/**
+ * Whether a task has failed at its start. A health check may take minutes to give up on one, so it gets a longer limit.
+ */
 function isFailedStart(task: Task): boolean {
   const { State, Failure, WasStopped } = task.Status
   if (Failure?.Type === "unhealthy") return lifeOf(task) < regularLife_ms
@@ -130,7 +141,10 @@ export function hasGivenUpOn(reader: Reader, task: Task, nodeId: string): boolea
   return last.length === failedStarts_max && last.every(isFailedStart)
 }
 
-/** Where its service has last worked, so that a rollback returns there, and then where it was last tried. */
+/**
+ * The nodes on which a task is expected: where its service has last worked, so that a rollback returns there, and then
+ * where it was last tried.
+ */
 export function expectedNodes(reader: Reader, task: Task): ReadonlyArray<string> {
   const attempts = attemptsOf(reader, task)
   return [attempts.find((other) => !isFailedStart(other)), attempts.find(hadContainer)]
@@ -178,7 +192,10 @@ export function pullerFor(reader: Reader, task: Task): Task | undefined {
   })
 }
 
-/** The old task was stopped because this node has the new image. Another node may not be able to pull it. */
+/**
+ * The node that has prefetched a task's image, if it can take the task. The old task was stopped because of that pull,
+ * and another node may be unable to pull the image.
+ */
 export function nodeWithImage(reader: Reader, nodes: NodeIndex, task: Task): NodeInfo | undefined {
   const info = nodes.get(pullerFor(reader, task)?.NodeID ?? "")
   const request = nodes.requestOf(reader, task)
@@ -193,7 +210,7 @@ function hasOtherReplica(reader: Reader, info: NodeInfo, task: Task): boolean {
   return info.tasksOf(task.ServiceID) > own.length
 }
 
-/** A task's predecessor holds its reservations and host ports until it has stopped. */
+/** Whether a task with data is stopping on this node. It holds its reservations and host ports until it has stopped. */
 const isBeingFreed = (reader: Reader, nodeId: string): boolean =>
   reader
     .find("tasks", "node", nodeId)

@@ -1,14 +1,18 @@
 import type { Instant } from "../../core/instant.ts"
 import type { Request } from "./request.ts"
 
-/** Nodes answer within milliseconds. One that does not must not stop other services for long. */
+/**
+ * The longest wait for the nodes' answers. They come within milliseconds, and a silent node must not stop other
+ * services for long.
+ */
 const wait_ms_max = 2_000
 
 const reserves = ({ nanoCpus, memoryBytes, generic }: Request): boolean => nanoCpus + memoryBytes + generic.length > 0
 
 /**
- * A task with a protected volume is placed only after the nodes have been asked for that volume. Tasks of the same release
- * could take the room beside its data meanwhile, so those with reservations let it go first.
+ * Keeps room for tasks with a protected volume. Such a task is placed only after the nodes have been asked for that
+ * volume. Tasks of the same release could take the room beside its data meanwhile, so those with reservations let it go
+ * first.
  */
 export class RoomKeeper {
   /** Tasks with reservations whose volumes are being looked for. */
@@ -23,7 +27,7 @@ export class RoomKeeper {
     if (this.#checking.size > 0) this.#checking.delete(taskId)
   }
 
-  /** Call it before each round of placement. */
+  /** Starts or ends the wait. Call it before each round of placement. */
   advance(now: Instant): void {
     if (this.#until !== undefined && now >= this.#until) this.#checking.clear()
     this.#until = this.#checking.size === 0 ? undefined : (this.#until ?? now + wait_ms_max)

@@ -21,7 +21,7 @@ export class Scheduler implements ControlLoop {
   readonly name = "schedule"
   readonly #placer: Placer
   readonly #together: Together
-  /** A decision was taken back, and needs another round. */
+  /** Whether a decision was taken back, and needs another round. */
   #isDue = false
 
   constructor(arrivals: Arrivals, isOverdue?: IsOverdue) {
@@ -47,7 +47,7 @@ export class Scheduler implements ControlLoop {
     if (decisions.placed.length + decisions.unplaced.length > 0) yield* this.#write(turn, decisions)
   }
 
-  /** Takes in what changed. */
+  /** Updates the placer with what has changed. */
   *observe({ tx, now, first, changes }: CycleInput): Work<void> {
     if (first) {
       const pending: Array<Task> = []

@@ -7,7 +7,7 @@ import type { Request } from "./request.ts"
 export class Verdicts {
   readonly #pipeline: Pipeline
   readonly #counts: Array<number> = []
-  /** By the nodes' order; 0 for nodes that pass or are not there. */
+  /** Each node's verdict, by its `order`. It is 0 for nodes that pass or do not exist. */
   #verdicts: Uint8Array
 
   constructor(pipeline: Pipeline, nodes: Iterable<NodeInfo>, capacity: number) {
@@ -16,7 +16,7 @@ export class Verdicts {
     for (const info of nodes) this.check(info)
   }
 
-  /** Looks at a node again. Whether it passes now. */
+  /** Checks a node again, and returns whether it passes now. */
   check(info: NodeInfo): boolean {
     const verdict = info.node ? this.#pipeline.verdict(info) : 0
     if (info.order >= this.#verdicts.length) this.#grow(info.order)
@@ -53,12 +53,12 @@ export interface Group {
 /** Pending tasks, grouped by requirements or, if preassigned, by node. */
 export class Waiting {
   readonly #groups = new Map<string, Group>()
-  /** Node -> task -> what it asks. */
+  /** The request of each preassigned task, by node and task. */
   readonly #onNodes = new Map<string, Map<string, Request>>()
   /** Each task's group, or the ID of its node, for removing it again. */
   readonly #places = new Map<string, Group | string>()
 
-  /** Takes a task in, unless it is there. The group it is new in. */
+  /** Adds a task, unless it is there already. Returns the group that it has joined, if any. */
   add(task: Task, request: Request): Group | undefined {
     if (this.#places.has(task.ID)) return undefined
     if (task.NodeID !== undefined) {

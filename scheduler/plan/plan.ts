@@ -24,7 +24,7 @@ import { Progress } from "./progress.ts"
 
 /** A task that a planned change starts or stops. */
 export interface PlanStep {
-  /** Milliseconds after the change, by the delays that the specs ask for; what engines take for their work is not counted. */
+  /** Milliseconds after the change, by the delays that the specs ask for. The time that engines take is not counted. */
   readonly At_ms: number
   readonly Action: "start" | "stop"
   readonly Service: string
@@ -43,7 +43,7 @@ export interface LeftBehind {
   readonly Nodes: ReadonlyArray<string>
 }
 
-/** The same for a folder of the node that it has written to. */
+/** A task that would start without a host folder that it has written to, because that is on `Nodes`. */
 export interface LeftFolder extends Omit<LeftBehind, "Volume"> {
   readonly Folder: string
 }
@@ -53,20 +53,23 @@ export interface MovedTies {
   readonly Service: string
   readonly From: string
   readonly To: string
-  /** In words, such as "port 8080 on 127.0.0.1". */
+  /** What it would take along, in words, such as "port 8080 on 127.0.0.1". */
   readonly Ties: ReadonlyArray<string>
 }
 
 export interface Plan {
-  /** In their order. */
+  /** The starts and stops, in their order. */
   readonly Steps: ReadonlyArray<PlanStep>
   /** Tasks that would have no node in the end, and why. */
   readonly Unplaced: ReadonlyArray<{ readonly Service: string; readonly Slot?: number; readonly Reason: string }>
   /** Tasks that would start with an empty volume, since what it holds is on other nodes. */
   readonly LeftBehind?: ReadonlyArray<LeftBehind>
-  /** Apart from `LeftBehind`, for which a script's drain is refused. Leaders before 0.8.0 do not say. */
+  /**
+   * Tasks that would start without their host folders. They are kept apart from `LeftBehind`, for which a script's
+   * drain is refused. Leaders before 0.8.0 do not report them.
+   */
   readonly LeftFolders?: ReadonlyArray<LeftFolder>
-  /** Leaders before 0.9.0 do not say. */
+  /** Replicas that would take their ports or socket to another node. Leaders before 0.9.0 do not report them. */
   readonly MovedTies?: ReadonlyArray<MovedTies>
   /** Volumes that would be copied to another node. That takes time which the plan does not count. */
   readonly Moves?: ReadonlyArray<PlannedMove>
@@ -150,7 +153,7 @@ class Rehearsal {
     yield* this.#settle()
   }
 
-  /** Lets everything happen that is under way. */
+  /** Runs cycles until all that is under way has finished. Returns false if the cluster does not come to rest. */
   *#settle(): Work<boolean> {
     const end = this.#now + limits.span
     let lastChange = this.#now

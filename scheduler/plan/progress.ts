@@ -1,10 +1,10 @@
 import type { Applied } from "../../core/store/change.ts"
 import { slotKey } from "../../core/store/tables.ts"
 
-/** Far more than any step of a task or a move takes. */
+/** How many cycles without progress are a stall: far more than any step of a task or a move takes. */
 const idleCycles_max = 200
 
-/** Tells a preview that gets somewhere from one that goes in circles: progress is a state that it has not been in before. */
+/** Detects a preview that goes in circles. Progress means a state that it has not been in before. */
 export class Progress {
   readonly #seen = new Set<string>()
   #idleCycles = 0
@@ -16,13 +16,18 @@ export class Progress {
     this.#idleCycles = 0
   }
 
-  /** Counts a cycle. Each of `tasks` may have a timer that runs out without an effect. */
+  /**
+   * Counts a cycle, and returns whether the preview has stalled. Each of `tasks` may have a timer that runs out without
+   * an effect.
+   */
   isStalled(tasks: number): boolean {
     return ++this.#idleCycles > idleCycles_max + tasks
   }
 }
 
-/** Without what is new in each attempt, such as the IDs of tasks and moves. */
+/**
+ * A key for the state that a change leads to, without what is new in each attempt, such as the IDs of tasks and moves.
+ */
 function stateOf({ table, id, before, after }: Applied): string {
   if (table === "tasks") {
     const task = after ?? before

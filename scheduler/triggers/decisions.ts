@@ -1,4 +1,4 @@
-// The rules for the runs of a job with triggers. Nothing here writes: job-timer.ts and runs.ts carry the answers out.
+// The rules for the runs of a job with triggers. Nothing here writes: job-timer.ts and runs.ts carry out the decisions.
 
 import { type Instant, minutes } from "../../core/instant.ts"
 import { type EndedRun, type JobRun, type MissedRun, pauseOf, waitOfRun } from "../../core/model/job-runs.ts"

@@ -7,7 +7,7 @@ import type { Span } from "../../core/model/job-runs.ts"
 
 const spans_max = 8
 
-/** A due time names a minute. A run that starts within it is on time, so an election misses none. */
+/** How late a run may start and still be on time. A due time names a minute, so an election misses none. */
 export const onTime_ms = minutes(1)
 
 export function nextUnstarted(nextDue: NextDue, started: ReadonlyArray<Span>, after: Instant): Instant {
@@ -16,7 +16,7 @@ export function nextUnstarted(nextDue: NextDue, started: ReadonlyArray<Span>, af
   return due
 }
 
-/** Spans are sorted. If there are too many, the closest two become one. */
+/** Adds a due time to the sorted spans of started times. If there are too many, the closest two become one. */
 export function withStarted(nextDue: NextDue, started: ReadonlyArray<Span>, due: Instant): ReadonlyArray<Span> {
   const before = started.findLast(([, last]) => last < due)
   const own: Span = [before && nextDue(before[1]) === due ? before[0] : due, due]
@@ -31,9 +31,9 @@ export function withStarted(nextDue: NextDue, started: ReadonlyArray<Span>, due:
 }
 
 export interface DueTimes {
-  /** The one of this minute. */
+  /** The due time of this minute. */
   readonly onTime?: Instant
-  /** The first whose minute is over. */
+  /** The first due time whose minute is over. */
   readonly late?: Instant
 }
 

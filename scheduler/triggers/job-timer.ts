@@ -12,7 +12,7 @@ import { dueTimes, nextUnstarted, withStarted } from "./due-times.ts"
 import { unreadyDependencies } from "./readiness.ts"
 import { changeRuns, followRun, missRun, startRun } from "./runs.ts"
 
-/** Working out a due time, in the units of WorkMeter. */
+/** The cost of working out a due time, in the units of WorkMeter. */
 const scheduleWork = 200
 
 /**
@@ -30,7 +30,7 @@ export class JobTimer implements ControlLoop {
   /** The IDs of the jobs with triggers. */
   readonly #jobs = new Set<string>()
   readonly #timers = new Timers()
-  /** Those with a run that waits, and when each wait ends. As a rule there are none. */
+  /** The jobs with a run that waits, and when each wait ends. As a rule there are none. */
   readonly #waiting = new Set<string>()
   readonly #waitTimers = new Timers()
 

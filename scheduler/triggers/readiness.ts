@@ -22,8 +22,8 @@ export function unreadyDependencies(reader: Reader, job: Service): ReadonlyArray
 }
 
 /**
- * After a boot, a node registers before it reports that its tasks have ended. Its registration lists those that run, so
- * the others are marked for that moment. Only a job's dependencies are worth the write.
+ * Marks the running tasks that a node's registration does not list. After a boot, a node registers before it reports
+ * that its tasks have ended. The mark bridges that moment. Only a job's dependencies are worth the write.
  */
 export function markMissingTasks(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
   const listed = new Set(running)

@@ -10,7 +10,7 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import { isOfIteration, type NewTaskContext, newestOf, newTask, stopTask } from "../tasks.ts"
 import { resultOfRun, stepOfRun } from "./decisions.ts"
 
-/** Undefined removes a field. Nothing is written if nothing changes. */
+/** Changes fields of a job's `Runs`, where undefined removes one. Nothing is written if nothing changes. */
 export function changeRuns(
   tx: Transaction,
   job: Service,
@@ -90,7 +90,10 @@ function endRun(tx: Transaction, job: Service, Last: EndedRun): Service {
   return changeRuns(tx, job, { Current: undefined, Last, Failed, ...(isMadeUp && { Missed: undefined }) })
 }
 
-/** For a cluster that goes on from an earlier state. A run that was about to start then may have taken place since. */
+/**
+ * Pauses all schedules, for a cluster that goes on from an earlier state. A run that was about to start then may have
+ * taken place since.
+ */
 export function pauseSchedules(tx: Transaction): void {
   for (const job of [...tx.all("services")]) {
     const task = job.Runs?.Current && taskOfRun(tx, job)

@@ -23,7 +23,10 @@ export function useAdvice(reader: Reader, record: VolumeRecord): string {
   return `start without data with 'drydock volume use --empty ${ID} ${node ? nodeArgument(reader, node.ID) : "NODE"}'`
 }
 
-/** A host that has joined again shares its name with its former node. */
+/**
+ * How a command names a node: by its host name, or by its ID if that is ambiguous. A host that has joined again shares
+ * its name with its former node.
+ */
 export function nodeArgument(reader: Reader, nodeId: string): string {
   const name = hostOf(reader, nodeId)
   const isAmbiguous = [...reader.all("nodes")].some((node) => node.ID !== nodeId && nodeName(node) === name)
@@ -44,7 +47,7 @@ export function unconfirmedHome(reader: Reader, record: VolumeRecord): string {
   return `the managers were recovered, and cannot tell which copy is the newest: ${Doubt.Found}; ${advice}`
 }
 
-/** For a volume without a home, which may have been created after the state that the managers have recovered. */
+/** Advice for a volume without a home, which may have been created after the state that the managers have recovered. */
 export function unseenAdvice(reader: Reader, record: VolumeRecord): string | undefined {
   const [first, ...others] = unseenNodes(reader)
   if (first === undefined) return undefined
@@ -53,14 +56,14 @@ export function unseenAdvice(reader: Reader, record: VolumeRecord): string | und
   return `it may be on a node that has not answered since the recovery; start or remove ${nodes}, or ${useAdvice(reader, record)}`
 }
 
-/** For a home that was removed, or has lost the data. */
+/** Advice for a home that was removed, or has lost the data. */
 export function missingAdvice(reader: Reader, record: VolumeRecord): string {
   const [newest] = candidatesOf(reader, record)
   const orEmpty = newest ? ", or add --empty to start without data" : ""
   return `${describeReplacement(record)}${describeCopy(reader, record, newest)}; ${useAdvice(reader, record)}${orEmpty}`
 }
 
-/** A home that is down usually comes back, so no command is offered that would give up writes. */
+/** Advice for a home that is down. That usually comes back, so no command is offered that would give up writes. */
 export function downAdvice(reader: Reader, record: VolumeRecord): string {
   const [newest] = candidatesOf(reader, record)
   const command = newest && isLatest(record, newest) ? `; ${useAdvice(reader, record)}` : ""

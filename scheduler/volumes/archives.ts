@@ -18,7 +18,7 @@ export interface ExportSource {
   readonly expected: ExpectedCopy | undefined
 }
 
-/** Only the home is ever exported: any other copy would be a backup of old data. */
+/** The node to export a volume from. That is always the home: any other copy would be a backup of old data. */
 export function exportSource(reader: Reader, name: string): Answer<ExportSource> {
   const record = reader.get("volumes", name)
   if (record === undefined) return refuse(404, `the cluster has no volume ${name}: see 'drydock volume ls --cluster'`)
@@ -44,7 +44,10 @@ function nodeError(node: Node): string | undefined {
 const releaseError = (node: Node): string | undefined =>
   supports(node, "archives") ? undefined : `${nodeName(node)} needs ${releaseFor("archives")} or later`
 
-/** Without `chosen`: the home, or else the node with the other volumes of its services, or the one with fewest tasks. */
+/**
+ * The node to import a volume to. Without `chosen`, it is the home, or else the node with the other volumes of its
+ * services, or the one with fewest tasks.
+ */
 export function importTarget(reader: Reader, name: string, chosen: Node | undefined): Answer<Node> {
   if (!/^[a-zA-Z0-9][\w.-]{1,254}$/.test(name)) return refuse(400, `${JSON.stringify(name)} is not a valid volume name`)
   const cannot = (reason: string) => refuse(409, `the data of volume ${name} cannot be replaced: ${reason}`)

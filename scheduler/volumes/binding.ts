@@ -34,7 +34,7 @@ export const serviceNamed = (reader: Reader, name: string): Service | undefined 
 export const acceptsNode = ({ Spec }: Service, node: Node | undefined): boolean =>
   node !== undefined && nodeMatches(constraintsOf(Spec.TaskTemplate), node)
 
-/** Whether the node also has and allows what its containers need. */
+/** Whether a node meets a service's constraints, and also has and allows what its containers need. */
 export const canRunOn = (service: Service, node: Node | undefined): boolean =>
   node !== undefined && acceptsNode(service, node) && meetsNeeds(service.Spec.TaskTemplate, node)
 
@@ -68,11 +68,14 @@ export function liveUsers(reader: Reader, { ID, Users }: VolumeRecord): Readonly
   })
 }
 
-/** A volume may be mounted twice. The mount that writes counts. */
+/** The claim on a volume. If it is mounted twice, the mount that writes counts. */
 const claimOn = (volume: string, claims: ReadonlyArray<Claim>): Claim | undefined =>
   claims.find(({ name, isWritable }) => name === volume && isWritable) ?? claims.find(({ name }) => name === volume)
 
-/** A database that is scaled up must not get two writers on one folder, so only one of its slots runs. */
+/**
+ * The one slot that may run on a shared, protected volume. A database that is scaled up must not get two writers on one
+ * folder.
+ */
 function keepingSlot(reader: Reader, { OwnSlot }: VolumeUser, { ID, Spec }: Service, claim: Claim): number | undefined {
   if (!claim.isShared || !claim.isWritable || modeOf(Spec) !== "replicated") return undefined
   if (OwnSlot === undefined) return protects(claim.label) ? 1 : undefined
@@ -88,17 +91,19 @@ export const isSpread = ({ claim, slot }: LiveUser): boolean => claim.isShared &
 /** A volume's policy and the services that it binds. */
 export interface Binding {
   readonly policy: VolumePolicy
-  /** Their tasks run at the home, or wait. */
+  /** The users whose tasks run at the home, or wait. */
   readonly bound: ReadonlyArray<LiveUser>
-  /** Those of them that the data has to be with. The others, such as backup jobs, neither cause nor prevent a move. */
+  /**
+   * The bound users that the data has to be with. The others, such as backup jobs, neither cause nor prevent a move.
+   */
   readonly owners: ReadonlyArray<LiveUser>
 }
 
 const unbound: Binding = { policy: "per-node", bound: [], owners: [] }
 
 /**
- * The label of one service counts for all that share the volume, unless they say "per-node": the others would otherwise
- * be left with an old copy.
+ * Works out a volume's binding. The label of one service counts for all that share the volume, unless they say
+ * "per-node": the others would otherwise be left with an old copy.
  */
 export function bindingOf(reader: Reader, record: VolumeRecord): Binding {
   const live = liveUsers(reader, record)
@@ -112,7 +117,10 @@ export function bindingOf(reader: Reader, record: VolumeRecord): Binding {
   return { policy, bound, owners: bound.filter((one) => !isGuest(reader, record, one, bound)) }
 }
 
-/** Whether all that could give a new volume its home wait for other services, perhaps for the replicas that share it. */
+/**
+ * Whether all tasks that could give a new volume its home wait for other services, perhaps for the replicas that share
+ * it.
+ */
 export function areOwnersHeld({ bound }: Binding): boolean {
   const tasks = bound.flatMap((user) => (user.claim.isShared ? [] : user.tasks))
   return tasks.length > 0 && tasks.every(({ Status }) => Status.State === "new")
@@ -165,7 +173,7 @@ export const recordsOf = (reader: Reader, claims: ReadonlyArray<Claim>): Readonl
 
 /**
  * The only nodes on which a global service can have its data. Undefined if it is not bound, or if its constraints
- * exclude them: its tasks then wait on the nodes that they allow, and say why.
+ * exclude them: its tasks then wait on the nodes that they allow, and report why.
  */
 export function homesOfGlobal(reader: Reader, service: Service): ReadonlyArray<string> | undefined {
   const claims = claimsOfService(reader, service, 1).filter(({ label }) => label !== "per-node")

@@ -14,15 +14,15 @@ import { keepsVolumes, keptMounts, mountsVolume } from "./project-files/mounts.t
 
 /** A mount of a volume that can have a home: it is plain and local, and named by the spec or by a record. */
 export interface Claim {
-  /** With templates expanded. */
+  /** The volume's name, with templates expanded. */
   readonly name: string
   readonly mount: Mount
   readonly isWritable: boolean
-  /** Only if the name depends on the slot. */
+  /** The slot, but only if the name depends on it. */
   readonly slot: number | undefined
   /** The policy in the service's labels. */
   readonly label: VolumePolicy | undefined
-  /** Several replicas mount this name, or a global service does. Such a claim gives no volume a home. */
+  /** Whether several replicas mount this name, or a global service does. Such a claim gives no volume a home. */
   readonly isShared: boolean
 }
 
@@ -65,7 +65,10 @@ export function claimsOfService(reader: Reader, service: Service, slot: number):
   return [...namedClaims(service, version, { Slot: slot }), ...kept]
 }
 
-/** Each of a service's volumes asks for all of its claims, so they are kept as those of tasks are. */
+/**
+ * A stable `Version` for each service's next task, so that its claims are cached as those of tasks are. Each of its
+ * volumes asks for all of them.
+ */
 const nextVersions = new WeakMap<Service, Version>()
 
 export function claimsOfTask(reader: Reader, task: Task): ReadonlyArray<Claim> {
@@ -88,7 +91,10 @@ export function mayHaveClaims(reader: Reader, task: Task): boolean {
   return service !== undefined && keepsVolumes(reader, service)
 }
 
-/** All replicas run at the home of a written path, as all tasks of a job do at that of its volume. */
+/**
+ * The claims on the recorded volumes that a spec does not name. None is shared: all replicas run at the home of a
+ * written path, as all tasks of a job do at that of its volume.
+ */
 function keptClaims(reader: Reader, service: Service, spec: TaskSpec, slot: number): ReadonlyArray<Claim> {
   if (!keepsVolumes(reader, service)) return none
   return keptMounts(reader, service, spec, slot).map(({ record, mount }) => {
@@ -112,7 +118,10 @@ function namedClaims(service: Service, version: Version, task: Pick<Task, "Slot"
   return claims
 }
 
-/** Several loops ask for a task's claims whenever it changes. `spec`: the service's, with which they were computed. */
+/**
+ * A cache of claims, which several loops ask for whenever a task changes. `spec`: the service's, with which they were
+ * computed.
+ */
 const claimsByVersion = new WeakMap<
   Version,
   { readonly spec: ServiceSpec; readonly bySlot: Map<number, ReadonlyArray<Claim>> }
@@ -129,7 +138,7 @@ function claimsOf(owner: Owner, version: Version, slot: number): ReadonlyArray<C
     // Only replicated services have stable slots, and so volumes for each. All tasks of a job run at the one home.
     const name = kind === "fixed" || (kind === "per slot" && mode === "replicated") ? nameIn(slot) : undefined
     const isShared = mode === "replicated" ? kind === "fixed" && replicasOf(owner.Spec) > 1 : mode !== "replicated-job"
-    // The engine refuses any other name, and says why.
+    // The engine refuses any other name, and reports why.
     if (name === undefined || !/^[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}$/.test(name)) return none
     const { isWritable, policy: label } = useOf(mount, owner.Spec)
     return [{ name, mount, isWritable, slot: kind === "per slot" ? slot : undefined, label, isShared }]
@@ -140,7 +149,7 @@ type TemplateKind = "fixed" | "per slot" | "per task or node"
 
 const kinds = new WeakMap<Mount, TemplateKind>()
 
-/** Tries the template, because it may use any function and any field. */
+/** What a volume's name depends on. It is found by expanding the template, which may use any function and any field. */
 function templateKind(mount: Mount, nameIn: (slot: number, place?: string) => string | undefined): TemplateKind {
   const known = kinds.get(mount)
   if (known) return known
@@ -151,7 +160,7 @@ function templateKind(mount: Mount, nameIn: (slot: number, place?: string) => st
   return kind
 }
 
-/** `place` stands for all that differs between two tasks of one slot. */
+/** Expands the template in a volume's name. `place` stands for all that differs between two tasks of one slot. */
 function expandName(source: string, owner: Owner, version: Version, slot: number, place: string): string | undefined {
   const { Name } = owner.Spec
   const expanded = expand(source, {

@@ -105,7 +105,7 @@ export class HomeGate implements ControlLoop {
 const isWaiting = (task: Task): boolean =>
   task.Status.State === "pending" && (task.NodeID === undefined || task.Slot === undefined) && isDesiredRunning(task)
 
-/** Whether the nodes have said where the volume is since the task began to wait. Asks them if not. */
+/** Whether the nodes have reported where the volume is since the task began to wait. Asks them if not. */
 function check({ tx, random }: CycleInput, record: VolumeRecord, queried: Queried): boolean {
   const { ID, Home, Epoch, Fixed, Surveyed, Query } = record
   const home = Fixed ? tx.get("nodes", Home ?? "") : undefined

@@ -10,7 +10,10 @@ import type { Reader } from "../../core/store/reader.ts"
 /** When the managers were last recovered, if ever. */
 export const restoredAtOf = (reader: Reader): number | undefined => [...reader.all("clusters")][0]?.RestoredAt
 
-/** What the replacement of a task takes over, if that was to run. Nothing if it has ended by itself, as in Docker's swarm. */
+/**
+ * The anonymous volumes that a task's replacement takes over. None if the task has ended by itself, as in Docker's
+ * swarm.
+ */
 export function inheritanceOf(reader: Reader, service: Service, { NodeID, Status }: Task): Task["Inherited"] {
   const Volumes = Status.Volumes?.filter(({ Target }) => Target !== undefined) ?? []
   // The volumes of jobs are disposable, and those of `drydock deploy` have records.

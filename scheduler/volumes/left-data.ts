@@ -25,7 +25,7 @@ export function withoutData(reader: Reader, record: VolumeRecord): ReadonlyArray
   })
 }
 
-/** `dataOn`: undefined if that node was removed. */
+/** The commands that get left data back, or dismiss it. `dataOn` is undefined if that node was removed. */
 export function leftDataAdvice(volume: string, dataOn: string | undefined, node: string): string {
   const dismiss = `To go on without it: 'drydock volume use ${volume} ${node}'`
   return dataOn === undefined ? dismiss : `To get it back: 'drydock volume use ${volume} ${dataOn}'. ${dismiss}`

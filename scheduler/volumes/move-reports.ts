@@ -37,7 +37,10 @@ export function applyToMove(
     })
 }
 
-/** A volume that was set aside gets a record of its own, so that it is listed until somebody removes it. */
+/**
+ * Records that the target has installed the copy. A volume that was set aside gets a record of its own, so that it is
+ * listed until somebody removes it.
+ */
 function noteInstall(tx: Transaction, record: VolumeRecord, { ID, To }: VolumeMove, isSetAside: boolean): void {
   const Aside = isSetAside ? asideName(record.ID, ID) : undefined
   changeMove(tx, record, { IsInstalled: true, Aside, ReportedError: undefined, IsPermanent: undefined })

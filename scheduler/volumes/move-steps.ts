@@ -42,7 +42,10 @@ export function reasonToLeave(reader: Reader, { volumes, users }: VolumeGroup): 
   return isExcluded ? "constraints" : undefined
 }
 
-/** A missing device or `--allow` counts only for a task that waits: a running one keeps its node, as without a volume. */
+/**
+ * Whether a user cannot run at the home. A missing device or `--allow` counts only for a task that waits: a running one
+ * keeps its node, as without a volume.
+ */
 const isShutOut = (reader: Reader, { service, tasks }: LiveUser, home: Node): boolean =>
   !acceptsNode(service, home) ||
   tasks.some((task) => task.Status.State === "pending" && unmetNeeds(needsOf(specOf(reader, task)), home).length > 0)
@@ -65,13 +68,16 @@ function haltedAdvice(failures: number): string {
   return `it is not retried, because ${reason}: fix the cause, then run 'drydock volume move'`
 }
 
-/** A move that a user waits for is given up after so many attempts. Others stop their tasks no more often than this. */
+/**
+ * The attempts after which a move that a user waits for is given up. Other moves stop their tasks no more often than
+ * this.
+ */
 const attempts_max = 3
 
-/** Any move is halted after so many. By then four targets have had two attempts each, or one has had all. */
+/** The failures after which any move is halted. By then four targets have had two attempts each, or one has had all. */
 const failures_max = 8
 
-/** The attempt has failed. The tasks run on at the home, or start there again. */
+/** Ends an attempt that has failed. The tasks run on at the home, or start there again. */
 export function failAttempt(writer: Writer, record: VolumeRecord, move: VolumeMove, error: string): void {
   const { tx } = writer
   const { To, Avoid = [] } = move

@@ -34,7 +34,7 @@ import { changeVolume, endMove, hostOf, isBeforeStop, movingTogether } from "./r
 import { hasUnknownNodes, Targets, type VolumeGroup, volumeGroupOf } from "./targets.ts"
 import { touchedVolumes } from "./touched.ts"
 
-/** Choosing a target reads the whole cluster, so volumes that found none try again at most this often. */
+/** How often a volume that found no target may search again. Choosing one reads the whole cluster. */
 const searchInterval: Millis = seconds(1)
 
 interface Turn extends CycleInput {
@@ -130,7 +130,7 @@ export class VolumeMover implements ControlLoop {
     beginAttempt(turn, group.volumes, intent, { State: "waiting" })
   }
 
-  /** One step for each state. Until the home has changed, the move may also be called off. */
+  /** Takes one step of a move, by its state. Until the home has changed, the move may also be cancelled. */
   *#step(turn: Turn, record: VolumeRecord, move: VolumeMove): Work<void> {
     if (move.State === "installing") return finishInstall(turn, record, move)
 
@@ -245,7 +245,7 @@ function commitIfCopiesMatch(turn: Turn, record: VolumeRecord, move: VolumeMove,
   commitMove(turn.tx, group, move.To)
 }
 
-/** A pending task of a global service has its node, and is not in the way. */
+/** Whether a group has live tasks on a node. A pending task of a global service has its node, but is not in the way. */
 const hasTasksOn = ({ users, guests }: VolumeGroup, nodeId: string): boolean =>
   [...users, ...guests].some(({ tasks }) => tasks.some((task) => task.NodeID === nodeId && mayBeAlive(task)))
 

@@ -40,14 +40,17 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
   return order ? [...orders, order] : orders
 }
 
-/** A prune spares a rollback's copy for as long as its release is kept. */
+/** The flag by which a prune spares a rollback's copy, for as long as its release is kept. */
 const neededByRelease = ({ KeptWith }: VolumeRecord) => KeptWith && ({ isNeeded: true } as const)
 
-/** A node before 0.10.0 knows only `isNeeded`. */
+/** The flags by which a prune spares a project's folder. A node before 0.10.0 knows only `isNeeded`. */
 const neededAsFolder = (record: VolumeRecord) =>
   isProjectFolder(record) && ({ isNeeded: true, isFolder: true } as const)
 
-/** For a node that is not the home. While its copy may be needed, it reports on that, so that the advice is right. */
+/**
+ * The orders for a node that is not the home. While its copy may be needed, it reports on that, so that the advice is
+ * right.
+ */
 function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): ReadonlyArray<VolumeOrder> {
   const { ID: name, Home, Fixed, Vacated, Move } = record
   const copy = copyOn(record, nodeId)
@@ -71,7 +74,7 @@ export const copyLookId = (record: VolumeRecord, nodeId: string): string => `cop
 
 export const keepsMarks = (reader: Reader, nodeId: string): boolean => supports(reader.get("nodes", nodeId), "marks")
 
-/** Changes with the expected mark, so that reports about an earlier one do not count. */
+/** The ID of a guard order. It changes with the expected mark, so that reports about an earlier one do not count. */
 export const guardId = ({ Identity, Generation, Unconfirmed }: VolumeRecord): string =>
   Unconfirmed ? "unconfirmed" : `${Identity?.ID}.${Generation}`
 
@@ -120,7 +123,7 @@ function peer(reader: Reader, nodeId: string): MovePeer {
   return { nodeId, addr: node?.Status.Addr ?? "", ...(managerAddr && { managerAddr }) }
 }
 
-/** The target gets the images before the tasks stop. Services without a task need none. */
+/** The images that the target pulls before the tasks stop. Services without a task need none. */
 const imagesOf = (reader: Reader, record: VolumeRecord): ReadonlyArray<ImageToPull> =>
   bindingOf(reader, record).owners.flatMap(({ service, tasks }) => {
     const { Image: image = "", PullOptions } = withNewestLogin(service.Spec.TaskTemplate, service).ContainerSpec ?? {}

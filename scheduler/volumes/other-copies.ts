@@ -19,7 +19,7 @@ export const unseenNodes = (reader: Reader): ReadonlyArray<string> =>
     .filter(({ Status, Description }) => Status.IsUnseen && Description.Hostname)
     .map(({ ID }) => ID)
 
-/** A node has reported its copy. The record lacks that if the node has joined again, under a new ID. */
+/** Records the copy that a node has reported. The record lacks it if the node has joined again, under a new ID. */
 export function noteCopy(tx: Transaction, name: string, Node: string, mark: FoundMark): void {
   const record = tx.get("volumes", name)
   if (record === undefined || mark === undefined || !(record.Fixed || lacksHome(tx, record))) return
@@ -43,7 +43,10 @@ export interface Candidate {
   readonly copy?: VolumeCopy
 }
 
-/** The newest first. Copies without marks come last, and the latest home is the first among them. */
+/**
+ * The copies that could replace a home, the newest first. Those without marks come last, and the latest home is the
+ * first among them.
+ */
 export function candidatesOf(reader: Reader, record: VolumeRecord): ReadonlyArray<Candidate> {
   const { Home, Copies, Doubt, Replaced, Older } = record
   const all: Array<Candidate> = Copies.toReversed().map((copy) => ({ nodeId: copy.Node, age: copy.Age, copy }))

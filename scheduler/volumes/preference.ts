@@ -11,14 +11,17 @@ import { followsOthers, lastNode, userOf } from "./starts.ts"
 /* Where a task would find its data if its volumes are not protected. */
 
 export interface PreferredNode {
-  /** That of the volume. */
+  /** The volume's name. */
   readonly name: string
   readonly nodeId: string
-  /** Other replicas mount the same name, so the node is of no use if one of them runs there. */
+  /** Whether other replicas mount the same name, so the node is of no use if one of them runs there. */
   readonly isShared: boolean
 }
 
-/** The best first. `chosen`: by volume, the nodes of tasks that are placed but not written yet. */
+/**
+ * The nodes that have a task's unprotected volumes, the best first. `chosen`: by volume, the nodes of tasks that are
+ * placed but not written yet.
+ */
 export function preferredNodes(
   reader: Reader,
   task: Task,
@@ -57,7 +60,10 @@ const nodesOfSharers = (reader: Reader, record: VolumeRecord, { ID }: Service): 
     .filter((one) => one.service.ID !== ID && !one.claim.isShared)
     .flatMap(({ tasks }) => tasks.filter(isDesiredRunning).map(({ NodeID }) => NodeID))
 
-/** After a recovery, the nodes' answers may show that the volume is protected, and has moved. */
+/**
+ * Whether a task waits for the nodes' answers after a recovery. They may show that its volume is protected, and has
+ * moved.
+ */
 export const awaitsSurvey = (reader: Reader, task: Task): boolean =>
   recordsOf(reader, claimsOfTask(reader, task)).some(({ Unconfirmed, Doubt }) => Unconfirmed && !Doubt)
 

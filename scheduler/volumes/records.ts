@@ -33,7 +33,7 @@ export function changeMove(tx: Transaction, { ID, Move }: VolumeRecord, fields: 
   if (Move) changeVolume(tx, ID, { Move: { ...Move, ...fields } })
 }
 
-/** A record keeps so many copies. A task that has run on many nodes leaves one on each. */
+/** The most copies that a record keeps. A task that has run on many nodes leaves one on each. */
 export const copies_max = 50
 
 export const withCopy = (copies: ReadonlyArray<VolumeCopy>, copy: VolumeCopy): ReadonlyArray<VolumeCopy> =>
@@ -48,7 +48,7 @@ export const copyOn = ({ Copies }: VolumeRecord, nodeId: string | undefined): Vo
 export const ageOf = (mark: FoundMark): CopyAge | undefined =>
   typeof mark === "object" ? { Generation: mark.generation, Revision: mark.revision ?? 0 } : undefined
 
-/** What a record knows only of its present home. */
+/** Clears the fields that describe only a record's present home. */
 const ofHome = {
   Fixed: undefined,
   NewBy: undefined,
@@ -121,7 +121,10 @@ export function endMove(
   else end()
 }
 
-/** A last pass marks the source as left. If it stays the home after all, it needs a new generation. */
+/**
+ * The fields to change when an attempt ends. A last pass marks the source as left, so if that stays the home after all,
+ * it needs a new generation.
+ */
 export const afterAttempt = (record: VolumeRecord): Partial<VolumeRecord> =>
   record.Move?.State === "finishing" && !record.Unconfirmed ? nextGeneration(record, record.Epoch, "own") : {}
 

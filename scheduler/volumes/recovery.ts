@@ -12,7 +12,7 @@ import { changeVolume, endMove } from "./records.ts"
 
 /* A backup knows nothing of later moves, and neither may the one manager that goes on after the quorum was lost. */
 
-/** For a store that may have gone back in time. `managers`: how many it had. */
+/** Marks all homes as unconfirmed, in a store that may have gone back in time. `managers`: how many it had. */
 export function unconfirmHomes(tx: Transaction, managers: number): void {
   // A node tries its managers in turn, each for up to 10 s.
   const ReconnectWait_s = 10 * Math.max(3, managers)
@@ -31,10 +31,10 @@ export function unconfirmHomes(tx: Transaction, managers: number): void {
   for (const name of names) unconfirmHome(tx, name)
 }
 
-/** Undefined once the nodes that a recovered state lacks have had their time to reconnect. */
+/** The seconds that the nodes which a recovered state lacks get to reconnect. Undefined once that time is over. */
 export const reconnectWaitOf = (reader: Reader): number | undefined => [...reader.all("clusters")][0]?.ReconnectWait_s
 
-/** Ends that wait. A new leader counts from the start. */
+/** Ends the wait for forgotten nodes. A new leader counts from the start. */
 export class ReconnectTimer implements ControlLoop {
   readonly name = "wait for forgotten nodes"
   #deadline: Instant | undefined
@@ -53,7 +53,7 @@ export class ReconnectTimer implements ControlLoop {
   }
 }
 
-/** A forgotten node is back. No survey has asked it, so the volumes without a certain home need another one. */
+/** Restarts the surveys of volumes without a certain home, because a forgotten node is back that none has asked. */
 export function repeatSurveys(tx: Transaction): void {
   for (const { ID, Query, Surveyed, Doubt } of [...tx.all("volumes")]) {
     if (Query?.Of === "all" || Surveyed || Doubt)
@@ -73,7 +73,10 @@ export function unconfirmHome(tx: Transaction, name: string): void {
     endMove(tx, record, { Result: "cancelled", Error: "the managers were recovered from an earlier state" })
 }
 
-/** A node has registered with these running tasks. A move stops tasks, so none has left from under them. */
+/**
+ * Confirms homes by the running tasks with which a node has registered. A move stops tasks, so no volume has moved from
+ * under them.
+ */
 export function confirmHomes(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
   for (const record of tx.find("volumes", "node", nodeId)) {
     if (!record.Unconfirmed || record.Home !== nodeId || record.Move !== undefined) continue

@@ -50,7 +50,7 @@ function applyCopyLook(tx: Transaction, record: VolumeRecord, nodeId: string, { 
   else noteCopy(tx, record.ID, nodeId, mark)
 }
 
-/** Somebody has removed the volume there. */
+/** Records that somebody has removed the volume on this node. */
 export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string, wasUnused: boolean): void {
   const { ID, Home, Copies, Move, Fixed, Missing, Unconfirmed, NewBy } = record
   if (nodeId !== Home) {
@@ -83,7 +83,10 @@ const forgetNode = (users: ReadonlyArray<VolumeUser>, nodeId: string): ReadonlyA
     DataOn: user.DataOn === nodeId ? undefined : user.DataOn,
   }))
 
-/** The home is asked until the data is back. Whatever else appears under its name is not adopted. */
+/**
+ * Marks a volume as missing. The home is queried until the data is back, and whatever else appears under its name is
+ * not adopted.
+ */
 function setMissing(tx: Transaction, name: string, Replaced: VolumeRecord["Replaced"], Older?: CopyAge): void {
   const { Identity, Query } = changeVolume(tx, name, { Missing: true, Replaced, Older })
   changeVolume(tx, name, {
@@ -92,7 +95,10 @@ function setMissing(tx: Transaction, name: string, Replaced: VolumeRecord["Repla
   })
 }
 
-/** What the home has under the volume's name. `isAnswer`: to the open query, and not from the guard. */
+/**
+ * Applies a report on what the home has under the volume's name. `isAnswer`: it answers the open query, and is not from
+ * the guard.
+ */
 function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, isAnswer: boolean): void {
   const { ID, NewBy, Identity, Move, Unconfirmed } = record
   const { state, mark, isEmpty } = report
@@ -141,7 +147,9 @@ function judgeReport(record: VolumeRecord, { mark, isOlder }: VolumeReport): Cop
   return judgeCopy(mark, { ...expected, mark: { ...expected.mark, revision: 0 } })
 }
 
-/** What kind of volume an unprotected home has. The task has not left its data if both nodes see the same one. */
+/**
+ * Records what kind of volume an unprotected home has. The task has not left its data if both nodes see the same one.
+ */
 function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark, share }: VolumeReport): void {
   const { ID, Users, Engine, Generation = 0 } = record
   // It was protected and moved away from there, which the managers have forgotten in a recovery.

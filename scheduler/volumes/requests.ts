@@ -131,11 +131,14 @@ export function useCopy(
   return done
 }
 
-/** A mounted file has to exist, and a shared path has the files of its release. */
+/**
+ * Whether a mount seeds a whole volume. A mounted file does not count, since it has to exist, nor a shared path, which
+ * has the files of its release.
+ */
 const seedsFolder = (mount: Mount): boolean =>
   filesImageOf(mount) !== undefined && !sharedPathOf(mount) && !mount.VolumeOptions?.Subpath
 
-/** Without protection: brings the tasks back to a copy, or dismisses the warning if they use it already. */
+/** For an unprotected volume: brings the tasks back to a copy, or dismisses the warning if they use it already. */
 function preferCopy(tx: Transaction, record: VolumeRecord, node: Node): Answer<null> {
   const { ID } = record
   const name = nodeName(node)
@@ -164,7 +167,10 @@ function preferCopy(tx: Transaction, record: VolumeRecord, node: Node): Answer<n
   return done
 }
 
-/** The node has the unpacked archive. From now on the volume is protected, or its tasks might start elsewhere. */
+/**
+ * Starts an import on a node that has the unpacked archive. From now on the volume is protected, or its tasks might
+ * start elsewhere.
+ */
 export function beginImport(tx: Transaction, name: string, node: Node, what: Omit<VolumeImport, "To">): Answer<null> {
   return Result.map(importTarget(tx, name, node), () => {
     const record = changeVolume(tx, name, {})

@@ -11,7 +11,7 @@ import { awayFromHome, changeVolume, copies_max, copyOn, newHome, withCopy } fro
 
 /* Records where tasks have used their volumes. */
 
-/** A task that has ended may have had a container without ever being reported as running. */
+/** Whether a task has had a container. One that has ended may have had one without ever being reported as running. */
 export const hasStarted = ({ Status }: Task): boolean =>
   Status.State === "running" || (Status.ContainerStatus?.ContainerID ?? "") !== ""
 
@@ -22,7 +22,7 @@ export const lastNode = (user: VolumeUser | undefined, { isShared }: Claim, slot
 export const userOf = ({ Users }: VolumeRecord, service: Service | undefined): VolumeUser | undefined =>
   Users.find(({ Service }) => Service === service?.Spec.Name)
 
-/** A record has no room for a copy on each node of a large cluster. */
+/** The claims of a task whose use is recorded. A record has no room for a copy on each node of a large cluster. */
 const recordedClaims = (reader: Reader, task: Task): ReadonlyArray<Claim> =>
   claimsOfTask(reader, task).filter(({ isShared }) => !isShared || (task.Slot !== undefined && task.Slot <= copies_max))
 
@@ -33,7 +33,9 @@ export const isUnrecorded = (reader: Reader, task: Task): boolean =>
     return lastNode(userOf(record, reader.get("services", task.ServiceID)), claim, task.Slot) === undefined
   })
 
-/** A container of the task has started, so its node has the volumes. `isNews`: that has happened only now. */
+/**
+ * Records that a task's container has started, so that its node has the volumes. `isNews`: that has happened only now.
+ */
 export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
   const { NodeID, Slot = 0 } = task
   if (NodeID === undefined || !tx.get("nodes", NodeID)) return
@@ -64,7 +66,9 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
   }
 }
 
-/** The query is closed too, because its answer may be from before the volume existed. */
+/**
+ * The fields to clear once a new volume exists. The query is closed too, because its answer may be from before that.
+ */
 const created = { NewBy: undefined, Missing: undefined, Query: undefined } as const
 
 /** Whether one long-running task of the service uses the volume. */

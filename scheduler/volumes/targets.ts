@@ -58,13 +58,16 @@ function mismatch(source: Node, target: Node): string | undefined {
   return mapping(source) === mapping(target) ? undefined : "maps users differently (userns-remap)"
 }
 
-/** A move there would set aside the very data that the user may want back. */
+/**
+ * Refuses a target that has a user's earlier data. A move there would set aside the very data that the user may want
+ * back.
+ */
 function leftData({ volumes }: VolumeGroup, target: Node): string | undefined {
   const left = volumes.find(({ Users }) => Users.some(({ DataOn }) => DataOn === target.ID))
   return left && `has the earlier data of ${left.ID}, so first choose a copy with 'drydock volume use'`
 }
 
-/** Only the user moves the volumes of a database that would then wait for its host folder. */
+/** Refuses a target on which a database would wait for its host folder. Only the user moves its volumes there. */
 function leftFolder(reader: Reader, { users }: VolumeGroup, target: Node): string | undefined {
   for (const { service, tasks } of users) {
     const task = newestOf(tasks)
@@ -75,7 +78,7 @@ function leftFolder(reader: Reader, { users }: VolumeGroup, target: Node): strin
   return undefined
 }
 
-/** Refusals that are listed. */
+/** How many refusals an error lists. */
 const refusals_max = 3
 
 /** Chooses the targets of moves, with the scheduler's filters. It counts tasks that other moves will bring to a node. */
@@ -148,7 +151,7 @@ export class Targets {
     return Result.fail(refusals.length === 0 ? "there is no other node" : `no other node can take it (${listed})`)
   }
 
-  /** Most turns choose no target, so the cluster is scanned only now. */
+  /** Returns the placer, and scans the cluster at the first call. Most turns choose no target. */
   *#ready(): Work<Placer> {
     if (this.#placer) return this.#placer
     const reader = this.#reader
@@ -212,6 +215,6 @@ export function closed(node: Node | undefined): string {
   return node.Spec.Availability === "drain" ? "drained" : "paused"
 }
 
-/** After an election, every node is unknown until it has registered. */
+/** Whether some node is unknown, as every node is after an election until it has registered. */
 export const hasUnknownNodes = (reader: Reader): boolean =>
   [...reader.all("nodes")].some(({ Status }) => Status.State === "unknown")

@@ -36,7 +36,7 @@ export function* touchedTasks(turn: CycleInput): Work<ReadonlyArray<Task>> {
   return Array.from(ids, (id) => tx.get("tasks", id)).filter((task) => task !== undefined)
 }
 
-/** Tasks of an earlier spec may have volumes that the present one lacks. */
+/** A service's tasks that may have volumes. Those of an earlier spec may have some that the present one lacks. */
 function tasksWithVolumes(reader: Reader, service: Service): ReadonlyArray<Task> {
   const { ID } = service
   if (keepsVolumes(reader, service)) return reader.find("tasks", "service", ID)

@@ -26,14 +26,14 @@ export interface ShownVolume {
   readonly Name: string
   /** What it stands for, if no service names it. */
   readonly Origin?: VolumeOrigin
-  /** It is empty, and only keeps its services on the node with this folder. */
+  /** For an anchor: the host folder. The volume is empty, and only keeps its services on the node with that folder. */
   readonly HostFolder?: string
   /** The path of a project whose data it has. Leaders before 0.10.0 do not note it. */
   readonly ProjectPath?: string
   /** The last answer to `--path` for the path that it holds. */
   readonly PathAnswer?: string
   readonly Policy: VolumePolicy
-  /** With "per-node": where a task last started. */
+  /** The node that has its data. With "per-node", that is where a task last started. */
   readonly Home?: string
   readonly HomeID?: string
   readonly Epoch: number
@@ -47,18 +47,18 @@ export interface ShownVolume {
   readonly Copies: ReadonlyArray<VolumeCopy>
   /** What is going on or wrong, as a sentence. Empty if there is nothing to say. */
   readonly Status: string
-  /** After a recovery, until it is known which copy is the newest. `Status` has what the nodes have answered. */
+  /** Set after a recovery, until it is known which copy is the newest. `Status` has what the nodes have answered. */
   readonly IsUnconfirmed?: true
-  /** Its home has no volume of that name, or another one. */
+  /** Set if its home has no volume of that name, or another one. */
   readonly IsMissing?: true
-  /** The scheduler has chosen its home, but no container is known to have created it. */
+  /** Set if the scheduler has chosen its home, but no container is known to have created it. */
   readonly IsNew?: true
-  /** Its services are removed or have no tasks. */
+  /** Set if its services are removed or have no tasks. */
   readonly IsIdle?: true
   readonly WithoutData?: ReadonlyArray<WithoutData>
   readonly Move?: ShownMove
   readonly LastMove?: MoveOutcome
-  /** `IsStuck`: its node is down. */
+  /** The import under way. `IsStuck`: its node is down. */
   readonly Import?: { readonly ID: string; readonly To: string; readonly IsStuck: boolean }
   readonly LastImport?: ImportOutcome
 }
@@ -73,7 +73,7 @@ export interface ShownMove {
   readonly Failures: number
   readonly Error?: string
   readonly Progress?: MoveProgress
-  /** It cannot go on until a node comes back, or a new one can take the volume. */
+  /** Set if the move cannot go on until a node comes back, or a new one can take the volume. */
   readonly IsStuck?: true
 }
 
@@ -82,11 +82,11 @@ export interface ClusterVolumes {
   readonly Volumes: ReadonlyArray<ShownVolume>
   /** The anonymous volumes of one stack that will be deleted with their tasks. Only if a stack was asked for. */
   readonly Unrecorded?: ReadonlyArray<Pick<ShownVolume, "Name" | "Origin">>
-  /** About the data of that stack's services, as sentences. Managers before 0.10.0 have none. */
+  /** Warnings about the data of that stack's services. Managers before 0.10.0 have none. */
   readonly Warnings?: ReadonlyArray<string>
-  /** The host folders that projects write to. Managers before 0.11.0 do not say. */
+  /** The host folders that projects write to. Managers before 0.11.0 do not report them. */
   readonly Folders?: ReadonlyArray<ShownFolder>
-  /** The databases that may be running on network storage. Managers before 0.12.0 do not say. */
+  /** The databases that may be running on network storage. Managers before 0.12.0 do not report them. */
   readonly Holders?: ReadonlyArray<ShownHolder>
 }
 
@@ -160,7 +160,7 @@ function isStuck(reader: Reader, record: VolumeRecord): boolean {
 export const isKnownSomewhere = ({ Home, Copies, Doubt, Import }: VolumeRecord): boolean =>
   Import !== undefined || Doubt !== undefined || Home !== undefined || Copies.length > 0
 
-/** For the screen, which cannot show more. Volumes with something to report come first. */
+/** The most volumes in a status, since the screen cannot show more. Those with something to report come first. */
 const forStatus_max = 200
 
 export function volumesForStatus(reader: Reader): { readonly volumes?: ReadonlyArray<ShownVolume> } {

@@ -65,7 +65,7 @@ export function reasonBeforeCheck(reader: Reader, volumes: ReadonlyArray<VolumeR
   return undefined
 }
 
-/** `isChecked`: the nodes have answered for all volumes. */
+/** Why a task waits after the nodes were asked, if it does. `isChecked`: they have answered for all volumes. */
 export function reasonAfterCheck(
   reader: Reader,
   task: Task,

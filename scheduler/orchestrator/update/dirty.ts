@@ -26,7 +26,7 @@ export function isTaskDirty(reader: Reader, service: Service, task: Task): boole
 
 type Difference = "none" | "placement" | "more"
 
-/** All replicas of a version share their spec, and stored specs never change. */
+/** A cache of comparisons. All replicas of a version share their spec, and stored specs never change. */
 const compared = new WeakMap<TaskSpec, { readonly template: TaskSpec; readonly difference: Difference }>()
 
 function differenceOf(has: TaskSpec, template: TaskSpec): Difference {

@@ -8,12 +8,12 @@ import { successorOf } from "./second-chance.ts"
 
 /** The tasks of an update that have neither survived their monitor period nor failed yet. */
 export class Monitor {
-  /** With the time at which each was seen running. */
+  /** The monitored tasks by ID, with the time at which each was seen running. */
   readonly #tasks: Map<string, Instant | undefined>
   readonly #period: Millis
   readonly #createdAt: Instant
   #nextEnd: Instant | undefined
-  /** Whether any task has shown how the spec fares. */
+  /** Whether any task has shown yet if the spec works. */
   hasResult = false
 
   constructor(now: Instant, period: Millis, tasks: ReadonlyMap<string, Instant | undefined>) {
@@ -43,12 +43,12 @@ export class Monitor {
     return now - (this.#tasks.get(taskId) ?? now) > this.#period
   }
 
-  /** Its period ended under an earlier leader, which may have had the confirmation. */
+  /** Whether a task's period ended under an earlier leader, which may have had the confirmation. */
   mayHaveSurvived(taskId: string): boolean {
     return this.isPastPeriod(taskId, this.#createdAt)
   }
 
-  /** The task has survived, completed or failed. */
+  /** Stops monitoring a task that has survived, completed or failed. */
   conclude(taskId: string): void {
     this.#tasks.delete(taskId)
     this.hasResult = true
@@ -59,7 +59,10 @@ export class Monitor {
     if (next && !this.has(next.ID)) this.add(next.ID)
   }
 
-  /** Lets the tasks go whose nodes confirm their survival. For one that was given up, it monitors the replacement. */
+  /**
+   * Stops monitoring the tasks whose nodes confirm their survival. For one that was given up, it monitors the
+   * replacement.
+   */
   *review({ tx, now }: CycleInput, hasConfirmed: HasConfirmed): Work<void> {
     this.#nextEnd = undefined
     yield* scan(this.#tasks, ([id, startedAt]) => {

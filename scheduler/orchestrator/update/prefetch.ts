@@ -38,7 +38,10 @@ export function prefetch(tx: Transaction, service: Service, old: Task): "ready" 
   return answer?.Revision === Revision ? (answer.Failure ?? "ready") : "pulling"
 }
 
-/** A named volume is filled only once, and a shared path once for each release. */
+/**
+ * The shipped files that a replacement needs its node to unpack. A named volume is filled only once, and a shared path
+ * once for each release.
+ */
 function upcomingFiles(
   before: ReadonlyArray<Mount> = [],
   after: ReadonlyArray<Mount> = [],
@@ -65,7 +68,10 @@ export function rejectReplacement(context: NewTaskContext, service: Service, old
   return tx.update("tasks", { ...rejected, StopCause: endOf(rejected, tx.get("nodes", NodeID)) })
 }
 
-/** While an update is paused on an image from which no container was ever made, an old task restarts as it was. */
+/**
+ * The spec version for a task's restart. It is the service's, but the old task's while an update is paused on an image
+ * from which no container was ever made.
+ */
 export function restartVersion(reader: Reader, service: Service, old: Task): Task["SpecVersion"] {
   const { ID, Spec, SpecVersion, UpdateStatus } = service
   if (UpdateStatus?.State !== "paused" || !policyOf(reader).pullsBeforeStop) return SpecVersion

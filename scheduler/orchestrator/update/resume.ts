@@ -53,7 +53,10 @@ export function* slotsInProgress(
   return { slots: found, made }
 }
 
-/** A rollback also finds older tasks of its spec version. */
+/**
+ * Whether the update under way has created a task. The version does not show that, because a rollback also finds older
+ * tasks of its spec version.
+ */
 function isOfThisUpdate(service: Service, task: Task): boolean {
   if (!isUnderWay(service)) return false
   // Timestamps mislead if a clock was set back, or the last leader's was behind. The order of the log does not.

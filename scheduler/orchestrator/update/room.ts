@@ -41,7 +41,10 @@ export function lacksRoomBeside(tx: Transaction, service: Service, old: Task): b
 
 const isReady = (reader: Reader, nodeId: string): boolean => reader.get("nodes", nodeId)?.Status.State === "ready"
 
-/** An election takes no room away, so a node counts as registered. */
+/**
+ * Whether a task fits on a node, if the task `without` is gone. An election takes no room away, so the node counts as
+ * registered.
+ */
 function fitsOn(reader: Reader, next: Task, nodeId: string, without?: Task): boolean {
   const nodes = new NodeIndex()
   const node = reader.get("nodes", nodeId)

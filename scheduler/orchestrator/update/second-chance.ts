@@ -8,7 +8,7 @@ import { isDesiredRunning } from "../../tasks.ts"
 import { updateSettingsOf } from "./config.ts"
 import { isUnderWay } from "./status.ts"
 
-/** For each slot. Without a limit, two broken services would excuse each other for ever. */
+/** The most second chances for each slot. Without a limit, two broken services would excuse each other for ever. */
 export const secondChances_max = 3
 
 /**

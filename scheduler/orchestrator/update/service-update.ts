@@ -25,7 +25,7 @@ import { advanceSlot, type SlotContext, type SlotUpdate, startSlot } from "./slo
 /** Effect of a task's failure on the whole update. `message` is Swarm's. */
 export type FailureAction = { readonly action: "pause" | "rollback"; readonly message: string }
 
-/** An update has failed because of this task. Mostly, its image could not be pulled. */
+/** The action on an update that has failed because of this task. Mostly, its image could not be pulled. */
 export type Rejection = FailureAction & { readonly task: Task }
 
 /** The slots of an update. */
@@ -55,16 +55,19 @@ export class ServiceUpdate {
   #active: ReadonlyArray<SlotUpdate> = []
   readonly #monitor: Monitor
   #failures = 0
-  /** How many each slot has had. */
+  /** The number of second chances that each slot has had. */
   readonly #secondChances = new Map<string, number>()
   #monitorUntil: Instant | undefined
-  /** Its time is over, but it does not know yet how its tasks fare. */
+  /** Whether the last monitor period is over, but the results of its tasks are not known yet. */
   #isOvertime = false
   #stopped = false
   /** The last replacement whose image could not be pulled. */
   #rejected: Task | undefined
   #rejection: Rejection | undefined
-  /** Swarm looks for failures while it waits to begin a slot, and then not until the last slots are done. */
+  /**
+   * A failure that has not been acted on yet. Swarm looks for failures while it waits to begin a slot, and then not
+   * until the last slots are done.
+   */
   #unnoticed: Rejection | undefined
 
   /** Whether the update changes the tasks' spec, as opposed to only moving them. */
@@ -146,7 +149,10 @@ export class ServiceUpdate {
     return task ? { action: "pause", message: `update paused ${dueTo(task)}`, task } : "completed"
   }
 
-  /** A global service's tasks get no replacements. If all have left, the update waits for a node, and monitors the task there. */
+  /**
+   * Whether a global service's new spec has yet to be tried. Its tasks get no replacements, so if all have left, the
+   * update waits for a node, and monitors the task there.
+   */
   *#isUntried(turn: CycleInput, service: Service, hasConfirmed: HasConfirmed): Work<boolean> {
     const { tx } = turn
     if (this.#monitor.hasResult || this.#rollout.rollback || modeOf(this.spec) !== "global") return false
@@ -203,12 +209,15 @@ export class ServiceUpdate {
     )
   }
 
-  /** Whether no task has shown how the spec fares, and no replacement of this one will. */
+  /** Whether no task has shown yet if the spec works, and no replacement of this one will. */
   #isLastWord(reader: Reader, task: Task): boolean {
     return !this.#monitor.hasResult && !isDesiredRunning(task) && !mayRestart(reader, task)
   }
 
-  /** Swarm counts every task that ends. But no update fails because of a move, and no project's because of a lost node. */
+  /**
+   * Whether a task's end does not count as a failure. Swarm counts every task that ends. But here no update fails
+   * because of a move, and no project's because of a lost node.
+   */
   #isExcused(reader: Reader, task: Task): boolean {
     if (isForVolume(task.StopCause)) return true
     if (wasTakenOff(task)) return policyOf(reader).excusesMoves

@@ -38,11 +38,11 @@ export interface SlotContext {
   readonly startFirst: boolean
   /** The end of the delay for a slot that finishes now. */
   readonly until: Instant
-  /** This update created a task. */
+  /** Called when this update has created a task. */
   onTaskCreated(taskId: string): void
-  /** A task started running, or failed before that. */
+  /** Called when a task has started running, or has failed before that. */
   onTaskStarted(taskId: string): void
-  /** The image of this task could not be pulled, so its slot keeps the old one. */
+  /** Called when this task's image could not be pulled, so that its slot keeps the old task. */
   onTaskRejected(task: Task): void
 }
 
@@ -67,7 +67,7 @@ export function startSlot(context: SlotContext, slot: string, wasPulling = false
     mustStopFirst(tx, context.service, task) ||
     (!existing && lacksRoomBeside(tx, context.service, task))
   const own = context.startFirst && updatable.some(isInTheWay) ? { ...context, startFirst: false } : context
-  // An update that starts first finds a missing image by itself, but would try it for ever if it ignores failures.
+  // An update that starts first finds a missing image by itself, but would retry it for ever if it ignores failures.
   const findsOut = own.startFirst && updateSettingsOf(context.service).failureAction !== "continue"
   const serving = findsOut || (existing && runs(existing)) ? undefined : updatable.filter(isDesiredRunning).find(runs)
   const image = serving ? prefetch(tx, context.service, serving) : "ready"

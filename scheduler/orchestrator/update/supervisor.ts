@@ -80,7 +80,7 @@ export class UpdateSupervisor implements ControlLoop {
     return this.#unconfirmed.size > 0 && this.#answers !== this.#confirmations.answers
   }
 
-  /** Returns the work to do at once if the change makes an update fail. */
+  /** Notes which services and updates a change concerns. Returns the work to do at once if it makes an update fail. */
   #note(turn: CycleInput, change: Applied, services: Set<string>, due: Set<string>): Work<void> | undefined {
     if (change.table === "services") {
       if (isNewGoal(change.before, change.after)) services.add(change.id)

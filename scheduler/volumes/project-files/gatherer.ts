@@ -21,7 +21,7 @@ import { mergeTarget } from "./strays.ts"
 
 const retry_ms = seconds(30)
 
-/** A release can add a service that mounts volumes with different homes. This moves those of a project to one node. */
+/** Moves a project's volumes to one node, when a release adds a service that mounts volumes with different homes. */
 export class VolumeGatherer implements ControlLoop {
   readonly name = "gather volumes"
   /** Tasks that wait for volumes. */
@@ -107,7 +107,10 @@ export class VolumeGatherer implements ControlLoop {
 const areApart = (volumes: ReadonlyArray<VolumeRecord>): boolean =>
   new Set(volumes.flatMap((record) => (volumeState(record) === "settled" ? record.Home : []))).size > 1
 
-/** All that mounts connect, or two readers would pull a volume back and forth. A reader must not hold up an owner. */
+/**
+ * The volumes to bring together: all that mounts connect, or two readers would pull a volume back and forth. Firm ties
+ * come first, since a reader must not hold up an owner.
+ */
 function volumesToUnite(reader: Reader, member: Member): ReadonlyArray<VolumeRecord> {
   const graph = new TieGraph(reader)
   const { volumes } = graph.groupOf(member, ({ kind, isFirm }) => kind === "volume" && isFirm)
@@ -116,7 +119,10 @@ function volumesToUnite(reader: Reader, member: Member): ReadonlyArray<VolumeRec
 
 const follows = (reader: Reader, record: VolumeRecord): boolean => bindingOf(reader, record).policy === "follow"
 
-/** Each attempt stops the volumes' tasks, so after a failed move the user decides. */
+/**
+ * Whether these volumes may be moved without a user. Each attempt stops their tasks, so after a failed move the user
+ * decides.
+ */
 const mayLeave = (reader: Reader, { volumes }: VolumeGroup): boolean =>
   volumes.every((record) => follows(reader, record) && record.LastMove?.Result !== "failed")
 

@@ -84,7 +84,9 @@ export class VolumeKeeper implements ControlLoop {
   }
 }
 
-/** The first task of a slot in this order has its newest data. One that waits for its start has only an empty volume. */
+/**
+ * Orders a slot's tasks so that the first has its newest data. One that waits for its start has only an empty volume.
+ */
 function currentFirst(a: Task, b: Task): number {
   const rank = (task: Task): number => (hasStarted(task) ? Number(isTerminal(task.Status.State)) : 2)
   return rank(a) - rank(b) || updatedAt(b) - updatedAt(a)
@@ -114,13 +116,16 @@ function recordAnonymous(tx: Transaction, service: Service, task: Task): void {
   }
 }
 
-/** Enough for all releases that a rollback can name. */
+/** How many images a volume remembers: enough for all releases that a rollback can name. */
 const images_max = 2 * limits.releases
 
 const withImage = (images: ReadonlyArray<string> = [], image = ""): ReadonlyArray<string> =>
   images.includes(image) ? images : [...images, image].slice(-images_max)
 
-/** The first written copy of a path becomes its data. Returns the services that may still run on other copies. */
+/**
+ * Records the paths that a task has written to. The first written copy of a path becomes its data. Returns the services
+ * that may still run on other copies.
+ */
 function recordPaths(tx: Transaction, task: Task): ReadonlyArray<Service> {
   // The job of `compose run` belongs to no stack, but its mounts do.
   const Stack = stackNameOf(specOf(tx, task)?.ContainerSpec?.Mounts?.find(sharedPathOf)?.VolumeOptions ?? {})

@@ -15,7 +15,10 @@ export interface KeptMount {
   readonly mount: Mount
 }
 
-/** A rollback to a release without the label must not separate a service from its data. */
+/**
+ * Whether a service's unnamed volumes are recorded and kept. That holds without the label too once it has records, so
+ * that a rollback does not separate it from its data.
+ */
 export const keepsVolumes = (reader: Reader, { Spec }: Service): boolean =>
   hasKeepLabel(Spec.Labels) ||
   Spec.TaskTemplate.ContainerSpec?.Mounts?.some(sharedPathOf) ||

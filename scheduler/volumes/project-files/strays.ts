@@ -37,7 +37,10 @@ export function applyMerge(tx: Transaction, { ID, Origin }: VolumeRecord, { stat
   if (error && data?.Origin?.Kind === "path") changeVolume(tx, data.ID, { Origin: { ...data.Origin, Note: error } })
 }
 
-/** A task waits for files that are on their way to its path, but not for those that cannot come now. */
+/**
+ * Why a task waits for a stray copy, if it does. It waits for files that are on their way to its path, but not for
+ * those that cannot come now.
+ */
 export function reasonOfStrays(reader: Reader, task: Task): string | undefined {
   for (const path of sharedPathsOf(specOf(reader, task))) {
     const data = dataOfPath(reader, path)
