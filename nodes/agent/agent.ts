@@ -63,7 +63,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   #commands = 0
   #taken = 0
   #pages = new PageReader()
-  /** The last message that was left out. What matters is repeated, so it is reported only for a while. */
+  /** Why the last message was left out. Important messages are repeated, so the reason is reported only for a while. */
   #unsent: { readonly reason: string; readonly until: Instant } | undefined
   readonly #unapplied = new UnappliedChanges()
   #rollCall: RollCallAnswer | undefined
@@ -178,8 +178,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   }
 
   /**
-   * The agent needs the engine's container list to distinguish lost tasks from running ones. If the engine is down, it
-   * connects anyway to report that, and ignores assignments, which the leader resends.
+   * Whether the agent may connect to a manager. The agent needs the engine's container list to distinguish lost tasks
+   * from running ones. If the engine is down, it connects anyway to report that, and ignores assignments, which the
+   * leader resends.
    */
   get #mayConnect(): boolean {
     return this.#tasks.isListed || this.#engine.error !== undefined
@@ -199,12 +200,12 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return new Map([...this.#tasks.controllers].map(([taskId, controller]) => [taskId, controller.status]))
   }
 
-  /** Whether it has seen the task unhealthy, for observers. */
+  /** Whether the agent has seen the task unhealthy, for observers. */
   isUnhealthy(taskId: string): boolean {
     return this.#tasks.controllers.get(taskId)?.isUnhealthy === true
   }
 
-  /** What the leader has last said about a volume. */
+  /** The leader's latest orders for a volume. */
   readonly volumeOrders = (name: string): ReadonlyArray<VolumeOrder> => this.#volumes?.ordersFor(name) ?? []
 
   readonly followReplica = (containerId: string): (() => Replica) | undefined =>
@@ -215,14 +216,17 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return this.records.networks
   }
 
-  /** In Docker's swarm, an engine lists the networks of its running tasks, also after the swarm has removed them. */
+  /**
+   * The networks that the engine lists. In Docker's swarm, these include the networks of its running tasks, even after
+   * the swarm has removed them.
+   */
   engineNetworks(): ReadonlyArray<Network> {
     if (this.#policy.forgetsRemovedNetworks) return []
     const used = [...this.#tasks.controllers.values()].flatMap((task) => (task.mayWrite ? task.networks : []))
     return [...new Map(used.map((network) => [network.ID, network])).values()]
   }
 
-  /** From the first use on, the node indexes every endpoint of its networks. */
+  /** The view of the node's networks. From its first use on, the node indexes every endpoint of them. */
   get view(): NetworkView {
     return this.records.view
   }
@@ -274,7 +278,10 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#send(manager, this.#volumes?.take(this.#now, id))
   }
 
-  /** Before its assignments, it has not compared its containers with its tasks. The leader calls again. */
+  /**
+   * Begins to answer a roll call. Before its first assignments, the agent has not compared its containers with its
+   * tasks, so it ignores the call, which the leader repeats.
+   */
   #beginRollCall(at: Instant): void {
     if (this.#rollCall || this.#taken === 0 || this.#engine.error !== undefined) return
     const { containerId } =
@@ -305,7 +312,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return { ...message, ...this.#volumes?.marksForHeartbeat(), ...(unsent && { unsent: oneLine(unsent) }) }
   }
 
-  /** Adds what this node has already, so that the leader need not send it again. */
+  /** Completes a registration with what this node has already, so that the leader need not send it again. */
   #registration(message: Extract<AgentMessage, { readonly type: "register" }>): AgentMessage {
     const tasks = [...this.#tasks.controllers.values()].flatMap(({ task, status }) =>
       task ? { task, state: status.State, volumes: status.Volumes } : [],
@@ -388,7 +395,8 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       // Orders come first, because they may keep these tasks from starting.
       if (complete || message.volumes) this.#volumes?.assign(this.#now, message.volumes ?? [])
       for (const assignment of message.assign) {
-        // Nothing can be stopped without the engine, and at its return the leader may want the task after all.
+        // Nothing can be stopped without the engine, and when the engine returns, the leader may want the task after
+        // all.
         if (this.#engine.error === undefined || !this.#tasks.mayBeAdopted(assignment))
           this.#tasks.assign(assignment, complete)
       }
@@ -427,7 +435,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return number
   }
 
-  /** For the pull of an update or a move. A move that has failed is tried again. */
+  /** The demand for a pull that an update or a move has started. A move that has failed is tried again. */
   #demandFor(command: number): Demand {
     return this.#tasks.prefetches.demandFor(command) ?? (this.#volumes?.awaits(command) ? "wanted" : "replaced")
   }

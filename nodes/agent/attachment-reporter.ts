@@ -27,7 +27,7 @@ export class AttachmentReporter {
   #batch: Batch | undefined
   #number = 0
   readonly #refused: Array<RefusedAttachment> = []
-  /** Why a container cannot be reported. It keeps the address that it has. */
+  /** Why a container cannot be reported. That container keeps the address that it has. */
   unsent: string | undefined
 
   constructor(timing: AgentTiming) {
@@ -55,7 +55,7 @@ export class AttachmentReporter {
     for (const id of batch.drop) this.#told.delete(id)
   }
 
-  /** Returns the message that is due now, if any. `isLocal`: this node leads, so no link limits it. */
+  /** Returns the message that is due now, if any. `isLocal`: this node leads, so the limits of a link do not apply. */
   take(now: Instant, session: string, isLocal = false): AgentMessage | undefined {
     const isNew = this.#batch === undefined
     this.#batch ??= this.#newBatch(now, isLocal)
@@ -70,7 +70,7 @@ export class AttachmentReporter {
     return this.#batch?.resendAt
   }
 
-  /** The requests that no manager on another host would accept. */
+  /** Returns and forgets the requests that no manager on another host would accept. */
   takeRefused(): ReadonlyArray<RefusedAttachment> {
     return this.#refused.splice(0)
   }

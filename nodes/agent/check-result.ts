@@ -6,7 +6,9 @@ import { shortened } from "../../core/shown-text.ts"
 import type { EngineReply } from "../engine/engine.ts"
 import { failureWithDetail, type Secrets, withoutSecrets } from "./failure.ts"
 
-/** The result of a watching check. Managers store it, so it leaves the node without secrets. */
+/**
+ * Builds the result of a watching check. Managers store the result, so secrets are removed before it leaves the node.
+ */
 export function checkResultOf(
   isUnhealthy: boolean,
   { failedCheck, exitCode, gap, runs = [] }: Extract<EngineReply, { readonly op: "health" }>,

@@ -23,7 +23,7 @@ interface Watched {
   asked?: number
 }
 
-/** An engine keeps five runs. */
+/** The number of runs between two polls. An engine keeps only the last five. */
 const runsPerPoll = 3
 
 const poll_ms_min = seconds(1)
@@ -31,7 +31,7 @@ const poll_ms_min = seconds(1)
 /** Counts the runs of a node's watching checks. An engine's events show only failures in a row, so it has to be polled. */
 export class CheckTrends {
   readonly #options: Options
-  /** Both by the ID of the task. */
+  /** The watched tasks and their timers, both by task ID. */
   readonly #watched = new Map<string, Watched>()
   readonly #timers = new Timers()
 
@@ -47,7 +47,7 @@ export class CheckTrends {
     this.#pollLater(now, controller)
   }
 
-  /** The status to report. */
+  /** The task's status with the trend of its check added, as it is reported. */
   statusOf({ taskId, status }: TaskController): TaskStatus {
     const { Check } = status
     const watched = this.#watched.get(taskId)
@@ -86,7 +86,7 @@ export class CheckTrends {
     const { reply } = event
     runs.add(reply.runs ?? [])
     if (reply.exitCode !== undefined) watched.failure = reply
-    // The leader takes the task's last write for the time at which the check began to fail.
+    // The leader uses the time of the task's last write as the time at which the check began to fail.
     if (controller.status.Check?.IsFailing !== false) return
 
     const Rate = runs.rateAfter(

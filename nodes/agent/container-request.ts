@@ -20,10 +20,10 @@ import { expandPayloads } from "./template/payload.ts"
 export const taskIdLabel = "com.docker.swarm.task.id"
 export const taskNameLabel = "com.docker.swarm.task.name"
 export const serviceIdLabel = "com.docker.swarm.service.id"
-/** On the container of a `pre_start` step, which has its task's labels too: the step's number. */
+/** The label with the number of a `pre_start` step. The step's container also has its task's labels. */
 export const initStepLabel = "drydock.pre-start"
 
-/** service.slot.taskID. The node ID replaces the slot if there is none, or if it is 0. */
+/** A container's name: service.slot.taskID. The node ID replaces the slot if there is none, or if it is 0. */
 export function containerName(serviceName: string, task: Pick<Task, "ID" | "Slot">, nodeId: string): string {
   return `${serviceName}.${task.Slot ? task.Slot : nodeId}.${task.ID}`
 }
@@ -97,7 +97,7 @@ export function filesError(assignment: Assignment, node: TemplateNode): string |
   return Result.isFailure(payloads) ? payloads.failure : undefined
 }
 
-/** Owners must be numeric: user names are not looked up in the image. */
+/** The error for a file's owner that is not numeric. User names are not looked up in the image. */
 function ownerError({ Secrets = [], Configs = [] }: ContainerSpec): string | undefined {
   const owners = [...Secrets, ...Configs].flatMap(({ File }) => (File ? [File.UID, File.GID] : []))
   const name = owners.find((owner) => !/^([+-]?\d+)?$/.test(owner))
@@ -116,7 +116,10 @@ function withResources(spec: ContainerSpec, given: Task["GenericResources"] = []
   return { ...spec, Env: [...(spec.Env ?? []), ...variables] }
 }
 
-/** On an overlay network a task is found by its service's name, by tasks.<service> and by the aliases of its spec. */
+/**
+ * The networks of a task's container. On an overlay network a task is found by its service's name, by tasks.<service>
+ * and by the aliases of its spec.
+ */
 function containerNetworks({ task, spec, serviceName, networks = [] }: Assignment): ReadonlyArray<ContainerNetwork> {
   const { NetworkMode } = containerKeysOf(spec)
   if (NetworkMode) return [{ id: NetworkMode, name: NetworkMode, aliases: [], addresses: [] }]
@@ -144,7 +147,7 @@ function containerNetworks({ task, spec, serviceName, networks = [] }: Assignmen
 export const stopGrace = (spec: TaskSpec | undefined): Millis =>
   nanosToMillis(spec?.ContainerSpec?.StopGracePeriod ?? defaultStopGracePeriod)
 
-/** A task's mounts with templates expanded. None if that fails, because it then gets no container. */
+/** A task's mounts with templates expanded. Empty if the expansion fails, because the task then gets no container. */
 export function taskMounts(assignment: Assignment, node: TemplateNode): ReadonlyArray<Mount> {
   const { Mounts = [] } = assignment.spec.ContainerSpec ?? {}
   if (Mounts.length === 0) return Mounts

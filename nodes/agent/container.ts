@@ -19,7 +19,7 @@ export interface Container {
   readonly exitCode: number
   readonly error?: string | undefined
   readonly wasSignalled?: boolean | undefined
-  /** It runs although `state` says otherwise, because somebody else has started it. */
+  /** The container is running although `state` says otherwise, because somebody else has started it. */
   readonly isRevived?: boolean | undefined
   readonly isUnsafe?: true | undefined
   readonly hasDeadSocket?: true | undefined
@@ -49,11 +49,14 @@ export function containerOfTask(found: FoundContainer, { State, ContainerStatus,
   // A task can fail before its container is stopped. That container still has the same process.
   const isRevived = found.state === "running" && isEndedByAgent(State) && found.pid !== ContainerStatus?.PID
   if (isRevived) return containerFrom({ ...found, state: "exited", isRevived })
-  // Its check may have passed since, but it is still stopped for having failed.
+  // Its health check may have passed since, but the container is still stopped for the earlier failure.
   return containerFrom(IsUnhealthy ? { ...found, health: "unhealthy" } : found)
 }
 
-/** Why a running container has to be replaced. One with a dead socket is still better than none. */
+/**
+ * Why a running container has to be replaced. One with a dead Docker socket is kept unless its task is sure to be
+ * restarted, because it is still better than none.
+ */
 export function replacementReason(container: Container, { RestartPolicy }: TaskSpec): string | undefined {
   if (container.isUnsafe) return "an earlier release has mounted its files unsafely"
   const isRestarted = RestartPolicy?.Condition !== "none" && !RestartPolicy?.MaxAttempts

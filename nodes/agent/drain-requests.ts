@@ -10,7 +10,7 @@ export class DrainRequests {
   readonly #withdraw: boolean
   #askAt: Instant | undefined
 
-  /** `withdraw`: the leader does not know yet that the tasks will stop. */
+  /** `withdraw` means that the leader does not know yet that the tasks will stop. */
   constructor(timing: AgentTiming, { withdraw = false } = {}) {
     this.#timing = timing
     this.#withdraw = withdraw

@@ -9,7 +9,7 @@ import { valuesOfSecret, valuesOfSetting } from "../../core/redaction/values.ts"
 import { shortened } from "../../core/shown-text.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 
-/** Where a task has its secrets. */
+/** The parts of an assignment that can contain secrets. */
 export type Secrets = Pick<Assignment, "spec" | "secrets">
 
 /**
@@ -26,7 +26,8 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
 
 /**
  * A program's output without the task's secrets, and without what the text itself shows to be secret. Escape sequences
- * go after the secrets, because a broken one can take a secret's first letter. `more`: other values to hide.
+ * are removed after the secrets, because a broken one can swallow a secret's first letter. `more` has other values to
+ * hide.
  */
 export const withoutSecrets = (
   text: string,
@@ -38,8 +39,9 @@ export const withoutSecrets = (
   )
 
 /**
- * An engine's error, which may quote the options of a volume or a log driver. The task's other secrets never appear
- * there, and one such as POSTGRES_PASSWORD=postgres would only hide the name of its image.
+ * Removes the secrets in the options of a volume or log driver from an engine's error, which may quote them. The task's
+ * other secrets never appear there, and hiding one such as POSTGRES_PASSWORD=postgres would only hide the name of its
+ * image.
  */
 export const withoutDriverSecrets = (error: string, assignment: Secrets | undefined): string =>
   new Redactor(driverSecretsOf(assignment)).redact(error)

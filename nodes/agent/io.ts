@@ -41,9 +41,9 @@ export type AgentInput =
   | { readonly type: "attachments"; readonly attachments: ReadonlyArray<AttachmentRequest> }
   /** The IDs of all nodes that this one cannot reach over the swarm networks. */
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }
-  /** All that the host knows to be broken. */
-  /** The nodes that are down, and whose hosts answer this one's probes. */
+  /** The nodes that are down although their hosts respond to this node's probes. */
   | { readonly type: "answering"; readonly nodes: ReadonlyArray<string> }
+  /** All problems that the host knows of. */
   | { readonly type: "problems"; readonly problems: ReadonlyArray<NodeProblem> }
   | { readonly type: "disk"; readonly disk: DiskReport | undefined }
   /** A link of this host has dropped a message that its peer would refuse. */
@@ -100,7 +100,7 @@ export interface AgentOptions {
   readonly timing?: Partial<AgentTiming>
   /** Default: Drydock's. */
   readonly policy?: Policy | undefined
-  /** The host carries out `volume` commands. Without that, the node takes no orders for volumes. */
+  /** The host carries out `volume` commands. Without that, the node accepts no orders for volumes. */
   readonly handlesVolumes?: boolean
   /** The host takes time to change its networks, and confirms each change with `applied`. */
   readonly confirmsNetworks?: boolean

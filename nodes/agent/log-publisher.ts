@@ -9,7 +9,9 @@ import { LogSource } from "./log-source.ts"
 /** A subscription expires if it is not renewed within this time. */
 const lease_ms: Millis = 10_000
 const resend_ms: Millis = 1_000
-/** Managers before 0.11.0 give up a node that has sent nothing for 10 s. */
+/**
+ * The longest wait before a batch is resent. Managers before 0.11.0 give up on a node that has sent nothing for 10 s.
+ */
 const resendMax_ms: Millis = 8_000
 
 interface Subscription {
@@ -21,7 +23,7 @@ interface Subscription {
   batch: LogBatch | undefined
   resendAt: Instant | undefined
   resendAfter_ms: Millis
-  /** The reader waits for a sign that the subscription lives. */
+  /** A batch is due even without entries, because the reader waits for a sign that the subscription is alive. */
   owesBatch?: boolean
 }
 
@@ -56,7 +58,10 @@ export class LogPublisher {
     else this.#acked(order.id, order.ack)
   }
 
-  /** A new session begins. No leader could renew the subscriptions meanwhile, or pass their batches on. */
+  /**
+   * Extends the subscriptions when a new session begins. Meanwhile, no leader could renew them or pass their batches
+   * on.
+   */
   restart(now: Instant): void {
     for (const subscription of this.#subscriptions.values()) {
       subscription.expires = now + lease_ms
@@ -68,7 +73,7 @@ export class LogPublisher {
   entries(command: number, entries: ReadonlyArray<LogEntry>): void {
     const source = this.#byCommand.get(command)
     source?.take(entries)
-    // Not left to `take`, which is not called while the agent has no session.
+    // Pausing is not left to `take`, which is not called while the agent has no session.
     if (source && source.bytes >= limits.gatheredLogBytes) this.#pause(source, true)
   }
 
@@ -131,7 +136,10 @@ export class LogPublisher {
     }
   }
 
-  /** Says that lines are missing, because the reader would wait for ever. One that follows may wait for its turn. */
+  /**
+   * Refuses a subscription by reporting that lines are missing, because the reader would otherwise wait for ever. A
+   * reader that follows the log may wait for its turn.
+   */
   #refuse(now: Instant, { id, reader, tasks, options }: Extract<LogOrder, { readonly type: "logs" }>): void {
     if (options.follow) return
     const parts = tasks.flatMap(({ taskId, read }) => {

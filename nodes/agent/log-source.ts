@@ -4,16 +4,16 @@ import type { LogOptions, LogPart, LogPosition } from "../protocol/log-broker.ts
 import { type LogEntry, piecesOf, sizeOf } from "../protocol/log-entry.ts"
 
 /**
- * Skips all entries of a millisecond. With `tail`, it is unknown how many entries of the first millisecond were cut
- * off.
+ * A `skip` that covers all entries of a millisecond. With `tail`, it is unknown how many entries of the first
+ * millisecond were cut off.
  */
 const wholeMillisecond = 1_000_000_000
 
 interface Queued {
   readonly entry: LogEntry
-  /** The position after it. */
+  /** The position after the entry. */
   readonly to: LogPosition | undefined
-  /** It is no line of the log, but says that some are lost. */
+  /** The entry is not a line of the log, but a notice that some lines are lost. */
   readonly isGap?: true
 }
 
@@ -64,7 +64,7 @@ export class LogSource {
     return this.command === undefined && !this.#exhausted && !this.#told
   }
 
-  /** Asks the engine for what comes after the queue. */
+  /** Returns the command that reads the log from the end of the queue on. */
   open(containerId: string): EngineCommand {
     const { follow, tail, since } = this.#options
     const from = this.#gathered
@@ -97,7 +97,7 @@ export class LogSource {
     this.#exhausted = true
   }
 
-  /** Ends a log that cannot be read further. One that never existed lacks nothing. */
+  /** Ends a log that cannot be read further, and reports a gap, unless the log never existed. */
   fail(now: Instant, error: string): void {
     const isAbsent = /no such container|marked for removal|does not support reading/i.test(error)
     if (this.#gathered || !isAbsent) this.#reportGap(now, error)

@@ -10,7 +10,7 @@ import { originsOf } from "../protocol/shared-records.ts"
 
 const sharedViews = new WeakMap<RecordLog, NetworkView>()
 
-/** What can be read without making a node index all endpoints. */
+/** The parts of `NodeNetworks` that can be read without making the node index all endpoints. */
 export type NetworkOutline = Pick<NodeNetworks, "networks" | "published" | "ingress">
 
 /**
@@ -64,7 +64,7 @@ export class NodeNetworks {
       }
   }
 
-  /** For a registration, so that the leader can skip unchanged networks. */
+  /** The digests of the node's networks, for a registration, so that the leader can skip the unchanged ones. */
   digests(): { readonly networks?: Readonly<Record<string, string>> } {
     const digests = [...(this.#view?.byNetwork() ?? this.#logs)]
       .slice(0, limits.networkDigestsPerNode)
@@ -72,7 +72,7 @@ export class NodeNetworks {
     return digests.length === 0 ? {} : { networks: Object.fromEntries(digests) }
   }
 
-  /** Returns whether these are other nodes than before. */
+  /** Sets the unreachable nodes. Returns whether they have changed. */
   setUnreachable(nodes: ReadonlyArray<string>): boolean {
     const before = new Set(this.#unreachable)
     this.#unreachable = nodes
@@ -93,7 +93,7 @@ export class NodeNetworks {
     return this.#ingressLog.outline.filter((record) => record.kind === "service")
   }
 
-  /** A view that has at least the ingress network. It is good only until the next message. */
+  /** A view that has at least the ingress network. It is valid only until the next message. */
   get ingress(): NetworkView {
     if (this.#view) return this.#view
     const log = this.#ingressLog
@@ -109,7 +109,7 @@ export class NodeNetworks {
     return RecordLog.empty
   }
 
-  /** The IDs of a node's containers that are no tasks. */
+  /** The IDs of a node's attached containers that are not tasks. */
   attachedOn(nodeId: string): ReadonlyArray<string> {
     if (this.#view) return this.#view.attachedOn(nodeId)
     return this.#outline.flatMap((record) =>

@@ -1,14 +1,20 @@
 import { earliest, type Instant, seconds } from "../../core/instant.ts"
 
-/** "replaced": whoever asked for the pull has stopped, but a successor may want the same image. */
+/**
+ * Whether a pull is still needed. "replaced" means that whoever asked for it has stopped, but a successor may want the
+ * same image.
+ */
 export type Demand = "wanted" | "replaced" | "none"
 
-/** A replacement may get its node only once the leader knows that the old task has stopped. */
+/**
+ * How long a pull continues for a possible successor. A replacement may get its node only once the leader knows that
+ * the old task has stopped.
+ */
 const successor_ms = seconds(10)
 
 /** Stops the pulls that nothing wants any more: an engine downloads three layers at a time, so they hold up all others. */
 export class OpenPulls {
-  /** By the number of the command. */
+  /** The open pulls, by command number. */
   readonly #open = new Map<number, { readonly demand: () => Demand; stopAt?: Instant }>()
 
   begun(number: number, demand: () => Demand): void {

@@ -12,7 +12,7 @@ export class PageReader {
     return this.#pages.length
   }
 
-  /** Takes the next message, or any of its pages. Returns the message once it is whole. */
+  /** Reads the next message, or one of its pages. Returns the message once it is complete. */
   read(received: AssignmentMessage): AssignmentMessage | undefined {
     const { page, ...message } = received
     if (page === undefined) return received

@@ -3,7 +3,7 @@ import { writtenSources } from "../../scheduler/data/sharing.ts"
 
 /** A task's container, with its mounts. Those are unknown for one that was found after its task was removed. */
 export interface MountingTask {
-  /** service.slot.taskID */
+  /** The container's name: service.slot.taskID. */
   readonly name: string
   readonly mounts: ReadonlyArray<Mount> | undefined
 }

@@ -13,8 +13,8 @@ interface Host {
 }
 
 /**
- * Pulls the images and unpacks the files of running tasks' replacements. A task's controller does not, because it must stay
- * free to stop it.
+ * Pulls the images and unpacks the files of running tasks' replacements. A task's controller does not do this, because
+ * it must stay free to stop the task.
  */
 export class Prefetches {
   readonly #host: Host
@@ -42,7 +42,7 @@ export class Prefetches {
     this.#continue(assignment, commands)
   }
 
-  /** Undefined if the command is not one of its own. */
+  /** The demand for a command's pull. Undefined if the command is not a prefetch. */
   demandFor(command: number): Demand | undefined {
     const { task } = this.#running.get(command)?.[0] ?? {}
     if (task === undefined) return undefined
@@ -51,7 +51,7 @@ export class Prefetches {
     return controller.task.Prefetch.Revision === task.Prefetch?.Revision ? controller.pullDemand : "replaced"
   }
 
-  /** Returns whether the reply was to one of its commands. */
+  /** Handles a reply of the engine. Returns whether it was the reply to a prefetch command. */
   engineReplied(event: Extract<EngineEvent, { readonly type: "done" | "failed" }>): boolean {
     const running = this.#running.get(event.command)
     if (running === undefined) return false

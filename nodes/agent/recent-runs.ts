@@ -1,4 +1,5 @@
-// Whether a watching check fails often. Each change of the answer is a write to the Raft log, so it changes rarely.
+// Decides whether a watching check fails often. Each change of the result is a write to the Raft log, so it changes
+// rarely.
 
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import type { FailureRate } from "../../core/model/check.ts"
@@ -6,10 +7,13 @@ import type { HealthRun } from "../engine/engine.ts"
 
 const runs_max = 30
 
-/** How often it must have gone from passing to failing. One outage, however long, is no rate. */
+/**
+ * How often the check must have gone from passing to failing to have a failure rate. One outage, however long, is not
+ * enough.
+ */
 const relapses_min = 3
 
-/** After so many good runs in a row it is steady again. */
+/** After this many passes in a row, the check counts as steady again. */
 const steadyRuns_min = 15
 
 /** A smaller change of the share of failed runs is not reported. */
@@ -17,10 +21,13 @@ const change_min = 0.2
 
 export class RecentRuns {
   #runs: ReadonlyArray<HealthRun> = []
-  /** The ends of the runs that the engine had last time. Its clock may step back, so their order says nothing. */
+  /**
+   * The end times of the runs that the engine returned last time. Its clock may step back, so their order is
+   * meaningless.
+   */
   #seen: ReadonlyArray<Instant> = []
 
-  /** Takes the runs that the engine has kept. Failures before the first pass belong to the start. */
+  /** Adds the runs that the engine has kept. Failures before the first pass belong to the start, and are ignored. */
   add(kept: ReadonlyArray<HealthRun>): void {
     for (const run of kept.filter(({ endedAt }) => !this.#seen.includes(endedAt))) {
       if (run.hasPassed || this.#runs.length > 0) this.#runs = [...this.#runs, run].slice(-runs_max)
@@ -38,7 +45,7 @@ export class RecentRuns {
     return this.#runs.length >= steadyRuns_min && this.#runs.slice(-steadyRuns_min).every(({ hasPassed }) => hasPassed)
   }
 
-  /** The rate that the managers should have. It is `reported` itself if nothing has to be written. */
+  /** The failure rate that the managers should have. Returns `reported` itself if nothing has to be written. */
   rateAfter(reported: FailureRate | undefined, reason: () => string): FailureRate | undefined {
     if (this.#isSteady) return undefined
     const runs = this.#runs
@@ -46,7 +53,7 @@ export class RecentRuns {
     const [first] = lastPasses
     if (first === undefined || lastPasses.length < relapses_min) return reported
 
-    // The good runs from before the trouble would make it look smaller.
+    // The passes from before the trouble would make the rate look smaller.
     const counted = runs.slice(runs.indexOf(first))
     const [Failed, Runs] = [counted.filter(({ hasPassed }) => !hasPassed).length, counted.length]
     if (reported && Math.abs(Failed / Runs - reported.Failed / reported.Runs) < change_min) return reported

@@ -1,7 +1,10 @@
 import type { Instant } from "../../core/instant.ts"
 import type { StatusReporter } from "./status-reporter.ts"
 
-/** An engine that took longer was hanging, and gets as long again to report the exits that it has missed. */
+/**
+ * An engine that took longer than this to reply was hanging. It gets this much time again to report the exits that it
+ * has missed.
+ */
 const slowEngine_ms = 1_000
 
 /**
@@ -9,7 +12,7 @@ const slowEngine_ms = 1_000
  * committed every status that was known by then.
  */
 export class RollCallAnswer {
-  /** By the leader's clock. */
+  /** The time of the roll call, by the leader's clock. */
   readonly at: Instant
   readonly #receivedAt: Instant
   /** The command that the engine has yet to answer. */
@@ -30,7 +33,7 @@ export class RollCallAnswer {
     if (now - this.#receivedAt > slowEngine_ms) this.#notBefore = now + slowEngine_ms
   }
 
-  /** It needs no timer, because the leader repeats its call. */
+  /** Whether the answer is due. This needs no timer, because the leader repeats its call. */
   isDue(now: Instant, reports: StatusReporter): boolean {
     if (this.#command !== undefined || now < this.#notBefore) return false
     this.#isReported ??= reports.mark()

@@ -10,8 +10,8 @@ import { refusalOf } from "../transport/codec/refusal.ts"
 import { oneLine } from "./engine-availability.ts"
 
 /*
- * What an agent does about reports that a manager on another host would refuse. It cuts only what is merely displayed.
- * Any other such report is left out and named, so that it blocks no further one.
+ * How an agent handles reports that a manager on another host would refuse. It cuts only what is merely displayed. Any
+ * other such report is left out, with a notice, so that it does not block later ones.
  */
 
 export const refusalOfMessage = (message: AgentMessage): string | undefined => refusalOf({ kind: "agent", message })
@@ -56,7 +56,10 @@ export function descriptionRefusal(description: NodeDescription): string | undef
   return refusal && `${undescribed}: ${refusal}`
 }
 
-/** The messages to send in place of one that has no reporter of its own. `leftOut` gets the reason for each part that is not sent. */
+/**
+ * The messages to send in place of one that has no reporter of its own. `leftOut` is called with the reason for each
+ * part that is not sent.
+ */
 export function sendable(message: AgentMessage, leftOut: (reason: string) => void): ReadonlyArray<AgentMessage> {
   if (message.type !== "volumes" && message.type !== "heartbeat") return [message]
   if (refusalOfMessage(message) === undefined) return [message]
@@ -84,7 +87,10 @@ export function sendable(message: AgentMessage, leftOut: (reason: string) => voi
   }
 }
 
-/** Constraints would misjudge a node with a part of its labels. So it registers as one whose engine is unusable, and says why. */
+/**
+ * The description with which the node can register. Constraints would misjudge a node that sent only some of its
+ * labels. So if its description would be refused, it registers as a node whose engine is unusable, with the reason.
+ */
 export function registrable(description: NodeDescription): { description: NodeDescription; error?: string } {
   const refusal = descriptionRefusal(description)
   if (refusal === undefined) return { description }

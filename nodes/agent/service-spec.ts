@@ -1,7 +1,7 @@
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 
-/** As much of a task's service as its node knows. */
+/** The spec of a task's service, as far as its node knows it. */
 export const serviceSpecOf = ({ serviceName, serviceLabels = {}, spec }: Assignment): ServiceSpec => ({
   Name: serviceName,
   Labels: serviceLabels,

@@ -40,10 +40,10 @@ export interface Outgoing {
 /** Redirects to follow before backing off. Two managers may each name the other as the leader. */
 const hopsMax = 4
 
-/** After so many failures in a row, registrations repeat as steadily as heartbeats, and get the same slack. */
+/** After this many failures in a row, registrations repeat as steadily as heartbeats, and get the same slack. */
 const lastingFailures = 10
 
-/** After so many failures, each attempt takes the longest timeout. */
+/** After this many failures, each attempt has the longest timeout. */
 const outageFailures = 3
 
 /** Limit on the managers learned from nodes that are not managers. It is more than any swarm has. */
@@ -70,7 +70,7 @@ export class Session {
    */
   readonly #unanswered = new Map<string, string>()
   #failures = 0
-  /** The node has given up a working session, only to send a new description. */
+  /** The node has given up a working session only in order to send a new description. */
   #isRenewing = false
   /** When the current registration attempt began. */
   #askedAt: Instant = 0
@@ -111,7 +111,7 @@ export class Session {
     return this.#last
   }
 
-  /** A node that renews its session has not lost its leader, unless that attempt fails. */
+  /** Whether the node has a leader. One that renews its session still has, unless that attempt fails. */
   get hasLeader(): boolean {
     return this.#phase.kind === "connected" || (this.#isRenewing && this.#failures === 0)
   }
@@ -139,20 +139,26 @@ export class Session {
     this.#register(now, isThere ? current : this.#choose(undefined))
   }
 
-  /** Reports at once that the engine is away. Every later heartbeat repeats it. */
+  /** Reports at once that the engine is down. Every later heartbeat repeats it. */
   engineLost(now: Instant, error: string): void {
     this.#engineError = error
     this.#tellEngineError(now)
   }
 
-  /** Registers again, so that the leader hears which tasks have outlived the engine before it has any of them stopped. */
+  /**
+   * Registers again when the engine is back, so that the leader learns which tasks have survived before it has any of
+   * them stopped.
+   */
   engineAnswers(now: Instant): void {
     if (this.#engineError === undefined) return
     this.#engineError = undefined
     this.describe(now, this.#description, this.#managers)
   }
 
-  /** Only other managers meet a clone of the leader. It is refused repeatedly, so a report may be lost. */
+  /**
+   * Reports a refused clone to the leader, because only other managers meet a clone of the leader. The clone is refused
+   * repeatedly, so it does no harm if a report is lost.
+   */
   reportClone(clone: RefusedClone): void {
     if (this.#phase.kind === "connected") this.#sendHeartbeat(this.#phase, { clone })
   }
@@ -238,8 +244,8 @@ export class Session {
   }
 
   /**
-   * Ends the search after an outage at once. A restarted leader could not announce itself without the link, and gives new
-   * tasks to the other nodes long before a lost registration times out.
+   * Registers at once when a link to a manager returns after an outage. A restarted leader could not announce itself
+   * without the link, and gives new tasks to the other nodes long before a lost registration times out.
    */
   linkUp(now: Instant, manager: string): void {
     if (this.#phase.kind === "connected" || this.#failures === 0) return
@@ -374,13 +380,17 @@ export class Session {
     this.#phase = { kind: "idle", until: now + this.#vary(wait) }
   }
 
-  /** Prefers the node's own manager. Otherwise picks one at random, avoiding the one that just failed. */
+  /**
+   * Chooses the manager to register with, preferably the node's own. Otherwise picks one at random, avoiding the one
+   * that just failed.
+   */
   #choose(failed: string | undefined): string | undefined {
     const { nodeId, random } = this.#options
     const managers = this.#managers.map((manager) => manager.nodeId)
     if (this.#failures === 0 && failed === undefined && managers.includes(nodeId)) return nodeId
 
-    // In a long outage they take turns, so that a recovered manager is found while it waits for forgotten nodes.
+    // In a long outage the managers are tried in turn, so that a recovered manager is found while it waits for
+    // forgotten nodes.
     if (failed !== undefined && this.#failures >= outageFailures && managers.length > 2)
       return managers[(managers.indexOf(failed) + 1) % managers.length]
 

@@ -28,7 +28,7 @@ export class StatusReporter {
   readonly #withheld = new Map<string, { readonly status: TaskStatus; readonly reason: string }>()
   #batch: Batch | undefined
   #number = 0
-  /** The tasks that had news at the last `mark`, until a later batch has delivered them. */
+  /** The tasks that had an unconfirmed status at the last `mark`, until a later batch has delivered it. */
   #marked: { readonly tasks: Set<string>; readonly batch: number } | undefined
   /** When the last batch of this session was first sent. */
   #sentAt: Instant | undefined
@@ -60,7 +60,10 @@ export class StatusReporter {
     return this.#news.has(taskId) || this.#withheld.has(taskId)
   }
 
-  /** Returns whether the present statuses, or later ones of their tasks, are confirmed. A busy node always has more. */
+  /**
+   * Returns a function that tells whether the present statuses, or later ones of their tasks, are confirmed. A busy
+   * node always has further statuses.
+   */
   mark(): () => boolean {
     const marked = { tasks: new Set([...this.#news.keys(), ...this.#withheld.keys()]), batch: this.#number }
     this.#marked = marked
@@ -96,7 +99,7 @@ export class StatusReporter {
     for (const { taskId, status } of sent.statuses) if (this.#news.get(taskId) === status) this.#news.delete(taskId)
   }
 
-  /** Returns the message that is due now, if any. `isLocal`: this node leads, so no link limits it. */
+  /** Returns the message that is due now, if any. `isLocal`: this node leads, so the limits of a link do not apply. */
   take(now: Instant, session: string, isLocal = false): AgentMessage | undefined {
     const batch = this.#batch ?? this.#newBatch(now, session, isLocal)
     if (batch === undefined) return undefined

@@ -32,7 +32,7 @@ export interface LocalTask {
   readonly containerId: string | undefined
   /** The volumes that its container can write to. */
   readonly written: ReadonlyArray<string>
-  /** The same for the host folders with its data, if it belongs to a project. */
+  /** The host folders with its data that its container can write to, if the task belongs to a project. */
   readonly folders: ReadonlyArray<string>
   readonly networks: ReadonlyArray<Network>
   readonly isRemoving: boolean
@@ -76,7 +76,10 @@ const shareFolder = (a: LocalTask, b: LocalTask): boolean =>
 const hasOneWriter = (task: LocalTask, node: LocalTasks): boolean =>
   protectedVolumesOf(task, node).length > 0 || task.folders.length > 0
 
-/** Rule 1: the tasks that have yet to retire before this one starts. A removed service may be its own, renamed. */
+/**
+ * Rule 1: the tasks that have yet to retire before this one starts. A removed service may be this task's own service
+ * under an earlier name.
+ */
 export function unfencedPredecessors(task: LocalTask, node: LocalTasks): ReadonlyArray<string> {
   if (!hasOneWriter(task, node)) return []
   const volumes = protectedVolumesOf(task, node)
@@ -88,7 +91,7 @@ export function unfencedPredecessors(task: LocalTask, node: LocalTasks): Readonl
     .map(({ taskId }) => taskId)
 }
 
-/** Rule 2. */
+/** Rule 2: whether the task's slot has a running task that writes to the same data. */
 export function hasRunningSuccessor(task: LocalTask, node: LocalTasks): boolean {
   if (!hasOneWriter(task, node)) return false
   const volumes = protectedVolumesOf(task, node)
@@ -97,7 +100,7 @@ export function hasRunningSuccessor(task: LocalTask, node: LocalTasks): boolean 
   )
 }
 
-/** Rule 3. */
+/** Rule 3: whether the task's data moves to another node, or is replaced by an import. */
 export function losesItsData(task: LocalTask, node: LocalTasks): boolean {
   const takesData = (order: VolumeOrder): boolean =>
     order.type === "import" || (order.type === "send" && order.last !== undefined)
@@ -113,11 +116,11 @@ function newHomeOf(task: LocalTask, node: LocalTasks): string | undefined {
 export interface Replica {
   readonly service: string
   readonly slot: number | undefined
-  /** Whether the container that was asked about can no longer be started. */
+  /** Whether the queried container can no longer be started. */
   readonly isReplaced: boolean
-  /** The newest of its containers that have run and can still be started. */
+  /** The newest of the replica's containers that have run and can still be started. */
   readonly lastContainerId: string | undefined
-  /** Those of the container that was asked about, until its task ends. */
+  /** The networks of the queried container, until its task ends. */
   readonly networks: ReadonlyArray<Network>
   /** Its checkout, and its data folders if it is a database. Its next task may be waiting for one of them. */
   readonly neededFolders: ReadonlyArray<string>
@@ -175,7 +178,7 @@ function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): Slo
   // A low history limit removes a task before its successor is assigned.
   if (slot.length === 0 && hasOneWriter(task, node)) return { state: "due" }
 
-  // The leader may not have heard of the exit yet, so the node applies the restart policy itself.
+  // The leader may not have learned of the exit yet, so the node applies the restart policy itself.
   const tasks = slot
     .flatMap(({ assignment, status }): Task | [] => (assignment ? { ...assignment.task, Status: status } : []))
     .sort((a, b) => createdAt(a) - createdAt(b))

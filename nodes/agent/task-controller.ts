@@ -68,15 +68,24 @@ export interface ControllerOptions {
   readonly volumes?: VolumeController | undefined
 }
 
-/** A prune takes a moment, so it can hit the second container too. Losing more has another cause. */
+/**
+ * How often a container or image that was lost before the start is made again. A prune takes a moment, so it can hit
+ * the second container too. More losses have another cause.
+ */
 const losses_max = 3
 
 /** What has gone wrong with creating the container. The controller repairs that before it goes on. */
 type RetriedFailure =
   | "none"
-  /** The name is in use, probably by this task's own container from before a restart. A list of containers will show. */
+  /**
+   * The name is in use, probably by this task's own container from before a restart. Listing the containers will show
+   * whether that is so.
+   */
   | "name-taken"
-  /** The container or its files were lost before the start, as to `docker system prune`. It is removed and created again. */
+  /**
+   * The container or its files were lost before the start, for example to `docker system prune`. It is removed and
+   * created again.
+   */
   | "container-lost"
 
 /** Whether the task is still assigned to this node, and what becomes of its anonymous volumes if not. */
@@ -84,20 +93,19 @@ type Removal = "none" | "removing" | "removing-but-keeping-volumes"
 
 /**
  * Drives one task to its desired state. The agent calls `next` for a command, and gives the engine's answer to `done`
- * or `failed`. Those only note facts: `next` takes every step, by the task's state.
+ * or `failed`. Those only record facts: `next` takes every step, by the task's state.
  *
- * | the task is         | step       | the controller                                                          |
- * |---------------------|------------|-------------------------------------------------------------------------|
- * | preparing           | `prepare`  | pulls the image, and creates the container                              |
- * | ready               |            | waits until the leader wants it to run                                  |
- * | starting            | `start`    | meets preconditions/list.ts, starts it, and waits for its health        |
- * | running             | `watch`    | ends the task when its container exits, or stays unhealthy              |
- * | to stop, or ended   | `stop`     | lets other nodes drain their connections, and stops the container       |
- * | ended, and stopped  | `afterEnd` | fences the container if another one gets its data (succession.ts)       |
- * | no longer assigned  | `cleanUp`  | stops and removes the container                                         |
+ * | the task is | step | the controller |
+ * |---------------------|------------|-------------------------------------------------------------------------| |
+ * preparing | `prepare` | pulls the image, and creates the container | | ready | | waits until the leader wants it to
+ * run | | starting | `start` | meets preconditions/list.ts, starts it, and waits for its health | | running | `watch` |
+ * ends the task when its container exits, or stays unhealthy | | to stop, or ended | `stop` | lets other nodes drain
+ * their connections, and stops the container | | ended, and stopped | `afterEnd` | fences the container if another one
+ * gets its data (succession.ts) | | no longer assigned | `cleanUp` | stops and removes the container |
  *
  * - One command is open at a time. Only a pull is abandoned, because it leaves nothing to undo.
- * - A task's state never goes back. A failure to create or start the container ends the task, unless it is a `RetriedFailure`.
+ * - A task's state never goes back. A failure to create or start the container ends the task, unless it is a
+ *   `RetriedFailure`.
  *   Other commands are retried.
  */
 export class TaskController implements LocalTask {
@@ -114,13 +122,16 @@ export class TaskController implements LocalTask {
   #losses = 0
   /** The command that the engine has not answered yet. */
   #busy: EngineOp | undefined
-  /** No step is taken before this. */
+  /** No step is taken before this time. */
   #retryAt: Instant | undefined
 
   readonly #images = new TaskImages()
   readonly #stopDelay = new StopDelay()
   readonly #fileTimes = new FileTimes()
-  /** The engine creates missing folders with the container too. A disk may go away later, so the start has its own check. */
+  /**
+   * Checks the folders before the container is created, because the engine would create missing ones at that point too.
+   * A disk may go away later, so the start has its own check.
+   */
   readonly #beforeCreate = new NeededFolders()
   readonly #gate = new Gate()
   readonly #beforeStart = preconditionsOfStart(this.#fileTimes, this.#gate)
@@ -136,7 +147,10 @@ export class TaskController implements LocalTask {
     this.#container = found
   }
 
-  /** For a task that this node was given. `found`: its container, if the engine had one when the agent started. */
+  /**
+   * Creates the controller for a task that this node was given. `found` is its container, if the engine had one when
+   * the agent started.
+   */
   static assigned(
     options: ControllerOptions,
     now: Instant,
@@ -154,7 +168,7 @@ export class TaskController implements LocalTask {
     return controller
   }
 
-  /** For a container whose task is no longer assigned to this node. The controller removes it. */
+  /** Creates the controller that removes a container whose task is no longer assigned to this node. */
   static leftover(options: ControllerOptions, now: Instant, taskId: string, found: FoundContainer): TaskController {
     const status: TaskStatus = { Timestamp: toRfc3339(now), State: "remove" }
     const controller = new TaskController(options, taskId, status, containerFrom(found))
@@ -214,7 +228,7 @@ export class TaskController implements LocalTask {
     return this.#awaited
   }
 
-  /** Its own container, and that of a `pre_start` step. */
+  /** The IDs of the task's own container, and of that of a `pre_start` step. */
   get containerIds(): ReadonlyArray<string> {
     return [this.#container?.id, this.#hooks?.steps.containerId].filter((id) => id !== undefined)
   }
@@ -226,7 +240,7 @@ export class TaskController implements LocalTask {
     return isTerminal(this.status.State) ? (this.#hooks?.steps.failedContainerId ?? "none") : undefined
   }
 
-  /** The networks that it is on, while it has not ended. */
+  /** The networks that the task is on, until it ends. */
   get networks(): ReadonlyArray<Network> {
     return isTerminal(this.status.State) ? [] : (this.#assignment?.networks ?? [])
   }
@@ -235,7 +249,9 @@ export class TaskController implements LocalTask {
     return this.#removal !== "none"
   }
 
-  /** Its tag, if a database has a container of it on this node. A pull could upgrade that database. */
+  /**
+   * The task's image tag, if a database has a container with that tag on this node. A pull could upgrade that database.
+   */
   #keptTag(): string | undefined {
     const tag = unpinnedTag(this.#needAssignment())
     if (tag === undefined) return undefined
@@ -270,7 +286,7 @@ export class TaskController implements LocalTask {
     return { name, mounts: this.#mounts }
   }
 
-  /** Its container is to be stopped and fenced. */
+  /** Marks the task's container to be stopped and fenced. */
   retire(): void {
     this.#retirement ??= "due"
   }
@@ -282,7 +298,9 @@ export class TaskController implements LocalTask {
     this.#retirement &&= "due"
   }
 
-  /** A check of its volumes has passed, or a predecessor has retired. */
+  /**
+   * Ends the wait before the next step, because a check of the task's volumes has passed, or a predecessor has retired.
+   */
   resume(): void {
     this.#retryAt = undefined
   }
@@ -295,7 +313,7 @@ export class TaskController implements LocalTask {
     this.#progress.showVolumeNews(news)
   }
 
-  /** Reports a second server on the data of a database that runs. */
+  /** Looks for a second server on the data of a running database, and reports it. */
   lookForOtherServer(now: Instant): void {
     if (this.#container?.state !== "running" || this.#shouldStop || this.status.State !== "running") return
     this.#gate.findOtherServer(this.#launchOf(now, this.#container.id), (found) =>
@@ -438,7 +456,7 @@ export class TaskController implements LocalTask {
     if (!this.#shouldStop) this.#fail(now, error)
   }
 
-  /** `wasEngineDown`: the container exited while the engine was unreachable. */
+  /** Records a container's exit. `wasEngineDown` means that it exited while the engine was unreachable. */
   exited(event: Extract<EngineEvent, { type: "exited" }>, wasEngineDown: boolean): void {
     const { containerId, exitCode, error, outOfMemory, wasSignalled } = event
     if (containerId !== this.#container?.id) {
@@ -519,7 +537,8 @@ export class TaskController implements LocalTask {
       if (!hasEnded && this.#lingers(now)) return undefined
       return hasEnded ? this.#afterEnd(now) : this.#move(now, "shutdown", "shutdown", this.#hooks?.stopFailure)
     }
-    // Also for a container that runs: the daemon may have been restarted without its flag.
+    // This also applies to a running container, because the daemon may have been restarted without the flag that
+    // allowed it.
     const refusal = refusalOf(this.#needAssignment().spec, this.#options.node.description)
     if (refusal !== undefined) return this.#fail(now, refusal)
     switch (this.status.State) {
@@ -548,7 +567,7 @@ export class TaskController implements LocalTask {
     return container.isRevived ? this.#stopRevived(now, container) : { op: "fence", containerId: container.id }
   }
 
-  /** No node sends it connections, so there are none to drain. */
+  /** Stops a revived container. No node sends it connections, so there are none to drain. */
   #stopRevived(now: Instant, container: Container): EngineCommand {
     if (!hasRunningSuccessor(this, this.#options)) return this.#stopCommand(now, container)
     return { op: "stop", containerId: container.id, signal: "SIGKILL", grace_ms: 0 }
@@ -662,7 +681,7 @@ export class TaskController implements LocalTask {
     const reason = replacementReason(this.#container, this.#needAssignment().spec)
     if (reason === undefined) return this.#fileTimes.next(this.#needAssignment(), this.#container.id)
 
-    // Its replacement would lose the anonymous volumes that the managers do not keep yet.
+    // The container's replacement would lose any anonymous volumes that the managers do not track yet.
     if ((this.status.Volumes ?? []).every(({ Name }) => this.#options.volumes?.isTracked(Name)))
       return this.#fail(now, `replaced, because ${reason}`)
     return this.#retryLater(now)
@@ -705,7 +724,10 @@ export class TaskController implements LocalTask {
     return now < (this.#stopDelay.end ?? now) ? undefined : this.#stopCommand(now, container)
   }
 
-  /** Docker's swarm lets connections drain even from a container that has never started. */
+  /**
+   * Whether the task has to wait before it shuts down. Docker's swarm lets connections drain even from a container that
+   * has never started.
+   */
   #lingers(now: Instant): boolean {
     const { policy, timing } = this.#options
     if (policy.dropsUnstartedTasks || this.#container?.state !== "created") return false

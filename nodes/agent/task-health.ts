@@ -8,7 +8,7 @@ import type { Container } from "./container.ts"
 import type { TaskProgress } from "./task-progress.ts"
 import { UnhealthyGrace } from "./unhealthy-grace.ts"
 
-/** A container that fails later than this is not suspected of having been importing. */
+/** A container that fails longer than this after its import began is not suspected of having failed in the import. */
 const import_ms_max = hours(24)
 
 interface WatchedTask {
@@ -35,7 +35,7 @@ export class TaskHealth {
     this.#isUnhealthy = progress.status.IsUnhealthy === true
   }
 
-  /** Once that is true the task will be stopped, even if a later health check passes. */
+  /** Whether the task has been given up as unhealthy. It will then be stopped, even if a later health check passes. */
   get isUnhealthy(): boolean {
     return this.#isUnhealthy
   }
@@ -45,18 +45,24 @@ export class TaskHealth {
     return this.#isUnhealthy || (this.#task.container?.health === "unhealthy" && !this.#isWatchingCheck)
   }
 
-  /** Drains and updates wait for a task to run, and must not wait for a watching check to pass. */
+  /**
+   * Whether the task has to wait for its health check before it counts as running. A watching check does not, because
+   * drains and updates must not wait for it to pass.
+   */
   get delaysStart(): boolean {
     return this.#task.container?.health === "starting" && !this.#isWatchingCheck
   }
 
-  /** The container has started on empty data, with init scripts. */
+  /** Records that the container has started on empty data, with init scripts. */
   importBegan(now: Instant): void {
     this.#importBeganAt = now
     if (this.delaysStart) this.#progress.showImport(now)
   }
 
-  /** Most health checks pass during the import, so that may be what has failed. */
+  /**
+   * Records that the container has failed. Most health checks pass during the import, so the import may be what has
+   * failed.
+   */
   containerFailed(now: Instant): void {
     const since = this.#importBeganAt
     if (since === undefined || now - since > import_ms_max) return
@@ -74,12 +80,12 @@ export class TaskHealth {
       return
     }
     if (this.#progress.status.ImportingSince) return
-    // The engine could not tell a hook from a user's command.
+    // The engine could not distinguish a hook from a user's command.
     const { hasData, assignment, isRunningHook } = this.#task
     if (this.#isUnhealthy || !hasData || assignment?.task.IsOnTrial || isRunningHook) this.#giveUp()
   }
 
-  /** What to ask the engine about the running container, if anything. */
+  /** The command that queries the engine about the running container, if one is due. */
   question(now: Instant, { id, health = "starting" }: Container): EngineCommand | undefined {
     const op = this.#progress.status.ImportingSince ? "health" : "activity"
     if (this.isFailing) return now < (this.#grace.nextLook ?? now) ? undefined : { op, containerId: id }

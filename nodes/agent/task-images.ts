@@ -7,7 +7,7 @@ import type { EngineCommand } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { serviceSpecOf } from "./service-spec.ts"
 
-/** The tag of a project's task that has no digest, because its registry did not answer during the deploy. */
+/** The tag of a project's task that has no digest, because its registry did not respond during the deploy. */
 export function unpinnedTag({ spec, serviceLabels }: Assignment): string | undefined {
   const { Image = "" } = spec.ContainerSpec ?? {}
   return isOfProject(serviceLabels) && !Image.includes("@") && !isShipped(Image) ? Image : undefined
@@ -24,7 +24,9 @@ export class TaskImages {
   /** Why a pull failed. That matters only if the engine does not have the image already. */
   error: string | undefined
 
-  /** Undefined once all have been tried. `keptTag` is pulled only if the engine turns out to lack it. */
+  /**
+   * The next pull, or undefined once all have been tried. `keptTag` is pulled only if the engine turns out to lack it.
+   */
   next({ Image = "", Mounts = [], PullOptions }: ContainerSpec = {}, keptTag?: string): EngineCommand | undefined {
     const image = [...Mounts.flatMap((mount) => filesImageOf(mount) ?? []), Image][this.#pulled]
     if (image === undefined || (image === keptTag && !this.#wasMissing)) return undefined
@@ -45,8 +47,8 @@ export class TaskImages {
   }
 
   /**
-   * An engine can list a shipped image whose load was interrupted, and fail to create its containers. So it is loaded
-   * again, once. Returns whether it will be.
+   * Has the shipped images loaded again, once, and returns whether they will be. An engine can list a shipped image
+   * whose load was interrupted, and fail to create its containers.
    */
   tryReload(): boolean {
     if (this.#reloads || !this.#hasShipped || this.error !== undefined) return false

@@ -60,7 +60,7 @@ export class TaskProgress {
     this.move(now, state, this.#status.Message ?? "", facts, error)
   }
 
-  /** Says why the task does not run yet, or takes that back. */
+  /** Shows in the status why the task does not run yet, or removes that reason. */
   showWait(now: Instant, reason: string | undefined): void {
     const { Err, ...status } = this.#status
     if (Err !== reason) this.#status = { ...status, Timestamp: toRfc3339(now), ...(reason && { Err: reason }) }
@@ -82,7 +82,7 @@ export class TaskProgress {
       this.#status = { ...this.#status, Spared: { Number: (Spared?.Number ?? 0) + 1, ...(Since && { Since }) } }
   }
 
-  /** Returns whether that is news. */
+  /** Shows a second server on the task's data in the status. Returns whether that changed the status. */
   showOtherServer(found: Omit<OtherServer, "Number">): boolean {
     const { State, OtherServer: known } = this.#status
     if (State !== "running" || known?.Container === found.Container?.slice(0, 255)) return false
@@ -103,7 +103,10 @@ export class TaskProgress {
     if (this.#status.State === "running") this.#status = { ...this.#status, Prefetched }
   }
 
-  /** Other output with the same verdict is no news, since every report is written to the Raft log. */
+  /**
+   * Shows a check's result in the status. Different output with the same verdict is ignored, since every report is
+   * written to the Raft log.
+   */
   showCheck(result: Omit<CheckResult, "Number">): void {
     const { State, Check } = this.#status
     const isSame = Check?.IsFailing === result.IsFailing && (Check.Gap === undefined) === (result.Gap === undefined)

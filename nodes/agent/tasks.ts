@@ -26,7 +26,10 @@ export interface TasksOptions {
   readonly output: (output: AgentOutput) => void
 }
 
-/** A worker may be killed at every request, and each report is written to the Raft log. */
+/**
+ * The minimum time between two reports that a task ran out of memory. A worker process may be killed at every request,
+ * and each report is written to the Raft log.
+ */
 const memoryReport_ms_min = minutes(1)
 
 /** How often a node looks for a second server beside each of its databases. */
@@ -57,16 +60,16 @@ export class Tasks {
   /** Tasks that a restored leader has assigned again during their removal. They start once it is done. */
   readonly #returned = new Map<string, Assignment>()
   readonly #byContainer = new Map<string, TaskController>()
-  /** By task: the last kill of a process for memory that was reported, by the monotonic and by the wall clock. */
+  /** By task: the time of the last reported out-of-memory kill of a process, by the monotonic and by the wall clock. */
   readonly #memoryKills = new Map<string, { readonly at: Instant; readonly OutOfMemoryAt: string }>()
   readonly #timers = new TimerQueue<TaskController>()
   /** Undefined until the engine has listed its containers. */
   #found: FoundContainers | undefined
   #isShuttingDown = false
   #lookedForServersAt: Instant | undefined
-  /** When the managers were recovered, as the last leader has said. */
+  /** When the managers were recovered, according to the last leader. */
   #restoredAt: number | undefined
-  /** Until a leader has sent assignments to this process, it cannot rule out a recovery. */
+  /** Whether a leader has sent assignments to this process. Until then, the agent cannot rule out a recovery. */
   #hasHeardLeader = false
 
   constructor(options: TasksOptions) {
@@ -148,17 +151,23 @@ export class Tasks {
     }
   }
 
-  /** After a recovery, a missing task may only be forgotten. Its anonymous volumes stay, in case the recovery is undone. */
+  /**
+   * Removes the tasks that a complete set of assignments lacks. After a recovery, the managers may only have forgotten
+   * such a task, so its anonymous volumes stay, in case the recovery is undone.
+   */
   replaceAll({ assign, keepsTasks, restoredAt }: AssignmentMessage): void {
     if (!keepsTasks) this.#removeExcept(assign, restoredAt !== this.#restoredAt)
     this.#restoredAt = restoredAt
     this.#hasHeardLeader = true
 
-    // A leader that was restored from a backup may have an earlier result. Any other ignores the repetition.
+    // A leader that was restored from a backup may have an earlier result. Any other leader ignores the repetition.
     for (const controller of this.controllers.values()) if (controller.status.Check) this.#noteAgain(controller)
   }
 
-  /** The node leaves its swarm, which is also the first step of undoing a recovery. */
+  /**
+   * Removes all tasks when the node leaves its swarm. That is also the first step of undoing a recovery, so volumes may
+   * be kept.
+   */
   removeAll(): void {
     this.#removeExcept([], this.#restoredAt !== undefined || !this.#hasHeardLeader)
   }

@@ -19,7 +19,10 @@ export interface AgentTiming {
   readonly retryMax: Millis
   /** Minimum interval between batches of status reports, so that the changes of many tasks are committed together. */
   readonly gather: Millis
-  /** The same for a service while many of its tasks start, because the commits would take CPU time from their containers. */
+  /**
+   * The same interval for a service while many of its tasks start, because the commits would take CPU time from their
+   * containers.
+   */
   readonly gatherWhileStarting?: Millis
   /** Delay before unconfirmed reports are resent. It doubles each time, up to the maximum. */
   readonly resend: Millis

@@ -20,19 +20,22 @@ const lookInterval_ms = seconds(2)
 export const isReplicaWithData = ({ task, serviceLabels }: Assignment, mounts: ReadonlyArray<Mount> = []): boolean =>
   isOfProject(serviceLabels) && task.JobIteration === undefined && mountsData(mounts)
 
-/** Decides how long an unhealthy container runs on. The task's status says since when, so that outlasts the daemon. */
+/**
+ * Decides how long an unhealthy container may keep running. The task's status records since when, so that this survives
+ * a restart of the daemon.
+ */
 export class UnhealthyGrace {
   readonly #progress: TaskProgress
   /** How many of the failed checks in a row do not count. */
   #excused: number | undefined
-  /** When to ask the engine again. Undefined: at once, if the container is unhealthy. */
+  /** When to query the engine again. Undefined means at once, if the container is unhealthy. */
   nextLook: Instant | undefined
 
   constructor(progress: TaskProgress) {
     this.#progress = progress
   }
 
-  /** Takes the engine's answer, and returns whether the container is still spared. */
+  /** Takes the engine's reply, and returns whether the container is still spared. */
   extend(now: Instant, { runsCommand, failures, retries }: Extract<EngineReply, { op: "activity" }>): boolean {
     const since = this.#progress.status.Spared?.Since
     if (since === undefined && !runsCommand) return false
@@ -44,13 +47,13 @@ export class UnhealthyGrace {
     return failures - this.#excused < retries
   }
 
-  /** Returns whether the import that has begun at that time is still spared. */
+  /** Returns whether the import that began at `since` is still spared. */
   extendImport(now: Instant, since: string): boolean {
     this.nextLook = fromRfc3339(since) + grace_ms_max
     return now < this.nextLook
   }
 
-  /** The container is healthy again. */
+  /** Ends the grace, because the container is healthy again. */
   end(): void {
     this.#excused = undefined
     this.nextLook = undefined

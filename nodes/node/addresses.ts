@@ -7,11 +7,14 @@ export interface Addresses {
   /** "ip:port". */
   readonly listenAddr: string
   readonly advertiseAddr: string
-  /** The IP address of the latter. */
+  /** The IP address of `advertiseAddr`. */
   readonly addr: string
-  /** The IP address at which other hosts reach its containers, if that is another one. */
+  /** The IP address at which other hosts reach its containers, if it differs from `addr`. */
   readonly dataPathAddr?: string
-  /** The address for its containers, if the host did not have it when it joined: a router translates it. */
+  /**
+   * The address for its containers, if the host did not have that address when it joined, because a router translates
+   * it.
+   */
   readonly natAddr?: string
 }
 
@@ -58,7 +61,7 @@ export function addressesOf(
 
 const isUnspecified = (ip: string): boolean => ip === "0.0.0.0" || ip === "::"
 
-/** "ip:port", the port being Swarm's own when there is none. */
+/** The address as "ip:port", with Swarm's default port if it has none. */
 export function withPort(remote: string): string {
   const { host, port } = splitPort(remote)
   return joined(host, port ?? defaultPort)

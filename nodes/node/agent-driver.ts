@@ -9,24 +9,24 @@ import type { Platform } from "./platform.ts"
 
 export type AgentDriver = StateMachineDriver<AgentInput, AgentOutput, Agent>
 
-/** What a node has to know of its agent. */
+/** The outputs of an agent that its node has to handle. */
 export type AgentEvent = Exclude<AgentOutput, { readonly type: "send" | "command" | "know" | "volume" }>
 
 /**
- * Numbers the commands to the engine over the lives of several agents, each of which counts from 1: an answer to an earlier agent's command
- * reaches nobody.
+ * Numbers the commands to the engine across several agents that run one after the other. Each agent counts from 1, and
+ * the reply to an earlier agent's command must not reach a later agent.
  */
 export class EngineCommands {
   readonly #platform: Pick<Platform, "engine">
   #last = 0
-  /** The last number of the agents before the present one. */
+  /** The last number that the earlier agents used. */
   #earlier = 0
 
   constructor(platform: Pick<Platform, "engine">) {
     this.#platform = platform
   }
 
-  /** Another agent starts. */
+  /** Call this when another agent starts. */
   restart(): void {
     this.#earlier = this.#last
   }

@@ -9,11 +9,14 @@ import type { Addressing, InitRequest } from "./requests.ts"
 
 export interface NewSwarm extends Addresses, Addressing, Pick<InitRequest, "availability"> {
   readonly spec: ClusterSpec
-  /** The root certificate that it is to have; undefined: one of its own making. */
+  /** The root certificate that the swarm is to have. If undefined, the swarm creates its own. */
   readonly ownRoot: RootKeys | undefined
 }
 
-/** A new swarm, of which this host is the only node. Calls back with who that makes it, and the key under which the swarm is locked, if it is. */
+/**
+ * Creates a new swarm with this host as its only node. Calls back with the host's identity, and with the unlock key if
+ * the swarm is locked.
+ */
 export function bootstrapSwarm(
   { authority, random, policy }: Platform,
   { addr, advertiseAddr, listenAddr, dataPathAddr, natAddr, spec, availability, ownRoot, ...addressing }: NewSwarm,

@@ -7,14 +7,22 @@ import type { Identity } from "./identity.ts"
 import type { CertificateEvent, Platform } from "./platform.ts"
 import type { SigningAuthority } from "./signing-authority.ts"
 
-/** Between two attempts, and how long one may take. */
+/** The delay between two attempts, and how long one may take. */
 const retry_ms = seconds(1)
 const attempt_ms = seconds(5)
-/** A request ends by itself, after it has tried each manager. Another one would discard the answer of a slow manager. */
+/**
+ * How long to wait for a request's outcome. A request ends by itself, after it has tried each manager. Starting another
+ * one would discard the response of a slow manager.
+ */
 const answer_ms = minutes(5)
-/** How long a node is without a session before it asks, and between two such attempts: all nodes may be without one at once. */
+/**
+ * How long a node is without a session before it asks for a renewal, and the delay between two such attempts. It is
+ * long because all nodes may be without a session at once.
+ */
 const sessionless_ms = seconds(60)
-/** Between two regular renewals. On a host whose clock is far ahead, every new certificate looks old. */
+/**
+ * The minimum time between two regular renewals. On a host whose clock is far ahead, every new certificate looks old.
+ */
 const rest_ms = minutes(5)
 
 export interface CertificateRenewerOptions {
@@ -23,7 +31,7 @@ export interface CertificateRenewerOptions {
   readonly authority: () => SigningAuthority | undefined
   readonly problem: () => CertificateProblem | undefined
   readonly renewed: (identity: Identity) => void
-  /** The node is not in the swarm any more: it gets no certificate. */
+  /** Called when the node gets no certificate, because it is no longer in the swarm. */
   readonly rejected: () => void
 }
 
@@ -37,13 +45,13 @@ export class CertificateRenewer {
   readonly #options: CertificateRenewerOptions
   readonly #setAlarm: (at: Instant | undefined) => void
   #desired: DesiredNode | undefined
-  /** Counts attempts: an answer to an earlier one is ignored. */
+  /** The number of the latest attempt. A response to an earlier one is ignored. */
   #attempt = 0
   #asking = false
-  /** The member that was removed: to be a manager again, the node needs another one. */
+  /** The ID of the Raft member that was removed. To be a manager again, the node needs another one. */
   #formerMember: MemberId | undefined
   #isRemoved = false
-  /** Another manager says that the member was removed. */
+  /** Whether another manager claims that the member was removed. */
   #isDoubted = false
   /** The node has had no session for a minute. */
   #isSessionless = false
@@ -61,15 +69,16 @@ export class CertificateRenewer {
     })
   }
 
-  /** The node has an identity. */
+  /** Starts renewing. Call this once the node has an identity. */
   start(): void {
     this.#schedule()
     this.sessionLost()
   }
 
   /**
-   * The node has no session. If that lasts, a renewal also tells it who the managers are. For that it needs only an address: links work only with the
-   * node that was known there, but any manager can renew.
+   * Notes that the node has no session. If that lasts, it renews its certificate, which also tells it who the managers
+   * are. A renewal needs only an address: a link works only with the node that was known at that address, but any
+   * manager can renew.
    */
   sessionLost(): void {
     this.#setSessionlessAlarm(this.#platform.now() + this.#spread(sessionless_ms))
@@ -96,13 +105,13 @@ export class CertificateRenewer {
     this.#setAlarm(undefined)
   }
 
-  /** The role and root certificate that the managers want this node to have. */
+  /** Sets the role and root certificate that the managers want this node to have. */
   setDesired(desired: DesiredNode): void {
     this.#desired = desired
     if (this.#isDue()) this.#ask()
   }
 
-  /** The node's Raft member was removed: renew until the answer has another role or member. */
+  /** Notes that the node's Raft member was removed, and renews until the response has another role or member. */
   memberRemoved(former: MemberId | undefined): void {
     this.#formerMember = former ?? this.#formerMember
     this.#isRemoved = true
@@ -110,8 +119,8 @@ export class CertificateRenewer {
   }
 
   /**
-   * Another manager says that the node's member was removed: ask, and go by the answer. The question goes through that
-   * manager to its leader, because after a recovery the former managers would confirm each other.
+   * Checks another manager's claim that the node's member was removed, by asking for a renewal. The request goes
+   * through that manager to its leader, because after a recovery the former managers would confirm each other.
    */
   checkMembership(claimant: string | undefined): void {
     if (this.#asking || this.#isRemoved) return
@@ -131,7 +140,7 @@ export class CertificateRenewer {
     return desired.role !== identity.role || (desired.root ?? digest) !== digest || trustsTooMany
   }
 
-  /** `isNew`: the certificate has just been issued. */
+  /** Schedules the next renewal. `isNew` means that the certificate has just been issued. */
   #schedule({ isNew } = { isNew: false }): void {
     const identity = this.#options.identity()
     if (identity === undefined) return

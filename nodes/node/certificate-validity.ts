@@ -9,12 +9,15 @@ export interface CertificateProblem {
   readonly message: string
 }
 
-/** The time by which certificates are judged. */
+/** The wall-clock time, by which certificates are judged. */
 export const wallTime = (platform: Platform): Instant => platform.now() + (platform.clock?.().wallOffset ?? 0)
 
 const rejoin = 'run "docker swarm leave --force" here and join again, then remove the old node with "docker node rm"'
 
-/** Undefined while the certificate is valid. `hasStore`: a manager runs on the node. */
+/**
+ * The problem with the node's certificate, or undefined while it is valid. `hasStore` means that a manager runs on the
+ * node.
+ */
 export function certificateProblem(
   { certificate }: Identity,
   now: Instant,

@@ -10,7 +10,7 @@ export type Reply = (answer: Answer<unknown>) => void
 
 /** The client's side of a log stream. */
 export interface LogReader {
-  /** The client has taken the chunk with this ticket: the next may come. */
+  /** Call this when the client has taken the chunk with this ticket, so that the next may come. */
   readonly taken: (ticket: string) => void
   readonly stop: () => void
 }
@@ -56,12 +56,15 @@ export class ControlClient {
     }
   }
 
-  /** A manager runs here from now on. */
+  /** Connects the client to a manager that has started on this node. */
   connect(manager: ManagerPort): void {
     this.#manager = manager
   }
 
-  /** The manager has stopped. When the whole process stops, requests get no reply, as after a crash; log streams end in any case. */
+  /**
+   * Disconnects from the manager, which has stopped. When the whole process stops, requests get no reply, as after a
+   * crash. Log streams end in any case.
+   */
   disconnect({ halted }: { readonly halted: boolean }): void {
     this.#manager = undefined
     const replies = [...this.#replies.values()]
@@ -72,14 +75,14 @@ export class ControlClient {
     if (!halted) for (const reply of replies) reply(Result.fail(words.noManager))
   }
 
-  /** The manager replies to request `number`. */
+  /** Passes on the manager's reply to request `number`. */
   replied(number: number, answer: Answer<unknown>): void {
     const reply = this.#replies.get(number)
     this.#replies.delete(number)
     reply?.(answer)
   }
 
-  /** The manager has the next chunk for log stream `number`. */
+  /** Passes on the next chunk of log stream `number`. */
   logged(number: number, chunk: LogChunk): void {
     this.#readers.get(number)?.(chunk)
     if (chunk.type === "end") this.#readers.delete(number)

@@ -1,7 +1,7 @@
 import { type ApiError, apiError, rpcError } from "../../core/errors.ts"
 import { type DiskReport, describeDisk } from "../../core/model/node.ts"
 
-/** What Docker says of a host that cannot do what it is asked (moby daemon/cluster/errors.go). */
+/** Docker's errors for a host that cannot do what it is asked (moby daemon/cluster/errors.go). */
 
 export const notPart = apiError(503, "This node is not part of a swarm")
 
@@ -46,13 +46,16 @@ export const emptyRemote = apiError(400, 'invalid remoteAddr "": invalid empty a
 export const noToken = rpcError("InvalidArgument", "A valid join token is necessary to join this cluster")
 export const malformedToken = apiError(500, "invalid join token")
 
-/** The port of a manager is taken, or its address is none of this host's (swarmkit manager/manager.go). `why`: the system's words. */
+/**
+ * The error when a manager's port is taken, or its address is not one of this host's (swarmkit manager/manager.go).
+ * `why` is the system's error message.
+ */
 export const cannotListen = (why: string): ApiError =>
   apiError(500, `manager stopped: failed to listen on remote API address: ${why}`)
 
 export const cannotManage = (why: string): ApiError => apiError(500, `this node cannot be a manager: ${why}`)
 
-/** In GET /info, until another manager has let this one in again. */
+/** The error that GET /info shows until another manager has admitted this one again. */
 export const lostState =
   "This manager's database is missing, so it asks the other managers to admit it again. If there are none, leave the swarm with --force and restore a backup."
 
@@ -64,7 +67,7 @@ export const noManager = apiError(
 const onlyWay =
   "The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message."
 
-/** Why a manager is not let go without force. `reachable` counts itself. */
+/** The error for a manager that tries to leave without force. `reachable` includes that manager. */
 export function managerLeaves(managers: { readonly reachable: number; readonly unreachable: number }): ApiError {
   const { reachable, unreachable } = managers
   const participating = "You are attempting to leave the swarm on a node that is participating as a manager. "
@@ -78,13 +81,16 @@ export function managerLeaves(managers: { readonly reachable: number; readonly u
   return apiError(503, participating + lost + onlyWay)
 }
 
-/** The same, when nobody can tell how many managers there are. */
+/** The same error when the number of managers is unknown. */
 export const managerLeavesBlindly = apiError(
   503,
   `You are attempting to leave the swarm on a node that is participating as a manager. ${onlyWay}`,
 )
 
-/** Swarm would found the swarm with a root of its own, and replace that at once. */
+/**
+ * The error for a new swarm's root certificate without a key. Swarm would create the swarm with a root of its own, and
+ * replace that at once.
+ */
 export const noRootKey = apiError(
   501,
   "a new swarm needs the key of its root certificate: rotate to an external CA's root after the swarm is created",

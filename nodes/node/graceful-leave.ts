@@ -39,7 +39,7 @@ export class GracefulLeave {
     return this.#then !== undefined
   }
 
-  /** The member was removed. Returns whether the node is leaving. */
+  /** Call this when the member was removed. Returns whether the node is leaving. */
   memberRemoved(): boolean {
     return this.#end(true)
   }

@@ -18,7 +18,7 @@ export interface StoppingNode {
 export class GracefulStop {
   readonly #platform: Platform
   readonly #node: StoppingNode
-  /** Each ends a wait for another manager to lead. */
+  /** The callbacks that each end a wait for another manager to lead. */
   readonly #handOverWaits = new Set<() => void>()
   /** Ends the wait for the leader to acknowledge that this daemon stops. */
   #stopAcknowledged: (() => void) | undefined
@@ -54,8 +54,8 @@ export class GracefulStop {
   }
 
   /**
-   * The host shuts down: has its tasks withdrawn from traffic, and stops the agent. `done` is called when their last
-   * requests have had time to finish, or with false after `timeout`.
+   * Has the node's tasks withdrawn from traffic when the host shuts down, and stops the agent. `done` is called when
+   * their last requests have had time to finish, or with false after `timeout`.
    */
   withdraw(timeout: Millis, done: (isConfirmed: boolean) => void): void {
     const agent = this.#node.agent()

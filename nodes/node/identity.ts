@@ -7,9 +7,9 @@ import type { BootstrapOptions } from "../manager/initial-members.ts"
 export interface Certificate {
   /** What `docker node inspect` shows of it. */
   readonly tls: NonNullable<NodeDescription["TLSInfo"]>
-  /** Of the root certificate that signed it (RootCa.Digest). */
+  /** The digest of the root certificate that signed it (RootCa.Digest). */
   readonly digest: string
-  /** The node trusts another root, too: issued during a root rotation. */
+  /** The certificate was issued during a root rotation, so the node also trusts another root. */
   readonly transitional?: true
   readonly issuedAt: Instant
   readonly expiresAt: Instant
@@ -22,11 +22,14 @@ export interface Identity extends Admission {
   readonly certificate: Certificate
   /** "ip:port" where other nodes reach this one's manager, if it has or gets one. */
   readonly advertiseAddr: string
-  /** The part of it without the port. */
+  /** `advertiseAddr` without the port. */
   readonly addr: string
-  /** The IP address at which other hosts reach its containers, if that is another one. */
+  /** The IP address at which other hosts reach its containers, if it differs from `addr`. */
   readonly dataPathAddr?: string
-  /** The address for its containers, if the host did not have it when it joined: a router translates it. */
+  /**
+   * The address for its containers, if the host did not have that address when it joined, because a router translates
+   * it.
+   */
   readonly natAddr?: string
   /** Where its manager listens: "ip:port". */
   readonly listenAddr: string
@@ -36,11 +39,14 @@ export interface Identity extends Admission {
   readonly founding?: BootstrapOptions
   /** The index of the entry with which `--force-new-cluster` made this manager the only one. */
   readonly recoveredAt?: number
-  /** The Raft ID that has data on this disk. If the disk is empty then, the member's votes are lost. */
+  /** The Raft ID that has stored data on this disk. If the disk is then found empty, the member's votes are lost. */
   readonly storedAs?: number
   /** The Raft ID whose data is lost: the node asks for another one. */
   readonly lostMember?: number
-  /** A worker that was a manager keeps listening: agents that were away may still take it for one, and are redirected. */
+  /**
+   * Whether this worker was a manager. If so, it keeps listening and redirects agents that were offline and still take
+   * it for a manager.
+   */
   readonly wasManager?: true
 }
 

@@ -7,15 +7,18 @@ import type { CertificateOutcome, JoinParameters, Platform } from "./platform.ts
 export interface JoinClientOptions extends Omit<JoinParameters, "remote" | "joinId"> {
   readonly remotes: ReadonlyArray<string>
   readonly admitted: (by: Extract<NonNullable<CertificateOutcome>, { readonly _tag: "Success" }>["success"]) => void
-  /** The managers refuse, and the client gives up. */
+  /** Called when the managers refuse, and the client gives up. */
   readonly refused: (error: ApiError) => void
 }
 
-/** Between two attempts, and how long one may take before the next manager is asked. */
+/** The delay between two attempts, and how long one may take before the next manager is asked. */
 const retry_ms = seconds(1)
 const attempt_ms = seconds(5)
 
-/** How long to go on after a refusal: the manager that was asked may not have the new token yet (as long as Swarm). */
+/**
+ * How long to keep trying after a refusal, which is as long as in Swarm. The manager that was asked may not have the
+ * new token yet.
+ */
 const refusal_ms = seconds(10)
 
 /** Joins a swarm: asks one manager after the other until one admits the host, or refusals have lasted long enough. */
@@ -25,7 +28,7 @@ export class JoinClient {
   readonly #setAlarm: (at: Instant | undefined) => void
   readonly #startedAt: Instant
   readonly #joinId: string
-  /** The managers that have not answered yet. */
+  /** The managers that have not responded yet. */
   readonly #asked = new Set<string>()
   #attempt = 0
   #hasReached = false
@@ -78,7 +81,10 @@ export class JoinClient {
     )
   }
 
-  /** Only the first contact is progress. A manager without a quorum is reached again and again. */
+  /**
+   * Reports the first contact with a manager. Only that is progress, because a manager without a quorum is reached
+   * again and again.
+   */
   readonly #reached = (): void => {
     if (!this.#hasReached) this.#options.reached?.()
     this.#hasReached = true

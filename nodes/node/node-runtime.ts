@@ -25,11 +25,11 @@ import { NodeShipping } from "./shipping.ts"
 import { signingAuthority } from "./signing-authority.ts"
 
 export interface NodeRuntimeCallbacks {
-  /** The node has a session and, as a manager, a vote. */
+  /** Called when the node has a session and, as a manager, a vote. */
   readonly ready: () => void
-  /** Nothing of the swarm runs or is stored here any more. */
+  /** Called when nothing of the swarm runs or is stored here any more. */
   readonly left: () => void
-  /** The manager's storage was lost: the other managers have to admit it again. */
+  /** Called when the manager's storage was lost. The other managers have to admit it again. */
   readonly storageLost: () => void
 }
 
@@ -239,7 +239,7 @@ export class NodeRuntime {
     this.#manager?.input({ type: "link-down", nodeId, timedOut })
   }
 
-  /** This host has refused a second one with the ID of a node that still responds. */
+  /** Reports that this host has refused a second host with the ID of a node that still responds. */
   cloneRefused(nodeId: string, address: string): void {
     this.#agent?.input({ type: "clone-refused", clone: { nodeId, address } })
   }
@@ -263,7 +263,7 @@ export class NodeRuntime {
     this.#manager?.input({ type: "links-behind", waited_ms })
   }
 
-  /** The wall clock was set: the certificate is due for renewal at another time. */
+  /** Call this when the wall clock was set, which changes when the certificate is due for renewal. */
   clockStepped(): void {
     this.#renewer.clockStepped()
   }
@@ -299,7 +299,7 @@ export class NodeRuntime {
     this.#agent?.input({ type: "problems", problems })
   }
 
-  /** What is wrong with the host's disk. Undefined while it is well. */
+  /** What is wrong with the host's disk. Undefined while it is healthy. */
   get disk(): DiskReport | undefined {
     return this.#disk
   }
@@ -316,7 +316,7 @@ export class NodeRuntime {
     if (own) this.#agent?.input({ type: "engine", event: own })
   }
 
-  /** `swarm init --force-new-cluster`: this manager goes on with its own state as the only one. */
+  /** Carries out `swarm init --force-new-cluster`: this manager continues with its own state as the only manager. */
   forceNewCluster(addresses: Pick<Identity, "addr" | "advertiseAddr" | "listenAddr">): void {
     const before = this.identity
     if (before?.raftId === undefined) return
@@ -345,7 +345,7 @@ export class NodeRuntime {
       if (this.#agent) this.#agent.input({ type: "leave" })
       else this.#left()
     }
-    // A manager without a vote asks, too: it may get its vote at this very moment.
+    // A manager without a vote also asks for its removal, because it may get its vote at this very moment.
     const isAlone = manager?.isMember === true && manager.status().configuration.voters.length === 1
     if (manager === undefined || isAlone) leave()
     else {
@@ -370,12 +370,12 @@ export class NodeRuntime {
   #startManager(identity: Identity, stored: PersistentState | undefined): void {
     const { raftId } = identity
     if (raftId === undefined || stored === undefined) {
-      // Its member was removed from the group, and no manager has said yet what the node is now.
+      // Its member was removed from the group, and no manager has told the node its new role yet.
       this.#renewer.memberRemoved(undefined)
       return
     }
     if (identity.storedAs === raftId && isEmpty(stored)) {
-      // It may have voted: as the same member it could vote twice, or found a second swarm.
+      // It may have voted before. As the same member it could vote twice, or create a second swarm.
       this.storage.identity = { ...identity, lostMember: raftId }
       this.#renewer.memberRemoved(raftId)
       this.#callbacks.storageLost()
@@ -479,7 +479,10 @@ export class NodeRuntime {
     this.describe()
   }
 
-  /** Its Raft member was removed from the group: the node is no manager, whatever its certificate says. */
+  /**
+   * Handles the removal of the node's Raft member from the group. The node is then no manager, whatever its certificate
+   * says.
+   */
   #memberRemoved(): void {
     if (this.identity === undefined) return
     const { raftId } = this.identity
@@ -511,7 +514,10 @@ export class NodeRuntime {
     this.shipping.agentStopped()
   }
 
-  /** Saves that are under way are lost, as in a crash, when the member's storage is next loaded or wiped. */
+  /**
+   * Stops the manager. Saves that are under way are lost, as in a crash, when the member's storage is next loaded or
+   * wiped.
+   */
   #stopManager(): void {
     this.#manager?.stop()
     this.#manager = undefined

@@ -20,7 +20,7 @@ export class NodeStorage {
   /** The storage may still have the state of a member that the identity no longer names. */
   #hasFormerMember = false
 
-  /** `progressed`: the disk has finished a load or a save. */
+  /** `progressed` is called when the disk has finished a load or a save. */
   constructor(platform: Pick<Platform, "identity" | "member">, progressed: () => void) {
     this.#platform = platform
     this.#progressed = progressed
@@ -47,7 +47,10 @@ export class NodeStorage {
     this.#wipeMember(() => this.save(identity, durable))
   }
 
-  /** Stores a new certificate, perhaps of another member. That takes several steps, which end if a newer one comes. */
+  /**
+   * Stores a new certificate, perhaps of another member. That takes several steps, which are abandoned if a newer
+   * certificate arrives.
+   */
   saveRenewed(identity: Identity, durable: () => void): void {
     const renewal = ++this.#renewals
     const ifLatest = (next: () => void) => () => {
@@ -68,7 +71,10 @@ export class NodeStorage {
     this.removeMember(identity, wiped)
   }
 
-  /** The storage goes only when the stored identity no longer names its member, which would start empty after a crash. */
+  /**
+   * Removes the member from the identity, and then wipes its storage. In the other order, the member would start empty
+   * after a crash.
+   */
   removeMember(identity: Identity, wiped: () => void): void {
     const { raftId: _, founding: __, recoveredAt: ___, ...rest } = identity
     this.save(rest, () => this.#wipeMember(wiped))
@@ -97,7 +103,7 @@ export class NodeStorage {
     else done()
   }
 
-  /** Also waits for the identity. `isDurable` is false if the disk has refused it. */
+  /** Like `whenLoaded`, but also waits for the identity. `isDurable` is false if the disk has refused it. */
   whenStored(done: (isDurable: boolean) => void): void {
     const { identity } = this.#platform
     const written = (isDurable: boolean): void => this.whenLoaded(() => done(isDurable))

@@ -31,9 +31,12 @@ import type { SigningAuthority } from "./signing-authority.ts"
 export interface Platform {
   /** Monotonic time. */
   readonly now: () => Instant
-  /** As of the last call of `now`. Absent where `now` is also the wall clock, and the process never pauses. */
+  /**
+   * The clock's state as of the last call of `now`. Absent where `now` is also the wall clock, and the process never
+   * pauses.
+   */
   readonly clock?: () => ClockState
-  /** Creates a timer. The returned function sets it, replacing the instant before; undefined: off. */
+  /** Creates a timer. The returned function sets it, replacing the earlier time, or turns it off if given undefined. */
   readonly alarm: (ring: () => void) => (at: Instant | undefined) => void
   /** Different at every start of the process. */
   readonly random: Random
@@ -46,7 +49,7 @@ export interface Platform {
   /** The host as its engine describes it, without TLSInfo. */
   readonly describe: () => NodeDescription
   readonly engine: (number: number, command: EngineCommand) => void
-  /** Absent: the node cannot say which volumes it has, as before 0.4.0. */
+  /** Carries out commands for volumes. Without it, the node cannot report which volumes it has, as before 0.4.0. */
   readonly volumes?: VolumeHost | undefined
   readonly shipping: ShippingHost
   readonly links: Links
@@ -59,20 +62,23 @@ export interface Platform {
   readonly logAssertion?: ManagerOptions["logAssertion"]
   /** Default: Drydock's. Only a simulation has another. */
   readonly policy?: Policy | undefined
-  /** A step of the manager has done so much work, as WorkMeter counts it. Absent where work takes its time by itself. */
+  /**
+   * Called with the work that a step of the manager has done, as WorkMeter counts it. Absent where work takes real
+   * time.
+   */
   readonly charge?: (units: number) => void
   /** Observers for metrics, logs and events. */
   readonly observeManager?: (output: ManagerOutput) => void
   readonly observeManagerStart?: (raft: RaftStatus) => void
-  /** What arrives for the manager. `from` is a node's ID. */
+  /** Observes the messages that arrive for the manager. `from` is a node's ID. */
   readonly observeMessage?: (from: string, envelope: Envelope) => void
   readonly observeAgent?: (output: AgentOutput) => void
   readonly observeCertificate?: (event: CertificateEvent) => void
-  /** The manager is about to be stopped and its storage wiped, because the node has this new identity. */
+  /** Called just before the manager is stopped and its storage wiped, because the node has this new identity. */
   readonly beforeDiscard?: (next: Identity) => void
-  /** Why this host can be no manager, and what helps. Absent, or undefined, where it can. */
+  /** Why this host cannot be a manager, and what helps. Absent, or undefined, where it can. */
   readonly cannotManage?: () => string | undefined
-  /** Calls back once the host's networks are as the agent said last. Absent where that takes no time. */
+  /** Calls back once the host's networks match the agent's last output. Absent where that takes no time. */
   readonly networksApplied?: (done: () => void) => void
   readonly trace?: {
     readonly manager: (
@@ -96,11 +102,11 @@ export interface Links {
   readonly open: (identity: Identity) => void
   /** Checks, before a host becomes a manager, that it can listen at "ip:port". `done` gets the system's reason why not. Absent where it always can. */
   readonly tryListen?: (listenAddr: string, done: (why: string | undefined) => void) => void
-  /** The node has left its swarm. */
+  /** Called when the node has left its swarm. */
   readonly close: () => void
-  /** Never fails; messages may be lost. A node can send to itself. */
+  /** Sends a message. This never fails, but messages may be lost. A node can send to itself. */
   readonly send: (nodeId: string, envelope: Envelope) => void
-  /** Where a manager listens: "ip:port". */
+  /** Records where a manager listens: "ip:port". */
   readonly know: (nodeId: string, addr: string) => void
   /** Keeps links to these managers open, in case one of them becomes the leader. Absent where links cost nothing. */
   readonly standBy?: (nodeIds: ReadonlyArray<string>) => void
@@ -112,24 +118,27 @@ export interface Links {
 export interface MemberStorage {
   readonly observeRaft?: RaftObserver | undefined
   /**
-   * Reads everything that is durable. Saves under way may be lost, as in a crash, and are not answered. `loaded` may be
+   * Reads everything that is durable. Saves under way may be lost, as in a crash, and get no callback. `loaded` may be
    * called at once. It is not called if another load or a wipe comes first.
    */
   readonly load: (loaded: (stored: PersistentState) => void) => void
   /** Calls `done(true)` when durable, in the order of saves; `done(false)`: the disk refused this save and all later ones. */
   readonly save: (save: Save, done: (durable: boolean) => void) => void
-  /** The changes in an entry of the log, by its index, where there is a cheaper way than to decode them. */
+  /** Returns the changes in a log entry by its index, where that is cheaper than decoding them. */
   readonly decode?: ManagerOptions["decode"]
-  /** The same for a snapshot; `last`: the entry that changed the store last, where it is known. */
+  /** The same shortcut for encoding a snapshot. `last` is the entry that changed the store last, where it is known. */
   readonly encode?: ManagerOptions["encode"]
   /**
-   * Writes a snapshot ahead of the save that will have it, so that neither that one nor others take long. `done`: it is written, or the disk refused.
-   * Absent where saves take no time.
+   * Writes a snapshot ahead of the save that will contain it, so that neither that save nor others take long. `done` is
+   * called when it is written, or the disk has refused it. Absent where saves take no time.
    */
   readonly prepare?: (data: Uint8Array, done: () => void) => void
-  /** An entry was applied to the store: for a storage that has the objects as tables. Nothing depends on it. */
+  /**
+   * Called when an entry was applied to the store, for a storage that keeps the objects as tables. Nothing depends on
+   * it.
+   */
   readonly note?: (index: number, changes: ReadonlyArray<Applied>) => void
-  /** Deletes everything, with the saves under way: the member left its group for good. */
+  /** Deletes everything, including the saves under way, when the member has left its group for good. */
   readonly wipe: () => void
   /** Calls back once all earlier loads and wipes have finished. Absent where they take no time. */
   readonly whenIdle?: (done: () => void) => void
@@ -145,7 +154,7 @@ export interface IdentityStorage {
   readonly load: () => StoredIdentity
   /** Replaces the stored identity. With an unlock key its secrets are encrypted, and the next process finds it "locked". */
   readonly save: (identity: Identity, unlockKey: string | undefined, durable: () => void) => void
-  /** Decrypts a locked identity for this process. Undefined: wrong key. */
+  /** Decrypts a locked identity for this process. Returns undefined for a wrong key. */
   readonly unlock: (key: string) => Identity | undefined
   readonly wipe: () => void
   /** Calls back once all earlier saves and wipes are durable, or the disk has refused them. Absent where a wipe takes no time. */
@@ -156,20 +165,26 @@ export interface IdentityStorage {
 export interface Authority {
   /** Creates a new swarm's root certificate (or takes the user's `own`), tokens and unlock key. */
   readonly found: (own: RootKeys | undefined, done: (root: RootCa, secrets: Secrets) => void) => void
-  /** The first manager's own certificate, signed with the root's key. `expiry`: nanoseconds. */
+  /** Issues the first manager's own certificate, signed with the root's key. `expiry` is in nanoseconds. */
   readonly issue: (root: RootCa, admission: Admission, expiry: number, done: (certificate: Certificate) => void) => void
   /** Why `issue` cannot sign with this root now. Absent where it always can. */
   readonly rootError?: (root: RootCa) => string | undefined
-  /** What an update of the swarm may need. Fails if a root whose key the swarm does not have has no external CA that can be reached. */
+  /**
+   * Creates the secrets that an update of the swarm may need. Fails if the swarm does not have a root's key, and that
+   * root has no external CA that can be reached.
+   */
   readonly secrets: (update: SecretsRequest, done: (secrets: Answer<Secrets>) => void) => void
   /**
-   * One attempt to join at the manager at `remote` ("ip:port"): fetches its root certificate, checks that against the token's digest, and requests a
-   * certificate with the token's secret. The manager executes `node.admit`, then signs. Undefined: no answer.
+   * One attempt to join at the manager at `remote` ("ip:port"): fetches its root certificate, checks that against the
+   * token's digest, and requests a certificate with the token's secret. The manager executes `node.admit`, then signs.
+   * The outcome is undefined if there is no response.
    */
   readonly obtain: (ask: JoinParameters, done: (outcome: CertificateOutcome) => void) => void
   /** One attempt to renew the certificate at any known manager, which executes `node.renew`, then signs. */
   readonly renew: (identity: Identity, done: (outcome: CertificateOutcome) => void) => void
-  /** A manager signs a new certificate for itself, with the same contents. It needs neither a link nor a leader. */
+  /**
+   * Has a manager sign a new certificate for itself, with the same contents. That needs neither a link nor a leader.
+   */
   readonly renewLocally: (
     identity: Identity,
     authority: SigningAuthority,
@@ -190,7 +205,7 @@ export interface SecretsRequest {
   /** Whether the root is to be replaced: by the user's `own`, or by a new one. */
   readonly rotate: boolean
   readonly own: RootKeys | undefined
-  /** The manager that asks external CAs. */
+  /** The identity of the manager that contacts external CAs. */
   readonly identity: Identity
 }
 
@@ -198,9 +213,9 @@ export interface JoinParameters {
   readonly remote: string
   readonly token: string
   readonly availability: Availability
-  /** The same at every attempt: one whose answer was lost makes no second node. */
+  /** The same in every attempt, so that an attempt whose response was lost creates no second node. */
   readonly joinId: string
-  /** Called when the manager has proved to be the token's, and before it decides. */
+  /** Called when the manager has proved that it belongs to the token's swarm, and before it decides. */
   readonly reached?: () => void
 }
 

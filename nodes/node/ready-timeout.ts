@@ -5,7 +5,7 @@ import type { Platform } from "./platform.ts"
 /** How long the client of `init` or `join` waits while nothing happens. It is Swarm's limit for the whole wait. */
 const idle_ms = seconds(20)
 
-/** How long it waits at most. A manager that never gets its vote may still be sent entries for ever. */
+/** How long that client waits at most. A manager that never gets its vote may still be sent entries for ever. */
 const wait_ms_max = minutes(5)
 
 /**

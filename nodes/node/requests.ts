@@ -10,14 +10,14 @@ export interface InitRequest {
   readonly advertiseAddr: string
   /** An IP address or an interface. */
   readonly dataPathAddr?: string
-  /** 0: Swarm's own, 4789. */
+  /** 0 means Swarm's default, 4789. */
   readonly dataPathPort: number
   readonly forceNewCluster: boolean
   readonly spec: ClusterSpec
   readonly availability: Availability
   /** Without it, a swarm has Swarm's own pool and subnet size. */
   readonly defaultAddrPool?: ReadonlyArray<string>
-  /** 0: 24. */
+  /** 0 means the default, 24. */
   readonly subnetSize: number
 }
 
@@ -61,12 +61,15 @@ export function addressingOf(request: InitRequest): Answer<Addressing> {
 }
 
 export interface JoinToken {
-  /** Of the root certificate, in base 36, 50 digits. */
+  /** The digest of the root certificate, as 50 digits in base 36. */
   readonly digest: string
   readonly secret: string
 }
 
-/** Takes a token apart: "SWMTKN-1-<digest>-<secret>", or version 2 with a word on FIPS before the digest (swarmkit ca/config.go). */
+/**
+ * Parses a token: "SWMTKN-1-<digest>-<secret>", or version 2 with a FIPS flag before the digest (swarmkit
+ * ca/config.go).
+ */
 export function parseToken(token: string): JoinToken | undefined {
   const parts = token.trim().split("-")
   const [name, version] = parts

@@ -42,8 +42,8 @@ export class NodeShipping {
   }
 
   /**
-   * A worker needs no chunks. But after a restore or a forced new cluster, a former manager may have the only ones,
-   * so it waits for a promotion before it deletes them.
+   * Deletes the chunks, which a worker does not need. After a restore or a forced new cluster, a former manager may
+   * have the only ones, so it first waits a while for a promotion.
    */
   runsAsWorker({ wasManager }: Identity): void {
     const { alarm, now, disk } = this.#context
@@ -80,7 +80,7 @@ export class NodeShipping {
     this.#server = undefined
   }
 
-  /** A node without shipped images needs no sweeper until it pulls one. */
+  /** Starts the sweeper if the engine has shipped images. A node without any needs no sweeper until it pulls one. */
   agentStarted(): void {
     this.#platform.shipping.images.shipped((found) => {
       if (Result.isFailure(found) || found.success.length > 0) this.#startSweeper()
@@ -151,7 +151,7 @@ export class NodeShipping {
     return identity && this.#server && { nodeId: identity.nodeId, server: this.#server }
   }
 
-  /** The node's own manager needs no network, and the leader is known to be up. */
+  /** The managers to fetch from, best first: the node's own needs no network, and the leader is known to be up. */
   #managers(): ReadonlyArray<string> {
     const { identity, agent } = this.#node
     const all = (identity?.managers ?? []).map(({ nodeId }) => nodeId)

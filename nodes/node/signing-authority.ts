@@ -5,7 +5,7 @@ import { externalUrls } from "../transport/ca/custom-root.ts"
 /** What a manager signs certificates with. */
 export interface SigningAuthority {
   readonly root: RootCa
-  /** Still trusted during a root rotation. */
+  /** The previous root, which is still trusted during a root rotation. */
   readonly previous?: RootCa
   /** Lifetime of certificates, in nanoseconds. */
   readonly expiry: number
@@ -13,7 +13,10 @@ export interface SigningAuthority {
   readonly externalUrls: ReadonlyArray<string>
 }
 
-/** Undefined on a node that has no cluster object: it is no manager, or has not read its log yet. */
+/**
+ * The cluster's signing authority. Undefined on a node that has no cluster object, because it is not a manager or has
+ * not read its log yet.
+ */
 export function signingAuthority(cluster: Cluster | undefined): SigningAuthority | undefined {
   if (cluster?.RootCA === undefined) return undefined
   const { RootCA, RootRotation, Spec } = cluster

@@ -40,17 +40,17 @@ export interface LocalSwarm {
   /** An IP address. */
   readonly address: string
   readonly swarm: LocalNodeState
-  /** ControlAvailable: it is a manager with a vote. */
+  /** Docker's ControlAvailable: whether the node is a manager with a vote. */
   readonly manager: boolean
   readonly error?: string
   readonly managers: ReadonlyArray<{ readonly NodeID: string; readonly Addr: string }>
-  /** What a manager has to say of the cluster, for people. */
+  /** A manager's warnings about the cluster, for people. */
   readonly warnings?: ReadonlyArray<string>
 }
 
 type Reply<A = unknown> = (answer: Answer<A>) => void
 
-/** After a recovery, the leader writes to the cluster's object too. */
+/** How often the settings are applied again after a recovery, when the leader also writes to the cluster's object. */
 const settingsRetries = 10
 
 /** The client of `init` or `join`, until the node is ready. */
@@ -68,14 +68,14 @@ export class SwarmNode {
   readonly #platform: Platform
   /** What runs on the host: messages and events for its agent and manager go there. */
   readonly runtime: NodeRuntime
-  /** Requests to the cluster, and logs, through the manager here. */
+  /** Sends requests to the cluster, and reads logs, through this node's manager. */
   readonly control = new ControlClient()
   #state: LocalNodeState = "inactive"
   #error = ""
   #joining: JoinClient | undefined
   #waiting: Waiting | undefined
   #leaving: Array<Reply<null>> = []
-  /** Counts attempts to init or join: callbacks of an earlier one are ignored. */
+  /** The number of the latest attempt to init or join. Callbacks of an earlier one are ignored. */
   #attempt = 0
 
   constructor(platform: Platform) {
@@ -137,12 +137,12 @@ export class SwarmNode {
     }
   }
 
-  /** Undefined on a node that is no manager. */
+  /** The authority that signs certificates. Undefined on a node that is not a manager. */
   authority(): SigningAuthority | undefined {
     return signingAuthority(this.runtime.cluster)
   }
 
-  /** The process starts, with the stored identity. */
+  /** Starts the node with the stored identity, when the process starts. */
   start(): void {
     const kept = this.#platform.identity.load()
     if (kept.state === "locked") {
@@ -154,7 +154,7 @@ export class SwarmNode {
     }
   }
 
-  /** The process ends at once; no other node is told. */
+  /** Stops the node at once, without telling any other node. */
   halt(): void {
     this.#attempt++
     this.#joining?.stop()
@@ -162,7 +162,7 @@ export class SwarmNode {
     this.runtime.halt()
   }
 
-  /** Graceful shutdown: a leader transfers leadership first, within `timeout`. */
+  /** Shuts down gracefully. A leader first transfers leadership, within `timeout`. */
   stop(timeout: Millis, done: () => void): void {
     this.runtime.handOver(timeout, () => {
       this.halt()
@@ -213,7 +213,7 @@ export class SwarmNode {
     )
   }
 
-  /** `--force-new-cluster`. It drops the other managers, so invalid settings are refused first. */
+  /** Carries out `--force-new-cluster`. That drops the other managers, so invalid settings are refused first. */
   #recover(
     addresses: Pick<Identity, "addr" | "advertiseAddr" | "listenAddr">,
     given: ClusterSpec,
@@ -376,7 +376,7 @@ export class SwarmNode {
     if (this.#state === "inactive") reply(Result.fail(words.notPart))
     else if (this.#state === "locked" && !force) reply(Result.fail(words.lockedLeave))
     else if (this.identity === undefined) {
-      // Locked or joining: no manager knows of anything to leave.
+      // The node is locked or still joining, so there is no manager to notify.
       this.runtime.reset()
       this.#leaving.push(reply)
       this.#left()
@@ -384,7 +384,10 @@ export class SwarmNode {
     else this.#leaveUnlessNeeded(this.identity.nodeId, reply)
   }
 
-  /** A manager stays until others have copied its shipped images. Without a quorum they cannot, so it may go. */
+  /**
+   * Leaves, unless this manager has the only copy of a shipped image. Without a quorum the others cannot copy it, so
+   * the manager may leave anyway.
+   */
   #leaveUnlessNeeded(nodeId: string, reply: Reply<null>): void {
     const leave = (): void => {
       if (this.identity?.nodeId !== nodeId) reply(Result.fail(words.notPart))
@@ -429,14 +432,15 @@ export class SwarmNode {
     this.#fail(error)
   }
 
-  /** Refuses to let a manager leave without force, and says what that would mean. */
+  /** Refuses to let a manager leave without force, and explains what that would mean. */
   #warn(reply: Reply<null>): void {
     this.control.request({ op: "node.list", filters: { role: ["manager"] } }, (answer) => {
       if (Result.isFailure(answer)) {
         reply(Result.fail(words.managerLeavesBlindly))
         return
       }
-      // What answers node.list is listNodes(); requests know answers only as bodies to be sent on.
+      // The answer to node.list comes from listNodes(). Requests treat answers only as bodies to pass on, so the type
+      // is lost.
       const nodes = (answer.success as ReadonlyArray<Node>).filter((node) => node.ManagerStatus !== undefined)
       const reachable = nodes.filter((node) => node.ManagerStatus?.Reachability === "reachable").length
       reply(Result.fail(words.managerLeaves({ reachable, unreachable: nodes.length - reachable })))
@@ -467,7 +471,7 @@ export class SwarmNode {
   }
 
   #await<A>(reply: Reply<A>, answer: () => Answer<A>): void {
-    // The node goes on after a timeout.
+    // After a timeout, the node keeps trying.
     const cancel = startReadyTimeout(this.#platform, this.runtime, () => {
       const { certificateProblem: problem, disk } = this.runtime
       const error = problem ? apiError(503, problem.message) : words.timedOutWith(disk)

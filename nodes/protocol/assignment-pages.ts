@@ -15,11 +15,11 @@ export interface AssignmentPage {
 
 export type PageItem =
   | { readonly type: "value"; readonly number: number; readonly value: unknown }
-  /** No task uses the value any more. */
+  /** Tells the node that no task uses the value any more. */
   | { readonly type: "forget"; readonly number: number }
-  /** One of `assign`, with numbers in place of its large values. */
+  /** An element of `assign`, with numbers in place of its large values. */
   | { readonly type: "task"; readonly assignment: Sharing }
-  /** One of `networks.put`. */
+  /** An element of `networks.put`. */
   | { readonly type: "record"; readonly record: NetworkRecord }
 
 /** The places in an assignment whose values other tasks may have too. */

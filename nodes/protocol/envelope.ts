@@ -15,7 +15,10 @@ export type Envelope =
   | { readonly kind: "logs"; readonly message: LogMessage }
   /** From a new manager to every node that may lead: it is ready to join the consensus group. Repeated until it has a vote. `addr`: "ip:port". */
   | { readonly kind: "join"; readonly member: MemberId; readonly addr: string }
-  /** From a manager to the others: repeated while its disk is unwell, and sent once without a report when it has recovered. */
+  /**
+   * From a manager to the others: repeated while its disk has a problem, and sent once without a report when it has
+   * recovered.
+   */
   | { readonly kind: "disk"; readonly disk: DiskReport | undefined }
   | { readonly kind: "agent"; readonly message: AgentMessage }
   | { readonly kind: "dispatch"; readonly message: DispatchMessage }
@@ -24,7 +27,7 @@ export type Envelope =
   | { readonly kind: "fetch"; readonly request: Fetch }
   | { readonly kind: "fetched"; readonly answer: Fetched }
 
-/** `undone`: the manager does not lead, or its queue is full. */
+/** The outcome of a forwarded request. `undone` means that the manager does not lead, or its queue is full. */
 export type RequestOutcome =
   | { readonly type: "answered"; readonly answer: Answer<unknown> }
   | { readonly type: "undone" }

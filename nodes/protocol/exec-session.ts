@@ -8,7 +8,10 @@ import { jsonOr } from "../../core/unexpected.ts"
  * finished command from a lost connection.
  */
 
-/** Every simulated container has this program. A simulated engine has no other way into a container's network. */
+/**
+ * The path of a program that every simulated container has. A simulated engine has no other way into a container's
+ * network.
+ */
 export const simulatedNetcat = "/.drydock/nc"
 
 export interface TerminalSize {
@@ -30,7 +33,7 @@ const dataTypes = ["stdin", "stdout", "stderr"] as const
 const errorKind = 3
 const controlKind = 4
 const header_bytes = 8
-/** Linux allows a command line of 2 MiB. */
+/** The largest control message. Linux allows a command line of 2 MiB. */
 const message_bytes_max = 4 * 2 ** 20
 
 export function encodeExecFrame(frame: ExecFrame): Buffer {
@@ -61,7 +64,10 @@ export class ExecFrameReader {
     return this.#rest.length === 0 && this.#data === undefined
   }
 
-  /** Malformed input gives one "error" frame; what follows it is dropped. */
+  /**
+   * Adds a chunk, and returns the frames that it completes. Malformed input gives one "error" frame, and what follows
+   * it is dropped.
+   */
   push(chunk: Buffer): ReadonlyArray<ExecFrame> {
     const frames: Array<ExecFrame> = []
     if (this.#isBroken) return frames

@@ -2,20 +2,23 @@ import type { Actor, HistoryEvent, Incident } from "../../core/model/history.ts"
 import type { ServiceState } from "../../scheduler/condition/condition.ts"
 import type { Problem } from "./problem.ts"
 
-/** A fact in words, in parts, so that each client can put the time where it wants it and in its own zone. */
+/**
+ * A fact in words. It is split into parts, so that each client can put the time where it wants it, and in its own time
+ * zone.
+ */
 export interface Statement {
   /** "web.2 moved to worker3" */
   readonly What: string
-  /** RFC 3339. Absent for what is the case now. */
+  /** The time, in RFC 3339. Absent for a fact about the present. */
   readonly At?: string
   readonly By?: Actor
   /** "worker1 missed its heartbeats for 15 s" */
   readonly Because?: string
-  /** The same for programs, unless the cause is a revision. */
+  /** The cause in a form for programs, unless the cause is a revision. */
   readonly Cause?: Incident
   /** The revision that was deployed, or that is the cause. */
   readonly Revision?: number
-  /** How often the same has happened, if more than once, and when it first did. */
+  /** How often the same thing has happened, if more than once, and when it first did. */
   readonly Repeated?: { readonly Count: number; readonly Since: string }
   readonly Level: "info" | "warning"
 }
@@ -28,7 +31,7 @@ export interface SpecChange {
 }
 
 export interface ShownEvent extends Statement {
-  /** Counts the cluster's events. */
+  /** The event's position among the cluster's events. */
   readonly Number: number
   readonly At: string
   readonly Kind: HistoryEvent["Kind"]
@@ -36,13 +39,13 @@ export interface ShownEvent extends Statement {
   /** "web.2" */
   readonly Task?: string
   readonly Node?: string
-  /** Of a deploy, as long as the cluster has the specs before and after it. */
+  /** What a deploy has changed, as long as the cluster has the specs from before and after it. */
   readonly Changes?: ReadonlyArray<SpecChange>
 }
 
 /** The response to GET /drydock/history. */
 export interface History {
-  /** The oldest first. */
+  /** The events, oldest first. */
   readonly Events: ReadonlyArray<ShownEvent>
   /** How many earlier events were left out because of the limit. */
   readonly Omitted: number
@@ -50,7 +53,7 @@ export interface History {
   readonly Revisions?: ReadonlyArray<number>
 }
 
-/** `Depth` 1 is a detail of the last statement with depth 0. */
+/** A statement in the response to `why`. One with `Depth` 1 is a detail of the last statement with depth 0. */
 export interface WhyStatement extends Statement {
   readonly Depth: 0 | 1
   /** In the summary of a service: its condition. */
@@ -59,7 +62,7 @@ export interface WhyStatement extends Statement {
   readonly CrashedTask?: string
   /** The ID of the problem whose cause it states. */
   readonly Problem?: string
-  /** It names something that a simulated cluster cannot judge. */
+  /** Whether the statement names something that a simulated cluster cannot judge. */
   readonly IsPlaceholder?: boolean
   /** A published port that a simulation has opened under another number on the user's machine. */
   readonly MovedPort?: { readonly Published: number; readonly Local: number }
@@ -93,7 +96,7 @@ export function describeActor({ Via, Name, Address, Program }: Actor): string {
   return `${Name ?? describeClient(Program)} ${isLocal ? "on" : `from ${Address} via`} ${Via}`
 }
 
-/** A User-Agent names a tool, and must not read like the name of a person. */
+/** Describes a client by its User-Agent. That names a tool, and must not read like the name of a person. */
 function describeClient(program: string | undefined): string {
   if (program === undefined) return "a client"
   const [tool = ""] = program.split("/", 1)

@@ -26,14 +26,17 @@ export interface LogPosition {
 
 export interface LogOptions {
   readonly follow: boolean
-  /** Lines per task; undefined for all. It applies only if nothing of the task's log was read yet. */
+  /**
+   * The number of last lines to read per task; undefined for all. It applies only if nothing of the task's log was read
+   * yet.
+   */
   readonly tail?: number
   readonly since?: Instant
   readonly stdout: boolean
   readonly stderr: boolean
 }
 
-/** What is read: all tasks of services, and single tasks. Full IDs. */
+/** What to read: all tasks of some services, and single tasks, both by their full IDs. */
 export interface LogSelector {
   readonly services: ReadonlyArray<string>
   readonly tasks: ReadonlyArray<string>
@@ -71,11 +74,13 @@ export interface LogMember {
   readonly hostname: string
   /** Whether its node has a session with the leader. */
   readonly reachable: boolean
-  /** Its node sends heartbeats, or still has time to find a new leader. Leaders before 0.11.0 do not say. */
+  /**
+   * Whether its node sends heartbeats, or still has time to find a new leader. Leaders before 0.11.0 do not send this.
+   */
   readonly isAwaited?: boolean
 }
 
-/** `batchId` is unique in the cluster, for ever. */
+/** A batch of log lines from an agent. `batchId` is unique in the cluster, for ever. */
 export interface LogBatch {
   readonly batchId: string
   readonly parts: ReadonlyArray<LogPart>
@@ -94,11 +99,14 @@ export interface LogPart {
   readonly hasGap?: boolean
 }
 
-/** `resume`: tasks for which the reader's position differs from the agent's. Absent position: nothing was read yet. */
+/**
+ * The reader's acknowledgement of a batch. `resume` lists the tasks for which the reader's position differs from the
+ * agent's. An absent position means that nothing was read yet.
+ */
 export interface LogAck {
   readonly batchId: string
   readonly resume: ReadonlyArray<{ readonly taskId: string; readonly position?: LogPosition }>
-  /** Removed tasks whose logs the reader still waits for. The agent answers with a batch, even an empty one. */
+  /** Removed tasks whose logs the reader still waits for. The agent responds with a batch, even an empty one. */
   readonly removed?: ReadonlyArray<string>
 }
 

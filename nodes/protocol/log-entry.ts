@@ -6,7 +6,7 @@ export interface LogEntry {
   readonly at: Instant
   /** RFC 3339 with nanoseconds, where the engine knows them. */
   readonly time?: string
-  /** Bytes, one a character (latin1), line end included. */
+  /** The bytes of the line, including its end, with one byte per character (latin1). */
   readonly data: string
 }
 
@@ -15,7 +15,10 @@ export const logEntry_bytes = 128
 
 export const sizeOf = ({ data }: LogEntry): number => data.length + logEntry_bytes
 
-/** Half a batch. Docker cuts lines after 16 KiB, unless a log driver asks for more. */
+/**
+ * The largest piece of an entry, which is half a batch. Docker cuts lines after 16 KiB, unless a log driver asks for
+ * more.
+ */
 const piece_bytes = 64 * 1024
 
 /** The entry, or pieces of it that fit into a batch. */

@@ -9,6 +9,9 @@ export interface NodeFolder {
   readonly ID?: string
 }
 
-/** Equal only for one folder on one running Linux host. A copy has another inode, and a cloned host another boot ID. */
+/**
+ * An ID that is equal only for the same folder on the same running Linux host. A copy has another inode, and a cloned
+ * host another boot ID.
+ */
 export const folderId = ({ dev, ino }: { readonly dev: bigint; readonly ino: bigint }): string =>
   `${readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()}:${dev}:${ino}`

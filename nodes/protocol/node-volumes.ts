@@ -15,8 +15,8 @@ export function nodeVolume(volume: { readonly Name: string; readonly Labels?: La
 
 /** What a node has in a volume at this moment. */
 export interface VolumeContent {
-  /** False also if the node cannot see the files, or has no such volume. */
+  /** Whether the volume is empty. Also false if the node cannot see the files, or has no such volume. */
   readonly IsEmpty: boolean
-  /** A running container can write to it. */
+  /** Whether a running container can write to the volume. */
   readonly HasWriter: boolean
 }

@@ -1,7 +1,7 @@
 // Uploading a layer as a patch of an earlier one: see client/shipping/patches/README.md.
 import type { ImagePart, ShippedLayer } from "../../core/model/shipped-image.ts"
 
-/** Of indexes and patches. A client with another number than its manager uploads whole layers. */
+/** The format number of indexes and patches. A client with another number than its manager uploads whole layers. */
 export const patchFormat = 1
 
 /** POST /drydock/images/index lists the pieces of some layers of an image. */
@@ -12,7 +12,7 @@ export interface IndexRequest {
 
 /** POST /drydock/images/rebuild */
 export interface RebuildRequest {
-  /** The image that has the base. */
+  /** The image that has the base layer. */
   readonly Image: string
   readonly Base: ShippedLayer
   /** The chunks of the gzipped patch, which this manager has. */
@@ -21,13 +21,13 @@ export interface RebuildRequest {
   readonly Layer: ImagePart
   /** An announced record with the layer's chunks. */
   readonly Batch: string
-  /** Those of them that are to be stored. */
+  /** The chunks of that record that are to be stored. */
   readonly Missing: ReadonlyArray<string>
 }
 
-/** The response to either. Its status is sent before the work begins, so a failure has 200 too. */
+/** The response to either request. Its status is sent before the work begins, so a failure also has status 200. */
 export interface PatchResult {
-  /** For each requested layer. */
+  /** The index of each requested layer. */
   readonly indexes?: ReadonlyArray<string>
   readonly error?: string
 }
@@ -35,7 +35,7 @@ export interface PatchResult {
 /** The daemon's first message to the process that does the work. */
 export type PatchJob = { readonly index: IndexRequest } | { readonly rebuild: RebuildRequest }
 
-/** That process stores a gzipped chunk, or without `packed` asks for one. */
+/** A call by which that process stores a gzipped chunk or, without `packed`, asks for one. */
 export interface ChunkCall {
   readonly id: number
   readonly image: string

@@ -4,7 +4,10 @@ import type { Role } from "../../core/model/node.ts"
 export interface Peer {
   readonly id: string
   readonly role: Role
-  /** A manager's Raft ID. IDs only grow and are never used again, so a manager that is not known here yet can be told from a former one. */
+  /**
+   * A manager's Raft ID. IDs only grow and are never used again, so a manager that is not known here yet can be
+   * distinguished from a former one.
+   */
   readonly member?: number
 }
 

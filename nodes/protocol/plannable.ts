@@ -11,7 +11,7 @@ const operations = [
 
 export interface Plannable {
   readonly op: (typeof operations)[number][1] | "volume.move" | "service.restore"
-  /** Of the object, as the path encodes it. */
+  /** The object's name, as the path encodes it. */
   readonly name: string
 }
 

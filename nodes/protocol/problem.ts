@@ -18,24 +18,30 @@ export interface Problem {
   /** The same for as long as the problem lasts. */
   readonly ID: string
   readonly Kind: (typeof problemKinds)[number]
-  /** With a warning, everything still runs. */
+  /** "warning" means that everything still runs. */
   readonly Level: "failure" | "warning"
   readonly Subject: Subject
   /** A sentence that names the subject. */
   readonly Cause: string
-  /** The most telling comes first. */
+  /** The most telling evidence comes first. */
   readonly Evidence: ReadonlyArray<string>
   /** The names of the services that suffer from it. */
   readonly Services: ReadonlyArray<string>
-  /** Their containers were left running by a daemon or an engine that is away, so they may still answer. */
+  /**
+   * The containers of those services were left running by a daemon or an engine that is down, so they may still
+   * respond.
+   */
   readonly MayStillServe?: true
-  /** The IDs of further nodes that have a part in it. */
+  /** The IDs of further nodes that are involved. */
   readonly Nodes?: ReadonlyArray<string>
   /** The ID of a task whose log may say more, and can be shown. */
   readonly CrashedTask?: string
-  /** The line of that log that says why it has ended, without passwords. Managers keep no logs, so a client adds it. */
+  /**
+   * The line of that log that says why the task has ended, without passwords. Managers keep no logs, so a client adds
+   * it.
+   */
   readonly LastLine?: string
-  /** The line with which that log ends, if it is another one. */
+  /** The last line of that log, if it is not `LastLine`. */
   readonly FinalLine?: string
   /** The name of a job that a rollback has skipped, and whose output may be the cause. */
   readonly SkippedJob?: string
@@ -65,9 +71,9 @@ export interface Subject {
 }
 
 export interface Repair {
-  /** For a POSIX shell. */
+  /** The command, for a POSIX shell. */
   readonly Command: string
-  /** The same for programs. */
+  /** The same repair in a form for programs. */
   readonly Action: RepairAction
 }
 

@@ -1,6 +1,6 @@
 import type { ManagerView } from "./status.ts"
 
-/** What the quorum depends on. */
+/** The fields of a manager that the quorum depends on. */
 export type Member = Pick<
   ManagerView,
   "name" | "nodeId" | "running" | "role" | "term" | "voters" | "cutFrom" | "partial" | "fault" | "disk"
@@ -15,7 +15,7 @@ export interface Quorum<M extends Member = ManagerView> {
   readonly able: ReadonlyArray<M>
   /** A leader that can commit. One that is cut off from the majority does not count, whatever it believes. */
   readonly leader: M | undefined
-  /** The reachable managers whose disks take no writes, if too few others are left. */
+  /** The reachable managers whose disks accept no writes, if too few others are left. */
   readonly unwritable: ReadonlyArray<M>
   /** Why no write can succeed now. */
   readonly problem: string | undefined
@@ -23,7 +23,10 @@ export interface Quorum<M extends Member = ManagerView> {
 
 const takesPart = ({ running, role, fault }: Member): boolean => running && role !== "stopped" && fault !== "frozen"
 
-/** Raft's configuration counts, not the hosts' roles: a removed manager may never hear of its removal. */
+/**
+ * The voters that a manager knows of. Raft's configuration counts, not the hosts' roles, because a removed manager may
+ * never learn of its removal.
+ */
 export const votersOf = ({ voters }: Member, managers: ReadonlyArray<Member>): ReadonlyArray<string> =>
   voters?.length ? voters : managers.map(({ nodeId }) => nodeId)
 

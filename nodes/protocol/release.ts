@@ -31,7 +31,7 @@ export const contentDigest = ({ Digest, Data = "" }: WantedFile): string =>
 export const versionOfLabel = "com.drydock.version-of"
 export const contentLabel = "com.drydock.content"
 
-/** How the names of all versions begin. A name has at most 64 characters, and the suffix takes 13. */
+/** The prefix of the names of all versions. A name has at most 64 characters, and the suffix takes 13. */
 export const versionPrefix = (name: string): string => name.slice(0, 51)
 
 /** A stack as its files describe it. Its objects refer to each other by name. */
@@ -41,15 +41,15 @@ export interface WantedStack {
   readonly ExternalNetworks: ReadonlyArray<string>
   readonly Secrets: ReadonlyArray<WantedFile>
   readonly Configs: ReadonlyArray<WantedFile>
-  /** Each after those that it depends on. */
+  /** The services, each after those that it depends on. */
   readonly Services: ReadonlyArray<ServiceSpec>
   /** Names of the files' other services, which this deploy leaves as they are. */
   readonly Skipped?: ReadonlyArray<string>
   /** Jobs with triggers that the files no longer have, in any profile. */
   readonly Retired?: ReadonlyArray<string>
-  /** The folder in which it is to run in place. */
+  /** The folder in which the stack is to run in place. */
   readonly Checkout?: Checkout
-  /** The user wants to stop using the folder in which it has run so far. */
+  /** The user wants to stop using the folder in which the stack has run so far. */
   readonly LeavesCheckout?: boolean
 }
 
@@ -92,7 +92,7 @@ export interface ShownStep {
   readonly Action: Action
   readonly Kind: "network" | FileKind | "service"
   readonly Name: string
-  /** Of the object that exists. */
+  /** The ID of the existing object. */
   readonly ID?: string
   /** Only in previews: what differs in a service's spec, and the labels of a new secret or config. */
   readonly Changes?: ReadonlyArray<Change>
@@ -105,7 +105,7 @@ export const changesStack = ({ Action }: ShownStep): boolean => Action !== "keep
 
 export interface Refusal {
   readonly Message: string
-  /** The step that cannot be taken, and what the Engine API answers to it. */
+  /** The step that cannot be taken, and the Engine API's error for it. */
   readonly Step?: ShownStep
   readonly Error?: ApiError
   /** The request can be repeated when this job has finished. */
@@ -117,13 +117,13 @@ export interface StackPlan<Step extends ShownStep = ShownStep> {
   /** Where the cluster differs from the files, and no step changes that. */
   readonly Unapplied: ReadonlyArray<string>
   readonly Warnings: ReadonlyArray<string>
-  /** If there is one, no step is taken. */
+  /** If there is any refusal, no step is taken. */
   readonly Refusals: ReadonlyArray<Refusal>
-  /** What the steps do to data. A leader with Drydock 0.6.0 does not say. */
+  /** What the steps do to data. A leader with Drydock 0.6.0 does not send this. */
   readonly Findings?: ReadonlyArray<DataFinding>
 }
 
-/** `Digest` identifies the spec that the release gave it. */
+/** A service of a release. `Digest` identifies the spec that the release gave it. */
 export interface ReleasedService {
   readonly ID: string
   readonly Name: string
@@ -134,7 +134,7 @@ export interface ReleasedService {
 export interface RollbackNote {
   readonly Service: string
   readonly Text: string
-  /** It did not hold before this deploy. */
+  /** Whether the note did not apply before this deploy. */
   readonly IsNew: boolean
 }
 
@@ -148,9 +148,9 @@ export interface Deployed extends StackPlan {
   readonly Restored?: ReadonlyArray<ServiceSpec>
   readonly Services: ReadonlyArray<ReleasedService>
   readonly Effects?: Plan
-  /** Only in a preview: the services that belong on one node. Leaders before 0.7.0 do not say. */
+  /** Only in a preview: the services that belong on one node. Leaders before 0.7.0 do not send this. */
   readonly Groups?: ReadonlyArray<ShownGroup>
-  /** Only in a deploy and its preview. Leaders before 0.8.0 do not say. */
+  /** Only in a deploy and its preview. Leaders before 0.8.0 do not send this. */
   readonly RollbackNotes?: ReadonlyArray<RollbackNote>
 }
 
@@ -162,7 +162,7 @@ export interface ReleaseWait {
   readonly Kind?: "migration" | "one-shot" | "check" | "other"
 }
 
-/** A manager with Drydock 0.6.0 says it only in these words. */
+/** The kind of a wait. A manager with Drydock 0.6.0 shows it only in the words of the reason. */
 export function kindOfWait({ Kind, Reason }: ReleaseWait): ReleaseWait["Kind"] {
   if (Kind) return Kind
   if (Reason.includes("--stop-migrations")) return "migration"
@@ -171,7 +171,7 @@ export function kindOfWait({ Kind, Reason }: ReleaseWait): ReleaseWait["Kind"] {
 
 export interface ServiceVerdict {
   readonly ID: string
-  /** Absent while it is not decided. A later answer may revoke it. */
+  /** Absent while it is not decided. A later response may revoke it. */
   readonly Verdict?: "converged" | "completed" | ServiceFailure["Verdict"]
   readonly Reason?: string | undefined
 }
@@ -183,7 +183,7 @@ export interface HistoryOptions {
   readonly verdicts?: number
   /** Any number that stays the same while a client waits. A repeated deploy thus gives a service its whole time again. */
   readonly waiter?: number
-  /** If the release had ended before the wait: a service that is unlikely to recover fails. */
+  /** If the release had ended before the wait, a service that is unlikely to recover fails. */
   readonly failsFast?: boolean
 }
 
@@ -191,12 +191,12 @@ export interface ShownRelease extends Release {
   readonly At: string
   /** While it is deploying, or its rollback is pending: the services that it waits for, and why. */
   readonly WaitsFor?: ReadonlyArray<ReleaseWait>
-  /** By the name of the service. */
+  /** The images, by the name of their service. */
   readonly Images: Readonly<Record<string, string>>
 }
 
 export interface StackHistory {
-  /** The oldest first. */
+  /** The releases, oldest first. */
   readonly Releases: ReadonlyArray<ShownRelease>
   /** Services that are no longer as the last release left them. */
   readonly ChangedSince: ReadonlyArray<string>
@@ -206,12 +206,12 @@ export interface StackHistory {
   readonly PathAnswers?: Readonly<Record<string, string>>
   /** Where the project runs in place, also if its stack was removed. */
   readonly Checkout?: Checkout
-  /** Of its removed services that had data. Absent before 0.10.0. */
+  /** The images of the stack's removed services that had data. Absent before 0.10.0. */
   readonly FormerImages?: ReadonlyArray<FormerImage>
   /** Only with the query `undone=N`: what the automatic rollback of that release has changed. */
   readonly UndoneSteps?: ReadonlyArray<ShownStep>
   /** Only with the query `verdicts=N`: one for each service of that release that still exists. Absent before 0.7.0. */
   readonly Verdicts?: ReadonlyArray<ServiceVerdict>
-  /** With `Verdicts`: the last entry of the log. No object changes while it stays the same. */
+  /** With `Verdicts`: the index of the last log entry. No object changes while it stays the same. */
   readonly Index?: number
 }

@@ -19,14 +19,14 @@ const showing = new Set<Message["type"]>([
   "append-reply",
 ])
 
-/** Whether a message is about an election or carries a log on. Heartbeats and reads would drown those. */
+/** Whether a message is about an election or replicates the log. Heartbeats and reads would drown those. */
 export const matters = (message: Message): boolean =>
   message.type === "append" ? message.entries.length > 0 : showing.has(message.type)
 
-/** Enough for an election among seven. */
+/** The number of messages to keep, which is enough for an election among seven managers. */
 const said_max = 60
 
-/** The last messages that matter, for a status. */
+/** Keeps the last Raft messages that matter, for a status. */
 export class Said {
   readonly #messages: SaidView[] = []
   #count = 0

@@ -38,11 +38,14 @@ function madeFrom(changes: ReadonlyArray<RecordChanges>, whole: RecordChanges | 
   return whole
 }
 
-/** Changes of different networks as one. */
+/** Combines the changes of different networks into one. */
 export const combineNetworks = (changes: ReadonlyArray<RecordChanges>): RecordChanges | undefined =>
   changes.length < 2 ? changes[0] : madeFrom(changes, concatenate(changes))
 
-/** Keeps the parts. A node applies all removals first, and of two records with the same key the later one. */
+/**
+ * Concatenates changes, and keeps their parts. A node applies all removals first, and of two records with the same key
+ * the later one.
+ */
 function concatenate(changes: ReadonlyArray<RecordChanges>): RecordChanges {
   const put = ([] as Records).concat(...changes.map(({ put }) => put))
   parts.set(
@@ -52,7 +55,10 @@ function concatenate(changes: ReadonlyArray<RecordChanges>): RecordChanges {
   return { leave: changes.flatMap(({ leave }) => leave), drop: changes.flatMap(({ drop }) => drop), put }
 }
 
-/** Joining creates new records, which have to be encoded again. So divided ones are kept where that means the same. */
+/**
+ * Joins changes, but keeps divided records where the result means the same. Joining creates new records, which have to
+ * be encoded again.
+ */
 function joinKeepingParts(changes: ReadonlyArray<RecordChanges>): RecordChanges | undefined {
   const last = changes.findLastIndex(({ put }) => parts.has(put))
   const removesLater = changes.slice(1).some(({ leave, drop }) => leave.length + drop.length > 0)
@@ -68,7 +74,7 @@ interface Sequence {
 
 const sequences: Sequence = { next: new WeakMap() }
 
-/** Successive changes of one network as one. Nodes that have missed the same changes get the same object. */
+/** Joins successive changes of one network into one. Nodes that have missed the same changes get the same object. */
 export function joinShared(changes: ReadonlyArray<RecordChanges>): RecordChanges | undefined {
   if (changes.length < 2) return changes[0]
   let sequence = sequences

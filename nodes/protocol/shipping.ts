@@ -1,21 +1,26 @@
 import type { Platform } from "../../core/model/node.ts"
 import type { ShippedImage, ShippedLayer } from "../../core/model/shipped-image.ts"
 
-/** A node asks a manager for a chunk of a shipped image, or without `chunk` for the image's description. */
+/** A node's request to a manager for a chunk of a shipped image or, without `chunk`, for the image's description. */
 export interface Fetch {
   readonly image: string
   readonly chunk?: string
   /** The chunk arrived damaged, so the manager is to check its copy. */
   readonly verify?: boolean
-  /** Asks for an ImageReview of these, and `image` is only the answer's key. Release 0.5.0 finds no such image. */
+  /**
+   * Asks for an ImageReview of these images, and `image` is then only the response's key. Release 0.5.0 finds no such
+   * image.
+   */
   readonly review?: ReadonlyArray<string>
 }
 
-/** Images in one request for a review, and the bytes of their names. A link takes 16 KiB. */
+/** The most images in one request for a review, and the most bytes of their names. A link accepts 16 KiB. */
 export const reviewed_max = 100
 export const reviewed_bytes = 15 * 1024
 
-/** An image that is in neither list stays for now. */
+/**
+ * Which of a node's images the managers keep, and which it may remove. An image that is in neither list stays for now.
+ */
 export interface ImageReview {
   readonly kept: ReadonlyArray<string>
   readonly removable: ReadonlyArray<string>
@@ -35,13 +40,13 @@ export interface Fetched {
 
 /** What the cluster has that can shorten an upload. */
 export interface KnownImages {
-  /** Those of one repository. The ones that services use come first, then the newest. */
+  /** The images of one repository. Those that services use come first, then the newest. */
   readonly Images: ReadonlyArray<ShippedImage>
   /** Plain archives with the requested diff IDs. */
   readonly Layers: ReadonlyArray<ShippedLayer>
-  /** Compressed ones, which clients before 0.8.0 must not see. Absent unless every node can load such layers. */
+  /** Compressed layers, which clients before 0.8.0 must not see. Absent unless every node can load such layers. */
   readonly Compressed?: ReadonlyArray<ShippedLayer>
-  /** Absent unless the answering manager can rebuild a layer from a patch. */
+  /** Absent unless the responding manager can rebuild a layer from a patch. */
   readonly PatchFormat?: number
 }
 
@@ -57,7 +62,7 @@ export interface ImportRequest {
 
 /** Which managers have an image. */
 export interface Replication {
-  /** A majority has it, so services may use it. */
+  /** Whether a majority has the image, so that services may use it. */
   readonly IsHeld: boolean
   readonly Managers: ReadonlyArray<{ readonly Name: string; readonly Holds: boolean; readonly Problem?: string }>
 }
@@ -65,11 +70,11 @@ export interface Replication {
 export interface UploadQuery {
   readonly image: string
   readonly chunks: ReadonlyArray<string>
-  /** If this manager has all the chunks, it waits up to a second for a majority before it answers. */
+  /** If this manager has all the chunks, it waits up to a second for a majority before it responds. */
   readonly wait: boolean
 }
 
 export interface UploadStatus extends Replication {
-  /** The chunks that the answering manager lacks. */
+  /** The chunks that the responding manager lacks. */
   readonly Missing: ReadonlyArray<string>
 }

@@ -9,22 +9,25 @@ import type { ShownEvent } from "./history.ts"
 import type { Problem } from "./problem.ts"
 import type { ClusterUsage } from "./usage.ts"
 
-/** What GET /drydock/status answers and the terminal shows: the cluster as one manager knows it, and the hosts as the simulation does. */
+/**
+ * The response to GET /drydock/status, which the terminal shows: the cluster as one manager knows it, and the hosts as
+ * the simulation does.
+ */
 export interface ClusterStatus {
   /** The cluster's clock (virtual in simulation), milliseconds since the epoch. */
   readonly now: Instant
   readonly simulation?: SimulationView
-  /** Of nodes in containers. The client adds it. */
+  /** The outages of nodes that run in containers. The client adds this. */
   readonly containers?: HostOutages
   readonly managers: ReadonlyArray<ManagerView>
-  /** Simulation only: what the managers have on its way to each other, the first to arrive first. */
+  /** Simulation only: the messages in flight between the managers, in the order of their arrival. */
   readonly messages?: ReadonlyArray<MessageView>
   /** With `?said=1`: the last votes and entries between managers, newest last. A real manager knows only its own. */
   readonly said?: ReadonlyArray<SaidView>
   readonly nodes: ReadonlyArray<Node>
   readonly services: ReadonlyArray<Service>
   readonly tasks: ReadonlyArray<Task>
-  /** The homes and moves of volumes; of a large cluster only some. */
+  /** The homes and moves of volumes. A large cluster shows only some. */
   readonly volumes?: ReadonlyArray<ShownVolume>
   /** The kept releases of all stacks. Absent before release 0.6.0. */
   readonly releases?: ReadonlyArray<ReleaseView>
@@ -36,7 +39,7 @@ export interface ClusterStatus {
   readonly events: ReadonlyArray<StatusEvent>
   /** The latest events of the replicated history, with their causes, newest last. Absent before release 0.4.0. */
   readonly history?: ReadonlyArray<ShownEvent>
-  /** The log index up to which this was applied where it was asked. */
+  /** The log index up to which the responding manager had applied its log. */
   readonly index: number
   /** With `?usage=1`: the CPU and memory in use on each node. A simulation's past has none. */
   readonly usage?: ClusterUsage
@@ -50,17 +53,17 @@ export interface ReleaseView extends Release {
 /** The hosts that the user has crashed or cut off. Undefined where that cannot be done. */
 export const hostOutagesOf = (status: ClusterStatus): HostOutages | undefined => status.simulation ?? status.containers
 
-/** What only a simulation can tell. */
+/** The part of the status that only a simulation knows. */
 export interface SimulationView extends HostOutages {
   readonly seed: string
   /** What is simulated. Absent before 0.12.0. */
   readonly orchestrator?: Orchestrator
-  /** 0: it is paused. */
+  /** The speed of virtual time. 0 means that the simulation is paused. */
   readonly speed: number
   readonly started: Instant
-  /** How many events have happened in it. */
+  /** The number of events that have happened in the simulation. */
   readonly event?: number
-  /** Replayed from a recording: nothing can be done in it. */
+  /** The simulation is replayed from a recording, so nothing can be done in it. */
   readonly recorded?: true
   /** What the simulation has assumed or changed for its user. Only its own screen gets these. */
   readonly notes?: ReadonlyArray<string>
@@ -90,11 +93,14 @@ export interface ManagerView {
   readonly commit: number
   readonly applied: number
   readonly lastIndex: number
-  /** Nothing but its name, its role and, where its leader was asked, `lastIndex` (what it has confirmed) is known: it is another host. */
+  /**
+   * The manager is on another host, so only its name and its role are known. If its leader was asked, `lastIndex` (what
+   * it has confirmed) is known too.
+   */
   readonly partial?: true
   /** The node IDs of the voters in its Raft configuration. Absent while it knows none, and before release 0.6.0. */
   readonly voters?: ReadonlyArray<string>
-  /** Why it runs, but does not do its part. Only a simulation knows that a manager is frozen. */
+  /** Why the manager does not do its part although it runs. Only a simulation knows that a manager is frozen. */
   readonly fault?: "frozen" | "disk full"
   /** What is wrong with its disk. This is known also without a quorum. */
   readonly disk?: DiskReport
@@ -102,17 +108,20 @@ export interface ManagerView {
   readonly followers?: ReadonlyArray<FollowerView>
   /** The last entries of its log, newest last. */
   readonly log?: ReadonlyArray<LogEntryView>
-  /** Until it stands for election, or as a leader next says that it is alive; `of_ms` is the longest that this can be. */
+  /**
+   * The time until it stands for election, or as a leader sends its next heartbeat. `of_ms` is the longest that this
+   * can be.
+   */
   readonly timer?: { readonly left_ms: Millis; readonly of_ms: Millis }
   /** While it stands for election: how many votes it has, and needs. */
   readonly votes?: { readonly granted: number; readonly needed: number }
   /** What it has sent since its process began. */
   readonly sent?: SentView
-  /** Simulation only: the managers that nothing passes to, or from, at this moment. */
+  /** Simulation only: the managers to or from which no message passes at this moment. */
   readonly cutFrom?: ReadonlyArray<string>
 }
 
-/** Counts of messages; entries are what appends carried. */
+/** Counts of sent messages. `entries` counts the entries that the appends carried. */
 export interface SentView {
   readonly appends: number
   readonly entries: number
@@ -125,17 +134,17 @@ export interface MessageView {
   readonly from: string
   readonly to: string
   readonly sentAt: Instant
-  /** Unless it is lost on the way. */
+  /** When it arrives, unless it is lost on the way. */
   readonly arrivesAt: Instant
   readonly type: string
   readonly term?: number
-  /** What else it says. */
+  /** The rest of its contents, as text. */
   readonly text: string
 }
 
 /** A message of Raft that was sent. */
 export interface SaidView {
-  /** Counts from the start of the process that tells of it. */
+  /** The message's number, counted from the start of the process that reports it. */
   readonly number: number
   readonly from: string
   readonly to: string
@@ -144,7 +153,7 @@ export interface SaidView {
   /** The terms of the entries that it carries. */
   readonly entries: ReadonlyArray<number>
   readonly isRefusal: boolean
-  /** Simulation only: it ends at a cut. */
+  /** Simulation only: the message is lost at a cut link. */
   readonly isLost?: boolean
 }
 
@@ -160,7 +169,7 @@ export interface FollowerView {
 export interface LogEntryView {
   readonly index: number
   readonly term: number
-  /** "empty": with which a leader begins its term. */
+  /** "empty" is the entry with which a leader begins its term. */
   readonly kind: "command" | "configuration" | "empty"
   readonly bytes: number
   /** What it is about: "network left", "vote.1 running". */
@@ -169,7 +178,7 @@ export interface LogEntryView {
   readonly summary?: string
 }
 
-/** One line: what happened, at which log index where it came from the log. */
+/** An event as one line of text. If it came from the log, `index` is its log index. */
 export interface StatusEvent {
   readonly at: Instant
   readonly index?: number
@@ -179,11 +188,11 @@ export interface StatusEvent {
   readonly facts?: EventFacts
 }
 
-/** Empty for an event that is only there to be read. */
+/** The facts of an event. Empty for an event that is only meant to be read. */
 export interface EventFacts {
   /** The task, node or host that it happened to. */
   readonly name?: string
-  /** Of a task. */
+  /** The service, if the event is about a task. */
   readonly service?: string
   /** What a task or a node has become. */
   readonly state?: TaskState | Node["Status"]["State"]

@@ -7,8 +7,8 @@ const endedByAgent: ReadonlySet<TaskState> = new Set(["complete", "shutdown", "f
 export const isEndedByAgent = (state: TaskState): boolean => endedByAgent.has(state)
 
 /**
- * What can change in an assigned task that its node must know. The task is sent again when this changes, and only then,
- * so anything else in an assignment must either be constant or be added here.
+ * The parts of an assigned task that can change and that its node must know, as text. The task is sent again when this
+ * changes, and only then, so anything else in an assignment must either be constant or be added here.
  */
 export const assignedRevision = (task: Task): string =>
   `${task.DesiredState} ${task.SpecVersion.Index}` +

@@ -1,6 +1,6 @@
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 
-/** A service as it may be shown: who asks the registries for its image is nobody's business. */
+/** A service as it may be shown, without the registry logins for its image. */
 export function withoutCredentials(service: Service): Service {
   const { Spec, PreviousSpec } = service
   if (!service.Logins && !hasCredentials(Spec) && !hasCredentials(PreviousSpec)) return service

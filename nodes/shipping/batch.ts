@@ -2,7 +2,7 @@ import { limits } from "../../core/limits.ts"
 import type { ShippedImage } from "../../core/model/shipped-image.ts"
 import { hashOf } from "./chunk-store.ts"
 
-/** Chunks in a batch. Each batch costs a Raft entry, and one more for each manager. */
+/** The number of chunks in a batch. Each batch costs a Raft entry, and one more for each manager. */
 export const batchChunks = 32
 
 /**

@@ -53,7 +53,10 @@ export class ChunkStore {
     if (lost.length > 0) this.#onLoss()
   }
 
-  /** Undefined if it is not here. A chunk whose file is lost, or fails the check, counts as missing from then on. */
+  /**
+   * Reads a chunk, or returns undefined if it is not here. A chunk whose file is lost, or fails the check, counts as
+   * missing from then on.
+   */
   *read(hash: string, verify: boolean): Routine<Uint8Array | undefined> {
     if (!this.#held.has(hash) && !this.#unreadable.has(hash)) return undefined
     const read = yield* attempt(call<Uint8Array>((done) => this.#host.disk.read(hash, done)))
@@ -68,7 +71,7 @@ export class ChunkStore {
     return undefined
   }
 
-  /** The caller has checked the hash. */
+  /** Stores a chunk. The caller has checked the hash. */
   *write(hash: string, packed: Uint8Array): Routine<void> {
     if (this.#held.has(hash)) return
     if (this.#removing.has(hash)) throw new Failure(apiError(503, `chunk ${hash} is being deleted: try again`))

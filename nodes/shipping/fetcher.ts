@@ -6,7 +6,7 @@ import { unpackChunk } from "./chunk-store.ts"
 import type { ShippingContext } from "./host.ts"
 import { Failure, type Routine, type Routines } from "./routine.ts"
 
-/** Chunks that one transfer requests at a time. */
+/** The number of chunks that one transfer requests at a time. */
 export const fetchWindow = 3
 
 const timeout_ms_min = 2_000
@@ -14,9 +14,9 @@ const timeout_ms_max = 60_000
 const pause_ms = 500
 
 export interface Sources {
-  /** Node IDs, the best first. Asked again for each round. */
+  /** The node IDs of the managers, best first. This is called again for each round. */
   readonly managers: () => ReadonlyArray<string>
-  /** For how long new rounds are begun. */
+  /** How long new rounds of requests are begun. */
   readonly retry_ms: Millis
 }
 
@@ -38,7 +38,10 @@ export class Fetcher {
   readonly #pending = new Set<Pending>()
   /** The last manager that had what it was asked for. */
   #preferred: string | undefined
-  /** Follows the speed of the network: a repeated request makes a slow link slower still. */
+  /**
+   * The timeout of a request. It follows the speed of the network, because a repeated request makes a slow link slower
+   * still.
+   */
   #timeout_ms = timeout_ms_min
 
   constructor(context: ShippingContext, routines: Routines) {
@@ -54,7 +57,7 @@ export class Fetcher {
   *describe(image: string, sources: Sources): Routine<ShippedImage> {
     this.#preferred = undefined
     const { content } = yield* this.fetch({ image }, sources)
-    // It comes from a manager that this node has asked.
+    // The content is trusted, because it comes from a manager that this node has asked.
     return JSON.parse(Buffer.from(content).toString())
   }
 

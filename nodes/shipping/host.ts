@@ -2,14 +2,17 @@ import type { Answer } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Envelope } from "../protocol/envelope.ts"
 
-/** Called once, possibly before the call that it was given to has returned. */
+/** A callback that is called once, possibly before the call that it was given to has returned. */
 export type Done<A> = (answer: Answer<A>) => void
 
 /** A manager's gzipped chunks, by hash. */
 export interface ChunkDisk {
   readonly list: (done: Done<ReadonlyArray<string>>) => void
   readonly read: (hash: string, done: Done<Uint8Array>) => void
-  /** Done when it is durable. A crash leaves all of it or nothing. Fails rather than take the space that Raft needs. */
+  /**
+   * Writes a chunk, and is done when it is durable. A crash leaves all of it or nothing. Fails rather than take the
+   * space that Raft needs.
+   */
   readonly write: (hash: string, packed: Uint8Array, done: Done<unknown>) => void
   readonly remove: (hash: string, done: Done<unknown>) => void
   readonly wipe: () => void
@@ -32,7 +35,9 @@ export interface EngineImages {
   readonly load: (image: string) => ImageLoad
   /** The names of its shipped images, whichever cluster they are from. */
   readonly shipped: (done: Done<ReadonlyArray<string>>) => void
-  /** Removes the name, and the image if it has no other. False: it stays, because a container uses it. */
+  /**
+   * Removes the name, and the image if it has no other. The result is false if it stays, because a container uses it.
+   */
   readonly remove: (image: string, done: Done<boolean>) => void
 }
 
@@ -46,7 +51,7 @@ export interface OwnImages {
 
 export interface OwnImagesStorage {
   readonly read: () => OwnImages | undefined
-  /** Returns whether it has succeeded. */
+  /** Stores the list, and returns whether that has succeeded. */
   readonly write: (own: OwnImages) => boolean
 }
 
@@ -63,7 +68,7 @@ export interface ShippingHost {
   readonly free?: (content: Uint8Array) => void
 }
 
-/** The same with the node's clock and links. */
+/** A `ShippingHost` with the node's clock and links. */
 export interface ShippingContext extends ShippingHost {
   readonly now: () => Instant
   readonly alarm: (ring: () => void) => (at: Instant | undefined) => void

@@ -9,7 +9,7 @@ import type { ImageServer } from "./image-server.ts"
 import { archiveEnd, blobPath } from "./load-archive.ts"
 import { attempt, call, type Routine, Routines } from "./routine.ts"
 
-/** Longer than an election or a manager's restart. */
+/** How long a fetch is retried. This is longer than an election or a manager's restart. */
 const retry_ms = 30_000
 const remembered_max = 1_000
 /** A load waits this long for its node's manager to copy a chunk. That manager's disk may hang. */
@@ -29,11 +29,14 @@ export class ImageLoader {
   readonly #routines: Routines
   readonly #sources: Sources
   readonly #findOwnManager: () => OwnManager | undefined
-  /** Who waits for each pull in progress. */
+  /** The callbacks that wait for each pull in progress. */
   readonly #pulls = new Map<string, Array<Done<void>>>()
   /** The image of each command that was not stopped. */
   readonly #wanted = new Map<number, string>()
-  /** Images are loaded one at a time, which bounds memory and fetches a common base once. The first has its turn. */
+  /**
+   * The loads that wait for their turn, after the one that has it. Images are loaded one at a time, which bounds memory
+   * and fetches a common base once.
+   */
   readonly #turns: Array<Done<void>> = []
   /** Images whose last load had every layer. A task that keeps failing for another reason must not reload them. */
   readonly #whole = new Set<string>()
@@ -50,7 +53,7 @@ export class ImageLoader {
     this.#sources = { managers, retry_ms }
   }
 
-  /** `reload`: load every layer, whatever the engine claims to have. */
+  /** Pulls a shipped image. With `reload`, every layer is loaded, whatever the engine claims to have. */
   pull(command: number, name: string, reload: boolean, done: Done<void>): void {
     const key = `${name} ${reload}`
     const waiting = this.#pulls.get(key) ?? []
@@ -67,7 +70,7 @@ export class ImageLoader {
     })
   }
 
-  /** The load fails before its next chunk, unless another command wants the image. */
+  /** Abandons a command's pull. The load fails before its next chunk, unless another command wants the image. */
   abandon(command: number): void {
     this.#wanted.delete(command)
   }
@@ -103,7 +106,7 @@ export class ImageLoader {
     return call((done) => this.#images.has(name, done))
   }
 
-  /** With how many of the image's layers some image of the engine begins. */
+  /** The number of leading layers that the image shares with some image of the engine. */
   *#sharedLayers({ Name, Layers }: ShippedImage): Routine<number> {
     const present = yield* call<ReadonlyArray<ReadonlyArray<string>>>((done) => this.#images.layers(Name, done))
     const differences = present.map((diffIds) => Layers.findIndex((layer, at) => diffIdOf(layer) !== diffIds[at]))
@@ -141,7 +144,10 @@ export class ImageLoader {
     yield* write(load, padding(part.Size))
   }
 
-  /** A manager loads its own copy, also while it is still making it, so that no chunk crosses the network twice. */
+  /**
+   * Fetches a chunk. A manager's node loads its own copy, even while it is still making it, so that no chunk crosses
+   * the network twice.
+   */
   *#fetchChunk(image: string, chunk: string): Routine<Chunk> {
     const own = this.#findOwnManager()
     if (own && !this.#hasOwnFailed) {
@@ -164,5 +170,5 @@ export class ImageLoader {
 
 const write = (load: ImageLoad, bytes: Uint8Array): Routine<unknown> => call((done) => load.write(bytes, done))
 
-/** A function, so that the web page can load this module later. */
+/** Creates an ImageLoader. This is a function so that the web page can load this module later. */
 export const startLoader = (...args: ConstructorParameters<typeof ImageLoader>): ImageLoader => new ImageLoader(...args)

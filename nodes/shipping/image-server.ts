@@ -14,7 +14,7 @@ import { reviewImages } from "./review.ts"
 import { Failure, type Routine, Routines } from "./routine.ts"
 
 const statusWait_ms = 1_000
-/** Chunks wait in memory until their link has sent them, so only so many workers get large ones at a time. */
+/** The number of workers that get full-sized chunks at a time. Chunks wait in memory until their link has sent them. */
 const downloads_max = 6
 /** A download counts as ended when its node has not asked for this long. */
 const downloadIdle_ms = 2_000
@@ -45,7 +45,7 @@ export class ImageServer {
     for (const watcher of [...this.#watchers]) watcher()
   }
 
-  /** If the whole process stops, clients get no answer. */
+  /** Stops the server. If the whole process stops, clients get no response. */
   stop({ halted }: { readonly halted: boolean }): void {
     this.#routines.stop()
     this.replica.stop()

@@ -18,7 +18,7 @@ export class ImageSweeper {
   readonly #sources: Sources
   readonly #nodeId: string
   readonly #own: Set<string>
-  /** Pulled since the sweep began, so the manager's answer may be outdated. */
+  /** The images pulled since the sweep began, for which the manager's response may be outdated. */
   readonly #justPulled = new Set<string>()
   #restoredAt: number | undefined
   #hasAdopted = false
@@ -38,7 +38,10 @@ export class ImageSweeper {
     this.#routines.run(this.#run())
   }
 
-  /** Called before the image is loaded, so that a crash cannot leave it without an owner. */
+  /**
+   * Records an image as this node's own. Called before the image is loaded, so that a crash cannot leave it without an
+   * owner.
+   */
   pulling(image: string): void {
     this.#justPulled.add(image)
     this.#add([image])
@@ -54,7 +57,7 @@ export class ImageSweeper {
     while (!this.#hasAdopted || this.#own.size > 0) {
       yield* this.#routines.sleep(interval_ms)
       const swept = yield* attempt(this.#sweep())
-      // 503: the manager is away, or too old to know the question.
+      // 503 means that the manager is down, or too old to know the request.
       if (Result.isFailure(swept) && swept.failure.status !== 503)
         this.#context.warn?.("cannot look for old images", swept.failure.message)
       this.#save()
@@ -74,7 +77,10 @@ export class ImageSweeper {
     else for (const image of reviews.flatMap(({ removable }) => removable)) yield* this.#remove(image)
   }
 
-  /** Restored managers know no image that is newer than their backup. The engines have its only copies, so it stays. */
+  /**
+   * Forgets the images that restored managers do not know, because they are newer than the backup. The engines have the
+   * only copies of such an image, so it stays.
+   */
   #forgetUnknown(reviews: ReadonlyArray<ImageReview>): void {
     const known = new Set([...this.#justPulled, ...reviews.flatMap(({ kept }) => kept)])
     for (const image of this.#own) if (!known.has(image)) this.#own.delete(image)
@@ -117,6 +123,6 @@ export class ImageSweeper {
   }
 }
 
-/** A function, so that the web page can load this module later. */
+/** Creates an ImageSweeper. This is a function so that the web page can load this module later. */
 export const startSweeper = (...args: ConstructorParameters<typeof ImageSweeper>): ImageSweeper =>
   new ImageSweeper(...args)

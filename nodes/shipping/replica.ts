@@ -15,13 +15,16 @@ import { attempt, call, type Routine, Routines } from "./routine.ts"
 export interface LocalManager {
   readonly member: number
   readonly store: () => Reader
-  /** False: the leader answers its reads, so they say nothing about its own store. */
+  /**
+   * Whether the manager serves its reads itself. If not, the leader does, so they show nothing about the manager's own
+   * store.
+   */
   readonly readsLocally: () => boolean
   readonly isManager: (peer: Peer) => boolean
   readonly request: (request: ControlRequest, done: Done<unknown>) => void
 }
 
-/** A failed attempt to copy an image. `problem`: the fault was this manager's disk. */
+/** A failed attempt to copy an image. `problem` is set if this manager's disk was at fault. */
 interface Setback {
   readonly retryAt: Instant
   readonly delay_ms: Millis
@@ -45,7 +48,7 @@ export class Replica {
   /** The images that are known to be complete, so that a step does not look at all chunks. */
   readonly #complete = new Set<string>()
   readonly #setbacks = new Map<string, Setback>()
-  /** By chunk: who waits for each copy in progress. */
+  /** By chunk: the callbacks that wait for each copy in progress. */
   readonly #copies = new Map<string, Array<Done<void>>>()
   #needsScan = true
   #needsSweep = true
@@ -66,7 +69,7 @@ export class Replica {
     })
   }
 
-  /** No changes: the store may have been replaced by a snapshot. */
+  /** Handles changes to the store. An empty list means that the store may have been replaced by a snapshot. */
   applied(changes: ReadonlyArray<Applied>): void {
     let isConcerned = changes.length === 0
     this.#needsSweep ||= isConcerned
@@ -98,7 +101,10 @@ export class Replica {
     return this.#complete.has(ID)
   }
 
-  /** If the manager reads locally, its store afterwards has every write that was committed before. */
+  /**
+   * Waits for a read from the cluster. If the manager reads locally, its store afterwards has every write that was
+   * committed before.
+   */
   catchUp(): Routine<unknown> {
     return call((done) => this.#manager.request({ op: "swarm.inspect" }, done))
   }
@@ -113,7 +119,7 @@ export class Replica {
     return Result.isSuccess(fetched) ? fetched.success.packed : null
   }
 
-  /** Copies a chunk ahead of its turn, unless it is here. False: no manager is known to have it. */
+  /** Copies a chunk ahead of its turn, unless it is here. Returns false if no manager is known to have it. */
   *obtain(image: string, chunk: string): Routine<boolean> {
     if (this.chunks.hashes.has(chunk)) return true
     if (this.#holdersOf(image).length === 0) return false
@@ -123,7 +129,7 @@ export class Replica {
     return true
   }
 
-  /** An error of the disk may pass, and no other manager may have the chunk. */
+  /** Retries the unreadable chunks, because an error of the disk may pass, and no other manager may have them. */
   *#retryUnreadable(): Routine<void> {
     this.#isRetrying = true
     for (
@@ -174,7 +180,10 @@ export class Replica {
     yield* this.catchUp()
   }
 
-  /** No image is reported during a sweep, so a chunk that a new record names meanwhile is at worst copied again. */
+  /**
+   * Deletes the chunks that no record names. No image is reported during a sweep, so a chunk that a new record names
+   * meanwhile is at worst copied again.
+   */
   *#sweep(): Routine<void> {
     // After a restart or a promotion, the store may lack records for which the others count on this manager.
     const wasLocal = this.#manager.readsLocally()
@@ -244,7 +253,10 @@ export class Replica {
     })
   }
 
-  /** Each new attempt waits longer, in case the link is slow. It must not keep other images waiting for long. */
+  /**
+   * Copies a chunk from another manager. Each new attempt waits longer, in case the link is slow, but must not keep
+   * other images waiting for long.
+   */
   *#copy(image: string, chunk: string, delay_ms: Millis): Routine<void> {
     const sources = { managers: () => this.#holdersOf(image), retry_ms: delay_ms / 4 }
     const { packed, content } = yield* this.fetcher.fetch({ image, chunk }, sources)

@@ -4,7 +4,7 @@ import type { Millis } from "../../core/instant.ts"
 import type { Done, ShippingContext } from "./host.ts"
 
 /**
- * Sequential code over callbacks, like an async function. Promises would not do: a simulation runs many events in one
+ * Sequential code over callbacks, like an async function. Promises would not work: a simulation runs many events in one
  * turn of the event loop, and a routine has to continue within the event that it has waited for.
  */
 export type Routine<A> = Generator<(resume: () => void) => void, A, void>
@@ -74,7 +74,7 @@ export class Routines {
     return call((done) => this.run(routine, done))
   }
 
-  /** Waits for a value that `listen` delivers. Undefined: none came in time. */
+  /** Waits for a value that `listen` delivers. Returns undefined if none came in time. */
   *within<A>(timeout: Millis, listen?: (deliver: (value: A) => void) => void): Routine<A | undefined> {
     return yield* call<A | undefined>((done) => {
       const deliver = (value?: A): void => {

@@ -31,7 +31,7 @@ export class ExecHooks {
     else this.fail(`exited with code ${exitCode}${output === "" ? "" : `: ${output}`}`)
   }
 
-  /** `how` follows "post_start hook". */
+  /** Fails the hooks. In the error, `how` follows words such as "post_start hook". */
   fail(how: string): void {
     this.#remaining = []
     this.#failure ??= `${this.#key} hook ${how}`

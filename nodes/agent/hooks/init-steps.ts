@@ -49,7 +49,7 @@ export class InitSteps {
     return this.#container?.id
   }
 
-  /** The container of the step that failed. It stays as long as its task, whose log it provides. */
+  /** The container of the step that failed. It is kept as long as its task, and provides the task's log. */
   get failedContainerId(): string | undefined {
     return this.#failure !== undefined && this.#container?.state === "exited" ? this.#container.id : undefined
   }
@@ -81,7 +81,10 @@ export class InitSteps {
     return undefined
   }
 
-  /** The command that stops a running step, and with `removes` then removes its container. */
+  /**
+   * The command that stops a running step. With `removes`, the next call returns the command that removes its
+   * container.
+   */
   abort({ spec }: Assignment, removes: boolean): EngineCommand | undefined {
     const containerId = this.#container?.id
     if (containerId === undefined) return undefined
@@ -127,11 +130,14 @@ export class InitSteps {
   }
 }
 
-/** A step has its task's addresses, which the task's own container takes only when it starts. It has no names or ports. */
+/**
+ * The request that creates a step's container. A step has its task's addresses, which the task's own container takes
+ * only when it starts. It has no network names or ports.
+ */
 function stepRequest(context: StepContext, step: InitStep, number: number): Result.Result<ContainerRequest, string> {
   const { ports: _, ...assignment } = context.assignment
   const { ContainerSpec, ...rest } = initStepSpec(assignment.spec, step)
-  // The others, anonymous volumes too, come from the task's container.
+  // The other mounts, including anonymous volumes, come from the task's container.
   const Mounts = (ContainerSpec?.Mounts ?? []).filter((mount) => useOf(mount).kind === "tmpfs")
   const spec = { ...rest, ContainerSpec: { ...ContainerSpec, Mounts } }
   return Result.map(containerRequest({ ...assignment, spec }, context.node), (request) => {

@@ -10,7 +10,7 @@ import { InitSteps, type StepContext } from "./init-steps.ts"
 /** How many of the last characters of a hook's output its error quotes. */
 const quotedOutput_max = 250
 
-/** With a grace period of 0, `pre_stop` would not get to run at all. */
+/** The minimum time for `pre_stop`. With a grace period of 0, it would not get to run at all. */
 const preStop_ms_min = seconds(1)
 
 /** The hooks of one task. Its controller asks for their commands at the right moments, and passes on the replies. */
@@ -31,7 +31,10 @@ export class TaskHooks {
     this.#preStop = new ExecHooks("pre_stop", PreStop)
   }
 
-  /** Undefined for a task without hooks. `hasStarted`: an earlier daemon has reported its start, and so ran `post_start`. */
+  /**
+   * Creates a task's hooks, or returns undefined if it has none. `hasStarted` means that an earlier daemon has reported
+   * the task's start, and so has run `post_start`.
+   */
   static of(assignment: Assignment, hasStarted: boolean): TaskHooks | undefined {
     if (!hooksLabel.isIn(assignment.spec.ContainerSpec?.Labels)) return undefined
     const hooks = new TaskHooks(assignment)
@@ -66,7 +69,7 @@ export class TaskHooks {
     return this.#cleaned(this.steps.failure ?? this.#postStart.failure)
   }
 
-  /** A failure of `pre_stop` is reported, but does not keep the container from being stopped. */
+  /** Why `pre_stop` failed. That is reported, but does not keep the container from being stopped. */
   get stopFailure(): string | undefined {
     return this.#cleaned(this.#preStop.failure)
   }
@@ -80,7 +83,7 @@ export class TaskHooks {
   }
 
   beforeStop(now: Instant, containerId: string): EngineCommand | undefined {
-    // An interrupted `post_start` may still run, and its reply could not be told from that of `pre_stop`.
+    // An interrupted `post_start` may still run, and its reply could not be distinguished from that of `pre_stop`.
     if (!this.#postStart.hasSucceeded) return undefined
     this.#stopBy ??= now + Math.max(preStop_ms_min, stopGrace(this.#assignment.spec))
     return this.#send(this.#preStop, this.#preStop.next(containerId))
@@ -90,7 +93,7 @@ export class TaskHooks {
     return this.#send(this.steps, this.steps.abort(this.#assignment, removes))
   }
 
-  /** The task will not start any more, so it waits neither for a pull nor for `post_start`. */
+  /** Stops waiting for a pull or for `post_start`, because the task will not start any more. */
   interrupt(): void {
     if (this.#busy?.op === "pull" || this.#busy?.by === this.#postStart) this.#busy = undefined
   }
@@ -121,12 +124,15 @@ export class TaskHooks {
     return by
   }
 
-  /** Secrets go first: the cut could leave a part of one, which would not be recognized. */
+  /**
+   * The end of a hook's output, without secrets. They are removed first, because the cut could leave a part of one,
+   * which would not be recognized.
+   */
   #endOf(output: string): string {
     return output && withoutSecrets(output, this.#assignment).slice(-quotedOutput_max)
   }
 
-  /** A hook may print a password. */
+  /** Removes secrets from a failure's text, because a hook may print a password. */
   #cleaned(text: string | undefined): string | undefined {
     return text && failureWithDetail("error", text, this.#assignment).Detail
   }

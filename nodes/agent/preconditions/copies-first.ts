@@ -1,7 +1,10 @@
 import { copyFailure, type RollbackCopy } from "../../../core/model/data/rollback-copy.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
-/** Holds a job's container until the copies that its rollback asks for are made. After a restart it asks for all again. */
+/**
+ * Delays a job's container until the copies that its rollback asks for are made. After a restart of the agent, all of
+ * them are requested again.
+ */
 export class CopiesFirst implements Precondition {
   #made = 0
   #isCopying = false

@@ -2,9 +2,9 @@ import type { EngineCommand } from "../../engine/engine.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
-/** Sets the times of project files that have replaced others: before the start, and again when the leader asks. */
+/** Sets the file times of project files that have replaced others: before the start, and again when the leader asks. */
 export class FileTimes implements Precondition {
-  /** The container and the task's `Retimed` for which they were last set. */
+  /** The container and the task's `Retimed` for which the times were last set. */
   #last: string | undefined
 
   check({ assignment, containerId }: Launch): PreconditionState {

@@ -7,7 +7,10 @@ import { NeededFolders } from "./needed-folders.ts"
 import { freeNetworkNames } from "./network-names.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
-/** All that must hold before one task's container starts. Each attempt begins at the top, because the node may have changed. */
+/**
+ * The preconditions that must hold before a task's container starts. Each attempt begins with the first, because the
+ * node may have changed.
+ */
 export function preconditionsOfStart(fileTimes: FileTimes, gate: Gate): ReadonlyArray<Precondition> {
   const folders = new NeededFolders()
 
@@ -22,11 +25,11 @@ export function preconditionsOfStart(fileTimes: FileTimes, gate: Gate): Readonly
   return [
     fileTimes,
     freeNetworkNames,
-    // Its predecessors have stopped, and its data is there.
+    // These check that the task's predecessors have stopped, and that its data is there.
     fencedPredecessors,
     new MountCheck(),
     folders,
-    // The gate is asked last before each copy, each step and the start.
+    // The gate is checked last, just before each copy, each step and the start.
     new CopiesFirst((launch) => askGate(launch, true)),
     preStartSteps((launch) => askGate(launch, true)),
     {

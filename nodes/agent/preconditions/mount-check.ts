@@ -3,7 +3,7 @@ import { waitsForPredecessor } from "../predecessor.ts"
 import type { PendingStart } from "../volumes/guard-job.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
-/** Holds a task's container until its predecessors have stopped, and its volumes are shown to be its data. */
+/** Delays a task's container until its predecessors have stopped, and its volumes are shown to hold its data. */
 export class MountCheck implements Precondition {
   #start: (PendingStart & { readonly containerId: string }) | undefined
 

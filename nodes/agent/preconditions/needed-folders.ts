@@ -4,11 +4,12 @@ import type { VolumeController } from "../volumes/controller.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
 /**
- * Looks at a task's checkout and data folders just before the engine would create them. A service waits for its checkout.
- * A job fails, so that it holds up no deploy. So does a database without its files: the leader makes the next task wait.
+ * Checks a task's checkout and data folders just before the engine would create them. A service waits for its checkout.
+ * A job fails instead, so that it holds up no deploy. A database without its files also fails, and the leader makes its
+ * next task wait.
  */
 export class NeededFolders implements Precondition {
-  /** How many are known to have files. */
+  /** The number of folders that are known to have files. */
   #found = 0
   #isLooking = false
   #isBlank = false
@@ -26,7 +27,7 @@ export class NeededFolders implements Precondition {
     return { type: "wait" }
   }
 
-  /** Makes the next check look again. Returns whether there is anything to look at. */
+  /** Makes the next check inspect the folders again. Returns whether there is any to inspect again. */
   forget(): boolean {
     const hadFound = this.#found > 0
     this.#found = 0
@@ -34,19 +35,22 @@ export class NeededFolders implements Precondition {
   }
 
   obstacle({ assignment }: Pick<Launch, "assignment">): string | undefined {
-    // The checkout is looked at first.
+    // The checkout is the first folder to be inspected.
     const checkout = this.#isBlank && this.#found === 0 ? checkoutOf(assignment.serviceLabels) : undefined
     if (checkout === undefined) return undefined
     const remedy = "If you have moved it, run 'drydock deploy --in-place' in its new place"
     return `waiting for its checkout ${checkout.Folder}, which is missing or empty. ${remedy}`
   }
 
-  /** Resumes the task as soon as there is news. The folder may be empty if it has the facts `emptied`. */
+  /**
+   * Inspects a folder, and resumes the task as soon as the result changes. The folder may be empty if it has the facts
+   * `emptied`.
+   */
   #look(volumes: VolumeController, taskId: string, name: string, emptied: FolderFacts | undefined): void {
     this.#isLooking = true
     volumes.inspectFolder(taskId, { name }, (answer) => {
       this.#isLooking = false
-      // A look that has timed out does not show that the files are back.
+      // An inspection that has timed out does not show that the files are back.
       const wasBlank = this.#isBlank
       if (answer === undefined || (wasBlank && answer.found === "not-local")) return false
       this.#isBlank = answer.found === "absent" || (answer.isEmpty === true && !haveSameIdentity(emptied, answer.facts))

@@ -37,20 +37,23 @@ export type PreconditionState =
   | { readonly type: "command"; readonly command: EngineCommand }
   /** Work is under way, and its end wakes the task. */
   | { readonly type: "busy" }
-  /** Ask again in a moment. Meanwhile the agent retires the tasks in `awaited`. */
+  /** Check again in a moment. Meanwhile the agent retires the tasks in `awaited`. */
   | { readonly type: "wait"; readonly awaited?: ReadonlyArray<string> }
   | { readonly type: "fail"; readonly reason: string }
 
 export const met: PreconditionState = { type: "met" }
 
-/** Something that must hold before a container starts. It is asked again and again, so it remembers the work that it has begun. */
+/**
+ * Something that must hold before a container starts. It is checked repeatedly, so it remembers the work that it has
+ * begun.
+ */
 export interface Precondition {
   check(launch: Launch): PreconditionState
-  /** What is known to be in the way, for the task's status. Asking begins no work. */
+  /** What is known to be in the way, for the task's status. Calling this begins no work. */
   obstacle?(launch: Launch): string | undefined
 }
 
-/** The verdict of the first one that is not met. The later ones begin no work. */
+/** The state of the first precondition that is not met. The later ones begin no work. */
 export function firstUnmet(list: ReadonlyArray<Precondition>, launch: Launch): PreconditionState {
   for (const precondition of list) {
     const verdict = precondition.check(launch)
@@ -59,6 +62,9 @@ export function firstUnmet(list: ReadonlyArray<Precondition>, launch: Launch): P
   return met
 }
 
-/** An obstacle is shown also while an earlier precondition is checked again, so that the status does not flicker. */
+/**
+ * The first obstacle of any precondition. It is shown even while an earlier precondition is checked again, so that the
+ * status does not flicker.
+ */
 export const firstObstacle = (list: ReadonlyArray<Precondition>, launch: Launch): string | undefined =>
   list.map((precondition) => precondition.obstacle?.(launch)).find(Boolean)

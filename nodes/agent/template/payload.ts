@@ -58,7 +58,7 @@ function payloadFunctions({ spec, secrets, configs }: Payloads): ReadonlyMap<str
     return dataOf("config", target, configs, reference?.ConfigID)
   }
   const variables = new Map<string, string>()
-  // Of two with one name, the first holds.
+  // Of two variables with the same name, the first one counts.
   for (const pair of spec.Env?.toReversed() ?? []) {
     const at = pair.indexOf("=")
     if (at >= 0) variables.set(pair.slice(0, at), pair.slice(at + 1))
@@ -71,7 +71,7 @@ function payloadFunctions({ spec, secrets, configs }: Payloads): ReadonlyMap<str
   ])
 }
 
-/** A template may ask for the same file on each of its lines. */
+/** Caches the results of `read`, because a template may ask for the same file on each of its lines. */
 function remembering(read: (target: unknown) => string): (target: unknown) => string {
   const known = new Map<unknown, string>()
   return (target) => {

@@ -28,14 +28,20 @@ export interface VolumeControllerOptions {
   readonly resume: (taskId: string) => void
 }
 
-/** Reports are repeated this often while their orders stand. Progress waits for it too: each report is a log entry. */
+/**
+ * Reports are repeated this often while their orders stand. A report of progress also waits this long, because each
+ * report is a log entry.
+ */
 const repeat_ms = seconds(1)
 const repeatMax_ms = seconds(8)
 
-/** News postpone the repetition, so they take the oldest reports along. With all, the bytes would grow with the square of the volumes. */
+/**
+ * The number of old reports that are sent along with new ones, because new reports postpone the repetition. With all of
+ * them, the bytes would grow with the square of the number of volumes.
+ */
 const repeatedWithNews = 5
 
-/** How often a copy that is in use gets a new revision. A disk that is older by less than this may pass. */
+/** How often a copy that is in use gets a new revision. A disk that is outdated by less than this may go unnoticed. */
 const revision_ms = minutes(10)
 
 const keyOf = ({ type, name, id }: VolumeOrder): string => `${type} ${name} ${id}`
@@ -50,19 +56,19 @@ export class VolumeController {
   readonly #options: VolumeControllerOptions
   #folderCount = 0
   #jobs = new Map<string, Job>()
-  /** The same by the name of their volume. */
+  /** The same jobs, by the name of their volume. */
   #byVolume = new Map<string, ReadonlyArray<Job>>()
-  /** The jobs that have a timer or a result. A node may watch thousands of volumes, and seldom has any of these. */
+  /** The jobs that have a timer or a result. A node may watch thousands of volumes, and seldom has any such job. */
   readonly #active = new Set<Job>()
   readonly #engineCommands = new Map<
     number,
     { readonly key: string; readonly done: (error: string | undefined) => void }
   >()
-  /** The copies under way, by their task. */
+  /** The callbacks of the copies under way, by task ID. */
   readonly #copies = new Map<string, (error: string | undefined) => void>()
-  /** The tasks' looks at host folders, by their ID. */
+  /** The callbacks of the tasks' inspections of host folders, by the ID of the inspection. */
   readonly #searches = new Map<string, (found: Inspected | undefined) => void>()
-  /** The same for the listings of their gates. */
+  /** The callbacks of the listings that the tasks' gates have asked for, by the ID of the listing. */
   readonly #listings = new Map<string, (now: Instant, answer: WritersListed | string) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
@@ -101,7 +107,10 @@ export class VolumeController {
     this.#retained = JSON.stringify(retain)
   }
 
-  /** The node has registered, or its engine is back. Either may have another disk now. */
+  /**
+   * Checks the disk's marks again, after the node has registered or its engine is back. Either may have another disk
+   * now.
+   */
   checkDisk(now: Instant): void {
     this.#listing = undefined
     this.#options.command({ op: "list" })
@@ -151,7 +160,10 @@ export class VolumeController {
     this.#options.command({ op: "copy-aside", name, id, containerId, target, ...(IsVolume && { volume: Of }) })
   }
 
-  /** `done` gets nothing if the engine has failed, and returns whether to resume the task. */
+  /**
+   * Inspects a host folder for a task. `done` gets undefined if the engine has failed, and returns whether to resume
+   * the task.
+   */
   inspectFolder(
     taskId: string,
     { name }: Pick<FolderJob, "name">,
@@ -204,7 +216,7 @@ export class VolumeController {
     }
   }
 
-  /** Whether the reply is to a command of a job. */
+  /** Handles a reply of the engine. Returns whether it was the reply to a job's command. */
   engineReplied(event: Extract<EngineEvent, { readonly type: "done" | "failed" }>): boolean {
     const asked = this.#engineCommands.get(event.command)
     this.#engineCommands.delete(event.command)
@@ -253,7 +265,7 @@ export class VolumeController {
     const batch = [...new Set([...news, ...repeated])].slice(0, limits.volumeReportsPerBatch)
     for (const job of batch) {
       this.#sent.set(job, job.result)
-      // To the end of the line, so that every report gets its turn.
+      // Move the job to the end of the queue, so that every report gets its turn.
       this.#active.delete(job)
       this.#active.add(job)
     }
@@ -272,7 +284,10 @@ export class VolumeController {
     return guards
   }
 
-  /** A job whose order was withdrawn may still hear from the engine, and must not act on that. */
+  /**
+   * The context for a job. A job whose order was withdrawn may still get replies from the engine, and must not act on
+   * them.
+   */
   #contextOf(key: string): JobContext {
     const { nodeId, command, engine, isActive, serviceOf, resume } = this.#options
     return {

@@ -6,7 +6,10 @@ import { inspectionResult, Job } from "./job.ts"
 
 type GuardOrder = Extract<VolumeOrder, { readonly type: "guard" }>
 
-/** A task's container that is created and not started. The engine removes no volume that it mounts, so one check lasts. */
+/**
+ * A task's container that is created and not started. The engine removes no volume that it mounts, so one check of its
+ * volumes stays valid.
+ */
 export interface PendingStart {
   readonly taskId: string
   readonly service: string
@@ -16,21 +19,27 @@ export interface PendingStart {
 
 const retry_ms = seconds(5)
 
-/** The home's part: it marks its copy, and checks the mark before each container starts. */
+/** The job on a protected volume's home: it marks the home's copy, and checks the mark before each container starts. */
 export class GuardJob extends Job<GuardOrder> {
-  /** Starts that wait for the next inspection. One that began earlier may have seen a volume that is gone by now. */
+  /**
+   * Starts that wait for the next inspection. An inspection that began earlier may have seen a volume that is gone by
+   * now.
+   */
   readonly #waiting = new Set<PendingStart>()
   /** The starts for which an inspection is running. */
   #checking: ReadonlyArray<PendingStart> | undefined
   readonly #permitted = new Set<PendingStart>()
   /** A volume is adopted at most once. One that appears later is another volume, whether or not the leader knows yet. */
   #isAdoptionOver = false
-  /** The highest that the disk has had. The leader may not know it yet. */
+  /** The highest revision that the disk has had. The leader may not know it yet. */
   #revision = 0
   /** Whether tasks may have written since the last revision. */
   #isWritten = false
   #isRevisionDue = false
-  /** The result says that the copy is the data, and is withdrawn once the order shows that the leader has it. */
+  /**
+   * Whether the result reports that the copy is the data. Such a result is withdrawn once the order shows that the
+   * leader has it.
+   */
   #isReportingNews = false
   #sharers: ReadonlyArray<string> | undefined
 
@@ -49,7 +58,7 @@ export class GuardJob extends Job<GuardOrder> {
     this.dueAt = now
   }
 
-  /** If not, the task is resumed once the volume is shown to be the data. */
+  /** Whether the container may start. If not, its task is resumed once the volume is shown to be the data. */
   permits(now: Instant, start: PendingStart): boolean {
     if (this.#permitted.has(start)) return true
     if (this.order.expected !== undefined && !this.#checking?.includes(start)) {
@@ -92,7 +101,7 @@ export class GuardJob extends Job<GuardOrder> {
     this.context.resume(start.taskId)
   }
 
-  /** Who may write to the volume together. Leaders before 0.6.0 do not say. */
+  /** Who may write to the volume together. Leaders before 0.6.0 do not send this. */
   get sharing(): Sharing | undefined {
     return this.order.sharing && { containers: this.#sharers ?? [], ...this.order.sharing }
   }
@@ -109,7 +118,7 @@ export class GuardJob extends Job<GuardOrder> {
     if (typeof mark === "object" && mark.id === this.order.expected?.mark.id) this.#revision = mark.revision ?? 0
     const others = containers.filter(({ nodeId }) => nodeId !== this.context.nodeId)
     const hasTask = others.length < containers.length
-    // A task that the gate holds may start at any time, without another check.
+    // A task that waits at the gate may start at any time, without another check.
     const isDue = [...this.#permitted].some((start) => this.#writes(start) && this.context.isActive(start.taskId))
     this.#isWritten ||= hasTask || isDue
     if (this.order.sharing === undefined) return
@@ -136,7 +145,8 @@ export class GuardJob extends Job<GuardOrder> {
     // If the container exists and its volume does not, both were pruned. The start then fails, and creates them again.
     if (isAbsent && expected.adopts === "new") return true
     const verdict = isAbsent ? "other" : judgeCopy(event.mark, expected)
-    // "adoptable": the mark could not be written, as on a full disk. That is no reason to keep the service down.
+    // "adoptable": the mark could not be written, for example on a full disk. That is no reason to keep the service
+    // down.
     const isData = verdict === "current" || verdict === "adoptable"
     if (verdict !== "current") this.dueAt = now + retry_ms
     if (verdict !== "adoptable" && expected.adopts !== "own") this.#isAdoptionOver = true

@@ -3,7 +3,7 @@ import type { VolumeOrder } from "../../../core/model/data/volume-orders.ts"
 import type { VolumeEvent } from "../../engine/volumes.ts"
 import { failureResult, Job } from "./job.ts"
 
-/** How long it tries while a container is in the way, or the engine does not respond. */
+/** How long the import is retried while a container is in the way, or the engine does not respond. */
 const timeout_ms = seconds(15)
 const poll_ms = 250
 

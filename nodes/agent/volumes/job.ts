@@ -15,9 +15,9 @@ export interface JobContext {
   isActive(taskId: string): boolean
   /** The service of a task of this node, as it was when the task was created. */
   serviceOf(taskId: string): ServiceSpec | undefined
-  /** Lets a task go on that has waited for a check of its volumes. */
+  /** Resumes a task that has waited for a check of its volumes. */
   resume(taskId: string): void
-  /** How many orders are about host folders. */
+  /** The number of orders for host folders. */
   folderCount(): number
 }
 
@@ -38,13 +38,15 @@ export const failureResult = (error: string, isPermanent?: boolean): Result => (
   ...(isPermanent && { isPermanent }),
 })
 
-/** Reports quote the names of files and containers, which a user or a container may choose. */
+/**
+ * Makes a text safe to report. Reports quote the names of files and containers, which a user or a container may choose.
+ */
 export const reportable = (text: string): string => shortened(shownLine(text).replace(/\p{Cs}/gu, "?"), volumeError_max)
 
 /** Carries out one order. */
 export abstract class Job<Order extends VolumeOrder = VolumeOrder> {
   order: Order
-  /** What to report; undefined while there is nothing to say. */
+  /** What to report; undefined while there is nothing. */
   result: Result | undefined
   /** When `run` is due. */
   dueAt: Instant | undefined
@@ -66,7 +68,7 @@ export abstract class Job<Order extends VolumeOrder = VolumeOrder> {
 
   abstract handle(now: Instant, event: VolumeEvent): void
 
-  /** An unchanged result stays the same object, so that it is repeated less and less often. */
+  /** Sets the result. An unchanged result stays the same object, so that it is repeated less and less often. */
   protected setResult(result: Result): void {
     if (JSON.stringify(result) !== JSON.stringify(this.result)) this.result = result
   }

@@ -40,7 +40,7 @@ export function startJob(order: VolumeOrder, context: JobContext, now: Instant):
   }
 }
 
-/** These orders take effect through the host's `retain` command. */
+/** The job for `watch` and `hold` orders, which take effect through the host's `retain` command. */
 class WatchJob extends Job<OrderOf<"watch" | "hold">> {
   run(): void {}
 
@@ -63,10 +63,13 @@ class LookJob extends Job<OrderOf<"look">> {
   }
 }
 
-/** A new database writes its first files within moments, so the first looks follow each other quickly. */
+/**
+ * Inspects a host folder. A new database writes its first files within moments, so the first inspections follow each
+ * other quickly.
+ */
 class FolderLookJob extends Job<OrderOf<"look">> {
   #pause_ms = 250
-  /** At the last look. "none" if it had no files. */
+  /** The folder's listing at the last inspection, or "none" if it had no files. */
   #listing: string | undefined = "none"
 
   run(): void {
@@ -82,14 +85,14 @@ class FolderLookJob extends Job<OrderOf<"look">> {
     if (!awaitsRest || !hasFiles || event.listing === this.#listing) this.setResult(inspectionResult(event))
     this.#listing = hasFiles ? event.listing : "none"
 
-    // Each look starts a process, so an idle node takes about one a second, however many folders it watches.
+    // Each inspection starts a process, so an idle node does about one a second, however many folders it watches.
     const longest_ms = Math.max(retry_ms, seconds(this.context.folderCount()))
     this.#pause_ms = awaitsRest ? retry_ms : Math.min(2 * this.#pause_ms, longest_ms)
     if (repeats) this.dueAt = now + this.#pause_ms
   }
 }
 
-/** Pulls the images of the volume's services, then accepts passes. */
+/** The destination's part of a move: pulls the images of the volume's services, then accepts passes. */
 class ReceiveJob extends Job<OrderOf<"receive">> {
   /** A failed pull matters only if the engine does not have the image already. */
   #pullError: string | undefined
@@ -116,7 +119,7 @@ class ReceiveJob extends Job<OrderOf<"receive">> {
   }
 }
 
-/** Tries until it succeeds, or the leader makes the source the home again. */
+/** Installs a received copy. Retries until it succeeds, or the leader makes the source the home again. */
 class InstallJob extends Job<OrderOf<"install">> {
   run(): void {
     const { name, id, mark, aside = asideName(name, id) } = this.order
@@ -131,7 +134,7 @@ class InstallJob extends Job<OrderOf<"install">> {
   }
 }
 
-/** It fails for as long as somebody's container uses the volume. */
+/** Deletes a copy of a volume. That fails for as long as any container uses the volume. */
 class DiscardJob extends Job<OrderOf<"discard">> {
   run(): void {
     this.context.command({ op: "discard", ...this.key })

@@ -7,17 +7,25 @@ import { failureResult, Job } from "./job.ts"
 
 type SendOrder = Extract<VolumeOrder, { readonly type: "send" }>
 
-/** Passes before the tasks are stopped. A volume that changes as fast as it is copied never converges by itself. */
+/**
+ * The most passes before the tasks are stopped. A volume that changes as fast as it is copied never converges by
+ * itself.
+ */
 const passes_max = 5
 
-/** While other volumes of its move are still being copied, a pass now and then keeps the last one short. */
+/**
+ * The interval of further passes while other volumes of the move are still being copied. They keep the last pass short.
+ */
 const refresh_ms = seconds(30)
 
-/** How long the last pass waits for a container to exit, and how often it looks. */
+/** How long the last pass waits for a container to exit, and how often it checks. */
 const exit_ms = seconds(30)
 const poll_ms = 200
 
-/** The source's part of a move: passes while the tasks run, until they stop getting shorter, and then the last one. */
+/**
+ * The source's part of a move: makes passes while the tasks run, until the passes stop getting shorter, and then the
+ * last one.
+ */
 export class SendJob extends Job<SendOrder> {
   /** The command that the host has not answered. Each pass follows an `inspect`, which finds containers in the way. */
   #busy: "inspect" | "pass" | "last pass" | undefined
@@ -65,7 +73,7 @@ export class SendJob extends Job<SendOrder> {
     else if (mark && own && !leadsTo(own, mark)) this.#fail(`volume ${name} was replaced by another of that name`, true)
     else if (mark && isBehind(own, mark)) this.#fail(`volume ${name} was replaced by an older copy`, true)
     else if (blocking !== undefined) {
-      // It may be a task of a global service, which the same drain is stopping.
+      // The container may belong to a task of a global service, which the same drain is stopping.
       this.#blockedSince ??= now
       if (now - this.#blockedSince < exit_ms) this.dueAt = now + poll_ms
       else this.#fail(`volume ${name} is in use by the container ${blocking.name}`)

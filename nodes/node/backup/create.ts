@@ -8,7 +8,7 @@ import type { Work } from "../../../core/work.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
 import { type Backup, backupKind, stateFormat } from "./format.ts"
 
-/** Bytes that are encoded between two yields, which takes about 10 ms. */
+/** The bytes that are encoded between two yields. Encoding them takes about 10 ms. */
 const portion_bytes = 512 * 1024
 
 /** A backup of the store as it is at the first step. The manager may go on writing between the steps. */

@@ -10,10 +10,13 @@ import { drydockVersion } from "../../../core/version.ts"
  * compresses and encrypts it.
  */
 
-/** A change that the release before cannot read takes the next number, and an example in test/releases/. */
+/**
+ * The newest format of backups. A change that the previous release cannot read needs the next number, and an example in
+ * test/releases/.
+ */
 export const backupFormat = 2
 
-/** That of a backup without layers. */
+/** The format of a backup without layers. */
 export const stateFormat = 1
 
 export const backupKind = "drydock backup"
@@ -40,7 +43,9 @@ export const ChunkHeader = Schema.Struct({
 })
 export type ChunkHeader = typeof ChunkHeader.Type
 
-/** `Lacking`: the images of which some chunk was on no reachable manager. */
+/**
+ * The last line of a backup with layers. `Lacking` lists the images of which some chunk was on no reachable manager.
+ */
 export const LayersEnd = Schema.Struct({ Lacking: Schema.Array(Schema.String) })
 export type LayersEnd = typeof LayersEnd.Type
 

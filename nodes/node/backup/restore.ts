@@ -22,7 +22,7 @@ import { wallTime } from "../certificate-validity.ts"
 import type { Platform } from "../platform.ts"
 import { type Backup, newerBackup, parseBackup } from "./format.ts"
 
-/** POST /drydock/restore, without its body. */
+/** The parameters of POST /drydock/restore, without its body. */
 export interface RestoreRequest {
   readonly listenAddr: string
   readonly advertiseAddr: string
@@ -31,7 +31,7 @@ export interface RestoreRequest {
   readonly availability?: Availability
 }
 
-/** The answer to it. */
+/** The response to POST /drydock/restore. */
 export interface Restored {
   readonly NodeID: string
   /** When the backup was made. */
@@ -48,7 +48,7 @@ export interface Restored {
 interface RestoringHost extends Addresses {
   readonly hostname: string
   readonly availability: Availability | undefined
-  /** By the wall clock. */
+  /** The time by the wall clock. */
   readonly now: Instant
   readonly random: Random
 }
@@ -155,7 +155,7 @@ function predecessorOf(store: ClusterStore, { advertiseAddr, hostname }: Restori
   return manager ?? (named.length === 1 ? named[0] : undefined)
 }
 
-/** Returns the node's ID. */
+/** Makes this host's node a manager, and returns the node's ID. */
 function becomeManager(tx: Transaction, predecessor: Node | undefined, RaftID: number, host: RestoringHost): string {
   const Availability = host.availability ?? predecessor?.Spec.Availability ?? "active"
   const manager = {

@@ -4,7 +4,10 @@ import type { ManagerAddress } from "../../protocol/dispatcher.ts"
 import type { Identity } from "../identity.ts"
 import type { Platform } from "../platform.ts"
 
-/** A slow manager must not be taken for a stopped one. One without a quorum says so after ten seconds. */
+/**
+ * How long to wait for the other managers. A slow one must not be mistaken for a stopped one, and one without a quorum
+ * reports that after ten seconds.
+ */
 const answer_ms = 15_000
 
 const stillRunning = (addr: string): ApiError =>
