@@ -94,21 +94,9 @@ function selected(stage: Stage, text: string): ReadonlyArray<string> {
   return one(task && cluster.hostOf(task), `task ${service}${slot === undefined ? "" : `.${slot}`} is not running`)
 }
 
-/** The node stops first, then its containers exit with 0. The managers learn of that when the node is back. */
+/** Stops a host cleanly. A rehearsal does not run the real programs, so it assumes that each exits with 0. */
 function shutDown({ cluster }: Stage, host: string): void {
-  // A leader would go on for a moment, and report the exits of its containers.
-  const { announcesStop } = cluster.world.policy
-  if (announcesStop && cluster.leader() === host) {
-    cluster.act({ do: "transfer" })
-    cluster.run(100)
-  }
-  if (announcesStop) cluster.act({ do: "stop", host })
-  for (const { Id, State } of cluster.world.host(host)?.engine.containers() ?? []) {
-    const fault = { kind: "exit", containerId: Id, exitCode: 0 } as const
-    if (State.Status === "running") cluster.apply({ type: "engine", host, request: { op: "fault", fault } })
-  }
-  // Such a stop ends the engine at once.
-  if (!announcesStop) cluster.act({ do: "stop", host })
+  cluster.apply({ type: "stop", host, clean: { exitCode: 0 } })
 }
 
 function reboot(

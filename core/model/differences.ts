@@ -36,7 +36,7 @@ export const differences = {
     area: "Availability",
     when: "a node's daemon is stopped",
     drydock: "a leader hands over first, and containers keep running",
-    swarm: "a leader hands nothing over, and containers stop",
+    swarm: "a leader hands nothing over, and containers get their stop signal and 10 s to exit",
     isSimulated: true,
   },
   outlivesEngine: {
@@ -85,11 +85,18 @@ export const differences = {
   },
   routesToLostTasks: {
     area: "Availability",
-    when: "a `Down` node's containers still run",
+    when: "a node's daemon has died, and its containers still run",
     drydock:
       "they [get connections while no other task serves](../concepts/routing.md#when-only-a-daemon-or-an-engine-is-away)",
     swarm: "they get none",
     isSimulated: true,
+  },
+  withdrawsDownNodes: {
+    area: "Availability",
+    when: "a node is `Down` because it has lost only its managers",
+    drydock: "its tasks get connections only while no other task serves",
+    swarm: "its tasks keep their share, because nodes learn routes from each other",
+    isSimulated: false,
   },
   allowsLiveRestore: {
     area: "Availability",
@@ -103,7 +110,7 @@ export const differences = {
     area: "Deploys and updates",
     when: "`depends_on`, hooks, checks, schedules and [other keys](compose.md)",
     drydock: "honoured",
-    swarm: "ignored",
+    swarm: "`docker stack deploy` refuses hooks and the long form of `depends_on`, and ignores the short form and Drydock's labels",
     isSimulated: true,
   },
   recordsReleases: {
@@ -463,13 +470,6 @@ export const differences = {
     drydock: "the join fails",
     swarm: "it works, through the address that `swarm join` was given",
     isSimulated: true,
-  },
-  givesUpJoining: {
-    area: "Membership",
-    when: "joining with a wrong token",
-    drydock: "fails after 10 s",
-    swarm: "retries until `swarm leave`",
-    isSimulated: false,
   },
 } as const satisfies Record<string, Difference>
 

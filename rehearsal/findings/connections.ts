@@ -69,32 +69,56 @@ export const resolvesOnce = faultRule(
     id: "resolves-once",
     severity: "stays-down",
     page: {
-      title: "nginx resolves a service's name only at startup",
+      title: "nginx keeps a service's old address",
       scenario:
-        "It keeps the old address of a container that is recreated. On Docker Swarm it exits if the service has no running task yet.",
-      remedy: "Set `resolver 127.0.0.11`, and put the address into a variable.",
+        "It resolves a name at startup, or with a `resolver` every 10 minutes, and keeps the old address of a container that is recreated. On Docker Swarm it exits if the service has no running task yet.",
+      remedy:
+        "Reach the service at its virtual IP (`endpoint_mode: vip`). Where there is none, put the address into a variable and set `resolver 127.0.0.11 valid=2s`: requests then fail for 2 s at most.",
       example:
         "services: { app: { image: nginx:1.27, restart: always, configs: [site] }, api: { image: shop/api } }, configs: { site: { content: 'proxy_pass http://api:8000;' } }",
     },
   },
   function* ({ service: { known, source }, stack, as }) {
-    if (!known.resolvesOnce || source.files.some(({ text }) => /^\s*resolver\s/m.test(text))) return
-    for (const { host, key } of source.addresses.filter(({ where }) =>
-      source.files.some(({ path }) => path === where),
-    )) {
-      const target = stack.find(({ name }) => name === host)
-      const detail = "nginx resolves names only at startup, unless it has a resolver and the address is in a variable"
-      if (target && (as === "compose" || target.spec.EndpointSpec?.Mode === "dnsrr"))
-        yield fault(key, `${them} will keep sending to the old address of ${host}`, detail, {
-          condition: `if ${host} gets a new one when it is recreated`,
+    if (!known.resolvesOnce) return
+    const config = source.files.map(({ text }) => text.replace(/(^|\s)#.*/g, "")).join("\n")
+    const resolver = /(?:^|[\s;{])resolver\s[^;]*/.exec(config)?.[0]
+    const [, valid] = /\bvalid=([1-9]\w*)/.exec(resolver ?? "") ?? []
+    const inFiles = source.addresses.filter(({ where }) => source.files.some(({ path }) => path === where))
+
+    for (const { name: host, spec } of stack) {
+      const isResolved = resolver !== undefined && namesResolvedLater(config).includes(host)
+      const key = inFiles.find((address) => address.host === host)?.key ?? (isResolved ? "image" : undefined)
+      if (key === undefined) continue
+      const hasVip = as !== "compose" && spec.EndpointSpec?.Mode !== "dnsrr"
+      const condition = `if ${host} gets a new one when it is recreated`
+      const keeps = `${them} will keep sending to the old address of ${host}`
+      const once = "nginx resolves names only at startup, unless it has a resolver and the address is in a variable"
+      if (hasVip && !isResolved && as !== "drydock")
+        yield fault(key, `on Docker Swarm, ${them} cannot start while ${host} has no running task`, once, {
+          level: "note",
         })
-      else if (target && as !== "drydock")
-        yield fault(key, `on Docker Swarm, ${them} cannot start while ${host} has no running task`, detail, {
+      else if (hasVip) continue
+      else if (!isResolved) yield fault(key, keeps, once, { condition })
+      else if (valid === undefined)
+        yield fault(key, `${keeps} for up to 10 minutes`, "without valid=, nginx keeps Docker's answer for that long", {
+          condition,
+          severity: "short-outage",
+        })
+      else
+        yield fault(key, `${keeps} for up to ${valid}`, "nginx keeps an answer for the time in valid=", {
+          condition,
           level: "note",
         })
     }
   },
 )
+
+/** The host names that an nginx configuration puts into variables, or into a `server` with `resolve`. */
+const namesResolvedLater = (config: string): ReadonlyArray<string> =>
+  Array.from(
+    config.matchAll(/\bset\s+\$\w+\s+["']?(?:\w+:\/\/)?([\w.-]+)|\bserver\s+([\w.-]+)[^;{]*\sresolve\b/g),
+    ([, inVariable, inServer]) => inVariable ?? inServer ?? "",
+  )
 
 export const idleConnections = faultRule(
   {

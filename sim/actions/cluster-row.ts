@@ -2,6 +2,7 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Host } from "../cluster/host.ts"
 import type { Input } from "../cluster/input.ts"
 import type { World } from "../cluster/world.ts"
+import type { CleanStop } from "../docker/engine/fault.ts"
 import type { Row, Tagged } from "./row.ts"
 
 /** A host's name, or "leader" for whichever manager leads at that moment. A step is skipped if none does. */
@@ -71,3 +72,7 @@ export const undoWhere =
   (hasFault: (host: Host) => boolean, input: (host: string) => Input) =>
   (hosts: ReadonlyArray<Host>): ReadonlyArray<Input> =>
     hosts.filter(hasFault).map(({ name }) => input(name))
+
+/** The field that makes a stop clean. Only a stop of Docker's swarm has it. */
+export const cleanStopIn = ({ policy }: World): { readonly clean?: CleanStop } =>
+  policy.announcesStop ? {} : { clean: {} }

@@ -4,7 +4,16 @@ import type { World } from "../cluster/world.ts"
 import { isUp } from "../docker/engine/containers/container.ts"
 import type { EngineFault } from "../docker/engine/fault.ts"
 import { type RegistryCondition, registryConditions } from "../docker/engine/images/registry-condition.ts"
-import { type Choice, type ClusterRows, draw, nth, type OnHost, type Planned, undoWhere } from "./cluster-row.ts"
+import {
+  type Choice,
+  type ClusterRows,
+  cleanStopIn,
+  draw,
+  nth,
+  type OnHost,
+  type Planned,
+  undoWhere,
+} from "./cluster-row.ts"
 import { flag, host, integer, number, oneOf, optional, text } from "./fields.ts"
 
 /** Selects the running containers that match every field given. */
@@ -131,7 +140,7 @@ export const engineRows: ClusterRows<EngineActions> = {
   },
   "engine-down": {
     fields: { host },
-    apply: ({ host }) => [inject(host, { kind: "down" })],
+    apply: ({ host }, world) => [inject(host, { kind: "down", ...cleanStopIn(world) })],
     // Also wakes an engine that hangs.
     undo: undoWhere(
       ({ hasEngine }) => !hasEngine,

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/instant.ts"
 import type { DiskFaults } from "../cluster/host-conditions.ts"
-import { type ClusterRows, draw, nth, type OnHost, undoWhere } from "./cluster-row.ts"
+import { type ClusterRows, cleanStopIn, draw, nth, type OnHost, undoWhere } from "./cluster-row.ts"
 import { type Field, flag, host, isRecord, manager, millis, number, oneOf, signedMillis, someOf } from "./fields.ts"
 import type { NoArguments } from "./row.ts"
 
@@ -60,13 +60,13 @@ export const hostRows: ClusterRows<HostActions> = {
   stop: {
     fields: { host },
     kind: "crash",
-    apply: ({ host }) => [{ type: "stop", host }],
+    apply: ({ host }, world) => [{ type: "stop", host, ...cleanStopIn(world) }],
     draws: { stop: draw("machines", 1, ({ host }) => ({ do: "stop", host })) },
     ending: ({ host }) => ({ do: "start", host }),
   },
   "shut-down": {
     fields: { host },
-    apply: ({ host }) => [{ type: "shut-down", host }],
+    apply: ({ host }, world) => [{ type: "shut-down", host, ...cleanStopIn(world) }],
     // Plans add this step by a rule of their own: see `withShutdowns`.
     draws: { "shut down": draw("machines", 0, ({ host }) => ({ do: "shut-down", host })) },
     ending: ({ host }) => ({ do: "start", host }),

@@ -80,7 +80,10 @@ export function describeAction(world: World, action: Action): string {
   const planned = planAction(world, action)
   if ("skipped" in planned) return `(${action.do} is skipped: ${planned.skipped})`
   const resolved = resolveArguments(world, action) ?? {}
-  const words = withHostNames(world, rowFor(action).describe?.(resolved) ?? planned.map(describeInput).join(", "))
+  const words = withHostNames(
+    world,
+    rowFor(action).describe?.(resolved) ?? planned.map((input) => describeInput(input, world)).join(", "),
+  )
   const leader = world.leader()?.name
   const isOnLeader = leader !== undefined && (resolved.host ?? leader) === leader
   return isOnLeader ? words.replace(new RegExp(`\\b${leader}\\b`), "$& (the leader)") : words

@@ -33,6 +33,7 @@ import { containerRuns } from "./convergence/tasks.ts"
 import { type DeployOptions, deployStack, withAdvice } from "./deploy-file.ts"
 import type { Host } from "./host.ts"
 import type { Input, InputCallbacks, NetworkFaults } from "./input.ts"
+import { watchLeftData } from "./left-data.ts"
 import { type LogLine, type RaftView, readLogs, readRaft } from "./observations.ts"
 import type {
   ClusterOptions,
@@ -50,7 +51,7 @@ import { Simulation, type TaskView } from "./simulation.ts"
 import { listOfFiles, removeStack, type StackFiles } from "./stack.ts"
 import { type SavedRecording, TestLog } from "./test-log.ts"
 import { UnmatchedImages } from "./unmatched-images.ts"
-import { warnOfGuesses, warnOfLeftData, warnOfUnjudgedChecks, warnOnce } from "./warnings.ts"
+import { warnOfGuesses, warnOfUnjudgedChecks, warnOnce } from "./warnings.ts"
 
 /** An API level that has every field of the model. */
 const everyField = "99"
@@ -80,13 +81,12 @@ export class Cluster extends Simulation {
     this.#unmatchedImages = new UnmatchedImages(own.images)
     this.#log = new TestLog(this.world, { managers: 3, workers: 3, ...own })
     this.world.wire.refused = warnOnce
-    this.world.observe(({ manager }, output) => {
+    this.world.observe((_, output) => {
       if (output.type !== "applied") return
-      for (const { table, after } of output.changes) {
+      for (const { table, after } of output.changes)
         if (table === "services" && after) this.#serviceNames.add(after.Spec.Name)
-        if (table === "volumes" && after && manager) warnOfLeftData(manager.store, after)
-      }
     })
+    watchLeftData(this.world)
     if (!own.cold && own.managers !== 0) this.form()
   }
 
@@ -213,7 +213,10 @@ export class Cluster extends Simulation {
     this.act({ do: "crash", host: this.host(name).name })
   }
 
-  /** Shuts a host down cleanly. On Drydock, a leader hands over first. */
+  /**
+   * Shuts a host down cleanly. On Drydock, a leader hands over first. In Docker's swarm, the other nodes stop routing to
+   * the host at once, and its tasks get their stop signal and 10 s to exit.
+   */
   stop(name: HostName, ...more: []): void {
     refuseMore("stop takes one host", more)
     this.act({ do: "stop", host: this.host(name).name })
@@ -225,7 +228,7 @@ export class Cluster extends Simulation {
     this.act({ do: "start", host: this.host(name).name })
   }
 
-  /** Stops a host's engine and its containers. Drydock's node keeps running, and that of Docker's swarm stops too. */
+  /** Stops a host's engine and its containers. Drydock's node keeps running, and that of Docker's swarm stops as in `stop`. */
   stopEngine(name: HostName, ...more: []): void {
     warnOfMore("stopEngine", more)
     this.act({ do: "engine-down", host: this.host(name).name })

@@ -92,8 +92,11 @@ const describeLink = ({
   readonly oneWay?: boolean
 }): string => (oneWay ? `link from ${a} to ${b}` : `link between ${a} and ${b}`)
 
-/** What an input changes, in a few words. Undefined for those that only read. */
-export function describeInput(input: Input): string | undefined {
+/**
+ * What an input changes, in a few words. Undefined for those that only read. With the world as it is before the input,
+ * it names the service of a container.
+ */
+export function describeInput(input: Input, world?: World): string | undefined {
   switch (input.type) {
     case "request":
       return describeRequest(input.request)
@@ -104,8 +107,14 @@ export function describeInput(input: Input): string | undefined {
     case "unlock":
     case "update":
       return `swarm ${input.type} on ${input.host}`
-    case "engine":
-      return input.request.op === "fault" ? `${describeFault(input.request.fault)} on ${input.host}` : undefined
+    case "engine": {
+      if (input.request.op !== "fault") return undefined
+      const { fault } = input.request
+      const container =
+        "containerId" in fault ? world?.host(input.host)?.engine.container(fault.containerId) : undefined
+      const service = container?.Request.labels["com.docker.swarm.service.name"]
+      return `${describeFault(fault, service ? `a container of ${service}` : "a container")} on ${input.host}`
+    }
     case "port-traffic":
       return `traffic to port ${input.port} starts`
     case "port-connect":
@@ -134,20 +143,20 @@ function describeRequest(request: ControlRequest): string | undefined {
   return `${request.op.replace(".", " ")} ${named || ("name" in request ? request.name : "")}${availability}`
 }
 
-function describeFault(fault: EngineFault): string {
+function describeFault(fault: EngineFault, container: string): string {
   switch (fault.kind) {
     case "exit":
-      return `a container exits with ${fault.exitCode}`
+      return `${container} exits with ${fault.exitCode}`
     case "out-of-memory":
-      return "a container runs out of memory"
+      return `${container} runs out of memory`
     case "hang":
-      return "a container hangs"
+      return `${container} hangs`
     case "resume":
-      return "a container works again"
+      return `${container} works again`
     case "fail-none":
       return "the pending failures are cancelled"
     case "health":
-      return `a container becomes ${fault.health}`
+      return `${container} becomes ${fault.health}`
     case "fail-next":
       return `the next ${fault.op} fails`
     case "slow":

@@ -22,10 +22,10 @@ export function disturb(world: World, input: Disturbance, hostNamed: (name: stri
       hostNamed(input.host).crash()
       break
     case "stop":
-      hostNamed(input.host).stop(seconds(1))
+      hostNamed(input.host).stop(seconds(1), input.clean)
       break
     case "shut-down":
-      hostNamed(input.host).shutDown(seconds(1))
+      hostNamed(input.host).shutDown(seconds(1), input.clean)
       break
     case "start":
       hostNamed(input.host).start()

@@ -5,12 +5,17 @@ import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { AttachmentRequest } from "../../nodes/protocol/dispatcher.ts"
 import type { EngineClients } from "../docker/engine/clients.ts"
 import { isUp } from "../docker/engine/containers/container.ts"
+import type { EngineRequest } from "../docker/engine/engine-request.ts"
+import type { CleanStop } from "../docker/engine/fault.ts"
 import type { DurableEngine, EngineInput, EngineOutput, SimulatedEngine } from "../docker/engine/simulated-engine.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
 
 /** How long a command waits for an engine that does not respond, as with a real one (nodes/engine/docker/client.ts). */
 const timeout_ms = seconds(30)
+
+/** The time that a stopping Docker gives each task. It ignores the service's `stop_grace_period`. */
+const shutdownGrace_ms = seconds(10)
 
 export interface EngineProcessOptions {
   readonly queue: EventQueue
@@ -94,6 +99,23 @@ export class EngineProcess {
     }
     for (const [number, command] of this.#asked) this.#driver.input({ type: "command", number, command })
     this.#tell({ type: "back" })
+  }
+
+  /** Sends each running task its stop signal, as a daemon that shuts down does. Calls `done` when all have exited. */
+  stopTasks({ exitCode }: CleanStop, done: () => void): void {
+    const { queue, clients } = this.#options
+    const tasks = this.#engine.containers().filter(({ Settings, State }) => Settings === undefined && isUp(State))
+    let left = tasks.length
+    // The last reply comes in the middle of the engine's step.
+    const exited = (): void => void (--left === 0 && queue.after(0, done))
+    if (left === 0) done()
+    for (const { Id: containerId } of tasks) {
+      const request: EngineRequest =
+        exitCode === undefined
+          ? { op: "stop", containerId, grace_ms: shutdownGrace_ms }
+          : { op: "fault", fault: { kind: "exit", containerId, exitCode } }
+      this.input({ type: "request", request, number: clients.expect(exited) })
+    }
   }
 
   /** Ends the process for good, because the host is off. */

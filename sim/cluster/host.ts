@@ -26,7 +26,7 @@ import type { MemoryBudget } from "../docker/engine/containers/memory-budget.ts"
 import type { TaskRules } from "../docker/engine/containers/policy.ts"
 import { describeHost, type HostSize } from "../docker/engine/description.ts"
 import type { EngineRequest, Reply } from "../docker/engine/engine-request.ts"
-import type { EngineFault } from "../docker/engine/fault.ts"
+import type { CleanStop, EngineFault } from "../docker/engine/fault.ts"
 import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
 import { DataPlane } from "../docker/engine/networks/data-plane.ts"
 import type { Server } from "../docker/engine/networks/sandbox.ts"
@@ -61,6 +61,7 @@ export interface HostEnvironment {
   readonly policy: Policy
   readonly queue: EventQueue
   readonly network: Network<Packet>
+  readonly detector: { look(): void; announceStop(host: Host): void }
   /** The name of the host with this IP address. */
   readonly endpointAt: (ip: string) => string | undefined
   readonly wire: WireObserver
@@ -113,6 +114,10 @@ export class Host {
   #engine: SimulatedEngine
   #running: Running | undefined
   #stopping: Running | undefined
+  /** Its engine after a clean stop of the node, while the tasks exit. `startsAgain`: a start has to wait for that. */
+  #exiting: { readonly engine: EngineProcess; startsAgain: boolean } | undefined
+  /** Whether Docker's node has announced its stop, and has not got its networks from the managers since. */
+  #hasLeftGossip = false
   /** The fault of its engine that has also stopped its node. */
   #engineFault: "stopped" | "hangs" | undefined
   /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
@@ -148,7 +153,12 @@ export class Host {
 
   /** Whether it was told to shut down and has not finished. */
   get isStopping(): boolean {
-    return this.#running !== undefined && this.#running === this.#stopping
+    return this.#exiting !== undefined || (this.#running !== undefined && this.#running === this.#stopping)
+  }
+
+  /** Whether the other nodes find it alive, if the network lets them. */
+  get answersProbes(): boolean {
+    return this.running && !this.#hasLeftGossip
   }
 
   /** Its swarm node; undefined while it is down. */
@@ -197,7 +207,11 @@ export class Host {
   }
 
   get engine(): SimulatedEngine {
-    return this.#running?.engine.engine ?? this.#engine
+    return this.#engineProcess?.engine ?? this.#engine
+  }
+
+  get #engineProcess(): EngineProcess | undefined {
+    return (this.#running ?? this.#exiting)?.engine
   }
 
   /** What a crash would leave of its Raft log. */
@@ -230,7 +244,8 @@ export class Host {
   }
 
   start(): void {
-    if (this.#running) return
+    if (this.#exiting) this.#exiting.startsAgain = true
+    if (this.#running || this.#exiting) return
     this.#engineFault = undefined
     const random = this.#options.random.fork(`start ${++this.#starts}`)
     const engine = this.#process()
@@ -244,10 +259,15 @@ export class Host {
     node.start()
   }
 
-  /** Stops the host cleanly: a manager that leads hands over first, for as long as `timeout` allows. */
-  stop(timeout: Millis): void {
-    // Docker's managers notice a stop as they do a crash, and its tasks count as failed whatever their exit codes.
-    if (!this.#world.policy.announcesStop) this.crash()
+  /**
+   * Stops the host. On Drydock, a manager that leads hands over first, for as long as `timeout` allows. Without
+   * `clean`, its containers then lose their power.
+   */
+  stop(timeout: Millis, clean?: CleanStop): void {
+    if (!this.#world.policy.announcesStop) {
+      this.#switchOff(clean)
+      return
+    }
     // A daemon must run in order to shut down.
     this.thaw()
     const stopping = this.#running
@@ -258,23 +278,50 @@ export class Host {
       this.#world.queue.after(0, () => {
         if (this.#running !== stopping) return
         for (const { name } of followers) this.#world.network.send(this.name, name, { kind: "closed", nodeId })
-        this.crash()
+        this.#switchOff(clean)
       }),
     )
   }
 
   /** Withdraws its tasks from traffic, as under systemd, and then stops. */
-  shutDown(timeout: Millis): void {
-    if (!this.#world.policy.announcesStop) this.crash()
+  shutDown(timeout: Millis, clean?: CleanStop): void {
+    if (!this.#world.policy.announcesStop) this.#switchOff(clean)
     if (this.isStopping) return
     this.thaw()
     const stopping = this.#running
     this.#stopping = stopping
     stopping?.node.runtime.withdraw(withdraw_ms, () =>
       this.#world.queue.after(0, () => {
-        if (this.#running === stopping) this.stop(timeout)
+        if (this.#running === stopping) this.stop(timeout, clean)
       }),
     )
+  }
+
+  /**
+   * Ends the node, and then the tasks, so the managers learn of their exits only when the host is back. Docker's node
+   * first tells the other nodes, but not the managers' Raft, that it goes.
+   */
+  #switchOff(clean: CleanStop | undefined): void {
+    if (this.#exiting) this.#exiting.startsAgain = false
+    const running = this.#running
+    if (running === undefined) return
+    // An engine that hangs or is down cannot signal anything.
+    if (clean === undefined || !this.hasEngine || this.conditions.isFrozen) {
+      this.crash()
+      return
+    }
+    if (!this.#world.policy.announcesStop) {
+      this.#hasLeftGossip = true
+      this.#world.detector.announceStop(this)
+    }
+    const exiting = { engine: running.engine, startsAgain: false }
+    this.#exiting = exiting
+    this.#endNode(running)
+    running.engine.stopTasks(clean, () => {
+      if (this.#exiting !== exiting) return
+      this.#endEngine(exiting.engine, false)
+      if (exiting.startsAgain) this.start()
+    })
   }
 
   /** Kills only the daemon. Its containers run on, and connections are forwarded as before. `thaw` starts it again. */
@@ -306,20 +353,29 @@ export class Host {
 
   #end(keepsContainers: boolean): void {
     const running = this.#running
-    if (!running) return
+    const engine = this.#engineProcess
+    if (running) this.#endNode(running)
+    if (engine) this.#endEngine(engine, keepsContainers)
+  }
+
+  #endNode({ platform, node }: Running): void {
     this.#running = undefined
     this.#engineFault = undefined
     this.#isDaemonKilled = false
     this.#leftNetworks = undefined
     this.volumes.copier = undefined
     this.conditions.crash()
-    running.platform.end()
-    running.node.halt()
-    running.engine.end()
+    platform.end()
+    node.halt()
     this.#world.network.detach(this.name)
     this.#disk.crash()
     this.#identity.crash()
-    this.#engine = this.#newEngine(running.engine.engine.durable(), keepsContainers)
+  }
+
+  #endEngine(process: EngineProcess, keepsContainers: boolean): void {
+    this.#exiting = undefined
+    process.end()
+    this.#engine = this.#newEngine(process.engine.durable(), keepsContainers)
     this.engineClients.disconnect()
   }
 
@@ -356,15 +412,16 @@ export class Host {
   /** Makes its engine fail in some way, if the host is up. */
   injectEngineFault(fault: EngineFault): void {
     const engine = this.#running?.engine
-    if (fault.kind === "down") this.#stopEngine(fault.runs ?? false)
+    if (fault.kind === "down") this.#stopEngine(fault.runs ?? false, fault.clean)
     else if (fault.kind === "up") this.#startEngine()
     else engine?.input({ type: "fault", fault })
   }
 
-  #stopEngine(hangs: boolean): void {
+  #stopEngine(hangs: boolean, clean: CleanStop | undefined): void {
+    if (this.#exiting && !hangs) this.#exiting.startsAgain = false
     if (this.#running && !this.#world.policy.outlivesEngine) {
       if (hangs) this.conditions.freeze(this.#world.queue.now)
-      else this.crash()
+      else this.#switchOff(clean)
       this.#engineFault = hangs ? "hangs" : "stopped"
     }
     this.#running?.engine.stop(hangs)
@@ -372,7 +429,8 @@ export class Host {
 
   #startEngine(): void {
     const fault = this.#engineFault
-    this.#engineFault = undefined
+    // A start that has to wait may still be cancelled by another stop.
+    if (this.#exiting === undefined) this.#engineFault = undefined
     if (fault === "stopped") this.start()
     if (fault === "hangs") this.conditions.thaw(this.#world.queue.now)
     this.#running?.engine.start()
@@ -413,6 +471,10 @@ export class Host {
       policy,
       observeManager: (output) => this.#world.observe(this, output),
       observeAgent: (output) => {
+        if (output.type === "networks" && this.#hasLeftGossip) {
+          this.#hasLeftGossip = false
+          this.#world.detector.look()
+        }
         if (!this.#hasAttached) return
         if (output.type === "networks") engine.input({ type: "overlays", news: { complete: output.complete } })
         if (output.type === "attachments-refused") engine.input({ type: "overlays", news: { refused: output.refused } })
@@ -486,7 +548,7 @@ export class Host {
       budget: this.#world.memory.share(this),
       driver: {
         now: () => this.#world.queue.now,
-        wakeAfter: (delay_ms) => this.#world.queue.after(delay_ms, () => this.#running?.engine.wake()),
+        wakeAfter: (delay_ms) => this.#world.queue.after(delay_ms, () => this.#engineProcess?.wake()),
       },
       postponeCheck: this.conditions.postponeCheck,
       wallOffset: () => this.conditions.clock().wallOffset,

@@ -8,6 +8,7 @@ import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts
 import type { UploadQuery } from "../../nodes/protocol/shipping.ts"
 import type { HostSize } from "../docker/engine/description.ts"
 import type { EngineRequest } from "../docker/engine/engine-request.ts"
+import type { CleanStop } from "../docker/engine/fault.ts"
 import type { Conditions } from "../network/conditions.ts"
 import type { MessageFault } from "../network/message-faults.ts"
 import type { PortInput } from "../ports/input.ts"
@@ -57,9 +58,10 @@ export type Input =
 
 /** What happens to hosts and to the network between them. */
 export type Disturbance =
-  | { readonly type: "crash" | "stop" | "start" | "isolate" | "remove" | "transfer-leadership"; readonly host: string }
+  | { readonly type: "crash" | "start" | "isolate" | "remove" | "transfer-leadership"; readonly host: string }
+  | { readonly type: "stop"; readonly host: string; readonly clean?: CleanStop }
   /** Like "stop", but the host first withdraws its tasks from traffic. */
-  | { readonly type: "shut-down"; readonly host: string }
+  | { readonly type: "shut-down"; readonly host: string; readonly clean?: CleanStop }
   | { readonly type: "create"; readonly host: string; readonly size: HostSize }
   /** `oneWay`: only messages from a to b are lost. */
   | { readonly type: "cut"; readonly a: string; readonly b: string; readonly oneWay?: boolean }
@@ -87,6 +89,14 @@ export type Disturbance =
   | { readonly type: "cpu"; readonly host: string; readonly work_us: number }
   | ({ readonly type: "disk"; readonly host: string } & DiskFaults)
   | ({ readonly type: "conditions" } & NetworkFaults)
+
+/** The input as it was before 0.13.0, when a stop of Docker cut the power of its tasks. */
+export function withoutCleanStop(input: Input): Input {
+  if (input.type === "stop" || input.type === "shut-down") return { type: input.type, host: input.host }
+  if (input.type !== "engine" || input.request.op !== "fault" || input.request.fault.kind !== "down") return input
+  const { clean: _, ...fault } = input.request.fault
+  return { ...input, request: { op: "fault", fault } }
+}
 
 /** The hosts that an input names. */
 export const hostsIn = (input: Input): ReadonlyArray<string> =>

@@ -1,23 +1,17 @@
 import { textOf } from "../../core/files/bytes.ts"
 import { familiarName } from "../../core/image-name.ts"
 import { isCheck } from "../../core/model/check.ts"
-import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Task } from "../../core/model/task.ts"
-import type { VolumeRecord } from "../../core/model/volume.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { complete } from "../../core/work.ts"
 import { withoutSecrets } from "../../nodes/agent/failure.ts"
 import { checkStateOf } from "../../scheduler/condition/check.ts"
 import { conditionIn } from "../../scheduler/condition/in-store.ts"
-import { liveUsers } from "../../scheduler/volumes/binding.ts"
-import { hostOf } from "../../scheduler/volumes/records.ts"
-import { followsOthers } from "../../scheduler/volumes/starts.ts"
 import { baseOf, type SimulatedContainer } from "../docker/engine/containers/container.ts"
 import { hasKnownPorts, policyOf } from "../docker/engine/containers/policy.ts"
 import { misconfiguration } from "../docker/engine/containers/program.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
-import { factsOf } from "../docker/images/look-up.ts"
 import { containerOf } from "./convergence/tasks.ts"
 import { describePlaceholders, isTestPage, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
 import type { World } from "./world.ts"
@@ -28,24 +22,6 @@ const printed = new Set<string>()
 export function warnOnce(text: string, key = text): void {
   if (!printed.has(key)) console.warn(`drydock: ${text}`)
   printed.add(key)
-}
-
-/**
- * Warns if a stack file's database has moved and left its volume behind, as in Docker. A test that only waits for it
- * would not notice.
- */
-export function warnOfLeftData(reader: Reader, record: VolumeRecord): void {
-  // The node may yet answer that the volume is on a file server.
-  if (record.Query !== undefined || record.Users.every(({ DataOn }) => DataOn === undefined)) return
-
-  for (const { user, service, claim } of liveUsers(reader, record)) {
-    if (user.DataOn === undefined || followsOthers(record, { service, claim })) continue
-    const { state = "none" } = factsOf(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "")
-    if (state === "none" || !claim.isWritable) continue
-    const moved = `${user.Service} has moved to ${hostOf(reader, user.Node)} and started on an empty volume, as in Docker's swarm`
-    const advice = `To keep it with its data, add ${volumeLabel}=follow to its deploy.labels`
-    warnOnce(`${moved}: ${record.ID} stays on ${hostOf(reader, user.DataOn)}. ${advice}`, `left data ${user.Service}`)
-  }
 }
 
 /**

@@ -73,6 +73,7 @@ export class World {
   readonly quietTime: QuietTime
   readonly network: Network<Packet>
   readonly wire: HostEnvironment["wire"] = { refused: () => {}, bytes: 0 }
+  readonly detector: FailureDetector
   readonly clients: OutsideClients
   readonly trace: Trace | undefined
   readonly rules: HostEnvironment["rules"]
@@ -80,6 +81,8 @@ export class World {
   readonly closedPorts = new Map<number, string>()
   /** The published ports that need root on the user's machine, each with the port that is open in its place. */
   readonly movedPorts = new Map<number, number>()
+  /** The databases that have started on an empty volume, each with a sentence about that. */
+  readonly leftData = new Map<string, string>()
   /** Set while published ports are opened on the user's machine. Resolves with the error that opening this one would give. */
   tryPort: ((port: number) => Promise<string | undefined>) | undefined
   readonly #observers = new Set<(host: Host, output: ManagerOutput) => void>()
@@ -109,6 +112,7 @@ export class World {
     this.queue = new EventQueue(this.start)
     this.quietTime = new QuietTime(this.queue, this.#hosts)
     const detector = new FailureDetector(this)
+    this.detector = detector
     this.network = new Network(this.queue, this.#random.fork("network"), {}, () => detector.look())
     this.network.messageFaults.typeOf = messageType
     this.clients = new OutsideClients(this)
@@ -130,6 +134,7 @@ export class World {
       memory: new MemoryBudget(),
       queue: this.queue,
       network: this.network,
+      detector,
       trace: this.trace,
       endpointAt: (ip) => this.#byAddr.get(ip)?.name,
       wire: this.wire,

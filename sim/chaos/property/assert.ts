@@ -9,6 +9,7 @@ import type { FastCheck } from "./arbitraries.ts"
 import type { Check } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { addCoverage, type Coverage } from "./coverage.ts"
+import { describeServices } from "./describe-services.ts"
 import { type Effect, reportUntested } from "./effects.ts"
 import { leftOutOf } from "./left-out.ts"
 import {
@@ -190,6 +191,7 @@ function explain(failure: Failure, { steps, run }: Explainable, heading: string)
     `${heading}:`,
     ...[...foldRepeats(steps), `${offset(failure.at_ms)} the check fails`].map((step) => `  ${step}`),
   ]
+  if (run instanceof ClusterTarget) lines.push(...describeServices(run.cluster))
   const policy = policyOfRun(run)
   if (policy) lines.push("", `the orchestrator: ${orchestratorNames[policy.orchestrator]}`)
   if (run instanceof ClusterTarget && savesFailures()) {

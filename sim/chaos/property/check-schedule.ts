@@ -65,6 +65,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
     "writeEvery_ms",
     "network",
     "failover",
+    "cleanStops",
     "atRest",
     "fromStart",
     "steps",
@@ -75,6 +76,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
   checkOptionNames("raftTiming", schedule.raftTiming ?? {}, Object.keys(defaultTiming))
   integer(1).check(schedule.writeEvery_ms ?? 1, "writeEvery_ms", {})
   flag.check(schedule.atRest ?? true, "atRest", {})
+  flag.check(schedule.cleanStops ?? false, "cleanStops", {})
   flag.check(schedule.failover ?? false, "failover", {})
 
   const counts = { manager: schedule.managers, worker: schedule.workers, spare: schedule.spares ?? 0 }

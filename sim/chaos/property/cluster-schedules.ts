@@ -51,6 +51,7 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   return drafts.map(({ settings, steps }) => ({
     ...settings,
     ...(options.fromStart && { fromStart: true }),
+    ...(steps.some(({ action }) => ["stop", "shut-down", "engine-down"].includes(action.do)) && { cleanStops: true }),
     steps: withoutOrphans(steps).map(({ action, ...timing }): ClusterStep => {
       // An `activate` has to reach the host that was drained, so no event chooses the host of these steps.
       if (["drain", "pause", "activate"].includes(action.do)) return { ...action, wait_ms: timing.wait_ms }

@@ -9,8 +9,8 @@ import { oneOf } from "../../actions/fields.ts"
 import type { AnyRows } from "../../actions/row.ts"
 import { clusterEnding, clusterRows, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
-import { quorumProblem } from "../../cluster/convergence/hosts.ts"
-import type { Input } from "../../cluster/input.ts"
+import { quorumProblem, unusableNodes } from "../../cluster/convergence/hosts.ts"
+import { type Input, withoutCleanStop } from "../../cluster/input.ts"
 import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
 import type { ClusterOptions } from "../../cluster/options.ts"
@@ -251,7 +251,7 @@ export class ClusterTarget implements Target, ClusterRun {
     const missing = checkFailover(cluster, losses, runUntil)
     // Without a quorum there was no verdict.
     if (quorumProblem(cluster.world) === undefined) this.#failovers++
-    if (missing === undefined && this.isHealed) this.#endFaults("all faults end", runUntil)
+    if (missing === undefined && this.isHealed) this.#endAllFaults(runUntil)
     return missing
   }
 
@@ -323,7 +323,7 @@ export class ClusterTarget implements Target, ClusterRun {
 
   heal(runUntil: RunUntil): void {
     if (this.isHealed) return
-    this.#endFaults("all faults end", runUntil)
+    this.#endAllFaults(runUntil)
     this.healedAt = this.now
   }
 
@@ -385,6 +385,13 @@ export class ClusterTarget implements Target, ClusterRun {
     this.#awaitStops(runUntil)
     this.#note(words)
     this.cluster.recover()
+  }
+
+  /** Ends the faults. What an operator has done is no fault, so the step names the nodes that stay without tasks. */
+  #endAllFaults(runUntil: RunUntil): void {
+    this.#endFaults("all faults end", runUntil)
+    const lasting = unusableNodes(this.cluster.world)
+    if (lasting.length > 0) this.#note(`but ${lasting.join(", and ")}`)
   }
 
   #partition({ minority, shape }: PartialPartition<string>, runUntil: RunUntil): void {
@@ -466,7 +473,7 @@ export class ClusterTarget implements Target, ClusterRun {
       this.#skip(effect)
       this.#note(`(${step} is refused: ${refusal})`)
     }
-    this.cluster.apply(input, { answer })
+    this.cluster.apply(this.#schedule.cleanStops ? input : withoutCleanStop(input), { answer })
   }
 }
 

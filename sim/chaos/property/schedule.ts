@@ -44,6 +44,11 @@ export interface ClusterSchedule {
   readonly network?: NetworkFaults
   /** Whether replicas must return while hosts that the steps have hit stay down, even without `invariants()`. */
   readonly failover?: boolean
+  /**
+   * Whether `stop`, `shut-down` and `engine-down` are clean stops in Docker's swarm. Drawn schedules set it. Default:
+   * they cut the power, so that a schedule which was saved before 0.13.0 keeps its course.
+   */
+  readonly cleanStops?: boolean
   /** Whether `invariants()` watches the recovered cluster for another minute. Default: true. */
   readonly atRest?: boolean
   /**

@@ -38,7 +38,7 @@ export class Convergence {
 
   /** Whether the managers agree with the hosts, and all tasks have been running for their monitoring period. */
   holds(allowRollback: boolean): boolean {
-    if (!this.#problems().next().done || this.#verifiedAt() > this.#world.now || !this.aftermath.isOver) return false
+    if (!this.problems().next().done || this.#verifiedAt() > this.#world.now || !this.aftermath.isOver) return false
     if (this.#oneOffs().length > 0) return false
     return allowRollback || this.#newRollbacks().length + this.#newlyUndone().length === 0
   }
@@ -56,7 +56,7 @@ export class Convergence {
     for (;;) {
       const isEarly = queue.now + poll_ms < deadline
       const problems = [
-        ...(isEarly ? this.#someProblems() : this.#problems()),
+        ...(isEarly ? this.#someProblems() : this.problems()),
         ...(queue.now < deadline ? this.#oneOffs() : []),
       ]
       if (problems.length === 0) {
@@ -110,7 +110,8 @@ export class Convergence {
     )
   }
 
-  *#problems(): Generator<Problem> {
+  /** What keeps the cluster from having converged now. */
+  *problems(): Generator<Problem> {
     yield* this.#problemsInStore()
     if (quorumProblem(this.#world) === undefined) yield* this.#disagreements()
   }

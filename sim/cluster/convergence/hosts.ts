@@ -39,6 +39,17 @@ export function cutFromLeader(world: World): ReadonlyArray<string> {
     .map(({ name }) => name)
 }
 
+/** Says of each node that gets no tasks although its host has no fault why that is. */
+export function unusableNodes(world: World): ReadonlyArray<string> {
+  return [...(world.bestStore()?.all("nodes") ?? [])].flatMap((node) => {
+    const host = world.host(node.ID)
+    if (host === undefined) return `${nodeName(node)} stays down, because it has left the swarm`
+    if (host.node?.state === "locked") return `${host.name} stays locked`
+    const { Availability } = node.Spec
+    return Availability === "active" ? [] : `${host.name} stays ${Availability === "drain" ? "drained" : "paused"}`
+  })
+}
+
 /** Everything that the leader believes about nodes and containers and that is not true on the hosts. */
 export function* disagreements(world: World, leader: Host, store: ClusterStore): Generator<Problem> {
   const members = new Map<string, Host>()
@@ -61,6 +72,8 @@ export function* disagreements(world: World, leader: Host, store: ClusterStore):
     if (isChangingRole(leader, node, outage === undefined ? host : undefined))
       yield { text: `${name} has not become a ${node.Spec.Role} yet` }
   }
+  for (const { host, returned } of world.detector.outdated())
+    yield { text: `${host.name} does not route to ${returned.map(({ name }) => name).join(", ")} again yet` }
 }
 
 /**

@@ -34,7 +34,8 @@ export function reportOf(world: World, missed: ReadonlyArray<Problem>): Readonly
     const task = service && store && (endlessJob(world, store, service) ?? awaitedTask(world, store, service))
     return task ? `${text}; ${shownLine(task)}` : text
   })
-  return [...entries, ...[...untold].map((problem) => entry(problem.Cause, problem))]
+  const others = [...untold].map((problem) => entry(problem.Cause, problem))
+  return [...entries, ...others, ...Array.from(world.leftData.values(), shownLine)]
 }
 
 /** Explains a job that never ends because it runs a placeholder. That never exits, although the real program may. */

@@ -29,6 +29,13 @@ const listsOf = ({ images, containers, volumes, networks, plugins = [] }: Durabl
   plugins,
 ]
 
+/** How long changed files may stay unsaved. A program can write at every step, which is too often for saving. */
+const filesDelay_ms = 1_000
+
+/** The root of each tree of files. A tree gets a new root when anything in it changes. */
+const rootsOf = ({ files }: DurableEngine): ReadonlyArray<Folder> =>
+  files ? [files.host, ...files.containers.values(), ...files.volumes.values()] : []
+
 /**
  * The simulated engine's state in a file, so that its containers survive a restart of the daemon, as a real engine's
  * do. It is not flushed, so it does not survive a crash of the host. Secrets are encrypted, and registry
@@ -40,7 +47,9 @@ export class EngineFile {
   readonly #refused: (error: unknown) => void
   readonly #secrets = new SealedSecrets()
   #written: Lists | undefined
+  #writtenRoots: ReadonlyArray<Folder> = []
   #pause: NodeJS.Timeout | undefined
+  #filesDue: NodeJS.Timeout | undefined
   /** The IDs of the loaded containers whose secrets could not be read again. */
   withLostSecrets: ReadonlySet<string> = new Set()
 
@@ -81,14 +90,22 @@ export class EngineFile {
     }
   }
 
-  /** Writes the state if anything but the containers' output has changed. With `always`, it writes in any case. */
+  /**
+   * Writes the state if anything but the containers' output has changed. If only files have, that happens a second
+   * later. With `always`, it writes now in any case.
+   */
   save(engine: SimulatedEngine, always = false): void {
     if (this.#pause !== undefined && !always) return
     clearTimeout(this.#pause)
     this.#pause = undefined
     const durable = engine.durable()
     const lists = listsOf(durable)
-    if (!always && this.#written?.every((list, at) => isSame(list, lists[at]))) return
+    if (!always && this.#written?.every((list, at) => isSame(list, lists[at]))) {
+      if (!isSame(this.#writtenRoots, rootsOf(durable))) this.#saveFilesLater(engine)
+      return
+    }
+    clearTimeout(this.#filesDue)
+    this.#filesDue = undefined
     const { images, layers = [], containers, volumes, networks, plugins = [], outputs, files } = durable
     const kept: typeof EngineRecord.Type = {
       format: engineFormat,
@@ -117,10 +134,19 @@ export class EngineFile {
       writePrivateFile(this.#path, text, { flush: false })
       this.#layers.keep(layers)
       this.#written = lists
+      this.#writtenRoots = rootsOf(durable)
       if (text.length >= large_bytes && !always) this.#saveLater(engine, (1_000 * text.length) / large_bytes)
     } catch (error) {
       this.#refused(error)
     }
+  }
+
+  #saveFilesLater(engine: SimulatedEngine): void {
+    this.#filesDue ??= setTimeout(() => {
+      this.#filesDue = undefined
+      this.#written = undefined
+      this.save(engine)
+    }, filesDelay_ms).unref()
   }
 
   #saveLater(engine: SimulatedEngine, pause_ms: number): void {

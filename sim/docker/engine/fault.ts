@@ -3,6 +3,15 @@ import type { EngineOp, Health } from "../../../nodes/engine/engine.ts"
 import type { ExitOutcome } from "./containers/container.ts"
 import type { RegistryCondition } from "./images/registry-condition.ts"
 
+/**
+ * Marks a stop of a host or of Docker at which the tasks get their stop signal. Without it they lose their power, as
+ * in recordings and schedules from before 0.13.0.
+ */
+export interface CleanStop {
+  /** If set, every task exits at once with this code, whatever its program would do. */
+  readonly exitCode?: number
+}
+
 /** A fault that a user or a test injects into an engine. Faults of stopped containers have no effect. */
 export type EngineFault =
   /** The container ends by itself. */
@@ -20,7 +29,7 @@ export type EngineFault =
   /** Everything takes this many times as long; 1 ends it. */
   | { readonly kind: "slow"; readonly factor: number }
   /** The engine goes down. With `runs`, its containers keep running, as under live-restore, or if it only hangs. */
-  | { readonly kind: "down"; readonly runs?: boolean }
+  | { readonly kind: "down"; readonly runs?: boolean; readonly clean?: CleanStop }
   | { readonly kind: "up" }
   /** Whether pulls reach a registry, and how it treats them. */
   | { readonly kind: "registry"; readonly reachable: boolean; readonly condition?: RegistryCondition }

@@ -4,7 +4,7 @@ import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { onWorker, Shop, server } from "../../support/shop.ts"
 
 /** Any mention of the folder, other than the note on what the simulation assumes. */
-const problemWithFolder = /\/srv\/a(?! is assumed to exist)/
+const problemWithFolder = /(?<!assumed to exist.*)\/srv\/a/
 
 const pgData = "/var/lib/postgresql/data"
 const local = (Inode: string, Birth = "1"): FolderFacts => ({ Inode, Birth, Storage: "local" })

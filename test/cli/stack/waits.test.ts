@@ -77,9 +77,9 @@ describe.each(["stack rm shop", "compose -p shop down --yes"])("%s", (command) =
     await shop.deploys()
     expect(await shop.does(command)).toContain("Waiting: worker1 has not reported that its tasks have stopped")
     expect(
-      shop.cluster
+      shop.cluster.world
         .host("worker1")
-        .engine.containers()
+        ?.engine.containers()
         .filter(({ State }) => State.Status === "running"),
     ).toEqual([])
   })
@@ -94,7 +94,7 @@ it("service scale says that it waits for a node that is down", async () => {
   shop.parts = {
     sleep: async (ms) => {
       shop.cluster.run(ms * 10)
-      if (shop.cluster.now > started + 30_000 && !shop.cluster.host("worker1").running)
+      if (shop.cluster.now > started + 30_000 && !shop.cluster.world.host("worker1")?.running)
         shop.cluster.apply({ type: "start", host: "worker1" })
     },
   }

@@ -264,9 +264,10 @@ function judge(before: Service, after: Service, lacksImage: boolean): string | u
   // Nodes that come back may have slots left to update; rebalancing moves some.
   const again = to === "updating" && sameSpec && (from === "completed" || from === "rollback_completed")
   if (!byItself || again) return undefined
-  // A rollback to an equal spec has no task to replace, so it begins and ends in one entry.
-  const isEmptyRollback = from === "updating" && JSON.stringify(before.PreviousSpec) === JSON.stringify(before.Spec)
-  if (isEmptyRollback && to === "rollback_completed") return undefined
+  // A user may roll back in any state. If the previous spec is equal, the rollback shows only in that being used up.
+  const isUsedUp =
+    after.PreviousSpec === undefined && JSON.stringify(before.PreviousSpec) === JSON.stringify(before.Spec)
+  if (isUsedUp && (to === "rollback_started" || to === "rollback_completed")) return undefined
   if (!goesTo[from].includes(to)) return `went from ${from} to ${to}`
   if (to === "paused" && before.Spec.UpdateConfig?.FailureAction === "continue" && !lacksImage)
     return "paused, although its failure action is continue"

@@ -1,0 +1,79 @@
+// Notices a database that has moved and left its volume behind, as in Docker. A test that only waits for it would not.
+
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { liveUsers } from "../../scheduler/volumes/binding.ts"
+import { hostOf } from "../../scheduler/volumes/records.ts"
+import { followsOthers } from "../../scheduler/volumes/starts.ts"
+import { factsOf } from "../docker/images/look-up.ts"
+import { serviceNameOf } from "./placeholders.ts"
+import { warnOnce } from "./warnings.ts"
+import type { World } from "./world.ts"
+
+/** A start of a service on an empty volume. `from` is the host that has its data, and `to` the one that it runs on. */
+interface Move {
+  readonly service: string
+  readonly volume: string
+  readonly from: string
+  readonly to: string
+}
+
+/** Warns of each database that starts on an empty volume, and adds it to `world.leftData` for reports of failures. */
+export function watchLeftData(world: World): void {
+  const { knowsVolumes } = world.policy
+  const advice = knowsVolumes
+    ? `add ${volumeLabel}=follow to its deploy.labels`
+    : "add a placement constraint that names its node"
+  const report = ({ service, volume, from, to }: Move): void => {
+    const moved = `${service} has moved to ${to} and started on an empty volume${knowsVolumes ? ", as in Docker's swarm" : ""}`
+    const text = `${moved}: ${volume} stays on ${from}. To keep it with its data, ${advice}`
+    if (!world.leftData.has(service)) world.leftData.set(service, text)
+    warnOnce(text, `left data ${service}`)
+  }
+
+  if (!knowsVolumes) watchEngines(world, report)
+  else
+    world.observe(({ manager }, output) => {
+      if (output.type !== "applied" || manager === undefined) return
+      for (const { table, after } of output.changes)
+        if (table === "volumes" && after) for (const move of recordedMoves(manager.store, after)) report(move)
+    })
+}
+
+const keepsData = (image = ""): boolean => (factsOf(image).state ?? "none") !== "none"
+
+/** The moves that Drydock's managers have recorded. They know about copies, shares and the policies of volumes. */
+function* recordedMoves(reader: Reader, record: VolumeRecord): Generator<Move> {
+  // The node may yet answer that the volume is on a file server.
+  if (record.Query !== undefined || record.Users.every(({ DataOn }) => DataOn === undefined)) return
+
+  for (const { user, service, claim } of liveUsers(reader, record)) {
+    if (user.DataOn === undefined || followsOthers(record, { service, claim })) continue
+    if (!keepsData(service.Spec.TaskTemplate.ContainerSpec?.Image) || !claim.isWritable) continue
+    yield { service: user.Service, volume: record.ID, from: hostOf(reader, user.DataOn), to: hostOf(reader, user.Node) }
+  }
+}
+
+/** Finds moves in the engines' events, because Docker's managers keep no record of volumes. */
+function watchEngines(world: World, report: (move: Move) => void): void {
+  /** The host on which each replica last started, by its service's ID, its slot and its volume. */
+  const lastHosts = new Map<string, string>()
+  world.listen(({ name: to, engine }, { Action, Actor }) => {
+    const container = Action === "start" ? engine.container(Actor.ID) : undefined
+    const { Image, Mounts = [] } = container?.Request.spec.ContainerSpec ?? {}
+    const serviceId = container?.Request.labels["com.docker.swarm.service.id"]
+    if (container === undefined || serviceId === undefined || !keepsData(Image)) return
+
+    for (const { Name: volume, Driver, Options, CreatedAt } of engine.volumes()) {
+      const isWritten = Mounts.some(({ Source, ReadOnly }) => Source === volume && !ReadOnly)
+      // Another driver, or options such as those of NFS, keep the files somewhere else.
+      if (!isWritten || Driver !== "local" || Object.keys(Options).length > 0) continue
+      const key = `${serviceId} ${container.Name.split(".").at(-2)} ${volume}`
+      const from = lastHosts.get(key) ?? to
+      lastHosts.set(key, to)
+      if (from !== to && CreatedAt === container.Created)
+        report({ service: serviceNameOf(container) ?? "", volume, from, to })
+    }
+  })
+}
