@@ -6,7 +6,7 @@ import type { ContainerSpec } from "../../../core/model/container-spec.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
-import { dataTarget, serverImage, sharedFolder } from "./project.ts"
+import { appImage, dataTarget, homeLayout, serverImage, sharedFolder } from "./project.ts"
 
 export interface Running {
   readonly host: Host
@@ -31,21 +31,30 @@ export const listRunning = ({ hosts }: World): ReadonlyArray<Running> =>
   )
 
 export const isServer = ({ Image = "", Command = [], Args = [] }: ContainerSpec): boolean =>
-  Image.startsWith(serverImage) && Command.length + Args.length === 0
+  [serverImage, homeLayout.image].some((image) => Image.startsWith(image)) && Command.length + Args.length === 0
+
+export const isApp = ({ Image = "" }: ContainerSpec): boolean => Image.startsWith(appImage)
+
+export const isCron = ({ Args = [] }: ContainerSpec): boolean => Args[0] === "crond"
 
 export const projectOf = (service = ""): string => service.replace(/_.*/, "")
 
 export const mayShare = (service = ""): boolean => service.endsWith("_sharing")
 
-const dataPathOf = ({ Env = [] }: ContainerSpec): string =>
-  Env.find((pair) => pair.startsWith("PGDATA="))?.slice("PGDATA=".length) ?? dataTarget
+const mountOf = ({ Mounts = [] }: ContainerSpec) =>
+  Mounts.find(({ Target }) => Target === dataTarget || Target === homeLayout.target) ?? {}
+
+function dataPathOf(spec: ContainerSpec): string {
+  if (mountOf(spec).Target === homeLayout.target) return `${homeLayout.target}/${homeLayout.data}`
+  return spec.Env?.find((pair) => pair.startsWith("PGDATA="))?.slice("PGDATA=".length) ?? dataTarget
+}
 
 /** The disk and the path that a container on this host has at its data directory, such as "worker1:/srv/db/main". */
 export function filesOf(spec: ContainerSpec, host: Host): string {
-  const { Source = "", VolumeOptions = {} } = spec.Mounts?.find(({ Target }) => Target === dataTarget) ?? {}
+  const { Source = "", Target = dataTarget, VolumeOptions = {} } = mountOf(spec)
   const share = VolumeOptions.DriverConfig?.Options?.device ?? (Source.startsWith(sharedFolder) && `:${Source}`)
   const root = share ? `nas${share}` : `${host.name}:${Source}`
-  return cleanPath(`${root}/${VolumeOptions.Subpath ?? ""}/${dataPathOf(spec).slice(dataTarget.length)}`)
+  return cleanPath(`${root}/${VolumeOptions.Subpath ?? ""}/${dataPathOf(spec).slice(Target.length)}`)
 }
 
 /** The servers that run on the files which this spec has on that host. */
@@ -65,7 +74,9 @@ export function mountShare({ hosts }: World): void {
 /** Writes a server's first file. A simulated Postgres writes nothing until it gets a row. */
 export function initialize({ hosts }: World, { host, container, spec }: Running): void {
   const files = host.engine.files(container)
-  if (files.find(dataPathOf(spec)) === undefined) files.makeFolder(dataPathOf(spec))
+  const names = dataPathOf(spec).split("/")
+  for (const path of names.map((_, at) => names.slice(0, at + 1).join("/")).slice(1))
+    if (files.find(path) === undefined) files.makeFolder(path)
   files.write(`${dataPathOf(spec)}/PG_VERSION`, "16")
   const [, path = ""] = filesOf(spec, host).split(":")
   if (path.startsWith(sharedFolder))

@@ -1,7 +1,8 @@
 import { oneOffSpec } from "../../../client/compose/one-off.ts"
 import { wantedStack } from "../../../client/wanted-stack.ts"
 import { seconds } from "../../../core/instant.ts"
-import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts"
+import { useOf } from "../../../core/model/mounts.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { type Choice, nth } from "../../actions/cluster-row.ts"
 import type { Action } from "../../actions/table.ts"
@@ -12,7 +13,16 @@ import type { EngineRequest } from "../../docker/engine/engine-request.ts"
 import { repairs } from "../dependencies/operations.ts"
 import { returns } from "../serving/run.ts"
 import { isServer, listRunning, projectOf } from "./containers.ts"
-import { backupImage, dataTarget, extras, projectSpecs, type Site, serverImage } from "./project.ts"
+import {
+  backupImage,
+  dataTarget,
+  extras,
+  homeLayout,
+  projectSpecs,
+  type Site,
+  serverImage,
+  targetOf,
+} from "./project.ts"
 
 /** What the steps of one run share. */
 export interface Scene {
@@ -83,12 +93,21 @@ export function tellEngine({ cluster }: Scene, host: Host, request: EngineReques
   if (host.hasEngine) cluster.apply({ type: "engine", host: host.name, request })
 }
 
-/** `docker run -d` with the storage at `Target`. */
-function dockerRun(scene: Scene, choice: Choice, Target: string, spec: ContainerSpec, restarts: boolean): undefined {
+/** A mount of the site's directory alone, as the projects' databases have it. */
+function directoryMount(site: Site): Mount {
+  const { storage, directory } = site
+  const mount = { ...storage, Target: targetOf(site) }
+  if (directory === "") return mount
+  if (useOf(storage).isVolume) return { ...mount, VolumeOptions: { ...storage.VolumeOptions, Subpath: directory } }
+  return { ...mount, Source: `${storage.Source}/${directory}` }
+}
+
+/** `docker run -d`. The mount is the whole storage, unless it names another source. */
+function dockerRun(scene: Scene, choice: Choice, mount: Mount, spec: ContainerSpec, restarts: boolean): undefined {
   const host = findHost(choice)
   if (host === undefined) return
   const containerId = String(++scene.serial).padStart(64, "c")
-  const ContainerSpec = { ...spec, Mounts: [{ ...scene.site.storage, Target }] }
+  const ContainerSpec = { ...spec, Mounts: [{ ...scene.site.storage, ...mount }] }
   const container = { name: `${isServer(spec) ? "old" : "backup"}${scene.serial}`, labels: {}, spec: { ContainerSpec } }
   const settings = { Config: {}, HostConfig: {}, ...(restarts && { RestartPolicy: { Name: "always" } }) }
   tellEngine(scene, host, { op: "create", containerId, container, settings })
@@ -96,8 +115,12 @@ function dockerRun(scene: Scene, choice: Choice, Target: string, spec: Container
 }
 
 const runOldServer: Aim = (choice, scene) => {
-  const Env = ["POSTGRES_PASSWORD=x", `PGDATA=${dataTarget}/${scene.site.directory}`]
-  return dockerRun(scene, choice, dataTarget, { Image: serverImage, Env }, true)
+  const { site } = scene
+  if (site.mountsHome && choice.n % 2 === 0)
+    return dockerRun(scene, choice, directoryMount(site), { Image: homeLayout.image }, true)
+  const below = site.mountsHome ? `/${homeLayout.data}` : ""
+  const Env = ["POSTGRES_PASSWORD=x", `PGDATA=${dataTarget}/${site.directory}${below}`]
+  return dockerRun(scene, choice, { Target: dataTarget }, { Image: serverImage, Env }, true)
 }
 
 /** `docker stop` leaves the restart policy, so the container returns at the next boot. */
@@ -108,7 +131,17 @@ export function stopOldServers(scene: Scene): undefined {
 }
 
 const runBackup: Aim = (choice, scene) =>
-  dockerRun(scene, choice, "/source", { Image: backupImage, Command: ["sleep", "86400"] }, choice.n % 2 === 0)
+  dockerRun(
+    scene,
+    choice,
+    { Target: "/source" },
+    { Image: backupImage, Command: ["sleep", "86400"] },
+    choice.n % 2 === 0,
+  )
+
+/** It has the database's mount, as with `--volumes-from`. */
+const runCron: Aim = (choice, scene) =>
+  dockerRun(scene, choice, directoryMount(scene.site), { Image: backupImage, Args: ["crond", "-f"] }, true)
 
 const scale = (replicas: number): Aim => onDatabase(({ Spec }) => ({ do: "scale", service: Spec.Name, replicas }))
 
@@ -118,6 +151,7 @@ export const recover = (world: World): ReadonlyArray<Action> => [...repairs(worl
 export const writerOperations = {
   deploy: deploy("shop"),
   "deploy with job": deploy("shop", { choices: ["job"] }),
+  "deploy with apps": deploy("shop", { choices: ["apps"] }),
   "rename with prune": deploy("shop", { renames: true }),
   "rename without prune": deploy("shop", { renames: true, prune: false }),
   "remove project": remove("shop"),
@@ -138,6 +172,7 @@ export const writerOperations = {
   "run old server": runOldServer,
   "stop old servers": (_, scene) => stopOldServers(scene),
   "run backup": runBackup,
+  "run cron": runCron,
   "crash host": atHost("crash"),
   "reboot host": atHost("crash", "start"),
   "stall daemon": atHost("freeze"),

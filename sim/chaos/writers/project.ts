@@ -11,7 +11,11 @@ import { Random } from "../../../core/random.ts"
 export const serverImage = "postgres:16"
 const toolImage = "busybox:1"
 export const backupImage = "alpine:3"
+export const appImage = "example/app:1"
 export const dataTarget = "/var/lib/postgresql/data"
+
+/** An image that sets no PGDATA and declares no volume. Its users mount its home, and it keeps its data below that. */
+export const homeLayout = { image: "kartoza/postgis:17-3.5", target: "/var/lib/postgresql", data: "17/main" } as const
 
 /** Every host mounts one share here. */
 export const sharedFolder = "/mnt/db"
@@ -31,7 +35,11 @@ export interface Site {
   readonly seed: number
   readonly storage: Mount
   readonly directory: string
+  /** The projects' databases have `homeLayout`, and `directory` is their home. */
+  readonly mountsHome: boolean
 }
+
+export const targetOf = ({ mountsHome }: Site): string => (mountsHome ? homeLayout.target : dataTarget)
 
 export interface ProjectFile {
   readonly name: string
@@ -42,7 +50,7 @@ export interface ProjectFile {
 }
 
 /** What a project has beside its database. */
-type Extra = "nothing" | "step" | "step per replica" | "job" | "other directory" | "label to share"
+type Extra = "nothing" | "step" | "step per replica" | "job" | "other directory" | "label to share" | "apps"
 
 export const extras: ReadonlyArray<Extra> = [
   "nothing",
@@ -51,24 +59,27 @@ export const extras: ReadonlyArray<Extra> = [
   "job",
   "other directory",
   "label to share",
+  "apps",
 ]
 
 /** A service keeps its form of mount during a run. */
-function mountFor({ seed, storage }: Site, service: string, directory: string) {
+function mountFor(site: Site, service: string, directory: string) {
+  const { seed, storage, mountsHome } = site
+  const target = targetOf(site)
   const random = new Random(`writers ${seed} ${service}`)
-  const byVariable = directory === "" || random.chance(0.5)
+  const byVariable = !mountsHome && (directory === "" || random.chance(0.5))
   const environment = {
     POSTGRES_PASSWORD: "x",
     ...(byVariable && directory && { PGDATA: `${dataTarget}/${directory}` }),
   }
   if (useOf(storage).isVolume) {
-    const mount = { type: "volume", source: "data", target: dataTarget }
+    const mount = { type: "volume", source: "data", target }
     return { environment, volumes: [byVariable ? mount : { ...mount, volume: { subpath: directory } }], deploy: {} }
   }
   const source = byVariable ? storage.Source : `${storage.Source}/${directory}`
   return {
     environment,
-    volumes: [random.chance(0.5) ? `${source}:${dataTarget}` : { type: "bind", source, target: dataTarget }],
+    volumes: [random.chance(0.5) ? `${source}:${target}` : { type: "bind", source, target }],
     deploy: random.chance(0.25) ? { placement: { constraints: ["node.hostname==worker1"] } } : {},
   }
 }
@@ -76,7 +87,8 @@ function mountFor({ seed, storage }: Site, service: string, directory: string) {
 function servicesOf(site: Site, { name, database, version, extra }: ProjectFile): object {
   function server(key: string, directory: string) {
     const mounted = mountFor(site, `${name}_${key}`, directory)
-    return { ...mounted, image: serverImage, restart: "always", environment: { ...mounted.environment, V: version } }
+    const image = site.mountsHome ? homeLayout.image : serverImage
+    return { ...mounted, image, restart: "always", environment: { ...mounted.environment, V: version } }
   }
   const db = server(database, site.directory)
   const work = { image: toolImage, command: "sleep 5" }
@@ -93,6 +105,12 @@ function servicesOf(site: Site, { name, database, version, extra }: ProjectFile)
       }
     case "other directory":
       return { [database]: db, other: server("other", "other") }
+    case "apps": {
+      // They mount the data for the server's socket, which is of no use on network storage.
+      const isShare = site.storage.VolumeOptions !== undefined || site.storage.Source === sharedFolder
+      const app = { ...server("db", site.directory), image: appImage }
+      return { [database]: db, ...(!isShare && { app, "second-app": app }) }
+    }
     case "label to share": {
       // A rename leaves its mount and its constraint as they are.
       const own = server("db", site.directory)

@@ -13,6 +13,8 @@ import {
   describeOn,
   filesOf,
   initialize,
+  isApp,
+  isCron,
   isServer,
   listRunning,
   mayShare,
@@ -39,7 +41,7 @@ const sharesVolume = (a: Service, b: Service): boolean =>
 /**
  * - "one server": no agent starts a server beside another on the same files.
  * - "work waits": no job or step starts on the files for which a database of its project waits.
- * - "nothing else waits": on a cluster without faults, a database or a job that nothing holds starts.
+ * - "nothing else waits": on a cluster without faults, a database, a job or an app that nothing holds starts.
  */
 export class Referee {
   readonly counts = { "servers started": 0, "jobs and steps started": 0, "seconds held": 0 }
@@ -53,6 +55,8 @@ export class Referee {
   #overdue = new Map<string, Instant>()
   /** The tasks of jobs whose database has waited or was stopped. A node keeps the databases that came with the task. */
   readonly #heldJobs = new Set<string>()
+  /** The files on which each service has been reported to run, as "ID FILES". */
+  readonly #served = new Set<string>()
   /** When each host last had a fault that keeps it from answering. */
   readonly #troubledAt = new Map<Host, Instant>()
   #dueAt: Instant = 0
@@ -75,6 +79,7 @@ export class Referee {
     const store = this.#world.bestStore()
     for (const host of this.#world.hosts) if (!canAnswer(this.#world, host)) this.#troubledAt.set(host, this.#world.now)
     if (store) this.#noteWaits(store, running)
+    if (store) this.#noteServed(store, running)
     for (const started of this.#started.splice(0)) this.#checkStart(started, running)
     if (store) this.#checkOverdue(store, running)
   }
@@ -82,7 +87,7 @@ export class Referee {
   #checkStart(started: Running, running: ReadonlyArray<Running>): void {
     const { host, container, spec, service } = started
     if (isServer(spec)) initialize(this.#world, started)
-    if (service === undefined || mayShare(service)) return
+    if (service === undefined || mayShare(service) || isApp(spec)) return
     this.counts[isServer(spec) ? "servers started" : "jobs and steps started"]++
 
     const files = filesOf(spec, host)
@@ -118,6 +123,14 @@ export class Referee {
     this.#waits = this.#lasting(this.#waits, keys)
   }
 
+  #noteServed(store: ClusterStore, running: ReadonlyArray<Running>): void {
+    for (const { host, container, spec } of running) {
+      const task = store.get("tasks", container.Request.labels["com.docker.swarm.task.id"] ?? "")
+      if (task?.Status.State === "running" && task.DesiredState === "running")
+        this.#served.add(`${task.ServiceID} ${filesOf(spec, host)}`)
+    }
+  }
+
   #checkOverdue(store: ClusterStore, running: ReadonlyArray<Running>): void {
     const jobs = [...store.all("services")].filter(
       (job) =>
@@ -138,7 +151,7 @@ export class Referee {
       const waitsForServers = isServer(specOf(service)) || tasks.some(({ ID }) => this.#heldJobs.has(ID))
       return own.length === 0 && !this.#isHeld(store, service, running, waitsForServers)
     }
-    const free = [...databases, ...jobs].filter(isFree)
+    const free = [...[...databases, ...jobs].filter(isFree), ...idleApps(store, running)]
     this.#overdue = this.#lasting(this.#overdue, isCalm(this.#world, store) ? free.map(({ ID }) => ID) : [])
 
     const { now } = this.#world
@@ -160,7 +173,19 @@ export class Referee {
     return (hosts.length > 0 ? hosts : this.#world.hosts).some(
       (host) =>
         (waitsForServers && serversOn(running, specOf(service), host).length > 0) ||
+        this.#mayMeetStranger(service, host, running) ||
         (hasVolume && running.some((other) => other.host === host && this.#holdsVolume(other, Name))),
+    )
+  }
+
+  /** At its first start on some files, a database also waits for a container that only has its mount point. */
+  #mayMeetStranger(service: Service, host: Host, running: ReadonlyArray<Running>): boolean {
+    const files = filesOf(specOf(service), host)
+    if (!service.JobStatus && this.#served.has(`${service.ID} ${files}`)) return false
+    return running.some(
+      (other) =>
+        (isCron(other.spec) || (isApp(other.spec) && projectOf(other.service) !== projectOf(service.Spec.Name))) &&
+        filesOf(other.spec, other.host) === files,
     )
   }
 
@@ -191,9 +216,21 @@ const idleDatabases = (store: ClusterStore, running: ReadonlyArray<Running>): Re
   [...store.all("services")].filter(
     (one) =>
       !one.JobStatus &&
+      !isApp(specOf(one)) &&
       replicasOf(one.Spec) > 0 &&
       !running.some(({ service, spec }) => service === one.Spec.Name && isServer(spec)),
   )
+
+/** The apps that do not run, although their node runs their project's database and no container from outside it. */
+const idleApps = (store: ClusterStore, running: ReadonlyArray<Running>): ReadonlyArray<Service> =>
+  [...store.all("services")].filter((app) => {
+    const { Name } = app.Spec
+    if (!isApp(specOf(app)) || running.some(({ service }) => service === Name)) return false
+    const [task] = openTasks(store, app)
+    const here = running.filter(({ host }) => host.nodeId === task?.NodeID)
+    const isOfProject = ({ service = "" }: Running) => projectOf(service) === projectOf(Name) && !/-run-/.test(service)
+    return here.every(isOfProject) && here.some(({ host }) => serversOn(here, specOf(app), host).length > 0)
+  })
 
 const projectAround = (store: ClusterStore, { Spec }: Service): ReadonlyArray<Service> =>
   store.find("services", "stack", projectOf(Spec.Name))

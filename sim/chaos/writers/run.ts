@@ -6,7 +6,7 @@ import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } fr
 import type { RunUntil } from "../property/target.ts"
 import { mountShare } from "./containers.ts"
 import { recover, type Scene, servicesOf, stopOldServers, tellEngine, writerOperations } from "./operations.ts"
-import { backupImage, type Site, serverImage, storages } from "./project.ts"
+import { backupImage, homeLayout, type Site, serverImage, storages } from "./project.ts"
 import { Referee, start_ms_max } from "./referee.ts"
 
 type Count = keyof Referee["counts"]
@@ -31,6 +31,8 @@ const stories: ReadonlyArray<ReadonlyArray<Kind>> = [
   ["scale to 2", "restart", "scale to 1"],
   ["scale beyond the nodes", "scale to 1"],
   ["run backup", "restart"],
+  ["run cron", "restart", "reboot host"],
+  ["deploy with apps", "restart"],
   ["kill daemon", "deploy", "recover"],
   ["isolate host", "remove project", "deploy", "recover"],
   ["stall daemon", "drain host", "recover"],
@@ -51,7 +53,8 @@ function drawPlan(seed: number): ReleasePlan {
 }
 
 function prepare(seed: number): ReleaseRun<Count> {
-  const site: Site = { seed, storage: nth(storages, seed) ?? {}, directory: seed % 3 === 0 ? "" : "main" }
+  const directory = seed % 3 === 0 ? "" : "main"
+  const site: Site = { seed, storage: nth(storages, seed) ?? {}, directory, mountsHome: seed % 3 === 2 }
   let scene: Scene | undefined
   let referee: Referee | undefined
   const operations = Object.entries(writerOperations).map(([kind, aim]) => {
@@ -67,7 +70,7 @@ function prepare(seed: number): ReleaseRun<Count> {
       referee = new Referee(cluster.world, site)
       mountShare(cluster.world)
       for (const host of cluster.world.hosts)
-        for (const image of [serverImage, backupImage]) tellEngine(scene, host, { op: "pull", image })
+        for (const image of [serverImage, homeLayout.image, backupImage]) tellEngine(scene, host, { op: "pull", image })
       cluster.run("2s")
     },
     settle: (_, __, runUntil) => scene && settle(scene, runUntil),
