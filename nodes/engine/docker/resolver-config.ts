@@ -37,13 +37,13 @@ export function resolverConfig(networks: ReadonlyArray<NetworkNames>, asked: Res
 }
 
 /**
- * Whether only the container itself may reach one of its name servers: on its loopback, or through a VPN of its own.
- * The engine asks from the container's network namespace, and the cluster's name server from the host's.
+ * Whether a container's lookups must start in its own network namespace: it has a name server on its loopback, or may
+ * send them through its own VPN or firewall rules. The engine asks from there, and the cluster's name server from the host.
  */
 export function isAskedFromInside(
   nameServers: ReadonlyArray<string>,
   { CapAdd, Privileged }: ContainerInspect["HostConfig"],
 ): boolean {
   const setsRoutes = Privileged === true || (CapAdd ?? []).some((name) => /^(CAP_)?(NET_ADMIN|ALL)$/i.test(name))
-  return nameServers.some((server) => setsRoutes || server.startsWith("127.") || server === "::1")
+  return setsRoutes || nameServers.some((server) => server.startsWith("127.") || server === "::1")
 }

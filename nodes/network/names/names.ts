@@ -110,8 +110,9 @@ export function answerNames(host: NamesHost): Answerer {
     const networkIds = [...new Set([asked, ...(own ?? [])])]
 
     const asker = { taskId, hasHealthCheck: (created ?? container)?.hasHealthCheck }
-    const found =
-      type === "PTR" ? undefined : (neighboursNamed(host, networkIds, name) ?? view.resolution(networkIds, name, asker))
+    const found = isClusterQuestion(type, name)
+      ? (neighboursNamed(host, networkIds, name) ?? view.resolution(networkIds, name, asker))
+      : undefined
     if (found?.isMissing) return nothing(responseCode.nameError)
     await whenRuled(found?.addresses ?? [], end)
     const known = type === "PTR" ? nameBehind(view, networkIds, name) : found && recordsOf(type, found)
@@ -124,6 +125,13 @@ export function answerNames(host: NamesHost): Answerer {
     return reply ?? nothing(responseCode.serverFailure)
   }
 }
+
+/**
+ * Whether the cluster's names may answer a question. As in Docker, an alias such as "shop.example" hides only its
+ * domain's addresses and MX records. A name without a dot is no domain, so no upstream server needs to see it.
+ */
+const isClusterQuestion = (type: string, name: string): boolean =>
+  type !== "PTR" && (/^(A|AAAA|MX)$/.test(type) || !name.includes("."))
 
 /** As the engine does, answers for this host's containers before they are healthy, unless others have the name too. */
 function neighboursNamed(host: NamesHost, networkIds: ReadonlyArray<string>, asked: string): Resolution | undefined {

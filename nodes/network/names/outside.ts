@@ -1,10 +1,11 @@
 import dns from "dns-packet"
 import { exchange, type OutsideQuestion } from "./exchange.ts"
 import { resolvedStub } from "./host-resolver.ts"
+import { responseCode } from "./message.ts"
 
 export interface OutsideOptions {
   readonly port?: number
-  /** How long a server has before the next one is asked, too. */
+  /** How long a server has to answer a question or a probe, before the next one is asked too. */
   readonly timeout_ms?: number
   /** When an answer comes too late: engines wait for 4 s, and clients for 5. */
   readonly deadline_ms?: number
@@ -15,19 +16,30 @@ const servers_max = 3
 /** How often one that is silent is asked all the same. */
 const retry_ms = 5_000
 
+/** A server that has answered neither a question nor a probe in time. */
+interface Silence {
+  /** Until then it may only be slow. */
+  readonly deadAt: number
+  /** When to ask it again. */
+  readonly retryAt: number
+}
+
 /**
- * Queries upstream servers in order, and moves on after a failure, a refusal or a timeout. The first answer wins. A
- * silent server is tried last until it responds again.
+ * Queries upstream servers in order, and moves on after a failure, a refusal or a timeout. Later servers may not know the
+ * private names of earlier ones, so a slow server is told from a dead one:
  *
- * The servers after systemd-resolved are only its stand-ins, and would deny the names of a VPN. So it is not passed
- * over because one name is slow, but only if it does not resolve "localhost" either.
+ * 1. A server that is late is asked for "localhost". If it replies, it keeps its turn and its rank. The next server is
+ *    asked just before the deadline, and its answer is used only if the slow one gives none.
+ * 2. Otherwise it is silent, and is tried last until it responds again.
+ * 3. A silent server may still be slow, until its first question has timed out. So long, the others cannot deny a name.
+ *
+ * The servers after systemd-resolved are only its stand-ins, so they are not asked at all while it replies.
  */
 export class OutsideServers {
   readonly #port: number
   readonly #timeout_ms: number
   readonly #deadline_ms: number
-  /** Servers that are silent, and when to ask them again. */
-  readonly #silent = new Map<string, number>()
+  readonly #silent = new Map<string, Silence>()
 
   constructor({ port = 53, timeout_ms = 1_000, deadline_ms = 3_500 }: OutsideOptions = {}) {
     this.#port = port
@@ -35,71 +47,114 @@ export class OutsideServers {
     this.#deadline_ms = deadline_ms
   }
 
-  /** The first answer; undefined when no server has one. */
-  ask(servers: ReadonlyArray<string>, question: OutsideQuestion): Promise<Buffer | undefined> {
-    const count = servers.includes(resolvedStub) ? servers_max + 1 : servers_max
-    const { silent, due, heard } = this.#sorted(servers.slice(0, count))
+  /** The best answer; undefined when no server has one. */
+  ask(all: ReadonlyArray<string>, question: OutsideQuestion): Promise<Buffer | undefined> {
+    const servers = all.slice(0, all.includes(resolvedStub) ? servers_max + 1 : servers_max)
+    const { silent, due, heard } = this.#sorted(servers)
     const deadline = performance.now() + this.#deadline_ms
     const queue = [...heard, ...silent]
-    /** Those that may still answer. */
-    const hopeful = new Set([...queue, ...due])
+    /** Those that may still answer, and those that were asked. */
+    const hopeful = new Set(servers)
+    const asked = new Set<string>()
+    const answers = new Map<string, Buffer>()
     return new Promise((resolve) => {
       let isOver = false
-      /** Whose turn it is, and until when. */
+      /** Whose turn it is. */
       let current: string | undefined
       let turn: NodeJS.Timeout | undefined
-      const end = (reply?: Buffer): void => {
+      const best = (): string | undefined => servers.find((server) => answers.has(server))
+      const end = (): void => {
         isOver = true
         clearTimeout(late)
         clearTimeout(turn)
-        resolve(reply)
+        resolve(answers.get(best() ?? ""))
       }
       const late = setTimeout(end, this.#deadline_ms)
+
+      /** Ends with the best answer, unless an earlier server may still give its own. */
+      const settle = (server: string, answer: Buffer): void => {
+        clearTimeout(turn)
+        const earlier = servers
+          .slice(0, servers.indexOf(server))
+          .filter((other) => asked.has(other) && hopeful.has(other))
+        const wait_ms = Math.max(0, ...earlier.map((other) => this.#delayFor(other, answer)))
+        if (wait_ms === 0) end()
+        else turn = setTimeout(() => settle(server, answer), wait_ms)
+      }
       const next = (): void => {
         clearTimeout(turn)
-        if (hopeful.size === 0) {
-          end()
-          return
-        }
         // Questions and answers are lost at times: after the last server, the first is asked again.
         if (queue.length === 0) queue.push(...hopeful)
-        const server = queue.shift() ?? ""
+        const server = queue.shift()
         current = server
-        turn = setTimeout(async () => {
-          if (server === resolvedStub && (await this.#stubResponds())) return
-          if (isOver || server !== current) return
-          this.#silent.set(server, performance.now() + retry_ms)
+        if (server === undefined) return
+        let isUp = false
+        const endTurn = (): void => {
+          const isLastTurn = performance.now() + this.#timeout_ms > deadline
+          if (!isUp) this.#noteSilence(server, deadline)
+          else if (!isLastTurn || server === resolvedStub) queue.unshift(server)
           next()
-        }, this.#timeout_ms)
+        }
+        turn = setTimeout(async () => {
+          turn = setTimeout(endTurn, this.#timeout_ms / 2)
+          isUp = await this.#responds(server, question)
+        }, this.#timeout_ms / 2)
         void start(server)
       }
       const start = async (server: string): Promise<void> => {
+        asked.add(server)
         const reply = await exchange({ host: server, port: this.#port }, question, deadline - performance.now())
         // Also when another one was faster: it is back.
         if (reply !== "silent") this.#silent.delete(server)
-        if (isOver) return
+        if (isOver || reply === "silent") return
         if (reply === "failed") hopeful.delete(server)
-        if (Buffer.isBuffer(reply)) end(reply)
-        else if (server === current || hopeful.size === 0) next()
+        else answers.set(server, reply)
+
+        const first = best() ?? ""
+        const answer = answers.get(first)
+        if (answer) settle(first, answer)
+        else if (hopeful.size === 0) end()
+        else if (server === current) next()
       }
+
       for (const server of due) {
-        this.#silent.set(server, performance.now() + retry_ms)
+        this.#noteSilence(server, deadline)
         void start(server)
       }
-      next()
+      if (servers.length === 0) end()
+      else next()
     })
   }
 
-  async #stubResponds(): Promise<boolean> {
-    const message = dns.encode({ flags: dns.RECURSION_DESIRED, questions: [{ type: "A", name: "localhost" }] })
-    const stub = { host: resolvedStub, port: this.#port }
-    return Buffer.isBuffer(await exchange(stub, { message, isStream: false }, this.#timeout_ms / 2))
+  #noteSilence(server: string, deadline: number): void {
+    const { deadAt = deadline } = this.#silent.get(server) ?? {}
+    this.#silent.set(server, { deadAt, retryAt: performance.now() + retry_ms })
   }
 
+  /** How long a later server's answer has to wait for this server. */
+  #delayFor(server: string, answer: Buffer): number {
+    const silence = this.#silent.get(server)
+    if (silence === undefined) return this.#deadline_ms
+    const isDenial = (answer.readUInt16BE(2) & 15) !== responseCode.ok || answer.readUInt16BE(6) === 0
+    return isDenial ? Math.max(0, Math.ceil(silence.deadAt - performance.now())) : 0
+  }
+
+  /** Even a refusal shows that the server is up. A late reply ends its silence. */
+  async #responds(host: string, { isStream }: OutsideQuestion): Promise<boolean> {
+    const message = dns.encode({ flags: dns.RECURSION_DESIRED, questions: [{ type: "A", name: "localhost" }] })
+    const reply = await exchange({ host, port: this.#port }, { message, isStream }, this.#deadline_ms)
+    if (reply !== "silent") this.#silent.delete(host)
+    return reply !== "silent"
+  }
+
+  /** `due`: the silent servers that are asked at once, beside the others. */
   #sorted(servers: ReadonlyArray<string>) {
     const now = performance.now()
     const heard = servers.filter((server) => !this.#silent.has(server))
-    const due = servers.filter((server) => (this.#silent.get(server) ?? now + 1) <= now)
+    const due = servers.filter((server) => {
+      const silence = this.#silent.get(server)
+      return silence !== undefined && (now < silence.deadAt || silence.retryAt <= now)
+    })
     return { heard, due, silent: servers.filter((server) => !heard.includes(server) && !due.includes(server)) }
   }
 }

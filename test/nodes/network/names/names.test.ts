@@ -45,6 +45,7 @@ const records: ReadonlyArray<NetworkRecord> = [
   network("back", "10.0.2.0/24", true),
   { kind: "peer", networkId: "front", nodeId: "here", address: "10.0.1.2/24", dataPathAddr: "192.0.2.1" },
   service("front", "web", "10.0.1.100"),
+  service("front", "shop.example", "10.0.1.101"),
   service("back", "db"),
   endpoint("front", "web", "10.0.1.10"),
   endpoint("back", "db", "10.0.2.10"),
@@ -191,4 +192,14 @@ test("a container of this host has its engine's names at once, unless they are a
     expect(await ask("10.0.1.11", name, "A", { containersNamed })).toEqual(["10.0.1.10"])
   expect(await ask("10.0.1.11", "web", "A", { containersNamed })).toEqual(["10.0.1.100"])
   expect(await ask("10.0.2.10", "starting", "A", { containersNamed })).toBe("serverFailure")
+})
+
+test.each([
+  ["shop.example", "A", ["10.0.1.101"]],
+  ["shop.example", "AAAA", []],
+  ["shop.example", "MX", []],
+  ...["SOA", "TXT", "NS", "CAA", "SRV"].map((type) => ["shop.example", type, "asked 192.0.2.53"] as const),
+  ["web", "TXT", []],
+])("the cluster's name %s with the type %s gives %j", async (name, type, expected) => {
+  expect(await ask("10.0.1.10", name, type)).toEqual(expected)
 })

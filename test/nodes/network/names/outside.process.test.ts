@@ -83,7 +83,12 @@ test("a first server that is dead holds up one question for a second, and no oth
   await silence("127.0.0.1", 1_000)
   expect(await first).toBe("127.0.0.2")
   for (let i = 0; i < 5; i++) expect(await ask()).toBe("127.0.0.2")
-  expect(asked.filter((host) => host === "127.0.0.1")).toHaveLength(1)
+  // Once its first question has timed out, it is not even asked.
+  vi.advanceTimersByTime(2_500)
+  await ask()
+  asked.length = 0
+  for (let i = 0; i < 5; i++) expect(await ask()).toBe("127.0.0.2")
+  expect(asked).not.toContain("127.0.0.1")
 })
 
 test("a first server that is back comes first again", async () => {
@@ -129,29 +134,79 @@ test("a TCP query is forwarded over TCP", async () => {
   expect(asked).toEqual(["127.0.0.1 by TCP", "127.0.0.2 by TCP"])
 })
 
-test.each([
-  ["slow for one name, its answer is awaited", true, 1],
-  ["silent, its upstream server answers", false, 0],
-])("if systemd-resolved is %s", async (_, isAlive, records) => {
+/** A private server, which holds back its answers for these names, before a public one that denies every name. */
+async function office(first: string, slowNames: RegExp) {
   const port = await reservePorts()
-  const [stub, upstream] = [await openSockets(port, "127.0.0.53"), await openSockets(port, "127.0.0.1")]
-  open.push(stub, upstream)
+  const [company, outside] = [await openSockets(port, first), await openSockets(port, "127.0.0.2")]
+  open.push(company, outside)
   const events = new EventEmitter()
-  serveNames(upstream, async ({ query }) => noSuchName(query.name, query.id))
-  serveNames(stub, async ({ query }) => {
+  const leaked: Array<string> = []
+  serveNames(outside, async ({ query }) => {
+    leaked.push(query.name)
+    events.emit("denied")
+    return noSuchName(query.name, query.id)
+  })
+  serveNames(company, async ({ query }) => {
     events.emit(query.name)
-    if (!isAlive || query.name !== "localhost") await once(events, "the VPN answers")
+    if (slowNames.test(query.name)) await once(events, "release")
     return { code: responseCode.ok, records: [{ type: "A", data: "192.0.2.1" }] }
   })
   const servers = new OutsideServers({ port })
-  const ask = (name: string) =>
-    servers.ask(["127.0.0.53", "127.0.0.1"], { message: question(name, "A", 1), isStream: false })
+  const send = (name: string, list: ReadonlyArray<string>) =>
+    servers.ask(list, { message: question(name, "A", 1), isStream: false })
+  async function ask(name: string): Promise<string> {
+    const reply = await send(name, [first, "127.0.0.2"])
+    if (reply === undefined) return "no answer"
+    return dns.decode(reply).answers?.length ? "found" : "denied"
+  }
+  /** Returns once the replies that are on their way have arrived. */
+  const arrive = () => send("arrived", ["127.0.0.2"]).then(() => leaked.pop())
+  /** Lets one turn of the private server pass, with its probe. */
+  async function passTurn(): Promise<void> {
+    const probed = once(events, "localhost")
+    vi.advanceTimersByTime(500)
+    await probed
+    await arrive()
+    vi.advanceTimersByTime(500)
+  }
+  return { ask, arrive, passTurn, events, leaked }
+}
 
-  const reply = ask("ledger.vpn.test")
-  await once(events, "ledger.vpn.test")
-  vi.advanceTimersByTime(1_000)
-  await once(events, "localhost")
-  if (isAlive) await ask("localhost").then(() => events.emit("the VPN answers"))
-  else vi.advanceTimersByTime(500)
-  expect(dns.decode((await reply) ?? expect.unreachable()).answers).toHaveLength(records)
+test.each(["127.0.0.1", "127.0.0.53"])("%s keeps its rank while it is slow for one name", async (first) => {
+  const { ask, passTurn, events, leaked } = await office(first, /slow/)
+  const slow = ask("slow.corp")
+  for (let i = 0; i < 2; i++) {
+    await passTurn()
+    expect(await ask("db.corp")).toBe("found")
+  }
+  events.emit("release")
+  expect([await slow, leaked]).toEqual(["found", []])
+})
+
+test.each([
+  ["127.0.0.1", "denied"],
+  ["127.0.0.53", "no answer"],
+])("a name that %s never answers ends at the deadline as: %s", async (first, expected) => {
+  const { ask, arrive, passTurn } = await office(first, /slow/)
+  const slow = ask("slow.corp")
+  for (let i = 0; i < 3; i++) await passTurn()
+  for (let i = 0; i < 2; i++) await arrive()
+  vi.advanceTimersByTime(500)
+  expect([await slow, await ask("db.corp")]).toEqual([expected, "found"])
+})
+
+test.each([
+  ["answers in the end is waited for", true, "found"],
+  ["stays silent is passed over", false, "denied"],
+])("a server that is slow for every name and %s", async (_, answers, expected) => {
+  const { ask, arrive, passTurn, events } = await office("127.0.0.1", /./)
+  const first = ask("db.corp")
+  await passTurn()
+  const second = ask("mail.corp")
+  await once(events, "mail.corp")
+  for (let i = 0; i < 2; i++) await arrive()
+  if (answers) events.emit("release")
+  else vi.advanceTimersByTime(2_500)
+  expect([await first, await second]).toEqual([expected, expected])
+  if (!answers) expect(await ask("www.example")).toBe("denied")
 })
