@@ -251,5 +251,7 @@ export const isNoSuchContainer = (error: string): boolean => error.startsWith("N
 export const isPruned = (error: string): boolean =>
   isNoSuchContainer(error) || /marked for removal|(^|: )network \S+ not found$/.test(error)
 /** How it refuses a network whose subnet another one has. */
-export const isSubnetTaken = (error: string): boolean => error.includes("Pool overlaps")
+export const isSubnetTaken = (error: string): boolean =>
+  // For a network with an IP range, the engine notices that only later, and in other words.
+  /Pool overlaps|networks have overlapping IPv|failed to allocate gateway .*already in use/.test(error)
 export const isNameConflict = (error: string): boolean => error.startsWith("Conflict. The container name")

@@ -168,6 +168,11 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
       expect(await on(index, "exec", who, "request", "clerk")).not.toBe("")
     for (const ping of ["ping", "ping6"])
       expect(await inside("clerk", ping, "-c", "1", "ann")).toContain("1 packets received")
+    // The engine does not know which addresses are free.
+    const direct = fleet.engines[1]?.docker("run", "--rm", "--network", "meeting", "busybox", "true")
+    await expect(direct).rejects.toThrow("no available IPv4 addresses")
+    await fleet.engines[1]?.docker("restart", "--time=0", "ann")
+    await finds(2, "bob", "ann", await addressOf(1, "ann"))
     await expect(swarm("network", "rm", "meeting")).rejects.toThrow("is in use by")
 
     // 13 addresses: three nodes, a virtual IP, three tasks. What is not given back is soon missing.

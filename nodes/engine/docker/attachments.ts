@@ -127,10 +127,11 @@ export class Attachments {
       const container = yield* this.#inspect(name)
       if (container === undefined) return release
       for (const [bridge, endpoint] of Object.entries(container.NetworkSettings.Networks)) {
-        if (endpoint.DriverOpts?.[addressOption] === undefined) continue
+        if (endpoint.DriverOpts?.[addressOption] === undefined && !isChosenByEngine(endpoint)) continue
         // Without the managers, a container that has never freed its address can still start.
         if (this.#existing === undefined && needsAddress(container, endpoint)) continue
         const network = (yield* networks.standIns).get(endpoint.NetworkID || bridge) ?? networkReference(bridge)
+        if (isChosenByEngine(endpoint) && !this.#options.driver.bridge(network)) continue
         // A container that was just created may not be listed yet.
         if (!this.#granted(container, network)) yield* this.refresh
         const request = this.#granted(container, network)
@@ -337,12 +338,14 @@ export class Attachments {
     return Effect.forEach(due, setUp, { discard: true })
   }
 
-  /** One request for each network. An endpoint without an address from the cluster is on a bridge that is local to this host. */
+  /** One request for each network that spans hosts. */
   #requestsOf(container: ContainerInspect, bridges: ReadonlyMap<string, string>): ReadonlyArray<AttachmentRequest> {
     const { NetworkSettings } = container
     return Object.entries(NetworkSettings.Networks).flatMap(([name, one]) => {
       const network = bridges.get(one.NetworkID || name)
-      const address = one.IPAMConfig?.IPv4Address
+      // A bridge from before 0.13.0 hands out addresses itself. The container keeps such an address only if it is free.
+      const isClaimed = isChosenByEngine(one) && this.#options.driver.bridge(network ?? "") !== undefined
+      const address = isClaimed ? one.IPAddress : one.IPAMConfig?.IPv4Address
       if (network === undefined || !address || !needsAddress(container, one)) return []
       const holder = this.#options.driver.view.endpointAt(network, address)
       const isOwn = holder?.nodeId === this.#options.nodeId && holder.serviceId === ""
@@ -367,6 +370,10 @@ interface Message {
   readonly Action?: string
   readonly Actor?: { readonly Attributes?: Readonly<Record<string, string>> }
 }
+
+/** Whether a running container has an address that nobody has asked the managers for. */
+const isChosenByEngine = ({ IPAddress, IPAMConfig }: ContainerEndpoint): boolean =>
+  Boolean(IPAddress) && !IPAMConfig?.IPv4Address
 
 /** Whether a container needs its address. The engine restarts some exited containers by itself, without this daemon. */
 function needsAddress({ State, HostConfig }: ContainerInspect, endpoint: ContainerEndpoint): boolean {

@@ -435,10 +435,12 @@ function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): 
       EnableIPv6: place.ipv6 !== undefined,
       IPAM: {
         Driver: "default",
-        Config: [place, ...(place.ipv6 ? [place.ipv6] : [])].map(({ subnet, address }) => ({
-          Subnet: subnet,
-          Gateway: address,
-        })),
+        Config: [
+          // Only the managers know which addresses are free. So the engine gets none to hand out, and refuses a
+          // container that comes without one, as from its own socket.
+          { Subnet: place.subnet, Gateway: place.address, IPRange: `${place.address}/32` },
+          ...(place.ipv6 ? [{ Subnet: place.ipv6.subnet, Gateway: place.ipv6.address }] : []),
+        ],
       },
     }),
   }
