@@ -1,5 +1,6 @@
 import { newId } from "../../core/id.ts"
-import { features } from "../../core/model/features.ts"
+import { features, releaseOf } from "../../core/model/features.ts"
+import type { Node } from "../../core/model/node.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
 import { recordsVolumes } from "../../core/store/cluster-format.ts"
@@ -64,7 +65,20 @@ export class HomeRecorder implements ControlLoop {
     yield* each(unrecorded, (task) => noteStart(tx, task, false))
     yield* each(started.values(), (task) => noteStart(tx, task, true))
     yield* each(names, (name) => settleHome(turn, name))
+    const hasNewNode = changes.some(
+      ({ table, before, after }) => table === "nodes" && after && hasReturnedOrUpgraded(before, after),
+    )
+    if (turn.first || hasNewNode) yield* each(names, (name) => askForShare(turn, name))
   }
+}
+
+const hasReturnedOrUpgraded = (before: Node | undefined, after: Node): boolean =>
+  after.Status.State === "ready" && (before?.Status.State !== "ready" || releaseOf(before) !== releaseOf(after))
+
+/** Releases before 0.12.0 neither reported nor stored the share behind an external volume, so the nodes are asked again. */
+function askForShare({ tx, random }: Pick<CycleInput, "tx" | "random">, name: string): void {
+  const { NotLocal, Share, Query, Unconfirmed } = tx.get("volumes", name) ?? {}
+  if (NotLocal && !Share && !Query && !Unconfirmed) changeVolume(tx, name, { Query: { ID: newId(random), Of: "all" } })
 }
 
 /** The late report of a task that was replaced meanwhile says nothing about where its slot has its data now. */

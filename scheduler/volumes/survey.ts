@@ -25,10 +25,13 @@ export function finishSurvey(tx: Transaction, name: string, id: string, answers:
   const found = foundCopies(record, answers)
   const Generation = Math.max(record.Generation ?? 0, found[0]?.mark?.generation ?? 0)
   if (record.Unconfirmed) confirmByAnswers(tx, record, found, answers, Generation)
+  else if (record.NotLocal) changeVolume(tx, name, { Query: undefined, Share: shareIn(answers) ?? record.Share })
   // The protection has ended since the nodes were asked.
   else if (bindingOf(tx, record).policy === "per-node") changeVolume(tx, name, { Query: undefined })
   else listCandidates(tx, changeVolume(tx, name, { Generation }), found, answers)
 }
+
+const shareIn = (answers: Answers): string | undefined => [...answers.values()].find(({ share }) => share)?.share
 
 /** The highest generation first. */
 function foundCopies({ Home }: VolumeRecord, answers: Answers): ReadonlyArray<Found> {
@@ -102,7 +105,7 @@ function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArra
     if (!isSharedEngine && !Copies.some(({ Node }) => Node === NodeID)) Copies = withCopy(Copies, foreign(NodeID))
   }
   const NotLocal = [...answers.values()].some(({ state }) => state === "not-local") || undefined
-  const Share = [...answers.values()].find(({ share }) => share)?.share
+  const Share = shareIn(answers)
   const surveyed = changeVolume(tx, ID, { ...noHome(record), Copies, Surveyed: true, NotLocal, Share })
   const newest = newestCopy(found)
   if (newest === undefined || NotLocal || copyOn(surveyed, newest.nodeId)?.Kind !== "foreign") return
