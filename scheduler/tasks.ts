@@ -114,9 +114,9 @@ export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remov
   else tx.update("tasks", stopped)
 }
 
-/** Takes the traffic that a task has kept on a node that is down. */
-export function endLastResort(tx: Transaction, { LastResort, ...task }: Task): void {
-  if (LastResort) tx.update("tasks", task)
+/** Takes the traffic that a task has kept on a node that is down. `cutsOff`: also its open connections. */
+export function endLastResort(tx: Transaction, { LastResort, ...task }: Task, cutsOff: boolean): void {
+  if (LastResort) tx.update("tasks", cutsOff ? { ...task, CutOff: true } : task)
 }
 
 /** Whether new connections go to the task. */

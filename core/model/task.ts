@@ -32,6 +32,8 @@ export interface OtherServer {
   readonly Remedy?: string
   /** Set if both servers are Redis or one of its forks. */
   readonly CanShare?: true
+  /** Set if one of the two may be no server, or may have another directory. */
+  readonly IsUncertain?: true
 }
 
 /** A task's observed status. `Err` says why it failed or is pending. `Timestamp` is by the reporter's clock. */
@@ -120,6 +122,8 @@ export interface Task extends Meta {
    * `isLastResort`.
    */
   readonly LastResort?: { readonly ServiceVersion: number }
+  /** Set if the task has lost that traffic because its data is written elsewhere now. See `isCutOff`. */
+  readonly CutOff?: true
   /**
    * Set if the node has registered without the task's container, and has yet to report the task's end (not shown by the
    * Engine API).
@@ -179,6 +183,9 @@ export interface SpecRecord extends Meta {
 
 /** Whether the task still runs but is being replaced, because of a rebalance or a drain. */
 export const isLeaving = (task: Task): boolean => task.Moving === true || task.DrainDeadline !== undefined
+
+/** Whether other nodes reset their connections to a task. An older leader leaves the field in a task that it adopts. */
+export const isCutOff = ({ CutOff, DesiredState }: Task): boolean => CutOff === true && DesiredState !== "running"
 
 /** Whether a task was given up with its node, and still gets its service's traffic while no other task serves. */
 export const isLastResort = ({ LastResort, DesiredState, Status, StopCause }: Task): boolean =>

@@ -96,6 +96,8 @@ export interface Endpoint {
    * and keeps these further names while no other has them. Nodes before 0.12.0 send it nothing.
    */
   readonly lost?: { readonly names: ReadonlyArray<string> }
+  /** Its node is down, and its replacement writes its data elsewhere. Other nodes reset their connections to it. */
+  readonly isCutOff?: true
   /**
    * On the ingress network: the ports of the task's own version of its service. A published port is 0 if the cluster
    * chose it. Absent: the task has the ports of the service's record.

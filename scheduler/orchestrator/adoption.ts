@@ -22,7 +22,7 @@ export function adoptTasks(tx: Transaction, nodeId: string, running: ReadonlyArr
     if (others.some(hasTakenOver)) continue
     const cause = onNode("node-returned", tx.get("nodes", nodeId))
     for (const other of others) if (isDesiredRunning(other)) stopTask(tx, other.ID, "remove", cause)
-    const { StopCause: _, LastResort: _lastResort, ...kept } = task
+    const { StopCause: _, LastResort: _lastResort, CutOff: _cutOff, ...kept } = task
     tx.update("tasks", { ...kept, DesiredState: "running" })
   }
 }

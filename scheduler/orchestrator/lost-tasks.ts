@@ -37,7 +37,7 @@ export class LostTasks implements ControlLoop {
       first || [slotKey(task), task.ServiceID, task.NodeID, anyVolume].some((subject) => touched.has(subject))
 
     yield* each([...lost], (task) => {
-      if (isDue(task) && !keepsTraffic(tx, task)) endLastResort(tx, task)
+      if (isDue(task) && !keepsTraffic(tx, task)) endLastResort(tx, task, losesWrites(tx, task))
     })
   }
 }
@@ -61,14 +61,22 @@ function keepsTraffic(reader: Reader, task: Task): boolean {
   const isUpdated = service.SpecVersion.Index !== task.LastResort?.ServiceVersion && isTaskDirty(reader, service, task)
   if (isUpdated || isStopped(service.Spec) || hasLeftData(reader, task)) return false
 
-  // Tasks that have ended count too, because a leader of an earlier release does not run this loop.
-  const replacements = reader
+  return !replacementsOf(reader, task).some(hasServed) && !losesWrites(reader, task)
+}
+
+/** Whether a write that the task accepts would never reach its replacement. */
+function losesWrites(reader: Reader, task: Task): boolean {
+  const service = reader.get("services", task.ServiceID)
+  if (service === undefined || !isLastResort(task) || !writesData(reader, service, task)) return false
+  return hasLeftData(reader, task) || replacementsOf(reader, task).some(({ NodeID }) => NodeID !== task.NodeID)
+}
+
+/** The later tasks of its slot that have a node. Those that have ended count too: an older leader does not run this loop. */
+const replacementsOf = (reader: Reader, task: Task): ReadonlyArray<Task> =>
+  reader
     .find("tasks", "slot", slotKey(task))
     .filter((other) => other.ID !== task.ID && other.NodeID !== undefined)
     .filter((other) => isDesiredRunning(other) || createdAt(other) >= updatedAt(task))
-  const isReplacedElsewhere = replacements.some(({ NodeID }) => NodeID !== task.NodeID)
-  return !replacements.some(hasServed) && !(isReplacedElsewhere && writesData(reader, service, task))
-}
 
 const afterStart: ReadonlyArray<TaskState> = ["running", "complete", "failed", "shutdown"]
 

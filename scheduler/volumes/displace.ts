@@ -66,9 +66,9 @@ function remount(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord):
 /** The user has chosen a copy of an unprotected volume. The scheduler prefers its node for the replacements. */
 function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   const { tx } = turn
-  for (const { user, service, tasks } of liveUsers(tx, record)) {
+  for (const { user, service, claim, tasks } of liveUsers(tx, record)) {
     const away = tasks.filter((task) => user.Returns && hasNode(task) && task.NodeID !== user.Node)
-    for (const task of away) endLastResort(tx, task)
+    for (const task of away) endLastResort(tx, task, claim.isWritable)
     for (const task of away.filter(isDesiredRunning)) replace(turn, starts, service, task, leaving(tx, record, task))
   }
   changeVolume(tx, record.ID, { Users: record.Users.map((user) => ({ ...user, Returns: undefined })) })

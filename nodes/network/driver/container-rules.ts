@@ -3,14 +3,19 @@ import * as Semaphore from "effect/Semaphore"
 import type { AttachedContainer } from "../names/names.ts"
 import type { NetworkView } from "../view.ts"
 import { applyRules, applyRulesIn, unlessExited } from "./commands.ts"
+import { cutOffRules, removeCutOffRules } from "./cut-off.ts"
 import type { HostWarnings } from "./host-warnings.ts"
+import type { PendingChanges } from "./pending-changes.ts"
 import { virtualIpChanges, virtualIpRules } from "./virtual-ips.ts"
 
 export interface ContainerRulesOptions {
   readonly view: NetworkView
+  readonly nodeId: string
   readonly warnings: HostWarnings
   readonly isRunning: (container: AttachedContainer) => boolean
 }
+
+type RuleChanges = Pick<PendingChanges, "virtualIps" | "cutOff">
 
 /** The rules of virtual IPs in this host's containers. They are changed one after the other, and do not wait for changes of devices. */
 export class ContainerRules {
@@ -33,12 +38,9 @@ export class ContainerRules {
     return this.#lock.withPermit(Effect.suspend(() => this.#give(container)))
   }
 
-  /** Those for these virtual IPs, by network, have changed; containers that have none of this process get all. */
-  change(
-    containers: ReadonlyArray<AttachedContainer>,
-    changed: ReadonlyMap<string, ReadonlySet<string>>,
-  ): Effect.Effect<void> {
-    return this.#lock.withPermit(Effect.suspend(() => this.#change(containers, changed)))
+  /** Applies changes of the view. Containers that have no rules from this process get all. */
+  change(containers: ReadonlyArray<AttachedContainer>, changes: RuleChanges): Effect.Effect<void> {
+    return this.#lock.withPermit(Effect.suspend(() => this.#change(containers, changes)))
   }
 
   /** Ends the retries for a container. */
@@ -46,18 +48,14 @@ export class ContainerRules {
     this.#options.warnings.succeeded(rulesOf(containerId))
   }
 
-  #change(
-    containers: ReadonlyArray<AttachedContainer>,
-    changed: ReadonlyMap<string, ReadonlySet<string>>,
-  ): Effect.Effect<void> {
+  #change(containers: ReadonlyArray<AttachedContainer>, { virtualIps, cutOff }: RuleChanges): Effect.Effect<void> {
     const { view } = this.#options
     const alike = new Map<string, Array<AttachedContainer>>()
     for (const container of containers) {
       if (needsNoRules(container)) continue
       const { networkIds } = container
-      const rules = this.#ruled.has(container)
-        ? virtualIpChanges(view, networkIds, changed)
-        : virtualIpRules(view, networkIds)
+      const needsAll = !this.#ruled.has(container) || networkIds.some((id) => cutOff.has(id))
+      const rules = needsAll ? this.#allRules(container) : virtualIpChanges(view, networkIds, virtualIps)
       if (rules !== "") alike.set(rules, [...(alike.get(rules) ?? []), container])
     }
     const apply = ([rules, group]: readonly [string, ReadonlyArray<AttachedContainer>]) =>
@@ -76,11 +74,16 @@ export class ContainerRules {
     return Effect.forEach(alike, apply, { discard: true })
   }
 
+  #allRules({ networkIds }: AttachedContainer): string {
+    const { view, nodeId } = this.#options
+    return `${virtualIpRules(view, networkIds)}\n${cutOffRules(view, nodeId, networkIds) || removeCutOffRules}`
+  }
+
   #give(container: AttachedContainer): Effect.Effect<void> {
-    const { view, warnings, isRunning } = this.#options
+    const { warnings, isRunning } = this.#options
     // After a failure, the next change or repair gives it all its rules.
     this.#ruled.delete(container)
-    const give = applyRules(virtualIpRules(view, container.networkIds), container.pid).pipe(
+    const give = applyRules(this.#allRules(container), container.pid).pipe(
       Effect.catch(unlessExited),
       Effect.map(() => this.#ruled.add(container)),
     )

@@ -118,7 +118,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     this.#keeper = new HostKeeper({ kernel, restored: (changes) => this.#warnings.restored(changes) })
     const warnings = this.#warnings
     const isRunning = ({ id }: AttachedContainer): boolean => this.#containers.has(id)
-    this.#rules = new ContainerRules({ view, warnings, isRunning })
+    this.#rules = new ContainerRules({ view, nodeId, warnings, isRunning })
     this.#standby = new Standby(view, nodeId, kernel)
     const own = (id: string) => ownPeer(view, nodeId, id)
     this.#ingress = makeIngressNetwork({ view, own, tunnel, host: options.publishAddr, hasZones: features.hasZones })
@@ -486,16 +486,16 @@ class HostNetworks implements NetworkDriver, KeptHost {
   /** Applies the pending changes of the view. */
   get #settle(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
-      const { overlays, left, moved, virtualIps, staleFlows, hasOtherServices } = this.#pending
+      const { overlays, left, moved, virtualIps, cutOff, staleFlows, hasOtherServices } = this.#pending
       this.#pending = new PendingChanges()
       const containers = [...this.#containers.values()]
       // New nodes are connected before they get traffic, and old ones lose their traffic before they are disconnected.
       if (overlays.size > 0) yield* this.#followPeers(overlays)
       const standby = this.#warnings.attempt(standbyRules, this.#standby.update)
-      yield* Effect.all([this.#rules.change(containers, virtualIps), standby], { concurrency: 2 })
+      yield* Effect.all([this.#rules.change(containers, { virtualIps, cutOff }), standby], { concurrency: 2 })
       yield* this.#flows.moveInContainers(containers, staleFlows)
       if (moved.size > 0) yield* this.#distrust(moved)
-      if (left.size + moved.size > 0 || hasOtherServices) yield* this.#followPeers(left)
+      if (left.size + moved.size + cutOff.size > 0 || hasOtherServices) yield* this.#followPeers(left)
       yield* this.#containerNames.update(this.#containers)
     }).pipe(this.#settling.withPermit)
   }

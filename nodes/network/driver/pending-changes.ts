@@ -14,6 +14,8 @@ export class PendingChanges {
   readonly virtualIps = new Map<string, Set<string>>()
   /** Virtual IPs whose UDP flows may lead nowhere: they are new, or have lost an endpoint. */
   readonly staleFlows = new Map<string, Set<string>>()
+  /** Networks on which a task has been cut off, or such a task has ended. */
+  readonly cutOff = new Set<string>()
   /** Whether virtual IPs may have come or gone. */
   hasOtherServices = false
 
@@ -27,13 +29,14 @@ export class PendingChanges {
         add(this.staleFlows, after.networkId, after.virtualIp)
       if (
         before?.kind === "endpoint" &&
-        (hasMoved || isWithdrawn(after) || (before === after && view.unreachable.has(before.nodeId)))
+        (hasMoved || isWithdrawn(after) || isCutOff(after) || (before === after && view.unreachable.has(before.nodeId)))
       )
         add(this.staleFlows, before.networkId, view.service(before.networkId, before.serviceId)?.virtualIp)
       for (const record of [before, after]) {
         if (record?.kind === "network" || (record?.kind === "peer" && after)) this.overlays.add(record.networkId)
         if (record?.kind === "service") add(this.virtualIps, record.networkId, record.virtualIp)
         if (record?.kind !== "endpoint") continue
+        if (isCutOff(before) !== isCutOff(after)) this.cutOff.add(record.networkId)
         // The same record twice is one whose node does not answer, or answers again.
         if (before === after || targetOf(before) !== targetOf(after) || isWithdrawn(before) !== isWithdrawn(after))
           add(this.virtualIps, record.networkId, view.service(record.networkId, record.serviceId)?.virtualIp)
@@ -51,6 +54,8 @@ const targetOf = (record: NetworkRecord | undefined): string | undefined =>
 
 const isWithdrawn = (record: NetworkRecord | undefined): boolean =>
   record?.kind === "endpoint" && record.isWithdrawn === true
+
+const isCutOff = (record: NetworkRecord | undefined): boolean => record?.kind === "endpoint" && record.isCutOff === true
 
 const placeOf = (record: NetworkRecord | undefined): string | undefined =>
   record?.kind === "endpoint" ? `${record.nodeId} ${record.address}` : undefined

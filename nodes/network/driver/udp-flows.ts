@@ -35,7 +35,7 @@ export function isStaleForVirtualIp(view: NetworkView, networkIds: ReadonlyArray
     const service = view.serviceAt(id, flow.destination)
     if (service === undefined) return false
     const endpoint = view.endpointAt(id, flow.receiver)
-    if (endpoint?.serviceId !== service.serviceId) return true
+    if (endpoint?.serviceId !== service.serviceId || endpoint.isCutOff) return true
     // A task that is about to stop keeps its flows, like its connections. One on a lost node does not.
     return view.unreachable.has(endpoint.nodeId) && !view.activeEndpoints(id, service.serviceId).includes(endpoint)
   })
@@ -115,6 +115,6 @@ export class PublishedUdpPorts {
 
   #isAlive(taskId: string): boolean {
     const endpoint = this.#view.endpointOf(this.#ingressId, taskId)
-    return endpoint !== undefined && !this.#view.unreachable.has(endpoint.nodeId)
+    return endpoint !== undefined && !endpoint.isCutOff && !this.#view.unreachable.has(endpoint.nodeId)
   }
 }

@@ -7,6 +7,7 @@ import { type Peer, vxlanPort } from "../record.ts"
 import { tunnelParts, tunnelTable } from "../tunnel/device.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
+import { cutOffRules, cutOffTable } from "./cut-off.ts"
 import { dataPathOf } from "./data-path.ts"
 import { flowsTable } from "./flow-mover.ts"
 import { type IngressNetwork, ingressBridge, ingressDevice, ingressSettings } from "./ingress-network.ts"
@@ -23,7 +24,7 @@ import { tableName } from "./virtual-ips.ts"
 export const hostPlaces: KernelOptions = {
   ingress: ingressBridge,
   routingTables: [ingressMark, underlayTable, probeTable, standbyRoutingTable],
-  tables: [tableName, tunnelTable, isolationTable, flowsTable, rangesTable],
+  tables: [tableName, tunnelTable, isolationTable, flowsTable, rangesTable, cutOffTable],
   settings: [...ingressSettings, forwardsByPathMtu],
 }
 
@@ -64,7 +65,7 @@ export function emptyHost(ingress: IngressNetwork, have: HostState): WantedHost 
     ...ports,
     devices: new Map([...tunnel.devices, ...overlays, ...ports.devices]),
     tables: new Map([...ports.tables, [flowsTable, ""]]),
-    guards: new Map([...(tunnel.guards ?? []), [isolationTable, ""]]),
+    guards: new Map([...(tunnel.guards ?? []), [isolationTable, ""], [cutOffTable, ""]]),
   }
 }
 
@@ -143,6 +144,10 @@ function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState)
   )
   const closedPort = own && hasVxlan ? (own.dataPathPort ?? vxlanPort) : undefined
   const isolation = isolationRules(internal.sort(), ingress === "gone" ? undefined : ingressBridge, closedPort)
+  // The host's own packets to a published port still name the interface that they had before their translation.
+  const matchOf = (id: string): string =>
+    uses.view.network(id)?.Spec.Ingress ? `meta mark ${ingressMark}` : `oifname ${bridgeName(id)}`
+  const cutOff = cutOffRules(uses.view, uses.nodeId, uses.view.networks, matchOf)
   return {
     ...wanted,
     rules: new Set([
@@ -157,6 +162,6 @@ function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState)
     ]),
     settings: new Map([...(wanted.settings ?? []), ...(hasVxlan ? [[forwardsByPathMtu, "1"] as const] : [])]),
     tables: new Map([...wanted.tables, ...(uses.routes ? [[flowsTable, uses.flowRules] as const] : [])]),
-    guards: new Map([...(wanted.guards ?? []), [isolationTable, isolation]]),
+    guards: new Map([...(wanted.guards ?? []), [isolationTable, isolation], [cutOffTable, cutOff]]),
   }
 }

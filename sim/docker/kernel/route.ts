@@ -7,6 +7,8 @@ export type Direction = "out" | "back"
 export interface Route {
   /** False in a partition, and while one of the hosts is down. */
   passes(): boolean
+  /** Whether the client's host answers the client's packets with a reset. */
+  isCutOff?(): boolean
   /** Whether the server's container still runs. */
   hasServer(): boolean
   /** Draws the time that one packet takes, which is 0 on a good link. Undefined if it is lost. */

@@ -82,6 +82,12 @@ export class Socket extends OpenFile {
   send(data: string): void {
     const peer = this.#peer
     if (data === "" || this.#isShutDown || this.#isReset) return
+    if (this.#direction === "out" && this.#route?.isCutOff?.()) {
+      this.#hasEnded = true
+      this.#isReset = true
+      this.queue.wake(true)
+      return
+    }
     if (this.#unacknowledged > unread_max) {
       this.close()
       return

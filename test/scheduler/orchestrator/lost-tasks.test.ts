@@ -38,6 +38,12 @@ class LostWorld extends StackWorld {
     return view.activeEndpoints(id, ServiceID).some(({ taskId }) => taskId === this.taskId)
   }
 
+  get isCutOff(): boolean {
+    const { NetworksAttachments: [attachment] = [] } = this.store.get("tasks", this.taskId) ?? {}
+    const records = networkRecords(this.store, attachment?.NetworkID ?? "")
+    return records.some((record) => record.kind === "endpoint" && record.taskId === this.taskId && record.isCutOff)
+  }
+
   status(fields: Partial<NodeStatus>): void {
     this.changeNode("node1", (node) => ({ ...node, Status: { ...node.Status, ...fields } }))
   }
@@ -58,12 +64,33 @@ describe("a task whose replacement is starting on another node", () => {
     const world = new LostWorld(service).after(10)
     expect(world.tasks(world.named("web").ID).map(({ NodeID }) => NodeID)).toContain("node2")
     expect(world.hasTraffic).toBe(hasTraffic)
+    expect(world.after(60).elect().isCutOff).toBe(!hasTraffic)
   })
 
   it.each([{}, withVolume])("never gets it back when that node is lost too: %j", (service) => {
     const world = new LostWorld(service).after(40)
     expect(world.hasTraffic).toBe(false)
     expect(world.down("node2").elect().after(60).hasTraffic).toBe(false)
+  })
+})
+
+describe("the open connections of a task with data", () => {
+  it("are cut when the user gives its volume to another node", () => {
+    const world = new LostWorld(protectedVolume).after(60)
+    world.changeNode("node2", (node) => ({ ...node, Features: announcedFeatures }))
+    expect(world.isCutOff).toBe(false)
+    expect(world.request({ op: "volume.use", name: "shop_data", node: "node2", empty: true }).isCutOff).toBe(true)
+  })
+
+  it.each<readonly [string, (world: StackWorld) => unknown]>([
+    ["an update", (world) => world.setImage("web", "app:2")],
+    ["a drain", (world) => world.availability("node1", "drain")],
+    ["a scaling to 0", (world) => world.setReplicas("web", 0)],
+  ])("stay through %s, whether its node is up or nothing replaces it", (_, act) => {
+    expect(new LostWorld(withVolume, act).after(40).isCutOff).toBe(false)
+    const world = new LostWorld({ ...withVolume, ...pinned })
+    act(world)
+    expect(world.after(40).isCutOff).toBe(false)
   })
 })
 

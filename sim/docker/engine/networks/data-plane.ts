@@ -228,6 +228,14 @@ export class DataPlane {
     const { to } = path
     return {
       passes: () => this.#passes(path),
+      isCutOff() {
+        // The node that has chosen the task has the rules.
+        const { via, from } = path
+        const taskId = server?.Request.labels[taskIdLabel]
+        if (taskId === undefined || (via ?? from) === to) return false
+        const view = via ? via.outline?.ingress : from?.view
+        return view?.networks.some((id) => view.endpointOf(id, taskId)?.isCutOff) ?? false
+      },
       hasServer() {
         const state = server && to.engine.container(server.Id)?.State
         return to.running && state !== undefined && isUp(state)

@@ -67,10 +67,17 @@ test.each([
   ["a task that has ended", flow(virtualIp, "10.0.0.9"), true],
   ["an address that another service has got", flow(virtualIp, "10.0.0.3"), true],
   ["a task on a lost node", flow(virtualIp, "10.0.0.4"), true],
+  ["a task that is cut off", flow(virtualIp, "10.0.0.5"), true],
   ["the virtual IP itself, from before its rules", flow(virtualIp, virtualIp), true],
   ["anything that is no virtual IP", flow("10.0.0.9", "10.0.0.9"), false],
 ])("a container's flow to %s is stale or not", (_, one, isStale) => {
-  const view = viewWith(task(1), task(2, { isActive: false }), task(3, { serviceId: "other" }), task(4))
+  const view = viewWith(
+    task(1),
+    task(2, { isActive: false }),
+    task(3, { serviceId: "other" }),
+    task(4),
+    task(5, { isActive: false, isCutOff: true }),
+  )
   view.setUnreachable(["node4"])
   expect(isStaleForVirtualIp(view, ["net"], one)).toBe(isStale)
 })
