@@ -23,12 +23,11 @@ export function examineFolderWait(facts: ClusterFacts, service: Service, task: T
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`
   const nodeIds = Array.from(facts.reader.all("nodes"), ({ ID }) => ID)
-  const holder =
-    awaitedHolder(facts.reader, task, nodeIds) ??
-    nodeIds.flatMap((id) => standaloneAgainst(facts.reader, task, id) ?? [])[0]
+  const awaited = awaitedHolder(facts.reader, task, nodeIds)
+  const holder = awaited ?? nodeIds.flatMap((id) => standaloneAgainst(facts.reader, task, id) ?? [])[0]
   const nodeId = holder?.NodeID ?? lastFolderNode(facts.reader, task) ?? ""
   if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
-  const Advice = holder ? secondServerAdvice : folderWaitAdvice(facts, task, nodeId)
+  const Advice = holder ? secondServerAdvice(facts.reader, task, awaited) : folderWaitAdvice(facts, task, nodeId)
   return { ...about("volume", ofService(service)), Cause: text, Advice }
 }
 
@@ -66,14 +65,23 @@ function endOfWait(reason = ""): string {
 /** Databases beside which somebody has started a second server. */
 export const secondServers = (facts: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
   facts.reader.find("tasks", "service", service.ID).flatMap(({ ID, NodeID = "", Status }): Problem | [] => {
-    const { Container, Remedy = "", CanShare } = Status.OtherServer ?? {}
+    const { Container, Remedy = "", CanShare, IsUncertain } = Status.OtherServer ?? {}
     if (Container === undefined || Status.State !== "running" || isOutOfAction(facts, NodeID)) return []
+    const problem = { ...about("volume", ofService(service), `second server ${ID}`), Nodes: [NodeID] }
+    const both = `${service.Spec.Name} and the container ${Container} on ${hostOf(facts.reader, NodeID)}`
+    if (IsUncertain)
+      return {
+        ...problem,
+        Level: "warning",
+        Cause: `${both} may be two database servers on one data directory`,
+        Advice: `if one of them is no server, make its mount read-only (:ro). Otherwise ${Remedy}`,
+      }
+
     const harm = CanShare ? "so each replaces the files that the other has saved" : "which destroys the data"
     return {
-      ...about("volume", ofService(service), `second server ${ID}`),
+      ...problem,
       ...(CanShare && { Level: "warning" }),
-      Nodes: [NodeID],
-      Cause: `${service.Spec.Name} and the container ${Container} on ${hostOf(facts.reader, NodeID)} run on one data directory, ${harm}`,
+      Cause: `${both} run on one data directory, ${harm}`,
       Advice: CanShare ? "give each its own folder or volume" : `${Remedy}. Then check the data, or restore a backup`,
     }
   })

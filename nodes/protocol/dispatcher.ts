@@ -2,7 +2,7 @@ import type { Labels } from "../../core/model/common.ts"
 import type { MountTimes } from "../../core/model/data/file-times.ts"
 import type { FolderFacts } from "../../core/model/data/folders.ts"
 import type { TaskVolume } from "../../core/model/data/kept-volumes.ts"
-import type { Server } from "../../core/model/data/servers.ts"
+import type { ProjectDatabase } from "../../core/model/data/servers.ts"
 import type { MarkedVolume } from "../../core/model/data/volume-mark.ts"
 import type { VolumeOrder, VolumeReport } from "../../core/model/data/volume-orders.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
@@ -235,8 +235,10 @@ export interface Assignment {
   readonly serviceName: string
   /** The host folders on which its replica has not run on this node. Another database may be using them. */
   readonly newFolders?: ReadonlyArray<string>
-  /** For a job, or a task with steps: the databases of its project to whose directories it writes, by service. */
-  readonly databases?: ReadonlyArray<readonly [string, Server]>
+  /** Its service has run on its data before. Leaders before 0.13.0 do not say. */
+  readonly hasRunOnData?: true
+  /** For a job, a task with steps, or an uncertain server: its project's databases to whose directories it writes, by service. */
+  readonly databases?: ReadonlyArray<readonly [string, ProjectDatabase]>
   /** For a job of `compose run`, which is in no stack: the project of the service that it copies. */
   readonly project?: string
   /** The host folders that must have files. */

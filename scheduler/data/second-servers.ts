@@ -5,8 +5,8 @@ import {
   areRivalServers,
   type MountedServer,
   type PlacedUse,
+  type ProjectDatabase,
   programOf,
-  type Server,
   serverOfService,
 } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
@@ -19,6 +19,7 @@ import { stackNameOf } from "../../core/model/stack.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/constraint.ts"
 import { isDesiredRunning } from "../tasks.ts"
+import { hasRunOnData } from "./first-starts.ts"
 
 /** The server of a service that is meant to run, and is no job. */
 export function lastingServer(spec: ServiceSpec): MountedServer<PlacedUse> | undefined {
@@ -41,14 +42,14 @@ export function copiedSpec(reader: Reader, name: string): ServiceSpec | undefine
   return releases.flatMap(({ Services }) => Services).find(({ Name }) => Name === name)
 }
 
-/** What the node of a job, or of a task with steps, has to know about its project. */
+/** What a node has to know about a task's project, if it is a job, has steps, or is not certain to be a server itself. */
 export function projectDataOf(
   reader: Reader,
   spec: ServiceSpec,
   nodeId: string,
-): { readonly project?: string; readonly databases?: ReadonlyArray<readonly [string, Server]> } {
+): { readonly project?: string; readonly databases?: ReadonlyArray<readonly [string, ProjectDatabase]> } {
   const isSideWork = modeOf(spec).endsWith("job") || hooksLabel.isIn(spec.TaskTemplate.ContainerSpec?.Labels)
-  if (!isSideWork || mountsOf(spec).length === 0) return {}
+  if (mountsOf(spec).length === 0 || !(isSideWork || serverOfService(spec)?.isCertain === false)) return {}
   const copied = spec.Labels?.[oneOffLabel]
   const origin = copied === undefined ? spec : copiedSpec(reader, copied)
   const project = origin && isOfProject(origin.Labels) ? stackNameOf(origin) : undefined
@@ -61,7 +62,10 @@ export function projectDataOf(
     if (found === undefined || found.canShare || !mayComeTo(reader, service, nodeId)) return []
     const { mount: _, ...server } = found
     const isWritten = places.some((place) => isWithin(server.directory, place) || isWithin(place, server.directory))
-    return isWritten ? [[Spec.Name, server] as const] : []
+    if (!isWritten) return []
+    const { image, imageId, command } = programOf(Spec)
+    const database = { ...server, hasRun: hasRunOnData(reader, Spec, nodeId), program: { image, imageId, command } }
+    return [[Spec.Name, database] as const]
   })
   return { ...(copied && { project }), ...(databases.length > 0 && { databases }) }
 }
@@ -95,7 +99,7 @@ interface Database {
 const databasesIn = (specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Database> =>
   specs.flatMap((spec) => {
     const server = lastingServer(spec)
-    return server?.isCertain && !server.directory.includes("{{") ? { spec, server } : []
+    return server?.isCertain && !server.mayBeBelow && !server.directory.includes("{{") ? { spec, server } : []
   })
 
 /**

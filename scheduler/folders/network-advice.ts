@@ -1,9 +1,11 @@
 // What a user is told about databases on network storage.
 
-import { serverOfService } from "../../core/model/data/servers.ts"
+import { readOnlyAdvice, stopAndStartAdvice } from "../../core/model/data/server-advice.ts"
+import { mayBeApplication, programOf, serverOfService } from "../../core/model/data/servers.ts"
 import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { shareLabel } from "../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
@@ -11,6 +13,7 @@ import { isDesiredRunning } from "../tasks.ts"
 import { nodeArgument } from "../volumes/advice.ts"
 import { hostOf } from "../volumes/records.ts"
 import { type Holder, holderAgainst, holdersOf, isLost, shareBehind } from "./network-storage.ts"
+import { mountingSpec } from "./rules.ts"
 import type { StandaloneRival } from "./standalone-servers.ts"
 
 /** A database's server that may be running on network storage, as the API shows it. */
@@ -63,7 +66,17 @@ export function describeStandalone(reader: Reader, { data, NodeID, Container, Re
   return `${place}: that node is down, but the container ${Container} may still run there. Power that host off first, and then run 'drydock node rm ${nodeArgument(reader, NodeID)}'`
 }
 
-export const secondServerAdvice = `two servers on one directory destroy it. Stop one, or give it its own folder. If both may run, give one the label ${shareLabel}=true`
+/** What to do about a task that waits for a server. `holder`: undefined for a server outside the projects. */
+export function secondServerAdvice(reader: Reader, task: Task, holder: Holder | undefined): string {
+  const own = mountingSpec(reader, task)
+  const other = holder && mountingSpec(reader, holder)
+  const project = own && task.JobIteration && stackNameOf(own)
+  if (project && other && !holder.JobIteration && stackNameOf(other) === project)
+    return stopAndStartAdvice(project, other.Name)
+
+  const advice = `only one server may run on a data directory. Stop one, or give it its own folder. If both may run, give one the label ${shareLabel}=true`
+  return own && mayBeApplication(programOf(own)) ? `${readOnlyAdvice}. Otherwise, ${advice}` : advice
+}
 
 /** For the plan: a database whose label lets it fail over, although its old server may still use the same files. */
 export function failoverWarnings(reader: Reader, specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> {

@@ -16,7 +16,9 @@ import { compareFolders, type FolderFacts } from "../../core/model/data/folders.
 import { type NetworkData, shareOf } from "../../core/model/data/network-data.ts"
 import {
   areRivalServers,
+  type DataDirectory,
   type MountedServer,
+  mayBeSameDirectory,
   type PlacedUse,
   placeBelow,
   type Server,
@@ -63,8 +65,12 @@ function dataOf(
   const root = folder ? Facts && (Facts.RealPath ?? folder) : shareBehind(reader, server.mount)
   if (root === undefined) return undefined
   const Directory = placeBelow(placeBelow(root, mount.VolumeOptions?.Subpath), server.directory.slice(place.length))
-  return { Name: folder ?? volume, Directory, ...(Facts && { Facts }) }
+  return { Name: folder ?? volume, Directory, ...(server.mayBeBelow && { MayBeBelow: true }), ...(Facts && { Facts }) }
 }
+
+/** A stored or reported directory, in the form in which servers are compared. */
+export const directoryOf = ({ Directory, MayBeBelow }: Pick<NetworkData, "Directory" | "MayBeBelow">): DataDirectory =>
+  MayBeBelow ? { directory: Directory, mayBeBelow: true } : { directory: Directory }
 
 /** The facts of a task's folder as network storage, if its own node or another mounts it as such. */
 function sharedFacts(reader: Reader, task: Task, path: string): FolderFacts | undefined {
@@ -84,11 +90,14 @@ function sharedFacts(reader: Reader, task: Task, path: string): FolderFacts | un
 
 /** Rule 1. */
 export function noteServedData(tx: Transaction, task: Task): void {
-  if (task.Serves || !mayBeAlive(task)) return
+  if (!mayBeAlive(task)) return
   const server = guardedServer(mountingSpec(tx, task))
   if (server === undefined || !policyOf(tx).knowsVolumes) return
+  // 0.12.0 has stored a guess for a directory that is unknown.
+  if (task.Serves && task.Serves.MayBeBelow === server.mayBeBelow) return
   const { folder } = server.mount
-  const Serves = dataOf(tx, server, folder === undefined ? undefined : sharedFacts(tx, task, folder))
+  const facts = task.Serves?.Facts ?? (folder === undefined ? undefined : sharedFacts(tx, task, folder))
+  const Serves = dataOf(tx, server, facts)
   if (Serves) tx.update("tasks", { ...task, Serves })
 }
 
@@ -148,10 +157,11 @@ export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holde
   )
 }
 
-function isSameDirectory({ Name, Directory, Facts }: NetworkData, { Serves }: Holder): boolean {
+function isSameDirectory(data: NetworkData, { Serves }: Holder): boolean {
+  const { Name, Directory, Facts } = data
   // Two nodes may mount different shares at one path. A template gives each replica its own directory.
   const isOtherShare = Name === Serves.Name && Facts?.Inode !== Serves.Facts?.Inode
-  return Directory === Serves.Directory && !isOtherShare && !Directory.includes("{{")
+  return mayBeSameDirectory(directoryOf(data), directoryOf(Serves)) && !isOtherShare && !Directory.includes("{{")
 }
 
 function isRival(reader: Reader, server: Server, holder: Holder): boolean {

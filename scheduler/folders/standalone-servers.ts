@@ -4,20 +4,22 @@
  * 1. While a task of a database on network storage has no node, all nodes list such servers there, again and again.
  * 2. The task waits for their first answers as it does for those about its folders, so at most for five seconds.
  * 3. It gets no node while a listed server has its data directory. Nor does a job of its project that writes there.
+ *    A container that only has a database's mount point counts only at the database's first start on that data.
  * 4. A node's last answer stands until it gives another, or is removed.
  */
 
 import { compareFolders, type FolderFacts, type StandaloneServer } from "../../core/model/data/folders.ts"
 import { pathKey } from "../../core/model/data/project-files.ts"
-import { placeBelow } from "../../core/model/data/servers.ts"
+import { mayBeSameDirectory, placeBelow } from "../../core/model/data/servers.ts"
 import type { VolumeOrder, VolumeReport } from "../../core/model/data/volume-orders.ts"
 import { supports } from "../../core/model/features.ts"
 import type { Node } from "../../core/model/node.ts"
 import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { hasRunOnData } from "../data/first-starts.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { type Asker, askersFor, holdersOf, shareBehind } from "./network-storage.ts"
-import { folderHomeOf, reportedFacts } from "./rules.ts"
+import { type Asker, askersFor, directoryOf, holdersOf, shareBehind } from "./network-storage.ts"
+import { folderHomeOf, mountingSpec, reportedFacts } from "./rules.ts"
 
 /** The share or the shared folder that a database mounts. */
 function sharedPlaceOf(reader: Reader, task: Task, { server, isStopped }: Asker): string | undefined {
@@ -78,9 +80,15 @@ export function standaloneAgainst(reader: Reader, task: Task, nodeId: string): S
     // A job does not wait if its database runs.
     if (holdersOf(reader).some(({ ServiceID }) => ServiceID === asker.serviceId)) continue
     const { family, directory, mount } = asker.server
-    const own = placeBelow(placeBelow("", mount.mount.VolumeOptions?.Subpath), directory.slice(mount.place.length))
+    const subpath = placeBelow("", mount.mount.VolumeOptions?.Subpath)
+    const own = { ...asker.server, directory: placeBelow(subpath, directory.slice(mount.place.length)) }
+    const spec = asker.serviceId ? reader.get("services", asker.serviceId)?.Spec : mountingSpec(reader, task)
+    const isRival = (other: StandaloneServer): boolean =>
+      other.Family === family &&
+      mayBeSameDirectory(own, directoryOf(other)) &&
+      !(other.HasOnlyMountPoint && spec && hasRunOnData(reader, spec, nodeId))
     for (const [NodeID, servers] of Object.entries(Servers[sharedPlaceOf(reader, task, asker) ?? ""] ?? {})) {
-      const rival = servers.find(({ Family, Directory }) => Family === family && Directory === own)
+      const rival = servers.find(isRival)
       if (rival && reader.get("nodes", NodeID) && seeSameFolder(task, mount.folder, NodeID, nodeId))
         return { ...rival, NodeID, data: mount.folder ?? `volume ${mount.volume}` }
     }

@@ -6,6 +6,7 @@ import { usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 
 const data = "/var/lib/postgresql/data"
+const home = "/var/lib/postgresql"
 const at = (Target: string, Source = "/srv/db") => ({ Mounts: [{ Type: "bind", Source, Target } as const] })
 const script = (text: string) => ({ Command: ["sh", "-ec", text] })
 const service = (container: ContainerSpec = {}, stack = "shop"): ServiceSpec => ({
@@ -40,7 +41,7 @@ it.each<[string, ContainerSpec]>([
   ["none", { Image: "prodrigestivill/postgres-backup-local" }],
   ["none", { Mounts: [{ Type: "bind", Source: "/srv/db", Target: data, ReadOnly: true }] }],
   ["none", { Mounts: [{ Type: "volume", Target: data }] }],
-  ["none", at("/var/lib/postgresql")],
+  ["server", at("/var/lib/postgresql")],
 ])("the role is %s for %j", (role, container) => {
   const server = serverOfService(service(container))
   expect(server === undefined ? "none" : server.isCertain ? "server" : "open").toBe(role)
@@ -52,7 +53,7 @@ it.each<[string, ContainerSpec]>([
   ["/srv/db", { Args: ["postgres", "-D", "/etc/postgresql"] }],
   ["/srv/db", script(`pg_basebackup -D /tmp/base && mv /tmp/base/* ${data} && exec postgres`)],
   ["/srv/db/b", { Env: [`PGDATA=${data}`], ...script(`export PGDATA=${data}/b; initdb -D ${data}/b; postgres`) }],
-  ["/srv/db/18/docker", { Image: "postgres:18.1-alpine", ...at("/var/lib/postgresql") }],
+  ["/srv/db/18/docker", { Env: [`PGDATA=${home}/18/docker`], ...at(home) }],
   ["/srv/db/postgresql/data", { Image: "bitnami/postgresql", ...at("/bitnami") }],
   ["/srv/db/databases", { Image: "lscr.io/linuxserver/mariadb:11", ...at("/config") }],
   ["/srv/db", { Image: "percona/percona-server-mongodb", ...at("/data/db") }],
@@ -67,6 +68,25 @@ it.each<[string, ContainerSpec]>([
     directory,
     [true],
   ])
+})
+
+it.each(["postgres:16", "postgres:18.1-alpine", "postgres:latest", "kartoza/postgis:17-3.5", "example/db"])(
+  "the directory of %s is unknown below its home, whatever the tag",
+  (Image) => {
+    expect(serverOfService(service({ Image, ...at(home) }))).toMatchObject({ directory: "/srv/db", mayBeBelow: true })
+  },
+)
+
+it.each<[string, boolean, ContainerSpec]>([
+  ["the same mount", true, at(home)],
+  ["a directory at that mount", true, at(data)],
+  ["a directory below it", true, at(data, "/srv/db/17/main")],
+  ["an unknown one above it", true, at(home, "/srv")],
+  ["a directory above it", false, at(data, "/srv")],
+  ["a directory beside it", false, at(data, "/srv/db2")],
+])("an unknown directory and %s may be the same: %s", (_, expected, other) => {
+  const [a, b] = [at(home), other].map((container) => serverOfService(service(container)) ?? expect.unreachable())
+  expect(a && b && [areRivalServers(a, b), areRivalServers(b, a)]).toEqual([expected, expected])
 })
 
 it("the official MariaDB keeps no data in /config", () => {

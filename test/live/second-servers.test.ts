@@ -166,7 +166,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     await addRows()
     await drydock("compose", "--file", fileOf("renamed"), "run", "-d", "--name=again", "-eTZ=UTC", "postgres")
     const job = () => swarm("service", "ps", "--no-trunc", "again")
-    await eventually("the job waits", async () => (await job()).includes("renamed_postgres first"), slowly)
+    await eventually("the job waits", async () => (await job()).includes("compose stop postgres"), slowly)
     await addRows()
     expect(await rows()).toBe("250")
   })
@@ -182,6 +182,123 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     expect(await rows()).toBe("100")
     expect(await servers()).not.toEqual(before)
     await engine(1).docker("rm", "--force", "backup")
+  })
+
+  describe("at the mount point of the official image", () => {
+    const home = "/var/lib/postgresql"
+    const official = `${home}/data`
+
+    /** An image with a script of its own, whose name and command say nothing of Postgres. */
+    async function build(name: string, directory: string, ...changes: ReadonlyArray<string>): Promise<void> {
+      const script = `#!/bin/sh\nexport PGDATA=${directory}\n${entrypoint.replaceAll(data, directory)}\n`
+      const write = `printf %s "$0" >/start && chmod +x /start && mkdir -p ${official} && chown -R postgres ${home}`
+      await engine(1).docker("run", "--name=build", "real/postgres", "sh", "-c", write, script)
+      const all = ['CMD ["/start"]', "USER postgres", "STOPSIGNAL SIGINT", ...changes]
+      await engine(1).docker("commit", ...all.map((change) => `--change=${change}`), "build", name)
+      await engine(1).docker("rm", "build")
+    }
+    const running = async (name: string) =>
+      (await engine(1).docker("ps", "--format={{.Names}}", `--filter=name=${name}`)).split("\n").filter(Boolean)
+    const add = (name: string) =>
+      eventually(
+        `${name} takes rows`,
+        async () => {
+          const [container = ""] = await running(name)
+          const statement = `${table}; insert into t select generate_series(1, 50); select count(*) from t`
+          return await engine(1).docker("exec", container, "psql", "-h127.0.0.1", "-qtAc", statement)
+        },
+        slowly,
+      )
+    const remove = (...names: ReadonlyArray<string>) => engine(1).docker("rm", "--force", ...names)
+
+    it("beside harmless neighbours, and a self-built server that returns at a boot", async () => {
+      await build("example/db", official, `VOLUME ${official}`)
+      const mount = `${folder("neighbours")}:${official}`
+      const command = ["sh", "-c", entrypoint.replaceAll(data, official)]
+      await engine(1).docker("run", "-d", "--name=old", "--restart=always", "-v", mount, "example/db")
+      await add("old")
+      await engine(1).docker("stop", "old")
+      await deploy("near", { db: postgres(mount, { command, environment: { PGDATA: official } }) })
+      await add("near_db")
+
+      const neighbour = [
+        "run",
+        "-d",
+        "--restart=always",
+        "--stop-timeout=0",
+        `--volumes-from=${await running("near_db")}`,
+      ]
+      await engine(1).docker(...neighbour, "--name=cron", "busybox", "sh", "-c", "crond; sleep 1d")
+      await engine(1).docker(...neighbour, "--name=shell", "-it", "busybox", "sh")
+      await swarm("service", "update", "--force", "--quiet", "near_db")
+      expect(await add("near_db")).toBe("150")
+
+      await switchWorkerOff()
+      await switchWorkerOn()
+      await says("docker stop old")
+      expect([await add("old"), await running("near_db")]).toEqual(["200", []])
+      await remove("old")
+      expect([await add("near_db"), await running("cron")]).toEqual(["250", ["cron"]])
+      await remove("cron", "shell")
+    })
+
+    it("if its image sets no PGDATA, and its home is mounted", async () => {
+      const image = "kartoza/postgis:17-3.5"
+      await build(image, `${home}/17/main`)
+      const mount = `${folder("home")}:${home}`
+      await engine(1).docker("run", "-d", "--name=old", "-v", mount, image)
+      await add("old")
+      await deploy("gis", { db: postgres(mount, { image, command: undefined, environment: {} }) }, "--detach")
+      await says("docker stop old")
+      expect([await add("old"), await running("gis_db")]).toEqual(["100", []])
+      await engine(1).docker("stop", "old")
+      expect(await add("gis_db")).toBe("150")
+      await remove("old")
+    })
+  })
+
+  it("that it acknowledges after a failover, also on connections that were open before", async () => {
+    await swarm("node", "update", "--availability=pause", "manager1")
+    const deployment = { labels: { "drydock.volume": "per-node" } }
+    await deploy("lost", { db: postgres(`data:${data}`, { deploy: deployment, ports: ["5432:5432"] }) })
+    await rows()
+    await swarm("node", "update", "--availability=active", "manager1")
+
+    // Each keeps one connection, and exits when that ends.
+    const write = (host: string) =>
+      `while echo 'insert into t values (1);'; do sleep 0.2; done | psql -h ${host} -U postgres`
+    const client = (name: string, network: string, host: string) =>
+      swarm("run", "-d", `--name=${name}`, `--network=${network}`, "real/postgres", "sh", "-c", write(host))
+    await swarm(
+      "service",
+      "create",
+      "--quiet",
+      "--name=idle",
+      "--network=lost_default",
+      "--no-resolve-image",
+      "--stop-grace-period=0s",
+      "--constraint=node.role==manager",
+      "busybox",
+      "sleep",
+      "1d",
+    )
+    const idle = `container:${await engine(0).docker("ps", "-q", "--filter=name=idle")}`
+    await client("client-vip", idle, "db")
+    await client("client-task", idle, "tasks.db")
+    await client("client-host", "host", node(0).address)
+    await client("client-port", "bridge", node(0).address)
+    const sessions = "select count(*) from pg_stat_activity where query like 'insert%'"
+    await eventually("all clients write", async () => (await sql(sessions)) === "4", slowly)
+
+    await node(1).end("SIGKILL")
+    const clients = () => engine(0).docker("ps", "-q", "--filter=name=client-")
+    await eventually("their connections are reset", async () => (await clients()) === "", slowly)
+    await eventually("the replacement runs beside the old server", async () => (await servers()).length === 2, slowly)
+
+    node(1).start()
+    await answering(node(1))
+    const tables = () => engine(0).inNamespace("nft", "list", "tables")
+    await eventually("the rules are gone", async () => !(await tables()).includes("cut-off"), slowly)
   })
 
   it("in a copy that empties its folder at each start, and fails while its source is away", async () => {

@@ -63,6 +63,10 @@ export interface StandaloneServer {
   readonly Family: string
   /** The server's data directory, below the share or folder that the node was asked about. It starts with a slash. */
   readonly Directory: string
+  /** Its data directory is unknown, and may be anywhere at or below `Directory`. */
+  readonly MayBeBelow?: true
+  /** Only its mount point suggests a database, so it holds one only at that one's first start. */
+  readonly HasOnlyMountPoint?: true
   /** Advice on how to stop the server from using the data. */
   readonly Remedy: string
 }

@@ -6,6 +6,7 @@
  * 3. Any other command is uncertain, and counts as a server only against containers outside its own project. The same
  *    holds for an unknown image's own command, except beside another container of that same image.
  * 4. The label drydock.share allows any two.
+ * 5. No layout is guessed from a tag. A directory that is unknown matches every one at or below its mount.
  */
 
 import { cleanPath } from "../../go/path.ts"
@@ -44,6 +45,8 @@ export interface Program<Mount extends PlacedMount = PlacedMount> {
   readonly command: ReadonlyArray<string>
   /** The image's command, which only an engine knows. */
   readonly imageCommand?: ReadonlyArray<string>
+  /** The paths that its image declares as volumes, which only an engine knows. */
+  readonly imageVolumes?: ReadonlyArray<string>
   readonly env: ReadonlyArray<string>
   readonly mounts: ReadonlyArray<Mount>
   readonly project: string | undefined
@@ -58,11 +61,26 @@ export interface Server {
   readonly canShare: boolean
   /** The place of the server's data directory. Two nodes have the same one only on network storage. */
   readonly directory: string
+  /** Its data directory is unknown, and may be anywhere at or below `directory`. */
+  readonly mayBeBelow?: true
   readonly project: string | undefined
   readonly hasShareLabel: boolean
   /** The server's image, if it runs that image's own command. */
   readonly ownImage: string | undefined
 }
+
+/** What makes two containers the same program. */
+export type ImageAndCommand = Pick<Program, "image" | "imageId" | "command">
+
+/** A project's database, as the leader describes it to a node. Leaders before 0.13.0 lack these fields. */
+export interface ProjectDatabase extends Server {
+  /** It has run on this data before. */
+  readonly hasRun?: boolean
+  readonly program?: ImageAndCommand
+}
+
+/** Where a server keeps its data. */
+export type DataDirectory = Pick<Server, "directory" | "mayBeBelow">
 
 /** A server, with the mount that holds its data. */
 export type MountedServer<Mount extends PlacedMount = PlacedMount> = Server & { readonly mount: Mount }
@@ -118,7 +136,7 @@ export function serverOf<Mount extends PlacedMount>(program: Program<Mount>): Mo
   const role = row && roleOf(row, program)
   if (row === undefined || role === "client") return undefined
 
-  const path = dataPathOf(row, program)
+  const { path, mayBeBelow } = dataPathOf(row, program)
   const [mount] = program.mounts
     .filter(({ target }) => path !== undefined && isWithin(path, target))
     .sort((a, b) => b.target.length - a.target.length)
@@ -127,7 +145,30 @@ export function serverOf<Mount extends PlacedMount>(program: Program<Mount>): Mo
   const { family, canShare = false } = row
   const { project, hasShareLabel, command, imageId } = program
   const ownImage = command.length === 0 ? imageId : undefined
-  return { family, isCertain: role === "server", canShare, directory, project, hasShareLabel, ownImage, mount }
+  const server = { family, isCertain: role === "server", canShare, directory, project, hasShareLabel, ownImage, mount }
+  return mayBeBelow ? { ...server, mayBeBelow } : server
+}
+
+/** Whether two data directories are the same, or may be. */
+export const mayBeSameDirectory = (a: DataDirectory, b: DataDirectory): boolean =>
+  a.directory === b.directory || mayContain(a, b) || mayContain(b, a)
+
+const mayContain = (outer: DataDirectory, inner: DataDirectory): boolean =>
+  outer.mayBeBelow === true && isWithin(inner.directory, outer.directory.replace(/\/$/, ""))
+
+/** Whether a container counts as a server, although neither its image's name nor its command shows one. */
+export const mayBeApplication = (program: Program): boolean =>
+  !rowOfImage(program.image) && serverOf(program)?.isCertain === false
+
+/**
+ * Whether nothing but a mount point suggests that a container is a database. Only its node can tell: an image that is
+ * built on a database's official one inherits its volume.
+ */
+export function hasOnlyMountPoint(program: Program): boolean {
+  const row = rowOf(program)
+  if (row === undefined || !mayBeApplication(program)) return false
+  const { path } = dataPathOf(row, program)
+  return !program.imageVolumes?.some((volume) => volume === path || isUsualFolder(row, volume))
 }
 
 /**
@@ -135,7 +176,7 @@ export function serverOf<Mount extends PlacedMount>(program: Program<Mount>): Mo
  * `canShare`.
  */
 export function areRivalServers(a: Server, b: Server): boolean {
-  if (a.family !== b.family || a.directory !== b.directory) return false
+  if (a.family !== b.family || !mayBeSameDirectory(a, b)) return false
   if (a.hasShareLabel || b.hasShareLabel) return false
   const isOneProject = a.project !== undefined && a.project === b.project
   const isOneProgram = a.ownImage !== undefined && a.ownImage === b.ownImage
@@ -201,19 +242,21 @@ function roleOf(row: DatabaseRow, program: Program): "server" | "client" | "open
   return isToolImage(program) || calls.every(isClient) ? "client" : "open"
 }
 
-/** The data directory in the container. */
-function dataPathOf(row: DatabaseRow, { image, command, imageCommand = [], env, mounts }: Program): string | undefined {
+/** The images of Postgres keep their data in "data", "18/docker" or "17/main" below this folder. */
+const postgresHome = "/var/lib/postgresql"
+
+/** The data directory in the container. On a node, `env` and `mounts` include those of the image. */
+function dataPathOf(
+  row: DatabaseRow,
+  { command, imageCommand = [], env, mounts }: Program,
+): { readonly path?: string; readonly mayBeBelow?: true } {
   const chosen = chosenFolder(row, { Env: env, Args: command.length > 0 ? command : imageCommand })
-  if (chosen !== undefined) return chosen
+  if (chosen !== undefined) return { path: chosen }
   const [target] = mounts
     .flatMap(({ target, isWritable }) => (isWritable && isUsualFolder(row, target) ? target : []))
     .sort((a, b) => b.length - a.length)
-  if (target === undefined) return undefined
+  if (target === undefined) return {}
 
-  if (target === "/var/lib/postgresql" && rowOfImage(image)) {
-    // Before version 18, the image's own volume hides this mount.
-    const major = /:(?:.*pg)?(\d+)[^/]*$/.exec(image.replace(/@.*/, ""))?.[1]
-    return Number(major) < 18 ? undefined : `${target}/${major ?? "latest"}/docker`
-  }
-  return row.directories?.find((directory) => isWithin(directory, target)) ?? target
+  if (target === postgresHome) return { path: target, mayBeBelow: true }
+  return { path: row.directories?.find((directory) => isWithin(directory, target)) ?? target }
 }

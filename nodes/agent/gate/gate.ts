@@ -1,6 +1,12 @@
 import type { Instant } from "../../../core/instant.ts"
 import { imageNameOf, isKnownDatabase, isWithin } from "../../../core/model/data/databases.ts"
-import { placeBelow, programOf, type Server, serverOf, serverOfService } from "../../../core/model/data/servers.ts"
+import {
+  type ProjectDatabase,
+  placeBelow,
+  programOf,
+  serverOf,
+  serverOfService,
+} from "../../../core/model/data/servers.ts"
 import type { Sharing } from "../../../core/model/data/volume-orders.ts"
 import { isOfProject } from "../../../core/model/labels/project-labels.ts"
 import { hasShareLabel } from "../../../core/model/labels/volume-labels.ts"
@@ -13,7 +19,7 @@ import type { Assignment } from "../../protocol/dispatcher.ts"
 import { taskIdLabel } from "../container-request.ts"
 import { type Launch, met, type PreconditionState } from "../preconditions/precondition.ts"
 import { serviceSpecOf } from "../service-spec.ts"
-import { findObstacle, findRivalServer, type Start, type Writer } from "./rules.ts"
+import { asServer, findObstacle, findRivalServer, type Start, type Writer } from "./rules.ts"
 import { describeObstacle, remedyFor } from "./words.ts"
 
 /** Applies rules.ts to one task. Each answer needs a new listing of the engine's containers, and is used once. */
@@ -48,7 +54,7 @@ export class Gate {
 
     const start = startOf(launch, listed.listing.own, isSideWork)
     const obstacle = findObstacle(start, othersIn(launch, listed.listing))
-    this.obstacle = obstacle && describeObstacle(start.own, obstacle)
+    this.obstacle = obstacle && describeObstacle(start, obstacle)
     return obstacle ? { type: "wait" } : met
   }
 
@@ -57,13 +63,16 @@ export class Gate {
     if (!mayBeServer(launch.assignment) || !isConcerned(launch)) return
     this.#list(launch, (_, listing) => {
       if (listing === undefined) return false
-      const own = writerOf(launch, listing.own)
-      const server = serverOf(own)
-      const other = server && findRivalServer(server, othersIn(launch, listing))
+      const start = { ...startOf(launch, listing.own, false), hasRun: true }
+      const server = serverOf(start.own)
+      const other = server && findRivalServer(start, server, othersIn(launch, listing))
       if (server === undefined || other === undefined) return report({})
+      const theirs = serverOf(other)
+      const isCertain = server.isCertain && theirs?.isCertain && theirs.directory === server.directory
       return report({
         Container: other.name,
-        Remedy: remedyFor(own, other),
+        Remedy: remedyFor(start.own, other),
+        ...(!isCertain && { IsUncertain: true }),
         ...(server.canShare && { CanShare: true }),
       })
     })
@@ -114,9 +123,16 @@ function startOf(launch: Launch, container: ListedContainer, isSideWork: boolean
   const own = writerOf(launch, container)
 
   // The leader knows a directory by the names in the specs, which may be symbolic links.
-  const named = programOf(serviceSpecOf(assignment)).mounts
-  function withRealDirectory(server: Server): Server {
-    const mount = named.find(({ place }) => place && isWithin(server.directory, place))
+  const named = programOf(serviceSpecOf(assignment))
+  function withRealDirectory(server: ProjectDatabase): ProjectDatabase {
+    const { mayBeBelow, ...known } = server
+    // A step with the database's image and mount shows the directory that the leader does not know.
+    if (mayBeBelow && named.imageId === server.program?.imageId && asServer(named)?.directory === server.directory) {
+      const real = asServer(own)
+      if (real && !real.mayBeBelow) return { ...known, directory: real.directory }
+    }
+
+    const mount = named.mounts.find(({ place }) => place && isWithin(server.directory, place))
     const real = own.mounts.find(({ target }) => target === mount?.target)
     if (mount === undefined || real === undefined) return server
     return { ...server, directory: placeBelow(real.place, server.directory.slice(mount.place.length)) }
@@ -127,7 +143,9 @@ function startOf(launch: Launch, container: ListedContainer, isSideWork: boolean
     origin: serviceLabels?.[oneOffLabel] ?? serviceName,
     protectedVolumes: protectedVolumesOf(launch),
     isNewOnFolder: newFolders !== undefined,
-    databases: isSideWork ? databases.map(([service, server]) => [service, withRealDirectory(server)]) : [],
+    hasRun: assignment.hasRunOnData === true,
+    isSideWork,
+    databases: databases.map(([service, server]) => [service, withRealDirectory(server)]),
   }
 }
 
@@ -156,6 +174,7 @@ function writerOf({ node, controllers, volumes }: Launch, container: ListedConta
   return {
     ...container,
     service,
+    isJob: assignment?.task.JobIteration !== undefined,
     image: spec && isShipped(image) ? imageNameOf(spec) || image : image,
     project: assignment?.project ?? stackNameOf(spec ?? { Labels: labels }),
     hasShareLabel: isOpen || hasShareLabel(labels) || hasShareLabel(spec?.Labels),

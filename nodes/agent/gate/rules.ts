@@ -3,9 +3,12 @@
  *
  * 1. A database's server waits for another server of its data directory (core/model/data/servers.ts), unless they can
  *    share it. At its first start on a host folder, every known database waits for a server outside its project.
+ *    A container that only has a database's mount point counts only at the first start on that data, or if it has the
+ *    same image and command. Such twins do not wait for each other where another service is certainly the server.
  * 2. A job or a step waits while a database of its project, to whose directory it writes, would wait by rule 1.
  * 3. On a protected volume, a task waits for a service that the leader calls its rival, such as its former self.
  * 4. There it also waits for a standalone writer that may be the same program, or that may be a restore.
+ *    Once a certain server has run there, a mount point alone does not make a container the same program.
  *
  * The label drydock.share, on either side, ends each of these waits.
  */
@@ -14,8 +17,14 @@ import { minutes } from "../../../core/instant.ts"
 import { isWithin, repositoryOf } from "../../../core/model/data/databases.ts"
 import {
   areRivalServers,
+  hasOnlyMountPoint,
+  type ImageAndCommand,
   isKnownClient,
+  type MountedServer,
+  mayBeSameDirectory,
+  type PlacedMount,
   type Program,
+  type ProjectDatabase,
   type Server,
   serverOf,
 } from "../../../core/model/data/servers.ts"
@@ -26,6 +35,7 @@ import type { ListedContainer, ListedMount } from "../../engine/writers.ts"
 export interface Writer extends ListedContainer, Program<ListedMount> {
   /** Only for a task of this cluster. A task of another swarm counts as standalone. */
   readonly service: string | undefined
+  readonly isJob?: boolean
 }
 
 /** A container that is about to start. */
@@ -37,8 +47,12 @@ export interface Start {
   readonly protectedVolumes: ReadonlyMap<string, Sharing>
   /** Its data is in a host folder on which its replica has not run yet. */
   readonly isNewOnFolder: boolean
-  /** For a job or a step: the databases of its project, by service. */
-  readonly databases: ReadonlyArray<readonly [string, Server]>
+  /** Its service has run on its data before. */
+  readonly hasRun: boolean
+  /** It is a job, a step or a copy, and not the container of a replica. */
+  readonly isSideWork: boolean
+  /** The other databases of its project to whose directories it writes, by service. */
+  readonly databases: ReadonlyArray<readonly [string, ProjectDatabase]>
 }
 
 export interface Obstacle {
@@ -58,37 +72,70 @@ export function findObstacle(start: Start, others: ReadonlyArray<Writer>): Obsta
   return otherServer(start, running) ?? serverOfOwnDatabase(start, running) ?? otherWriter(start, running, others)
 }
 
-/** The running container that is a second server on this one's directory, also if the two can share it. */
-export const findRivalServer = (server: Server, others: ReadonlyArray<Writer>): Writer | undefined =>
-  others.find((other) => {
+/** The running container that is a second server on the directory of `server`, also if the two can share it. */
+export function findRivalServer(start: Start, server: Server, others: ReadonlyArray<Writer>): Writer | undefined {
+  const { own, hasRun } = start
+  if (!server.isCertain && hasCertainServer(start, server, others))
+    return rivalAmong({ ...server, ownImage: undefined, hasRun }, others)
+  return rivalAmong({ ...server, hasRun, program: own }, others)
+}
+
+/** The container that a database waits for. A certain server comes first, because it does the most harm. */
+function rivalAmong(server: ProjectDatabase, others: ReadonlyArray<Writer>): Writer | undefined {
+  const { hasRun, program } = server
+  const isTwin = (other: Writer): boolean =>
+    program !== undefined && hasSameImage(program, other) && program.command.join() === other.command.join()
+  const rivals = others.filter((other) => {
     const theirs = other.isRunning ? serverOf(other) : undefined
-    return theirs !== undefined && areRivalServers(server, theirs)
+    if (theirs === undefined || !areRivalServers(server, theirs)) return false
+    return !hasRun || !hasOnlyMountPoint(other) || isTwin(other)
   })
+  return rivals.find((other) => serverOf(other)?.isCertain) ?? rivals[0]
+}
+
+/** Whether another service is certainly the server of this directory. */
+function hasCertainServer({ own, databases }: Start, server: Server, others: ReadonlyArray<Writer>): boolean {
+  const tasks = others.filter(
+    ({ isRunning, service, isJob }) => isRunning && service && service !== own.service && !isJob,
+  )
+  return [...databases.map(([, database]) => database), ...tasks.map(serverOf)].some(
+    (other) => other?.isCertain && other.family === server.family && mayBeSameDirectory(server, other),
+  )
+}
+
+const hasSameImage = (a: ImageAndCommand, b: ImageAndCommand): boolean =>
+  a.imageId === b.imageId || repositoryOf(a.image) === repositoryOf(b.image)
 
 /** Rule 1. */
-function otherServer({ own }: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
-  const server = serverOf(own)
-  const other = server && !server.canShare ? findRivalServer(server, running) : undefined
+function otherServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
+  const server = serverOf(start.own)
+  const other = server && !server.canShare ? findRivalServer(start, server, running) : undefined
   return server && other && { other, mount: server.mount, isServer: true }
 }
 
+/** The server that a container would be, whatever its command. */
+export const asServer = <Mount extends PlacedMount>(program: Program<Mount>): MountedServer<Mount> | undefined =>
+  serverOf({ ...program, command: [], imageCommand: [] })
+
 /** The database that `docker compose` has started may still run. A container's label may be meant for its volumes. */
-function formerServer({ own }: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
-  const server = isKnownClient(own) ? undefined : (serverOf(own) ?? serverOf({ ...own, command: [], imageCommand: [] }))
+function formerServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
+  const { own } = start
+  const server = isKnownClient(own) ? undefined : (serverOf(own) ?? asServer(own))
   const outside = running.filter(({ project }) => project !== own.project)
-  const other = server && findRivalServer({ ...server, hasShareLabel: false }, outside)
+  const other = server && findRivalServer(start, { ...server, hasShareLabel: false }, outside)
   return server && other && { other, mount: server.mount, isServer: true }
 }
 
 /** Rule 2. */
-function serverOfOwnDatabase({ own, databases }: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
-  for (const [service, database] of databases) {
+function serverOfOwnDatabase(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
+  const { own, databases, isSideWork } = start
+  for (const [service, database] of isSideWork ? databases : []) {
     const { directory } = database
     const mount = own.mounts.find(
       ({ place, isWritable }) => isWritable && place && (isWithin(directory, place) || isWithin(place, directory)),
     )
     const isWaiting = !running.some((other) => other.service === service)
-    const other = isWaiting ? findRivalServer(database, running) : undefined
+    const other = isWaiting ? rivalAmong(database, running) : undefined
     if (mount && other) return { other, mount, isServer: true }
   }
   return undefined
@@ -108,14 +155,25 @@ function otherWriter(start: Start, running: ReadonlyArray<Writer>, all: Readonly
       if (other.service !== undefined) return areRivalServices(sharing, own.service ?? "", other.service)
       if (sharing.containers?.includes(other.name)) return false
 
-      const hasSameImage = other.imageId === own.imageId || repositoryOf(other.image) === repositoryOf(own.image)
-      const isAlike = hasSameImage || theirs.some(({ target }) => target === mount.target)
+      const hasSameTarget = theirs.some(({ target }) => target === mount.target)
+      const isAlike = hasSameImage(own, other) || (hasSameTarget && !isMereNeighbour(start, mount, other))
       const mayBeRestore = !other.hasRestartPolicy && !earlierTasks.some((task) => hasRunBeside(task, other))
       return (isAlike && !isKnownClient(other)) || mayBeRestore
     })
     if (other) return { other, mount, isServer: false }
   }
   return undefined
+}
+
+/** Whether a certain server has run on this data before, and nothing shows that `other` is such a server too. */
+function isMereNeighbour({ own, hasRun, isSideWork, databases }: Start, mount: ListedMount, other: Writer): boolean {
+  // A step counts as its database, which it would keep down.
+  const served = isSideWork ? databases.flatMap(([, database]) => (database.hasRun ? database : [])) : []
+  const server = [hasRun ? serverOf(own) : undefined, ...served].find((server) => server?.isCertain)
+  if (server === undefined) return false
+  if (serverOf(other)) return hasOnlyMountPoint(other)
+  // A mount point such as /data/db is too common to show a database, but an image that declares it may be one.
+  return !(isWithin(server.directory, mount.place) && other.imageVolumes?.includes(mount.target))
 }
 
 const areRivalServices = ({ rivals }: Sharing, a: string, b: string): boolean =>

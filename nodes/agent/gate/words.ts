@@ -1,7 +1,9 @@
+import { readOnlyAdvice, stopAndStartAdvice } from "../../../core/model/data/server-advice.ts"
+import { mayBeApplication, serverOf } from "../../../core/model/data/servers.ts"
 import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import type { ListedContainer } from "../../engine/writers.ts"
-import type { Obstacle, Writer } from "./rules.ts"
+import type { Obstacle, Start, Writer } from "./rules.ts"
 
 /** How to get another container off the data, so that it does not return at the next boot either. */
 export function remedyFor(own: Writer | undefined, { name, labels, hasRestartPolicy }: ListedContainer): string {
@@ -16,14 +18,20 @@ export function remedyFor(own: Writer | undefined, { name, labels, hasRestartPol
 }
 
 /** As `docker service ps` shows it. */
-export function describeObstacle(own: Writer, { other, mount, isServer }: Obstacle): string {
+export function describeObstacle({ own, isSideWork }: Start, { other, mount, isServer }: Obstacle): string {
   const data = mount.volume === undefined ? mount.place : `volume ${mount.volume}`
   const fact = isServer
     ? `on which the database in the container ${other.name} runs`
     : `which the container ${other.name} writes to`
+  const wait = `waiting for ${data}, ${fact}`
+  const { project, service = "" } = other
+  const isOwnDatabase = project !== undefined && project === own.project && service !== own.service && !other.isJob
+  if (isServer && isSideWork && isOwnDatabase) return `${wait}; ${stopAndStartAdvice(project, service)}`
+
+  const readOnly = mayBeApplication(own) && serverOf(other)?.isCertain ? `${readOnlyAdvice}. Otherwise ` : ""
   // A service's new label does not reach a task that is assigned already, except through a volume's guard.
   const share = isServer
     ? `run 'docker service update --force --label-add ${shareLabel}=true ${own.service}'`
     : `set the label ${shareLabel}=true`
-  return `waiting for ${data}, ${fact}; ${remedyFor(own, other)}, or ${share} if both may write`
+  return `${wait}; ${readOnly}${remedyFor(own, other)}, or ${share} if both may write`
 }

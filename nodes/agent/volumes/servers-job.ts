@@ -1,7 +1,6 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
-import { isWithin } from "../../../core/model/data/databases.ts"
 import { type StandaloneServer, standaloneServers_max } from "../../../core/model/data/folders.ts"
-import { placeBelow, serverOf } from "../../../core/model/data/servers.ts"
+import { hasOnlyMountPoint, mayBeSameDirectory, placeBelow, serverOf } from "../../../core/model/data/servers.ts"
 import type { VolumeOrder } from "../../../core/model/data/volume-orders.ts"
 import { isOfProject } from "../../../core/model/labels/project-labels.ts"
 import { hasShareLabel } from "../../../core/model/labels/volume-labels.ts"
@@ -25,6 +24,8 @@ export class ServersJob extends Job<Extract<VolumeOrder, { readonly type: "list-
     const servers = containers
       .filter((container) => container.isRunning && this.#counts(container))
       .flatMap((container) => serverBelow(root, container) ?? [])
+      // The report has a limit, and must not lose a server to its neighbours.
+      .sort((a, b) => Number(a.HasOnlyMountPoint ?? false) - Number(b.HasOnlyMountPoint ?? false))
     this.setResult({ state: "plain", servers: servers.slice(0, standaloneServers_max) })
     this.dueAt = now + seconds(5)
   }
@@ -40,13 +41,17 @@ export class ServersJob extends Job<Extract<VolumeOrder, { readonly type: "list-
 }
 
 function serverBelow(root: string, container: ListedContainer): StandaloneServer | undefined {
-  const server = serverOf({ ...container, project: undefined, hasShareLabel: hasShareLabel(container.labels) })
+  const program = { ...container, project: undefined, hasShareLabel: hasShareLabel(container.labels) }
+  const server = serverOf(program)
   const place = placeBelow(root)
-  if (server === undefined || server.hasShareLabel || !isWithin(server.directory, place)) return undefined
+  if (server === undefined || server.hasShareLabel) return undefined
+  if (!mayBeSameDirectory(server, { directory: place, mayBeBelow: true })) return undefined
   return {
     Container: reportable(container.name),
     Family: server.family,
     Directory: reportable(placeBelow("", server.directory.slice(place.length))),
+    ...(server.mayBeBelow && { MayBeBelow: true }),
+    ...(hasOnlyMountPoint(program) && { HasOnlyMountPoint: true }),
     Remedy: reportable(remedyFor(undefined, container)),
   }
 }

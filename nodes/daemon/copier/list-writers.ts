@@ -17,7 +17,8 @@ const Words = optional(Schema.Array(Schema.String))
 const Texts = optional(Schema.Record(Schema.String, Schema.String))
 const Mount = Schema.Struct({ Name: Text, Driver: Text, Source: Text, Destination: Text, RW: Schema.Boolean })
 const Mounts = optional(Schema.Array(Mount))
-const Config = Schema.Struct({ Image: Text, Entrypoint: Words, Cmd: Words, Env: Words, Labels: Texts })
+const Volumes = optional(Schema.Record(Schema.String, Schema.Unknown))
+const Config = Schema.Struct({ Image: Text, Entrypoint: Words, Cmd: Words, Env: Words, Labels: Texts, Volumes })
 
 const Summary = Schema.Struct({ Id: Schema.String, Image: Text, Command: Text, State: Text, Mounts })
 const Container = Schema.Struct({
@@ -140,6 +141,8 @@ async function describe(source: WriterSource, id: string): Promise<ListedContain
     imageId: Image,
     command: commandBeyond(defaults ?? {}, Config),
     imageCommand: [...(defaults?.Entrypoint ?? []), ...(defaults?.Cmd ?? [])],
+    // A container inherits them, and still has them once its image is removed.
+    imageVolumes: Object.keys((defaults ?? Config).Volumes ?? {}).map(cleanPath),
     env: directoryVariables(Config.Env ?? []),
     mounts: await Promise.all(mounts),
     isRunning: State.Running,

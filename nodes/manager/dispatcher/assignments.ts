@@ -7,6 +7,7 @@ import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, type SpecRecord, stateRank, type Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
+import { hasRunOnData } from "../../../scheduler/data/first-starts.ts"
 import { projectDataOf } from "../../../scheduler/data/second-servers.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
 import { emptiedFolders, neededFolders, newDataFolders } from "../../../scheduler/folders/rules.ts"
@@ -49,12 +50,14 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   const needed = neededFolders(store, task)
   const emptied = emptiedFolders(store, task)
   const newFolders = newDataFolders(store, task)
+  const own = service && !isEnding(task) && spec.ContainerSpec?.Mounts && { ...service.Spec, TaskTemplate: spec }
   return {
     task,
     ...(needed.length > 0 && { neededFolders: needed }),
     ...(emptied.length > 0 && { emptiedFolders: emptied }),
     ...(newFolders.length > 0 && { newFolders }),
-    ...(service && !isEnding(task) && projectDataOf(store, { ...service.Spec, TaskTemplate: spec }, task.NodeID ?? "")),
+    ...(own && hasRunOnData(store, own, task.NodeID ?? "") && { hasRunOnData: true }),
+    ...(own && projectDataOf(store, own, task.NodeID ?? "")),
     ...(fileTimes.length > 0 && { fileTimes }),
     ...(hostname && { hostname }),
     ...(volumes && { volumes }),

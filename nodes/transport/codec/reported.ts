@@ -157,6 +157,7 @@ export const ReportedStatus = Schema.Struct({
       Container: Schema.optionalKey(Text(255)),
       Remedy: Schema.optionalKey(Text(700)),
       CanShare: Schema.optionalKey(Schema.Literal(true)),
+      IsUncertain: Schema.optionalKey(Schema.Literal(true)),
     }),
   ),
   NeverHealthy: Schema.optionalKey(Schema.Literal(true)),

@@ -42,6 +42,8 @@ const Server = Schema.Struct({
   Container: Line(volumeError_max),
   Family: Line(64),
   Directory: Line(volumeError_max),
+  MayBeBelow: Schema.optionalKey(Schema.Literal(true)),
+  HasOnlyMountPoint: Schema.optionalKey(Schema.Literal(true)),
   Remedy: Line(volumeError_max),
 }) satisfies Shape<StandaloneServer>
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { file, folder } from "../../../core/files/entry.ts"
+import type { ContainerSpec } from "../../../core/model/container-spec.ts"
 import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { shareOf } from "../../../core/model/data/network-data.ts"
 import type { EngineRequest } from "../../../sim/docker/engine/engine-request.ts"
@@ -46,11 +47,11 @@ const forms = {
 } satisfies Record<string, Form>
 
 /** Deploys a Postgres on a worker, and counts its servers on all hosts at every step. */
-async function site({ mount, volumes, prepare }: Form, deploy: object = {}) {
+async function site({ mount, volumes, prepare }: Form, deploy: object = {}, image = "postgres:16") {
   const shop = new Shop({ workers: 3 }, { servesMachines: true })
   const { cluster } = shop
   prepare?.(shop)
-  const db = { image: "postgres:16", environment: { POSTGRES_PASSWORD: "x" }, volumes: [mount], restart: "always" }
+  const db = { image, environment: { POSTGRES_PASSWORD: "x" }, volumes: [mount], restart: "always" }
   const save = (services: object): void => shop.save(services, { volumes })
 
   const servers = (): ReadonlyArray<string> =>
@@ -89,21 +90,21 @@ async function site({ mount, volumes, prepare }: Form, deploy: object = {}) {
 }
 
 /** `docker run` of a Postgres on the share, under a volume's name of its own. */
-function runOld(shop: Shop, host: string, { data }: Form, ...Env: ReadonlyArray<string>) {
+function runOld(shop: Shop, host: string, { data }: Form, more: ContainerSpec = {}) {
   const volume = {
     Type: "volume",
     Source: "former",
     VolumeOptions: { DriverConfig: { Name: "local", Options: options } },
   }
   const Mounts = [{ ...(data.startsWith("/") ? { Type: "bind", Source: data } : volume), Target: target }]
-  const ContainerSpec = { Image: "postgres:16", Env: ["POSTGRES_PASSWORD=x", ...Env], Mounts }
+  const ContainerSpec = { Image: "postgres:16", Env: ["POSTGRES_PASSWORD=x"], Mounts, ...more }
   const containerId = "c".repeat(64)
   const settings = { Config: {}, HostConfig: {}, RestartPolicy: { Name: "always" } }
   function tell(request: EngineRequest): void {
     shop.cluster.apply({ type: "engine", host, request })
     shop.cluster.run("5s")
   }
-  tell({ op: "pull", image: "postgres:16" })
+  tell({ op: "pull", image: ContainerSpec.Image })
   tell({ op: "create", containerId, container: { name: "old", labels: {}, spec: { ContainerSpec } }, settings })
   tell({ op: "start", containerId })
   return { stop: () => tell({ op: "stop", containerId, grace_ms: 1000 }) }
@@ -141,9 +142,41 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
     expect(servers()).toEqual(["worker1"])
   })
 
+  it("whose tag names no version has one server on its mounted home", async () => {
+    const home = "/var/lib/postgresql"
+    const mount = JSON.parse(JSON.stringify(form.mount).replace(target, home))
+    const { shop, db, servers, most } = await site({ ...form, mount }, {}, "postgres:alpine")
+    const environment = { POSTGRES_PASSWORD: "x", PGDATA: `${home}/18/docker` }
+    shop.save({ db: { ...db, image: "postgres:18", environment, deploy: onWorker } }, { volumes: form.volumes })
+    await shop.deploys(0, "-p", "copy", "--detach")
+    expect([servers().length, most()]).toEqual([1, 1])
+  })
+
+  it("restarts beside crond on any node, which holds only another database's first start", async () => {
+    const { shop, db, save, home, other, servers } = await site(form)
+    for (const host of [home, other]) runOld(shop, host, form, { Image: "alpine", Args: ["crond", "-f"] })
+    await shop.does("service update --force shop_db")
+    expect([servers().length, shop.started("db").length]).toEqual([1, 2])
+
+    save({ renamed: db })
+    await shop.deploys(0, "--prune", "--detach")
+    expect(servers()).toEqual([])
+  })
+
+  it("tells a job with a server to stop and start its database", async () => {
+    const { shop, db, save, servers } = await site(form)
+    const upgrade = { ...db, command: "pg_ctl start", restart: "no", deploy: { ...onWorker, mode: "replicated-job" } }
+    save({ db: { ...db, deploy: onWorker }, upgrade })
+    await shop.deploys(0, "--detach")
+    expect(servers()).toHaveLength(1)
+    const { text } = await shop.run("why")
+    expect(text.replace(/\s+/g, " ")).toContain("'drydock compose stop db'")
+    expect(text).not.toContain("drydock.share")
+  })
+
   it("restarts beside a standalone server of another directory", async () => {
     const { shop, other, servers } = await site(form)
-    runOld(shop, other, form, `PGDATA=${target}/former`)
+    runOld(shop, other, form, { Env: ["POSTGRES_PASSWORD=x", `PGDATA=${target}/former`] })
     await shop.does("service update --force shop_db")
     expect(servers()).toHaveLength(2)
     expect(shop.started("db").length).toBe(2)

@@ -89,7 +89,84 @@ it("compose run starts a client beside the database, and no second server", asyn
   await shop.does("compose run -d -e TZ=UTC db")
   shop.cluster.run("1m")
   expect(serversOf(shop)).toEqual(["shop_db"])
-  expect(shop.cluster.tasks().map(({ Status }) => Status.Err)).toContainEqual(expect.stringContaining("shop_db first"))
+  expect(shop.cluster.tasks().map(({ Status }) => Status.Err)).toContainEqual(
+    expect.stringContaining("compose stop db"),
+  )
+})
+
+it("two servers whose directory is unknown are not refused, and one waits", async () => {
+  const shop = newShop()
+  const db = postgres("/srv/db:/var/lib/postgresql", { image: "postgres:18" })
+  shop.save({ db, copy: db })
+  await shop.deploys(0, "--detach")
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toHaveLength(1)
+})
+
+it.each([
+  ["a volume", `data:${data}`, `shop_data:${data}`, {}],
+  ["an unprotected volume", `data:${data}`, `shop_data:${data}`, { labels: { "drydock.volume": "per-node" } }],
+  ["a pinned folder", `/srv/db:${data}`, `/srv/db:${data}`, {}],
+  ["a folder", long, `/srv/db:${data}`, {}],
+  ["a folder, as a global service", long, `/srv/db:${data}`, { mode: "global" }],
+])("a database on %s returns beside crond, and why finds no problem", async (_, mount, theirs, deploy) => {
+  const shop = newShop()
+  shop.save({ db: postgres(mount, { deploy }) }, { volumes })
+  await shop.deploys()
+  await shop.does(`run -d --name cron --restart always -v ${theirs} alpine crond -f`)
+  shop.cluster.run("1m")
+  expect((await shop.run("why")).text).not.toContain("cron")
+  await shop.does("service update --force shop_db")
+  shop.reboot("manager1")
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toEqual(["shop_db"])
+})
+
+it.each([
+  [`data:${data}`, `shop_data:${data}`],
+  [`/srv/db:${data}`, `/srv/db:${data}`],
+])("a database's first start on %s waits for an unknown image at its mount point", async (mount, theirs) => {
+  const shop = newShop()
+  await shop.does(`run -d --name old --restart always -v ${theirs} example/db`)
+  shop.save({ db: postgres(mount) }, { volumes })
+  await shop.deploys(0, "--detach")
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toEqual([])
+})
+
+it("why only warns of a container that may be a server", async () => {
+  const shop = newShop()
+  shop.save({ db: postgres(`/srv/db:${data}`) })
+  await shop.deploys()
+  await shop.does(`${runOld} sleep 1d`)
+  shop.cluster.run("1m")
+  const { Problems } = shop.cluster.request({ op: "why", name: "shop_db" })
+  expect(Problems).toMatchObject([{ Level: "warning", Cause: expect.stringContaining("may be two database servers") }])
+  expect(JSON.stringify(Problems)).not.toContain("destroy")
+})
+
+it("a job that upgrades the files runs once its database is stopped, as advised", async () => {
+  const shop = newShop()
+  const upgrade = { image: "postgres:16", command: ["sh", "-c", "true || pg_ctl start"], volumes: [`data:${data}`] }
+  const depends_on = { upgrade: { condition: "service_completed_successfully" } }
+  const save = (TZ: string) =>
+    shop.save(
+      { upgrade, db: postgres(`data:${data}`, { depends_on, environment: { POSTGRES_PASSWORD: "x", TZ } }) },
+      { volumes },
+    )
+  save("UTC")
+  await shop.deploys()
+  save("CET")
+  await shop.deploys(0, "--detach")
+  shop.cluster.run("1m")
+  const { text } = await shop.run("why")
+  expect(text.replace(/\s+/g, " ")).toContain("'drydock compose stop db'")
+  expect(text).not.toMatch(/remove|drydock\.share/)
+
+  await shop.does("compose stop --yes db")
+  shop.cluster.run("1m")
+  await shop.does("compose start db")
+  expect(shop.shell("db", "echo $TZ")).toContain("CET")
 })
 
 it("a step waits with its database, and both start once the old server has stopped", async () => {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { serverOf } from "../../../core/model/data/servers.ts"
 import { findObstacle, type Start, type Writer } from "../../../nodes/agent/gate/rules.ts"
-import { remedyFor } from "../../../nodes/agent/gate/words.ts"
+import { describeObstacle, remedyFor } from "../../../nodes/agent/gate/words.ts"
 
 const data = "/var/lib/postgresql/data"
 const at = (target: string, place = "/srv/db", isWritable = true) => ({ mounts: [{ target, place, isWritable }] })
@@ -27,10 +27,19 @@ const standalone = (more: Partial<Writer> = {}): Writer => ({
 })
 const task = (more: Partial<Writer> = {}) => standalone({ service: "shop_db", project: "shop", ...more })
 
-function waits(own: Writer, others: ReadonlyArray<Writer>, more: Partial<Start> = {}): boolean {
-  const start = { own, origin: "shop_db", protectedVolumes: new Map(), isNewOnFolder: false, databases: [], ...more }
-  return findObstacle(start, others) !== undefined
-}
+const startOf = (own: Writer, more: Partial<Start> = {}): Start => ({
+  own,
+  origin: "shop_db",
+  protectedVolumes: new Map(),
+  isNewOnFolder: false,
+  hasRun: true,
+  isSideWork: false,
+  databases: [],
+  ...more,
+})
+
+const waits = (own: Writer, others: ReadonlyArray<Writer>, more: Partial<Start> = {}): boolean =>
+  findObstacle(startOf(own, more), others) !== undefined
 
 it.each([
   ["waits for a standalone server", true, standalone()],
@@ -45,6 +54,96 @@ it.each([
   ["starts beside a server with the label", false, standalone({ hasShareLabel: true })],
 ])("a database %s", (_, expected, other) => {
   expect(waits(task(), [other])).toBe(expected)
+})
+
+const cron = { image: "alpine", command: ["crond", "-f"] }
+const built = { image: "example/db", imageCommand: ["/start.sh"] }
+const onOfficial = { ...built, imageVolumes: [data] }
+
+describe("a neighbour at a database's mount point", () => {
+  const mongo = { image: "mongo:8", ...onVolume("/data/db") }
+  const onData = onVolume(data)
+
+  it.each<[string, boolean, Partial<Writer>, Partial<Writer>?]>([
+    ["crond", false, cron],
+    ["a shell", false, { image: "ubuntu", command: ["bash"] }],
+    ["an agent with a volume of its own", false, { ...built, imageVolumes: ["/var/lib/agent"] }],
+    ["another project's task", false, { ...cron, service: "other_cron", project: "other" }],
+    ["a backup program that inherits the volume", false, { ...onOfficial, command: ["pg_dump"] }],
+    ["an image that inherits the volume", true, onOfficial],
+    [
+      "such an image with a subfolder",
+      true,
+      { ...onOfficial, env: [`PGDATA=${data}/a`] },
+      { env: [`PGDATA=${data}/a`] },
+    ],
+    ["a command that names the server", true, { ...built, command: ["sh", "-c", "exec postgres"] }],
+    ["an image whose own command does", true, { ...built, imageCommand: ["postgres"] }],
+    ["a script in a database's image", true, { image: "kartoza/postgis", command: ["/start.sh"] }],
+    ["the database's own image and command", true, built, built],
+    ["an earlier build of that image", true, { ...built, image: "example/db:1" }, built],
+    ["that image with another command", false, { ...built, command: ["crond"] }, built],
+  ])("that is %s holds its restart: %s", (_, expected, other, own = {}) => {
+    expect(waits(task(own), [standalone(other)])).toBe(expected)
+  })
+
+  it("holds its first start", () => {
+    expect(waits(task(), [standalone(cron)], { hasRun: false })).toBe(true)
+  })
+
+  it("waits for the database if it is the one that starts", () => {
+    expect(waits(task({ ...cron, service: "other_cron", project: "other" }), [task()])).toBe(true)
+  })
+
+  it.each([true, false])("holds a job only with its database, which has run before: %s", (hasRun) => {
+    const databases = [["shop_db", { ...(serverOf(task(onData)) ?? expect.unreachable()), hasRun }] as const]
+    const job = task({ service: "shop_job", image: "busybox", command: ["true"], ...onData })
+    const more = { databases, isSideWork: true, protectedVolumes: new Map([["v", { rivals: [], open: [] }]]) }
+    expect(waits(job, [standalone({ ...cron, ...onData })], more)).toBe(!hasRun)
+  })
+
+  it.each<[string, boolean, Partial<Writer>, Partial<Writer>, boolean?]>([
+    ["crond", false, onData, { ...cron, ...onData }],
+    ["crond at the first start", true, onData, { ...cron, ...onData }, false],
+    ["crond without a restart policy", true, onData, { ...cron, ...onData, hasRestartPolicy: false }],
+    ["crond beside an unknown image", true, { ...built, ...onData }, { ...cron, ...onData }],
+    ["crond beside Mongo", false, mongo, { ...mongo, ...cron }],
+    ["an image that inherits Mongo's volume", true, mongo, { ...mongo, ...built, imageVolumes: ["/data/db"] }],
+    ["Valkey beside Redis", true, { image: "redis", ...onVolume("/data") }, { image: "valkey", ...onVolume("/data") }],
+  ])("on a protected volume, %s holds the task: %s", (_, expected, own, other, hasRun = true) => {
+    const protectedVolumes = new Map([["v", { rivals: [], open: [] }]])
+    expect(waits(task(own), [standalone(other)], { protectedVolumes, hasRun })).toBe(expected)
+  })
+})
+
+describe.each([built, onOfficial])("two replicas of %j", (image) => {
+  const app = task({ ...image, service: "shop_app" })
+  const databases = [["shop_db", serverOf(task()) ?? expect.unreachable()] as const]
+
+  it("wait for each other", () => expect(waits(app, [app])).toBe(true))
+  it("start beside their project's server", () => expect(waits(app, [app, task()])).toBe(false))
+  it("start while that is down", () => expect(waits(app, [app], { databases })).toBe(false))
+  it("wait beside the server of another directory", () =>
+    expect(waits(app, [app, task(at(data, "/srv/other"))])).toBe(true))
+})
+
+describe("a database that mounts the home of Postgres", () => {
+  const home = at("/var/lib/postgresql")
+  const version = (major: number) => ({ ...home, env: [`PGDATA=/var/lib/postgresql/${major}/docker`] })
+  const hidden = (volume: string) => ({
+    env: [`PGDATA=${data}`],
+    mounts: [...home.mounts, { target: data, place: `/${volume}`, isWritable: true, volume }],
+  })
+
+  it.each([
+    ["waits if neither has PGDATA", true, home, home],
+    ["waits if only the other has it", true, home, version(18)],
+    ["waits for the same version", true, version(18), version(18)],
+    ["starts beside another version", false, version(18), version(19)],
+    ["starts if its image's own volume hides the mount", false, hidden("a"), hidden("b")],
+  ])("%s", (_, expected, own, other) => {
+    expect(waits(task(own), [standalone(other)])).toBe(expected)
+  })
 })
 
 it("Redis waits only at its first start on a folder, and not for its own project", () => {
@@ -66,7 +165,7 @@ describe("a job", () => {
     ["starts if both servers run already", false, job("/srv"), [task(), standalone()]],
     ["starts if it writes elsewhere", false, job("/srv/dumps"), [standalone()]],
   ])("%s", (_, expected, own, others) => {
-    expect(waits(own, others, { databases })).toBe(expected)
+    expect(waits(own, others, { databases, isSideWork: true })).toBe(expected)
   })
 })
 
@@ -96,4 +195,28 @@ it("the advice clears a restart policy, so that the container does not return at
     "stop it with 'docker update --restart=no old && docker stop old' on that node",
     "stop it with 'docker stop old' on that node",
   ])
+})
+
+describe("the advice", () => {
+  const db = task({ name: "shop_db.1", labels: { "com.docker.swarm.service.name": "shop_db" } })
+  function adviceFor(own: Partial<Writer>, isSideWork: boolean): string {
+    const start = startOf(task(own), { isSideWork })
+    return describeObstacle(start, findObstacle(start, [db]) ?? expect.unreachable()).replace(/^.*? runs; /, "")
+  }
+
+  it("for a job is to stop and start its project's database", () => {
+    expect(adviceFor({ service: "shop_upgrade" }, true)).toBe(
+      "stop that database with 'drydock compose stop db', and once this job has finished, run 'drydock compose start db'",
+    )
+  })
+
+  it("for an unknown image begins with a read-only mount", () => {
+    expect(adviceFor({ ...built, service: "other_app", project: "other" }, false)).toMatch(
+      /^if this service is no database, make its mount read-only \(:ro\)\. Otherwise remove the service shop_db/,
+    )
+  })
+
+  it("for a second server does not name one", () => {
+    expect(adviceFor({ service: "shop_postgres" }, false)).toMatch(/^remove the service shop_db if/)
+  })
 })

@@ -42,7 +42,7 @@ import type { ContainerLogs } from "./container-logs.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import { logLimitError } from "./log-limit.ts"
-import { isHostFolder, isSqlData, isStrictTask, type TaskRules } from "./policy.ts"
+import { hasVersionedData, isHostFolder, isSqlData, isStrictTask, type TaskRules } from "./policy.ts"
 import { misconfiguration } from "./program.ts"
 
 /** What containers need from their engine. */
@@ -110,8 +110,7 @@ export class ContainerLifecycle {
     const image = this.#engine.images.find(spec.Image ?? "")
     if (error !== undefined || image === undefined) return error ?? ""
     const isStrict = !settings && isStrictTask(this.#engine.rules, request)
-    // From version 18 on, Postgres declares another folder than the catalogue's image does.
-    const hasVolumes = settings || (isStrict && !/^postgres:(1[89]|latest|alpine)/.test(image.Base ?? ""))
+    const hasVolumes = settings || (isStrict && !hasVersionedData(image.Base ?? ""))
     const own = hasVolumes ? imageVolumes(spec, image) : []
     const Mounts = [...(spec.Mounts ?? []), ...own]
     const whole = (settings || own.length > 0) && {

@@ -80,3 +80,6 @@ export function hasKnownPorts(container: SimulatedContainer): boolean {
   const known = /^(mysql|mariadb|mongo|memcached|traefik\/whoami|dockersamples\/examplevotingapp_(vote|result))$/
   return isStock && !/PORT/.test(String(Env)) && known.test(repository)
 }
+
+/** From version 18 on, Postgres keeps its data in another folder than the catalogue's image declares. */
+export const hasVersionedData = (base: string): boolean => /^postgres:(1[89]|latest|alpine)/.test(base)

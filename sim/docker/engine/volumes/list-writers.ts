@@ -7,7 +7,8 @@ import {
   type ServerListing,
   type WriterListing,
 } from "../../../../nodes/engine/writers.ts"
-import { isUp, type SimulatedContainer } from "../containers/container.ts"
+import { baseOf, isUp, type SimulatedContainer } from "../containers/container.ts"
+import { hasVersionedData } from "../containers/policy.ts"
 import type { SimulatedEngine } from "../simulated-engine.ts"
 
 /** Lists a container and the others that may write to its data. Undefined if the container does not exist. */
@@ -49,13 +50,22 @@ function describer(engine: SimulatedEngine, now: Instant): (container: Simulated
       imageId: ImageID,
       command: [...Command, ...Args],
       imageCommand: [...(Defaults.Entrypoint ?? []), ...(Defaults.Cmd ?? [])],
-      env: directoryVariables([...Env, ...(Defaults.Env ?? [])]),
+      imageVolumes: Object.keys(Defaults.Volumes ?? {}).map(cleanPath),
+      env: directoryVariables([...Env, ...(Defaults.Env ?? []), ...versionedData(container)]),
       mounts,
       isRunning: isRunning(container),
       hasRestartPolicy: (Settings?.RestartPolicy?.Name || "no") !== "no",
       ...(State.StartedAt !== zeroTime && { ran: { from: fromRfc3339(State.StartedAt), to } }),
     }
   }
+}
+
+/** The PGDATA of the real image, for a container that mounts the folder which that image declares. */
+function versionedData(container: SimulatedContainer): ReadonlyArray<string> {
+  const home = "/var/lib/postgresql"
+  const base = baseOf(container)
+  const hasHome = container.Request.spec.ContainerSpec?.Mounts?.some(({ Target = "" }) => cleanPath(Target) === home)
+  return hasHome && hasVersionedData(base) ? [`PGDATA=${home}/${/:(\d+)/.exec(base)?.[1] ?? 18}/docker`] : []
 }
 
 const isRunning = ({ State }: SimulatedContainer): boolean => isUp(State) || State.Status === "restarting"

@@ -64,3 +64,30 @@ it("a job that does not wait with its database is found", () => {
   vi.mocked(gate.findObstacle).mockImplementation((start, others) => findObstacle({ ...start, databases: [] }, others))
   isFoundAs(/^work waits: /)
 })
+
+it("a database that waits for any container at its mount point is found", () => {
+  vi.mocked(gate.findObstacle).mockImplementation((start, others) => findObstacle({ ...start, hasRun: false }, others))
+  isFoundAs(/^nothing else waits: shop_(db|postgres) .* the container backup\d+ /)
+})
+
+it("a database that overlooks a server whose directory is unknown is found", () => {
+  vi.mocked(gate.findObstacle).mockImplementation((start, others) =>
+    findObstacle(
+      start,
+      others.filter(({ mounts }) => !mounts.some(({ target }) => target === "/var/lib/postgresql")),
+    ),
+  )
+  isFoundAs(/^one server: .*17\/main$/)
+})
+
+it("two services of an app that wait for each other beside their database are found", () => {
+  vi.mocked(gate.findObstacle).mockImplementation((start, others) =>
+    start.own.service?.endsWith("app")
+      ? findObstacle(
+          { ...start, databases: [] },
+          others.filter(({ service }) => service?.endsWith("app")),
+        )
+      : findObstacle(start, others),
+  )
+  isFoundAs(/^nothing else waits: \S+app does not start/)
+})

@@ -1,0 +1,40 @@
+// At its first start on existing data, a database waits for more containers than later (nodes/agent/gate/rules.ts).
+
+import { shareOf } from "../../core/model/data/network-data.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
+import { oneOffLabel } from "../../core/model/lifecycle.ts"
+import { type MountUse, usesOf } from "../../core/model/mounts.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
+import { hasStarted } from "../volumes/starts.ts"
+
+/** Whether a service has run before on the data that this spec has on a node. A `compose run` counts as the service that it copies. */
+export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string): boolean {
+  const [service] = reader.find("services", "name", spec.Labels?.[oneOffLabel] ?? spec.Name)
+  if (service === undefined) return false
+  const server = serverOfService(spec)
+  // The node may find a database in an image that means nothing to the leader.
+  if (server === undefined)
+    return usesOf(spec).some((use) => use.isWritable && isRecorded(reader, service, use, nodeId))
+  if (isRecorded(reader, service, server.mount, nodeId)) return true
+
+  // Global services, and volumes with options, have no records.
+  const { Name, Options } = server.mount.mount.VolumeOptions?.DriverConfig ?? {}
+  const hasRun = (task: Task): boolean =>
+    hasStarted(task) &&
+    (task.NodeID === nodeId || shareOf(Name, Options) !== undefined) &&
+    serverOfService({ ...spec, TaskTemplate: specOf(reader, task) ?? {} })?.directory === server.directory
+  return reader.find("tasks", "service", service.ID).some(hasRun)
+}
+
+function isRecorded(reader: Reader, service: Service, { folder, volume = "" }: MountUse, nodeId: string): boolean {
+  if (folder !== undefined)
+    return Object.values(service.FolderHomes ?? {}).some(
+      ({ Node, Paths, Filled, WasRemoved }) =>
+        !WasRemoved && Paths.includes(folder) && (Node === nodeId || Filled?.[folder]?.Storage === "network"),
+    )
+  const record = reader.get("volumes", volume)
+  const { Node } = record?.Users.find((user) => user.Service === service.Spec.Name) ?? {}
+  return Node !== undefined && (Node === nodeId || record?.Share !== undefined)
+}
