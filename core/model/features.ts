@@ -386,6 +386,12 @@ export const features = {
     shownBy: "nothing",
     what: "[connections to a node whose daemon or engine is away](../concepts/routing.md#when-only-a-daemon-or-an-engine-is-away)",
   },
+  "second-servers": {
+    since: "0.12.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "a database that [waits for a second server](../reference/host-folders.md#keep-a-second-writer-out) at every start, and the share behind an external volume",
+  },
   "standalone-servers": {
     since: "0.12.0",
     on: "the managers and the old server's node",
@@ -397,6 +403,19 @@ export const features = {
     on: "the task's node",
     shownBy: "nothing",
     what: "keeping containers and their DNS through a [long restart of Docker](maintenance.md#upgrade-docker-or-reboot-a-host)",
+  },
+
+  neighbours: {
+    since: "0.13.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "telling a database's [harmless neighbours](../reference/host-folders.md#containers-at-a-databases-mount-point) from servers, and finding servers [below `/var/lib/postgresql`](../reference/host-folders.md#what-counts-as-a-server)",
+  },
+  "cut-off-tasks": {
+    since: "0.13.0",
+    on: "the managers and the client's node",
+    shownBy: "nothing",
+    what: "resetting connections to a [replaced task with data](../concepts/routing.md#when-only-a-daemon-or-an-engine-is-away)",
   },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
