@@ -135,7 +135,9 @@ function serverOfOwnDatabase(start: Start, running: ReadonlyArray<Writer>): Obst
       ({ place, isWritable }) => isWritable && place && (isWithin(directory, place) || isWithin(place, directory)),
     )
     const isWaiting = !running.some((other) => other.service === service)
-    const other = isWaiting ? rivalAmong(database, running) : undefined
+    // A server's own step is no first start, even if the server is about to be renamed.
+    const hasRun = database.hasRun === true || (start.hasRun && serverOf(own)?.isCertain === true)
+    const other = isWaiting ? rivalAmong({ ...database, hasRun }, running) : undefined
     if (mount && other) return { other, mount, isServer: true }
   }
   return undefined

@@ -91,6 +91,11 @@ describe("a neighbour at a database's mount point", () => {
     expect(waits(task(), [standalone(cron)], { hasRun: false })).toBe(true)
   })
 
+  it("holds no step of a server that has run, beside a service that is to replace it", () => {
+    const databases = [["shop_postgres", serverOf(task()) ?? expect.unreachable()] as const]
+    expect(waits(task(), [standalone(cron)], { databases, isSideWork: true })).toBe(false)
+  })
+
   it("waits for the database if it is the one that starts", () => {
     expect(waits(task({ ...cron, service: "other_cron", project: "other" }), [task()])).toBe(true)
   })
