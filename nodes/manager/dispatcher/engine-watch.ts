@@ -32,7 +32,9 @@ export class EngineWatch {
     // Without its engine the node stays down, and the time until its tasks are orphaned keeps running.
     if (Status.State === "down") return
     this.#liveness.up(ID)
-    if (error !== undefined) this.#deadlines.set(ID, now + this.#liveness.heartbeatTimeout())
+    // An earlier registration without an engine may have been committed just before this one.
+    if (error === undefined) this.#deadlines.clear(ID)
+    else this.#deadlines.set(ID, now + this.#liveness.heartbeatTimeout())
   }
 
   /** The session ended, or a new registration will report the engine's state. */
