@@ -3,6 +3,7 @@ import { file, folder } from "../../../core/files/entry.ts"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
 import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { shareOf } from "../../../core/model/data/network-data.ts"
+import { holdersOf, noteServedData } from "../../../scheduler/folders/network-storage.ts"
 import type { EngineRequest } from "../../../sim/docker/engine/engine-request.ts"
 import { onWorker, Shop } from "../../support/shop.ts"
 
@@ -150,6 +151,16 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
     shop.save({ db: { ...db, image: "postgres:18", environment, deploy: onWorker } }, { volumes: form.volumes })
     await shop.deploys(0, "-p", "copy", "--detach")
     expect([servers().length, most()]).toEqual([1, 1])
+
+    // 0.12.0 has stored a directory that it guessed from the tag.
+    const { world } = shop.cluster
+    const tx = world.bestStore()?.begin(world.now) ?? expect.unreachable()
+    const [holder = expect.unreachable()] = holdersOf(tx)
+    const { MayBeBelow: _, Directory, ...rest } = holder.Serves
+    const stored = { ...holder, Serves: { ...rest, Directory: `${Directory}/latest/docker` } }
+    tx.update("tasks", stored)
+    noteServedData(tx, stored)
+    expect(tx.get("tasks", holder.ID)?.Serves).toEqual({ ...holder.Serves, MayBeBelow: true })
   })
 
   it("restarts beside crond on any node, which holds only another database's first start", async () => {

@@ -194,7 +194,7 @@ test("a container of this host has its engine's names at once, unless they are a
   expect(await ask("10.0.2.10", "starting", "A", { containersNamed })).toBe("serverFailure")
 })
 
-test.each([
+test.each<readonly [string, string, unknown]>([
   ["shop.example", "A", ["10.0.1.101"]],
   ["shop.example", "AAAA", []],
   ["shop.example", "MX", []],

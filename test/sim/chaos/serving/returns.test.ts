@@ -59,3 +59,25 @@ it("requests for a task whose host has crashed are refused once its node is down
   cluster.run("30s")
   expect(Object.keys(play(cluster, [{ do: "transfer" }]).failures)).toEqual([expect.stringMatching(/refused/i)])
 })
+
+it.each([
+  ["is reset if that task has data", ["data:/data"], true],
+  ["stays open otherwise", [], false],
+])("a connection to a task that was replaced on a node without its daemon %s", (_, volumes, isReset) => {
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 2, strict: false })
+  const on = (constraint: string) => ({ placement: { constraints: [constraint] } })
+  const write = "sleep 10; while echo PING; do sleep 1; done | nc db 6379 >/tmp/replies; sleep 1d"
+  const db = { image: "redis:7", volumes, deploy: on("node.role==worker") }
+  const app = { image: "busybox", command: ["sh", "-c", write], deploy: on("node.role==manager") }
+  cluster.act({ do: "pause", host: "worker1" })
+  cluster.deploy({ text: JSON.stringify({ services: { db, app }, volumes: { data: {} } }) }, "shop")
+  cluster.run("30s")
+  for (const step of [{ do: "activate", host: "worker1" } as const, killDaemon]) cluster.act(step)
+
+  function repliesAfterMinute(): number {
+    cluster.run("1m")
+    return cluster.exec("shop_app", ["cat", "/tmp/replies"]).stdout.length
+  }
+  const before = repliesAfterMinute()
+  expect([before > 0, repliesAfterMinute() === before]).toEqual([true, isReset])
+})
