@@ -66,8 +66,8 @@ it.each([
 ])("a connection to a task that was replaced on a node without its daemon %s", (_, volumes, isReset) => {
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 2, strict: false })
   const on = (constraint: string) => ({ placement: { constraints: [constraint] } })
-  const write = "sleep 10; while echo PING; do sleep 1; done | nc db 6379 >/tmp/replies; sleep 1d"
-  const db = { image: "redis:7", volumes, deploy: on("node.role==worker") }
+  const write = "sleep 10; while echo PING; do sleep 1; done | nc db 7000 >/tmp/replies; sleep 1d"
+  const db = { image: "busybox", command: "nc -l -p 7000 -e cat", volumes, deploy: on("node.role==worker") }
   const app = { image: "busybox", command: ["sh", "-c", write], deploy: on("node.role==manager") }
   cluster.act({ do: "pause", host: "worker1" })
   cluster.deploy({ text: JSON.stringify({ services: { db, app }, volumes: { data: {} } }) }, "shop")
@@ -76,7 +76,7 @@ it.each([
 
   function repliesAfterMinute(): number {
     cluster.run("1m")
-    return cluster.exec("shop_app", ["cat", "/tmp/replies"]).stdout.length
+    return cluster.exec(cluster.running("shop_app")[0], ["cat", "/tmp/replies"]).stdout.length
   }
   const before = repliesAfterMinute()
   expect([before > 0, repliesAfterMinute() === before]).toEqual([true, isReset])
