@@ -238,7 +238,7 @@ async function assertMany(
   }
   const [found] = details.counterexample ?? []
   const isShrinking = !details.interrupted && !details.runConfiguration.endOnFailure
-  const schedule = found && isShrinking ? await withoutNeedlessSteps(found, passes) : found
+  const schedule = found && isShrinking ? await withoutNeedlessSteps(await lastRoundsOf(found, passes), passes) : found
   search.end()
   const { failed } = search
   if (schedule !== undefined && failed !== undefined) {
@@ -262,6 +262,30 @@ async function assertMany(
     )
   }
   return resultOf(spec, details.numRuns, reached, counts, effects)
+}
+
+/** How many seeds are tried with each short form of a storm. */
+const shortStormSeeds = 30
+
+/**
+ * Shrinks a storm to its last one, two or three rounds, if those fail alone with some seed. Earlier rounds mostly
+ * only decide which random numbers the last ones get.
+ */
+async function lastRoundsOf(
+  schedule: ElectionSchedule,
+  passes: (schedule: ElectionSchedule) => Promise<boolean>,
+): Promise<ElectionSchedule> {
+  const openings = new Set(schedule.steps.filter((step) => step.do === "duel").map(({ at_ms }) => at_ms))
+  for (const start_ms of [...openings].slice(1).slice(-3).reverse()) {
+    const steps = schedule.steps
+      .filter(({ at_ms }) => at_ms >= start_ms)
+      .map((step) => ({ ...step, at_ms: step.at_ms - start_ms }))
+    for (let seed = 0; seed < shortStormSeeds; seed++) {
+      const shorter = { ...schedule, seed, steps }
+      if (!(await passes(shorter))) return shorter
+    }
+  }
+  return schedule
 }
 
 /**

@@ -4,6 +4,7 @@ import { foldRepeats } from "../fold-repeats.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
 import { keyEvents } from "./key-events.ts"
+import { withoutHeaders } from "./news.ts"
 import type { Phase } from "./observer.ts"
 import type { ElectionOutcome } from "./run.ts"
 import { type ElectionSchedule, healthyLatency_ms } from "./steps.ts"
@@ -82,7 +83,7 @@ function describeTimes({ request, reply }: Exchange): string {
 function listRequests(shown: ReadonlyArray<Exchange>, total: number): ReadonlyArray<string> {
   if (shown.length === 0) return []
   const lines = shown.flatMap((exchange, i) => {
-    const command = exchange.describe().replace(/[\s\p{Cc}]+/gu, " ")
+    const command = withoutHeaders(exchange.describe()).replace(/[\s\p{Cc}]+/gu, " ")
     const short = command.length > command_max ? `${command.slice(0, command_max)}...` : command
     return [`  [${i + 1}] ${exchange.from} > ${exchange.to}: ${short}`, `      ${describeTimes(exchange)}`]
   })

@@ -2,6 +2,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
+import { withoutHeaders } from "./news.ts"
 import type { Phase } from "./observer.ts"
 import type { ElectionOutcome } from "./run.ts"
 import { type Received, votesFor, type Win } from "./votes.ts"
@@ -25,7 +26,8 @@ function campaignEvents(win: Win): ReadonlyArray<Event> {
   const events: Array<Event> =
     candidacy_ms === undefined ? [] : [[candidacy_ms, `${leader} enters term ${term}`, win.pid]]
   for (const [sender, { sentAt, json, pid }] of new Map(votes.map((vote) => [vote.from, vote]))) {
-    const text = json.length > message_max ? `${json.slice(0, message_max)}...` : json
+    const whole = withoutHeaders(json)
+    const text = whole.length > message_max ? `${whole.slice(0, message_max)}...` : whole
     const copies = votes.filter(({ from }) => from === sender).length
     events.push([
       sentAt,

@@ -1,7 +1,7 @@
 // The last messages of each node, for the report of an election that has come to a halt.
 import type { Millis } from "../../../core/instant.ts"
 import { offset } from "../property/target.ts"
-import { shapeOf } from "./news.ts"
+import { shapeOf, withoutHeaders } from "./news.ts"
 import type { Exchange } from "./traffic.ts"
 
 interface Envelope {
@@ -26,7 +26,7 @@ const textOf = ({ envelope: { json, exchange, replyTo } }: Entry): string =>
   exchange && replyTo === undefined ? exchange.describe() : String(json)
 
 function shorten(text: string): string {
-  const line = text.replace(/[\s\p{Cc}]+/gu, " ")
+  const line = withoutHeaders(text).replace(/[\s\p{Cc}]+/gu, " ")
   return line.length > text_max ? `${line.slice(0, text_max)}...` : line
 }
 

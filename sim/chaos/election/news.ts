@@ -31,3 +31,7 @@ export class News {
     return from !== to && now - last > this.#timeout_ms
   }
 }
+
+/** The text of a message without the headers of HTTP, which would leave no room for the body in a report's line. */
+export const withoutHeaders = (text: string): string =>
+  text.replace(/(HTTP\/1\.[01][^\\]*)\\r\\n.*?\\r\\n\\r\\n/g, "$1 ... ")

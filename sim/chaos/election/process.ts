@@ -319,8 +319,7 @@ export class NodeProcess implements ZoneClock {
     this.#enter(0, () => {
       if (exchange) traffic.noteRead(exchange, replyTo === undefined ? "request" : "reply")
       if (from === "store" && sentAt !== undefined) this.storeNews.push({ sentAt, text: json ?? "" })
-      this.inbox.push({ from, pid, sentAt: sentAt ?? this.world.now, json: String(json) })
-      if (this.inbox.length > inbox_max) this.inbox.shift()
+      this.#keep({ from, pid, sentAt: sentAt ?? this.world.now, json: String(json) })
 
       if (replyTo !== undefined) {
         this.#replies.get(replyTo)?.(parse(json))
@@ -341,7 +340,13 @@ export class NodeProcess implements ZoneClock {
   noteRead(exchange: Exchange): void {
     this.world.traffic.noteRead(exchange, "request")
     this.#unanswered.add(exchange.from)
-    if (exchange.from === "store") this.storeNews.push({ sentAt: exchange.request.sentAt, text: exchange.describe() })
+    const { from, pid, request } = exchange
+    if (from === "store") this.storeNews.push({ sentAt: request.sentAt, text: exchange.describe() })
+    else if (this.id !== "store") this.#keep({ from, pid, sentAt: request.sentAt, json: exchange.describe() })
+  }
+
+  #keep(message: Received): void {
+    if (this.inbox.push(message) > inbox_max) this.inbox.shift()
   }
 
   #wallClock(at: Instant): Instant {
@@ -374,7 +379,7 @@ export class NodeProcess implements ZoneClock {
 
   /** Follows a message for the report of a failure. A dead process sends none. */
   track(to: string, describe: () => string): Exchange | undefined {
-    return this.isAlive ? this.world.traffic.noteSent(this.id, to, describe) : undefined
+    return this.isAlive ? this.world.traffic.noteSent(this, to, describe) : undefined
   }
 
   #sendMessage(to: string, message: unknown, request?: number): void {

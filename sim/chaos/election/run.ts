@@ -93,7 +93,10 @@ class Runner {
     this.#checks = new EventChecks(spec, world, this.#observer)
   }
 
-  async run({ steps, origin, seed }: ElectionSchedule, start_ms_max: Millis): Promise<ElectionOutcome> {
+  async run(
+    { steps, origin, seed, lagging = false }: ElectionSchedule,
+    start_ms_max: Millis,
+  ): Promise<ElectionOutcome> {
     const world = this.#world
     let hasMetLeader: boolean
     watchResources(world.timeline)
@@ -120,7 +123,9 @@ class Runner {
         await this.#checks.excuseChanges(() => this.#cutOffMinority(seed))
       }
       const needsSuccessor = checks.includes("failover") || checks.includes("stability")
-      if (needsSuccessor && world.failure === undefined) await this.#failOver()
+      if (needsSuccessor && lagging && world.failure === undefined)
+        await this.#checks.excuseChanges(() => this.#leaveMinorityBehind())
+      if (needsSuccessor && world.failure === undefined) await this.#failOver(lagging)
     } finally {
       world.close()
       unwatchResources(world.timeline)
@@ -187,15 +192,36 @@ class Runner {
     await this.#pass(Number.POSITIVE_INFINITY, () => this.#checks.pending.size === 0)
   }
 
-  async #failOver(): Promise<void> {
-    this.#hitMinority(this.#spec.faults?.includes("vanish") ? "vanish" : "crash", true)
+  /** Keeps a minority down while the leader restarts twice. A node that has caught up would hide what a stale one does. */
+  async #leaveMinorityBehind(): Promise<void> {
+    const observer = this.#observer
+    const minority = this.#hitMinority("crash", false)
+    for (let restarts = 0; restarts < 2; restarts++) {
+      const before = observer.elections.length
+      for (const host of observer.leaders) this.#world.begin({ do: "crash", host, at_ms: observer.now, for_ms: 0 })
+      await this.#pass(recoveryLimit(this.#spec), () => observer.elections.length > before)
+      await this.#pass(Math.ceil(0.1 * this.#spec.timeout_ms))
+    }
+    if (this.#world.failure) return
+    this.#world.note(
+      `${minority.join(" and ")} came back, after the others had elected without ${minority.length > 1 ? "them" : "it"}`,
+    )
+    this.#world.heal()
+  }
+
+  async #failOver(sparesStale: boolean): Promise<void> {
+    this.#hitMinority(this.#spec.faults?.includes("vanish") ? "vanish" : "crash", true, sparesStale)
     await this.#settle("failover")
   }
 
-  /** Gives a lasting fault to as many nodes as a majority can spare, and returns their IDs. */
-  #hitMinority(fault: ElectionStep["do"], hasLeader: boolean): ReadonlyArray<string> {
+  /**
+   * Gives a lasting fault to as many nodes as a majority can spare, and returns their IDs. With `sparesStale`, the
+   * followers in the highest terms are hit first.
+   */
+  #hitMinority(fault: ElectionStep["do"], hasLeader: boolean, sparesStale = false): ReadonlyArray<string> {
     const { leaders, nodes, now } = this.#observer
-    const followers = nodes.map(({ id }) => id).filter((id) => !leaders.includes(id))
+    const ordered = sparesStale ? nodes.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0)) : nodes
+    const followers = ordered.map(({ id }) => id).filter((id) => !leaders.includes(id))
     const size = Math.max(1, Math.floor((nodes.length - 1) / 2))
     const minority = [...(hasLeader ? leaders : []), ...followers].slice(0, size)
     this.#observer.isHealed = false

@@ -184,5 +184,10 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
   // A store decides each election alone, so a contested one shows little, and its runs are expensive.
   const storm = storms(fc, spec, wanted)
   if (storm) others.push({ arbitrary: storm, weight: spec.store ? 2 : 5 })
-  return others.length === 0 ? mixed : fc.oneof({ arbitrary: mixed, weight: 5 }, ...others)
+  const all = others.length === 0 ? mixed : fc.oneof({ arbitrary: mixed, weight: 5 }, ...others)
+
+  // With a store, a node has nothing to catch up on. Without "recovery", nobody has promised a leader after restarts.
+  const mayLag =
+    !spec.store && wanted.includes("crash") && spec.checks.includes("failover") && spec.checks.includes("recovery")
+  return all.map((drawn) => (mayLag && drawn.size > 2 && drawn.seed % 5 === 4 ? { ...drawn, lagging: true } : drawn))
 }

@@ -2,6 +2,7 @@ import type { Millis } from "../../../core/instant.ts"
 import {
   checkFields,
   type Field,
+  flag,
   integer,
   listOf,
   millis,
@@ -85,6 +86,8 @@ export interface ElectionSchedule {
   readonly drift: number
   /** From when the times of steps count: once the first `start` has returned, or the first node leads. Default, and always for `slow`: the boot. */
   readonly origin?: "ready" | "leader"
+  /** Whether a minority misses two elections, and comes back just as the check "failover" begins. */
+  readonly lagging?: boolean
   readonly steps: ReadonlyArray<ElectionStep>
 }
 
@@ -257,6 +260,7 @@ export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup):
     latency_ms: integer(1),
     drift,
     origin: optional(oneOf(["ready", "leader"])),
+    lagging: optional(flag),
     steps: listOf(object),
   }
   checkFields(schedule, parts, "a schedule", {})

@@ -37,10 +37,17 @@ const kinds_max = 4
 /** A multiple of the number of variants that any fault has. */
 const variants_max = 6
 
-type Weights = ReadonlyArray<readonly [Name, number]>
+/** A kind of fault in a storm: a step's name, or the restart of a winner, which takes several steps. */
+type Kind = Name | "restart-winner"
+
+/** The steps that a kind is made of. The user's `faults` must allow them all. */
+const partsOf = (kind: Kind): ReadonlyArray<Name> => (kind === "restart-winner" ? ["disk", "cut", "crash"] : [kind])
+
+type Weights = ReadonlyArray<readonly [Kind, number]>
 
 /** The kinds of faults without a store, and their weights. A kind is drawn more often if its bugs need more luck. */
 const kindsOfPeers: Weights = [
+  ["restart-winner", 1],
   ["flap", 2],
   ["hide", 1],
   ["cut", 2],
@@ -70,11 +77,21 @@ function open(name: Name, { first, second, voters }: Cast): ReadonlyArray<Draft>
 
 /** The ways in which a kind of fault can meet a round. */
 function variantsOf(
-  name: Name,
+  name: Kind,
   { first, second, voters }: Cast,
   calm: number,
   timeout_ms: Millis,
 ): ReadonlyArray<ReadonlyArray<Draft>> {
+  // The winner restarts, and then gets the request of a rival that has saved slowly and not heard of the win.
+  if (name === "restart-winner")
+    return [
+      [
+        { do: "disk", host: second, for: 0.1 },
+        { do: "cut", host: first, other: second, for: 0.1 },
+        { do: "crash", host: "elected", after_ms: 4, for: 0 },
+      ],
+    ]
+
   const one = (host: string, timeouts: number, other?: string): Array<Draft> => [
     { do: name, host, ...(other && { other }), for: timeouts },
   ]
@@ -112,7 +129,7 @@ function variantsOf(
 
 function stepsOf(
   rounds: ReadonlyArray<Round>,
-  kinds: ReadonlyArray<Name | undefined>,
+  kinds: ReadonlyArray<Kind | undefined>,
   cast: Cast,
   timeout_ms: Millis,
 ): ReadonlyArray<ElectionStep> {
@@ -148,7 +165,7 @@ export function storms(
   const challenge = ifWanted("crash", "freeze").length === 2 ? ifWanted("cut") : []
   const rareOpenings = store ? ifWanted("mute", "mute") : challenge
   const kinds = (store ? kindsWithStore : kindsOfPeers).flatMap(([name, weight]) =>
-    wanted.includes(name) ? Array.from({ length: weight }, () => name) : [],
+    partsOf(name).every((part) => wanted.includes(part)) ? Array.from({ length: weight }, () => name) : [],
   )
 
   const variant = fc.constantFrom(...Array.from({ length: variants_max + 1 }, (_, i) => i))

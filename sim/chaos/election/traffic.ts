@@ -9,6 +9,8 @@ export interface Trip {
 /** A request or a plain message, and its first reply. */
 export interface Exchange {
   readonly from: string
+  /** The sender's process ID, which is new at each boot. */
+  readonly pid: number
   readonly to: string
   /** Describes the request. Only a report calls this, because it may parse a whole connection. */
   readonly describe: () => string
@@ -38,8 +40,12 @@ export class Traffic {
     return late.sort((a, b) => a.request.sentAt - b.request.sentAt)
   }
 
-  noteSent(from: string, to: string, describe: () => string): Exchange {
-    const exchange = { from, to, describe, request: { sentAt: this.#clock.now } }
+  noteSent(
+    { id: from, pid }: { readonly id: string; readonly pid: number },
+    to: string,
+    describe: () => string,
+  ): Exchange {
+    const exchange = { from, pid, to, describe, request: { sentAt: this.#clock.now } }
     this.#kept.add(exchange)
     return exchange
   }

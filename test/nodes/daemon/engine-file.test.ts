@@ -73,6 +73,21 @@ it("saves a large state only after a pause, or when the daemon stops", () => {
   expect(isSaved("two")).toBe(true)
 })
 
+it("saves a changed file a moment later, although no container has changed", () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const engine = engineWith()
+  const kept = new EngineFile(join(folder, "engine.json"), refused)
+  kept.save(engine)
+
+  const archive = pack([["rows", file("100")]]).toString("base64")
+  engine.step(0, { type: "request", request: { op: "extract", path: "/", archive } })
+  kept.save(engine)
+  vi.runOnlyPendingTimers()
+
+  expect(kept.load()?.files?.host.entries.get("rows")).toMatchObject({ data: "100" })
+})
+
 it("says which layer is damaged, and what to do", () => {
   new EngineFile(join(folder, "engine.json"), refused).save(engineWith(imported("one", "first")))
   const [name = ""] = readdirSync(join(folder, "layers"))

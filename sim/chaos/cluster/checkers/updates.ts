@@ -264,10 +264,11 @@ function judge(before: Service, after: Service, lacksImage: boolean): string | u
   // Nodes that come back may have slots left to update; rebalancing moves some.
   const again = to === "updating" && sameSpec && (from === "completed" || from === "rollback_completed")
   if (!byItself || again) return undefined
-  // A user may roll back in any state. If the previous spec is equal, the rollback shows only in that being used up.
-  const isUsedUp =
-    after.PreviousSpec === undefined && JSON.stringify(before.PreviousSpec) === JSON.stringify(before.Spec)
-  if (isUsedUp && (to === "rollback_started" || to === "rollback_completed")) return undefined
+  // A user may roll back in any state. If the previous spec is equal, only the versions show that.
+  const isRolledBack =
+    JSON.stringify(before.PreviousSpec) === JSON.stringify(before.Spec) &&
+    after.SpecVersion.Index === before.PreviousSpecVersion?.Index
+  if (isRolledBack && (to === "rollback_started" || to === "rollback_completed")) return undefined
   if (!goesTo[from].includes(to)) return `went from ${from} to ${to}`
   if (to === "paused" && before.Spec.UpdateConfig?.FailureAction === "continue" && !lacksImage)
     return "paused, although its failure action is continue"
