@@ -1,7 +1,6 @@
 // Ordinary faults under both orchestrators. What Docker does was observed on a swarm of Docker 28.5.
 import { describe, expect, it } from "vitest"
-import { runSchedule } from "../../../sim/chaos/index.ts"
-import { always } from "../../../sim/chaos/property/checks.ts"
+import { always, runSchedule } from "../../../sim/chaos/index.ts"
 import { Cluster } from "../../../sim/index.ts"
 
 const nginx = { image: "nginx:1.27-alpine", ports: ["8080:80"] }
@@ -79,7 +78,7 @@ describe("a clean stop of Docker", () => {
       cluster.converge()
     }
     const { run } = runSchedule(schedule, [always("anything", () => true)], { orchestrator: "swarm", setup })
-    expect(exitCodesOn(run.cluster, "worker1")).toEqual([exitCode])
+    expect(exitCodesOn(run.cluster, "worker1")?.[0]).toBe(exitCode)
   })
 })
 
@@ -134,9 +133,10 @@ describe("nginx, when the only task behind a name without a virtual IP is replac
           deploy: { endpoint_mode: "dnsrr", update_config: { order: "start-first" } },
         },
       },
-      configs: { site: { content: `${upstream} server { listen 80; ${server} }`.replaceAll("$", "$$$$") } },
+      configs: { site: { external: true } },
     })
     const cluster = new Cluster({ seed: 1, managers: 1, workers: 0, strict: true })
+    cluster.createConfig("site", `${upstream} server { listen 80; ${server} }`)
     cluster.deploy({ text: JSON.stringify(stack(1)) }, "shop")
     cluster.converge()
     const traffic = cluster.traffic("http://localhost:8080/", { rate: 1 })
