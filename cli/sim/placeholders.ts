@@ -24,7 +24,9 @@ export const notePlaceholders = Effect.fnUntraced(function* (session: LiveSessio
   const isStarting = ({ DesiredState, Status }: Task): boolean => isToRun(DesiredState) && Status.State !== "running"
   while (session.now < end && [...(session.world.bestStore()?.all("tasks") ?? [])].some(isStarting))
     yield* Effect.sleep(250)
-  describePlaceholders(placeholdersOf(session.world, () => true).filter(({ image, folder }) => image ?? folder)).forEach(note)
+  describePlaceholders(
+    placeholdersOf(session.world, () => true).filter(({ image, folder }) => image ?? folder),
+  ).forEach(note)
 })
 
 /**

@@ -110,7 +110,8 @@ export const differences = {
     area: "Deploys and updates",
     when: "`depends_on`, hooks, checks, schedules and [other keys](compose.md)",
     drydock: "honoured",
-    swarm: "`docker stack deploy` refuses hooks and the long form of `depends_on`, and ignores the short form and Drydock's labels",
+    swarm:
+      "`docker stack deploy` refuses hooks and the long form of `depends_on`, and ignores the short form and Drydock's labels",
     isSimulated: true,
   },
   recordsReleases: {

@@ -1,5 +1,11 @@
 import { expect, it, onTestFinished, vi } from "vitest"
-import { assertSchedule, type ClusterSchedule, eventually, invariants } from "../../../sim/chaos/index.ts"
+import {
+  assertSchedule,
+  type ClusterRun,
+  type ClusterSchedule,
+  eventually,
+  invariants,
+} from "../../../sim/chaos/index.ts"
 import type { Cluster } from "../../../sim/index.ts"
 
 const deploying = (stack: object) => (cluster: Cluster) => {
@@ -19,7 +25,7 @@ function messageOf(fail: () => unknown): string {
   return expect.unreachable()
 }
 
-const runsAgain = eventually("everything runs again", ({ cluster }) => cluster.converged())
+const runsAgain = eventually<ClusterRun>("everything runs again", ({ cluster }) => cluster.converged())
 const onWorker2 = { placement: { constraints: ["node.hostname == worker2"] } }
 
 it("a failed check of the user's own names the service in its steps and in its diagnosis", () => {
