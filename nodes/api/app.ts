@@ -39,7 +39,7 @@ export interface AppOptions {
   readonly gateway: Gateway
   readonly simulation: Simulation | undefined
   readonly hosts: ReadonlyArray<string>
-  /** An additional access check. `source`: the platform's own request object. */
+  /** An additional access check. `source` is the platform's own request object. */
   readonly refused?: (source: object) => ApiError | undefined
   /** Routes that replace those with the same method and path, such as those that also query a real engine. */
   readonly instead?: ReadonlyArray<Route>

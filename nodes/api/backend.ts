@@ -37,7 +37,7 @@ export interface LocalNetwork {
   /** RFC 3339. */
   readonly Created?: string
   readonly IPAM?: Ipam
-  /** The user chose its subnet, not the engine. */
+  /** Whether the user chose its subnet, not the engine. */
   readonly HasOwnSubnet?: boolean
   readonly EnableIPv6?: boolean
   readonly Internal?: boolean
@@ -60,7 +60,7 @@ export interface LocalEndpoint {
 /** An engine in this process. It adds its own routes, and shares /networks with the swarm. */
 export interface EmbeddedEngine {
   readonly routes: (gateway: Gateway) => ReadonlyArray<Route>
-  /** By container ID. */
+  /** A network's endpoints, by container ID. */
   readonly endpoints: (network: LocalNetwork) => Readonly<Record<string, LocalEndpoint>>
   readonly createNetwork: (spec: NetworkCreate, now: Instant) => Effect.Effect<LocalNetwork, ApiError>
   readonly removeNetwork: (network: LocalNetwork) => Effect.Effect<void, ApiError>
@@ -97,7 +97,7 @@ export interface LocalView {
   readonly engineNetworks?: ReadonlyArray<Network>
   /** The records of the joined networks. */
   readonly networkView?: NetworkView
-  /** What the leader has last told this node about a volume. */
+  /** The leader's latest orders to this node for a volume. */
   readonly volumeOrders?: ((name: string) => ReadonlyArray<VolumeOrder>) | undefined
   /** For a task's container on a protected volume: a function that returns the present state of its replica. */
   readonly followReplica?: ((containerId: string) => (() => Replica) | undefined) | undefined
@@ -107,9 +107,9 @@ export interface LocalView {
 
 /** A simulated cluster's use of the real host's folders. */
 export interface HostFolders {
-  /** A container has mounted one, now or earlier. */
+  /** Whether a container has mounted one, now or earlier. */
   areMounted: boolean
-  /** Another user has made something in the cluster, so builds get none of its owner's npm packages. */
+  /** Whether another user has created something in the cluster. Builds then get none of its owner's npm packages. */
   hasGuests?: boolean
 }
 
@@ -118,7 +118,7 @@ export const guestHeader = "x-drydock-guest"
 
 export interface ExportedVolume {
   readonly facts: ExportFacts
-  /** A tar archive. It holds one instant, unless the stream fails. */
+  /** A tar archive of the volume as it was at one instant, unless the stream fails. */
   readonly content: Stream.Stream<Uint8Array, ApiError>
 }
 
@@ -147,7 +147,10 @@ export interface NodeAccess {
    * nothing is measured while nobody calls this.
    */
   readonly usage: () => ClusterUsage
-  /** Fails if the node does not have the image. With `data`, a volume or folder, the last container that had it comes first. */
+  /**
+   * Describes an image on a node, and fails if the node does not have it. With `data`, a volume or folder, it prefers
+   * the image of the last container that mounted that.
+   */
   readonly image: (nodeId: string, name: string, data?: string) => Effect.Effect<NodeImage, ApiError>
   /** Returns once the node has a service's images. Fails if it runs a release before 0.11.0. */
   readonly pull: (nodeId: string, serviceId: string) => Effect.Effect<unknown, ApiError>
@@ -155,14 +158,17 @@ export interface NodeAccess {
   readonly folder: (nodeId: string, path: string) => Effect.Effect<NodeFolder, ApiError>
   /** Fails if the node runs a release before 0.11.0. */
   readonly processes: (nodeId: string, containerId: string) => Effect.Effect<NodeProcesses, ApiError>
-  /** Sends SIGKILL. It needs 0.11.0 too. */
+  /** Sends SIGKILL to a container. Fails if the node runs a release before 0.11.0. */
   readonly kill: (nodeId: string, containerId: string) => Effect.Effect<null, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
   /** Fails if the node runs a release before 0.8.0. */
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>
-  /** The other host that has a protected volume. Workers can ask this too. Undefined also if no manager answers. */
+  /**
+   * The other host that has a protected volume. Workers can ask this too. The result is also undefined if no manager
+   * responds.
+   */
   readonly homeElsewhere: (name: string) => Effect.Effect<string | undefined>
-  /** Succeeds if the node has no such volume, and fails if a container uses it. */
+  /** Removes a volume. Succeeds if the node has no such volume, and fails if a container uses it. */
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
   readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>
   readonly stageVolume: (nodeId: string, volume: string) => Effect.Effect<ArchiveUpload, ApiError, Scope>
@@ -187,16 +193,18 @@ export class ClusterBackend extends Context.Service<
   {
     /** Sends a request to the cluster. Returns the body of the HTTP response, or null if it has none. */
     readonly request: (request: ControlRequest) => Effect.Effect<unknown, ApiError>
-    /** Streams a list to the client. Absent: lists are answered whole, as `request` gives them. */
+    /** Streams a list to the client. If this is absent, lists are sent whole, as `request` returns them. */
     readonly list?: (request: ListRequest) => Effect.Effect<HttpServerResponse, ApiError>
-    /** Streams an object that has long lists. Absent: it is encoded whole. */
+    /** Streams an object that has long lists. If this is absent, the object is encoded whole. */
     readonly largeJson?: (body: object) => HttpServerResponse
     readonly local: () => LocalView
-    /** The engine's local networks that match these IDs or names. Absent: those of `local` are up to date. */
+    /**
+     * The engine's local networks that match these IDs or names. If this is absent, those of `local` are up to date.
+     */
     readonly localNetworks?: (targets: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<LocalNetwork>>
-    /** A simulated engine. Absent: the host has a real engine, which serves its own routes. */
+    /** A simulated engine. Absent if the host has a real engine, which serves its own routes. */
     readonly engine?: EmbeddedEngine
-    /** Absent: nothing is mounted from outside. */
+    /** The real host's folders in a simulation. Absent if nothing is mounted from outside. */
     readonly hostFolders?: HostFolders
     /** Only in a simulation: the error that opening a published port on the user's machine would give. */
     readonly tryPort?: (port: number) => Effect.Effect<string | undefined>
@@ -208,16 +216,19 @@ export class ClusterBackend extends Context.Service<
     readonly secretsOfTask?: (taskId: string) => Secrets | undefined
     readonly swarm: SwarmBackend
     /**
-     * This manager's view of the cluster; a simulation serves its own instead. Absent: there is no status route.
-     * `withSaid`: include the latest messages and summaries of log entries.
+     * This manager's view of the cluster. A simulation serves its own instead. If this is absent, there is no status
+     * route. `withSaid` includes the latest Raft messages and summaries of log entries.
      */
     readonly status?: (withSaid?: boolean) => Effect.Effect<ClusterStatus, ApiError>
-    /** Absent: this is a bare engine. */
+    /** Access to the engines of all nodes. Absent on a bare engine. */
     readonly nodes?: NodeAccess
     readonly uploads?: Uploads
     /** Whether the server has the routes that rebuild a layer from a patch. */
     readonly takesPatches?: boolean
-    /** The digest ("sha256:...") that a registry has for an image. `auth`: X-Registry-Auth. Absent: no registry can be reached. */
+    /**
+     * The digest ("sha256:...") that a registry has for an image. `auth` is the value of X-Registry-Auth. Absent if no
+     * registry can be reached.
+     */
     readonly digest?: (image: string, auth?: string) => Effect.Effect<string, ApiError>
   }
 >()("drydock/nodes/api/ClusterBackend") {}
@@ -277,7 +288,7 @@ export class SimulationBackend extends Context.Service<
   SimulationBackend,
   {
     readonly status: () => ClusterStatus
-    /** As the manager of `status` would report it. */
+    /** The usage of all nodes, as the manager of `status` would report it. */
     readonly usage: () => ClusterUsage
     readonly machines: () => ReadonlyArray<SimulatedHost>
     /** Cuts the host's power. */
@@ -285,7 +296,7 @@ export class SimulationBackend extends Context.Service<
     /** Shuts the host down cleanly. A leader transfers its leadership first. */
     readonly stop: (name: string) => Effect.Effect<void, ApiError>
     readonly start: (name: string) => Effect.Effect<void, ApiError>
-    /** A new host, which belongs to no swarm yet. */
+    /** Creates a host, which belongs to no swarm yet. */
     readonly create: (machine: NewSimulatedHost) => Effect.Effect<SimulatedHost, ApiError>
     /** Crashes a host and removes it permanently. */
     readonly remove: (name: string) => Effect.Effect<void, ApiError>

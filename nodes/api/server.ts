@@ -27,7 +27,7 @@ export interface ApiOptions {
   readonly around?: (app: App) => App
   /** The clock for the Date header. Default: the wall clock. */
   readonly now?: () => Instant
-  /** Handles upgraded connections, such as those of `docker attach`. Absent: upgrades are not supported. */
+  /** Handles upgraded connections, such as those of `docker attach`. If this is absent, upgrades are not supported. */
   readonly serveUpgrades?: (server: Server, refused: (request: IncomingMessage) => ApiError | undefined) => void
 }
 
@@ -84,8 +84,8 @@ export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeEr
   })
 
 /**
- * Must listen before Effect's handler, which turns on Node's check of Content-Length. Early releases of Node 22 compare
- * the header's text with a number there, and so refuse every body.
+ * Turns off Node's check of Content-Length. It must listen before Effect's handler, which turns that check on. Early
+ * releases of Node 22 compare the header's text with a number there, and so refuse every body.
  */
 export const skipLengthCheck: RequestListener = (_, response) => {
   Object.defineProperty(response, "strictContentLength", { get: () => false, set: () => {} })

@@ -1,10 +1,15 @@
 // Which problems a manager reports to `--on-problem`, and when.
 //
-// - A problem is reported once it has been seen for 30 s in all, and is over once it has been absent for as long. So a crash loop is one problem.
-// - It is not over while its subject has another failure, which may only hide it: a node whose full disk has stopped its engine.
-// - A failure is reported again when it has affected a further service for 30 s: a lost host may do no harm at first.
-// - The leader reports. Followers keep count too, so that a new leader can say that its predecessor's problem is over.
-// - Every manager reports a missing quorum or leader itself. Meanwhile its store is out of date, and all other problems stand still.
+// - A problem is reported once it has been seen for 30 s in all, and is over once it has been absent for as long. So a
+//   crash loop is one problem.
+// - It is not over while its subject has another failure, which may only hide it, as when a node's full disk has
+//   stopped its engine.
+// - A failure is reported again when it has affected a further service for 30 s, because a lost host may do no harm at
+//   first.
+// - The leader reports. Followers keep count too, so that a new leader can report that its predecessor's problem is
+//   over.
+// - Every manager reports a missing quorum or leader itself. Meanwhile its store is out of date, so the state of all
+//   other problems is frozen.
 
 import { listed } from "../../core/counted.ts"
 import { type Instant, type Millis, minutes, seconds } from "../../core/instant.ts"
@@ -14,7 +19,10 @@ import type { Problem } from "../protocol/problem.ts"
 export const alertLook_ms = seconds(5)
 const lasting_ms = seconds(30)
 const backoff_ms_max = minutes(5)
-/** About half an hour of attempts. A problem that lasts has no such limit. */
+/**
+ * How often the alert that a problem is resolved may fail to arrive, which takes about half an hour. The alert for a
+ * lasting problem has no such limit.
+ */
 const resolutionFailures_max = 12
 const deliveries_max = 4
 
@@ -27,9 +35,9 @@ interface Watched {
   problem: Problem
   present_ms: Millis
   absent_ms: Millis
-  /** What this manager has delivered. A warning that becomes a failure is reported again. */
+  /** The level that this manager has delivered. A warning that becomes a failure is reported again. */
   reported: Problem["Level"] | undefined
-  /** How long it has affected each service, and those that were delivered. */
+  /** How long the problem has affected each service, and the services that were delivered. */
   readonly affected_ms: Map<string, Millis>
   readonly reportedServices: Set<string>
   isSending: boolean
@@ -45,7 +53,7 @@ export class Alerts {
   readonly #watched = new Map<string, Watched>()
   #isLeader = false
 
-  /** Call it every `alertLook_ms`. */
+  /** Records the present problems. Call it every `alertLook_ms`. */
   see(problems: ReadonlyArray<Problem>, isLeader: boolean): void {
     this.#isLeader = isLeader
     const isStale = problems.some(isAboutQuorum) && !isLeader
@@ -72,7 +80,7 @@ export class Alerts {
 
   /** The alerts to send now. Each needs a call of `sent`. */
   take(now: Instant): ReadonlyArray<Alert> {
-    // Those that keep failing must not keep the others waiting.
+    // Alerts that keep failing must not keep the others waiting.
     const idle = [...this.#watched.values()]
       .filter(({ isSending }) => !isSending)
       .sort((a, b) => a.failures - b.failures)
@@ -116,7 +124,7 @@ export class Alerts {
 
 const namedServices_max = 10
 
-/** One sentence, which names the services that suffer. It quotes no log. */
+/** An alert as one sentence, which names the services that suffer. It quotes no log. */
 export function messageOf({ state, problem }: Alert, reporter: string): string {
   const { Level, Cause, Services, MayStillServe } = problem
   // The first word keeps a program from taking the sentence for an option or a file.

@@ -6,7 +6,10 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { knownErrorOf } from "./engine-errors.ts"
 import type { Suspect } from "./rollback.ts"
 
-/** "unknown": one engine has refused the task, and nothing shows whether another would. */
+/**
+ * What is at fault for a task's failure. "unknown" means that one engine has refused the task, and nothing shows
+ * whether another would.
+ */
 export type Blame = Suspect | "host" | "unknown"
 
 /** What has made a task fail by itself. */
@@ -23,13 +26,16 @@ export function blameFor(reader: Reader, service: Service, incident: Incident, t
   return twins.some((twin) => twin.NodeID !== task.NodeID && wasRefused(reader, twin)) ? "container" : "unknown"
 }
 
-/** In Docker's words. */
+/** Whether the task's container failed to start, by Docker's error message. */
 const failedToStart = ({ Status }: Task): boolean => Status.Err?.startsWith("starting container failed") === true
 
 const hasRun = (task: Task): boolean =>
   ["running", "complete", "failed"].includes(task.Status.State) && !failedToStart(task)
 
-/** By its engine. A task also ends with an error if a hook fails, or if somebody stops its container. */
+/**
+ * Whether a task was refused by its engine. A task also ends with an error if a hook fails, or if somebody stops its
+ * container.
+ */
 function wasRefused(reader: Reader, task: Task): boolean {
   const hasOwnSteps = Boolean(hooksOf(specOf(reader, task)).PreStart?.length || task.CopyFirst)
   return failedToStart(task) || (task.Status.State === "rejected" && !hasOwnSteps)

@@ -38,7 +38,7 @@ function failingCheck(
   task: Task,
   { Reason, Output = [] }: CheckResult,
 ): Problem {
-  // A single line is in the cause already.
+  // A single line of output is already part of the cause.
   const output = Output.length > 1 ? Output.map((line) => `output: ${line}`) : []
   return {
     ...about("check", ofService(service)),

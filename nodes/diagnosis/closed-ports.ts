@@ -1,7 +1,7 @@
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, named, ofService } from "./facts.ts"
 
-/** The published ports that a simulation cannot open. They are warnings, because the cluster itself is well. */
+/** The published ports that a simulation cannot open. They are warnings, because the cluster itself is healthy. */
 export function closedPortProblems({ reader, closedPorts }: ClusterFacts): ReadonlyArray<Problem> {
   return [...(closedPorts ?? [])].map(([port, error]) => {
     const service = [...reader.all("services")].find(({ Endpoint }) =>
@@ -19,7 +19,7 @@ export function closedPortProblems({ reader, closedPorts }: ClusterFacts): Reado
   })
 }
 
-/** `error`: that of the attempt to listen. */
+/** Explains a closed port. `error` is that of the attempt to listen. */
 export function explainClosedPort(error: string): { readonly state: string; readonly advice: string } {
   if (!error.includes("EADDRINUSE")) return { state: "cannot be opened", advice: "publish another port" }
   return {

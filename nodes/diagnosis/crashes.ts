@@ -22,10 +22,16 @@ import { describeEnd } from "./task-end.ts"
 const window_ms = hours(1)
 const crashes_min = 3
 
-/** Replicas that crash together have one cause, and so have the first attempts after it. */
+/**
+ * Crashes within this time count as one, because replicas that crash together have one cause, and so have the first
+ * attempts after it.
+ */
 const burst_ms = minutes(1)
 
-/** Crashes at uneven times, each of which is over before anybody is told. A service that fails now has its own problem. */
+/**
+ * Warnings about crashes at irregular times, each of which is over before it is reported. A service that fails now has
+ * its own problem.
+ */
 export function* repeatedCrashes(facts: ClusterFacts, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
   const failing = new Set(known.flatMap(({ Level, Subject }) => (Level === "failure" ? Subject.ID : [])))
@@ -54,7 +60,7 @@ export function* repeatedCrashes(facts: ClusterFacts, known: ReadonlyArray<Probl
   return problems
 }
 
-/** Those of its present version, the oldest first, in steady time. */
+/** The crashes of a service's present version, oldest first, in steady time. */
 function crashesOf(
   reader: Reader,
   service: Service,
@@ -66,7 +72,7 @@ function crashesOf(
   return records.slice(start + 1).flatMap((record) => {
     const event = record.Event
     if (event.Kind !== "task" || event.ServiceID !== service.ID || !isCrash(event)) return []
-    // Tasks of the version before may crash while they are being replaced.
+    // Tasks of the previous version may crash while they are being replaced.
     const task = reader.get("tasks", event.Stopped?.ID ?? "")
     return task && !hasServingVersion(service, task) ? [] : { at: createdAt(record), event }
   })
@@ -92,7 +98,10 @@ function countBursts(times: ReadonlyArray<Instant>): number {
 const replicaCountOf = (reader: Reader, { ID, Spec }: Service): number =>
   Spec.Mode?.Replicated?.Replicas ?? reader.find("tasks", "service", ID).filter(isDesiredRunning).length
 
-/** The kernel has killed a process of a container that lives on, such as a worker of gunicorn or PHP-FPM. */
+/**
+ * A warning if the kernel has killed a process of a container that keeps running, such as a worker of gunicorn or
+ * PHP-FPM.
+ */
 export function* killedProcesses({ reader, now }: ClusterFacts, service: Service): Work<ReadonlyArray<Problem>> {
   let last: { readonly task: Task; readonly at: Instant } | undefined
   yield* scan(reader.find("tasks", "service", service.ID), (task) => {
@@ -118,7 +127,10 @@ export function* killedProcesses({ reader, now }: ClusterFacts, service: Service
 
 const killedProcess = "killed process"
 
-/** A failing check is the alert that gets read, so it mentions the killed processes among its witnesses. */
+/**
+ * Adds the killed processes of a failing check's witnesses to its evidence, because that check is the alert that gets
+ * read.
+ */
 export function withKilledProcesses(check: Problem, known: ReadonlyArray<Problem>): Problem {
   const isWitness = (name: string): boolean => check.Witnesses?.some(({ Service }) => Service === name) ?? false
   const kills = known.filter(({ ID, Subject }) => ID.endsWith(` ${killedProcess}`) && isWitness(Subject.Name))

@@ -37,14 +37,17 @@ export function* withDependencies(
   return [...byId.values()]
 }
 
-/** Also those that it waits for through others. */
+/** The names of the services that a service waits for, directly or through others. */
 export function awaitedBy(reader: Reader, { Hold }: Service): ReadonlySet<string> {
   const names = new Set(Hold?.For.map(({ Service }) => Service))
   for (const name of names) for (const wait of serviceNamed(reader, name)?.Hold?.For ?? []) names.add(wait.Service)
   return names
 }
 
-/** While its database is down, a program's crash says nothing about its release. */
+/**
+ * Blames a crash on a broken dependency, if there is one. While its database is down, a program's crash says nothing
+ * about its release.
+ */
 function afterItsDependency(reader: Reader, problem: Problem, causes: ReadonlyMap<string, string>): Problem {
   const service = problem.CrashedTask === undefined ? undefined : reader.get("services", problem.Subject.ID)
   const broken = service && dependenciesOf(service.Spec).find(({ Service }) => causes.has(Service))
@@ -53,5 +56,8 @@ function afterItsDependency(reader: Reader, problem: Problem, causes: ReadonlyMa
   return { ...rest, Kind: "dependency", Advice: `repair ${broken.Service} first, which it depends on` }
 }
 
-/** How many others a service needs, also indirectly. It has more of them than each that it depends on. */
+/**
+ * The number of services that a service needs, directly or indirectly. It is larger than that of each service that it
+ * depends on.
+ */
 export const depthOf = (reader: Reader, service: string): number => withAllDependencies(reader, [service]).size - 1

@@ -63,7 +63,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   return problems.map((problem) => (needsQuorum(problem.Repair?.Action) ? withoutRepair(problem) : problem))
 }
 
-/** Several services can wait for one volume, or for one drained node. */
+/** Merges problems with the same ID. Several services can wait for one volume, or for one drained node. */
 function merged(problems: ReadonlyArray<Problem>): ReadonlyArray<Problem> {
   const byId = new Map<string, Problem>()
   for (const problem of problems) {
@@ -73,7 +73,10 @@ function merged(problems: ReadonlyArray<Problem>): ReadonlyArray<Problem> {
   return [...byId.values()]
 }
 
-/** A lost node whose tasks all run elsewhere causes nothing, so it is less urgent than a service that is down. */
+/**
+ * A problem's rank, where lower is more urgent. A lost node whose tasks all run elsewhere causes nothing, so it is less
+ * urgent than a service that is down.
+ */
 function rankOf({ Kind, Level, Services }: Problem): number {
   const rank = Kind === "node" && Services.length === 0 ? problemKinds.length : problemKinds.indexOf(Kind)
   return Level === "warning" ? rank + problemKinds.length + 1 : rank

@@ -1,4 +1,4 @@
-/* Errors of Docker and of registries. They choose the advice, but no part of them goes into it. */
+/* Known errors of Docker and of registries. They choose the advice, but no part of their text goes into it. */
 
 import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -7,12 +7,15 @@ import { refusedLogin } from "../../core/registry-errors.ts"
 import type { Suspect } from "./rollback.ts"
 
 export interface KnownError {
-  /** The part of the spec that causes it, or the host, if any spec would fail there. */
+  /** The part of the spec that causes the error, or "host" if any spec would fail there. */
   readonly blames: Suspect | "host"
   readonly advice: (host: string, spec?: ServiceSpec) => string
 }
 
-/** Several commands print this advice, so it names the one that sends the user's login for this service. */
+/**
+ * The command that sends the user's login for this service. Several commands print the advice, so it has to name the
+ * right one.
+ */
 function commandWithLogin(spec: ServiceSpec | undefined): string {
   if (isOfProject(spec?.Labels)) return "'drydock deploy' again"
   if (spec?.Labels?.[namespaceLabel]) return "'drydock stack deploy --with-registry-auth'"
@@ -22,7 +25,7 @@ function commandWithLogin(spec: ServiceSpec | undefined): string {
 export const loginAdvice = (spec: ServiceSpec | undefined): string =>
   `run 'docker login', and then ${commandWithLogin(spec)}`
 
-/** The first that matches counts: the engine wraps a precise error in general ones. */
+/** The known errors. The first that matches counts, because the engine wraps a precise error in general ones. */
 const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownError["advice"]]> = [
   [
     /no space left/i,

@@ -1,4 +1,5 @@
-// What logs say about a problem. Of a task that has ended, that is its end. Of one that runs, it is what has changed.
+// What logs say about a problem. For a task that has ended, that is the end of its log. For one that runs, it is what
+// has changed.
 
 import { isErrorLine } from "../../core/error-line.ts"
 import type { Instant } from "../../core/instant.ts"
@@ -8,17 +9,20 @@ import type { Problem, Quotes, Witness } from "../protocol/problem.ts"
 import { shapeOf, UsualLines } from "./line-shapes.ts"
 import { logLinesRead_max, type Quote, quotableLines, quoteOf, quoteOfLines, textOf } from "./log-lines.ts"
 
-/** A comparison also needs lines from before. */
+/** The number of lines that are read for a comparison, which also needs lines from before the problem. */
 const comparedLines_max = 1_000
 
-/** Room for the cause that a program prints below its error. */
+/** The number of lines to keep after an error, for the cause that a program prints below it. */
 const linesAfterError_max = 20
 
 /** How many entries from the end of a log `quoteEntries` needs. */
 export const tailFor = (since: Instant | undefined): number =>
   since === undefined ? logLinesRead_max : comparedLines_max
 
-/** With `since`, only later lines are quoted, and if possible only those that are unlike all earlier ones. */
+/**
+ * Chooses what to quote of a log. With `since`, only later lines are quoted, and if possible only those that are unlike
+ * all earlier ones.
+ */
 export function quoteEntries(entries: ReadonlyArray<LogEntry>, secrets: Secrets, since?: Instant): Quote {
   if (since === undefined) return quoteOf(textOf(entries), secrets)
   const earlier = entries.filter(({ at }) => at < since)
@@ -38,13 +42,15 @@ export function quoteEntries(entries: ReadonlyArray<LogEntry>, secrets: Secrets,
   }
   if (news.length === 0) return ofAll
 
-  // When an incident comes back, its error is no news, and any harmless line would hide it.
+  // When an incident comes back, its error is not new, and any harmless line would hide it.
   const ofNews = quoteOfLines(upToLastError(news), secrets)
   const RepeatedError = ofAll.IsError && !ofNews.IsError ? ofAll.Line : undefined
   return { ...ofNews, IsNew: true, ...(RepeatedError && { RepeatedError }) }
 }
 
-/** How often each error would have been logged since then, at its rate in as long a time before. */
+/**
+ * How often each error would have been logged after `since`, at the rate that it had in an equally long time before.
+ */
 function expectedErrors(
   entries: ReadonlyArray<LogEntry>,
   secrets: Secrets,
@@ -64,7 +70,10 @@ function countErrors(lines: ReadonlyArray<string>): ReadonlyMap<string, number> 
   return counts
 }
 
-/** Among errors that are no news, the cause has become more frequent, and is not much rarer than another such error. */
+/**
+ * Leaves out routine errors. Among errors that are not new, the cause is one that has become more frequent, and is not
+ * much rarer than another such error.
+ */
 function withoutRoutineErrors(
   lines: ReadonlyArray<string>,
   expected: ReadonlyMap<string, number>,
@@ -76,7 +85,10 @@ function withoutRoutineErrors(
   return upToLastError(lines.filter((line) => !isRoutine(shapeOf(line))))
 }
 
-/** The program runs on, so any number of visitors may have followed the error. Its stack trace stays. */
+/**
+ * Cuts the lines shortly after the last error, keeping its stack trace. The program keeps running, so any number of
+ * requests may have followed the error.
+ */
 function upToLastError(lines: ReadonlyArray<string>): ReadonlyArray<string> {
   const last = lines.findLastIndex(isErrorLine)
   return last < 0 ? lines : lines.slice(0, last + linesAfterError_max)
@@ -88,7 +100,10 @@ export type WantedLog = Pick<Witness, "Task"> & Partial<Witness>
 export const logsWantedBy = ({ CrashedTask, Witnesses = [] }: Problem): ReadonlyArray<WantedLog> =>
   CrashedTask === undefined ? Witnesses : [{ Task: CrashedTask }]
 
-/** `quotes`: one for each of `logsWantedBy`, if it could be read. */
+/**
+ * The quotes for a problem. `quotes` has one element for each of `logsWantedBy`, which is undefined if the log could
+ * not be read.
+ */
 export function quotesFor({ CrashedTask, Witnesses = [] }: Problem, quotes: ReadonlyArray<Quote | undefined>): Quotes {
   if (CrashedTask !== undefined) {
     const { Line, FinalLine } = quotes[0] ?? {}
@@ -98,7 +113,10 @@ export function quotesFor({ CrashedTask, Witnesses = [] }: Problem, quotes: Read
   return LoggedErrors.length === 0 ? {} : { LoggedErrors }
 }
 
-/** One line for each service that has news, errors first. An error that is not new counts only if no new one does. */
+/**
+ * One line for each service that has logged something new, errors first. An error that is not new counts only if there
+ * is no new one.
+ */
 export function describeNews(
   witnesses: ReadonlyArray<Witness>,
   quotes: ReadonlyArray<Quote | undefined>,

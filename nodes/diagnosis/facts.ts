@@ -8,17 +8,17 @@ import { isStopped } from "../manager/dispatcher/node-records.ts"
 import type { Problem, Subject } from "../protocol/problem.ts"
 import type { Member } from "../protocol/quorum.ts"
 
-/** What a simulation knows of a host, before its managers notice and more exactly. */
+/** A host's fault as a simulation knows it, which is earlier and more exact than its managers do. */
 export type HostFault = "crashed" | "frozen" | "locked" | "cut off" | "no engine" | "disk full"
 
 /** The state of a cluster, as far as the caller knows it. */
 export interface ClusterFacts {
   readonly reader: Reader
-  /** By the wall clock of the managers. */
+  /** The time by the wall clock of the managers. */
   readonly now: Instant
-  /** Absent if a quorum has just confirmed the reader. */
+  /** The state of the managers. Absent if a quorum has just confirmed the reader. */
   readonly managers?: ReadonlyArray<Member>
-  /** By node ID. Only in a simulation. */
+  /** The faults of hosts, by node ID. Only in a simulation. */
   readonly hosts?: ReadonlyMap<string, HostFault>
   /** The error for each published port that a simulation cannot open on the user's machine. */
   readonly closedPorts?: ReadonlyMap<number, string>
@@ -52,7 +52,7 @@ export const isOpen = (facts: ClusterFacts, node: Node | undefined): boolean =>
 
 type Heading = Pick<Problem, "ID" | "Kind" | "Level" | "Subject" | "Services" | "Evidence">
 
-/** The beginning of a failure. `detail` tells several problems of one kind and subject apart. */
+/** The first fields of a failure. `detail` distinguishes several problems of one kind and subject. */
 export const about = (Kind: Problem["Kind"], Subject: Subject, detail = ""): Heading => ({
   ID: `${Kind} ${Subject.ID} ${detail}`.trim(),
   Kind,

@@ -25,7 +25,10 @@ interface Failure {
   readonly incident: Incident | undefined
 }
 
-/** A service whose tasks crash, cannot be created or are not restarted, or whose update has stopped for that. */
+/**
+ * The problem of a service whose tasks crash, cannot be created or are not restarted, or whose update has stopped for
+ * that reason.
+ */
 export function* failingService(
   facts: ClusterFacts,
   service: Service,
@@ -74,7 +77,10 @@ interface Victim {
   readonly evidence: ReadonlyArray<string>
 }
 
-/** Every version of the service would fail there, so no rollback is offered. */
+/**
+ * The problem of an engine that cannot start tasks. Every version of the service would fail there, so no rollback is
+ * offered.
+ */
 function brokenEngine(node: Node, { Detail = "" }: Incident, { service, state, evidence }: Victim): Problem {
   const host = nodeName(node)
   const advice =
@@ -97,7 +103,7 @@ function failureOf(
   const tasksOf = (type: "failing" | "crash-loop" | "given-up"): ReadonlyArray<Task> =>
     reasons.flatMap((reason) => (reason.type === type && "tasks" in reason ? reason.tasks : []))
   const of = (state: Failure["state"], task: Task): Failure => ({ state, task, incident: incidentOf(reader, task) })
-  // A task that its node has taken down, or that has obeyed `docker stop`, is replaced, and that is all.
+  // A task that its node has taken down, or that has obeyed `docker stop`, is simply replaced.
   const hasObeyed = (task: Task): boolean => task.Status.State === "complete" && wasInterrupted(task)
   const crashed = [...tasksOf("failing"), ...tasksOf("crash-loop")].find(
     (task) => isOwnFailure(incidentOf(reader, task)) && !hasObeyed(task),
@@ -131,7 +137,10 @@ function symptomOf({ Spec: { Name }, UpdateStatus }: Service, state: Failure["st
   }
 }
 
-/** A program that has failed by itself would do so again, and a job may not be safe to repeat. */
+/**
+ * Whether to offer a restart of the service. A program that has failed by itself would do so again, and a job may not
+ * be safe to repeat.
+ */
 function mayStartAgain(facts: ClusterFacts, service: Service, incident: Incident): boolean {
   const wasKilled = incident.Type === "exit" && signalCodes.includes(incident.ExitCode)
   if (service.JobStatus || (isOwnFailure(incident) && !wasKilled)) return false

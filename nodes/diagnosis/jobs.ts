@@ -21,11 +21,17 @@ import { about, type ClusterFacts, ofService } from "./facts.ts"
 import { describeEnd } from "./task-end.ts"
 import { witnessesAmong } from "./witnesses.ts"
 
-/** A run that is older, and has made so many due times drop, is no longer just slow. */
+/**
+ * A run counts as hung, and no longer just as slow, if it is older than this and has caused `hungRunDrops` runs to be
+ * dropped.
+ */
 const hungRun_ms = hours(24)
 const hungRunDrops = 2
 
-/** Of a job with triggers. Only the user knows whether a run is safe to repeat, so no key repairs these. */
+/**
+ * The problems of a job with triggers. Only the user knows whether a run is safe to repeat, so they come with no
+ * repair.
+ */
 export function jobProblems({ reader, now }: ClusterFacts, job: Service): ReadonlyArray<Problem> {
   const { Missed, Current } = job.Runs ?? {}
   const failed = failedRunOf(job)
@@ -48,7 +54,10 @@ const pausedSchedule = (job: Service): Problem => ({
   Advice: `check that its data is right, and that no other cluster runs it. Then run ${composeCommandFor("start", job)}`,
 })
 
-/** A manager may have been downgraded, or may know fewer time zones than the one that accepted the job. */
+/**
+ * The problem of a schedule that some manager would not run. A manager may have been downgraded, or may know fewer time
+ * zones than the one that accepted the job.
+ */
 function unkeptSchedule(reader: Reader, job: Service): ReadonlyArray<Problem> {
   if (triggersOf(job.Spec).Cron === undefined) return []
   const older = reader

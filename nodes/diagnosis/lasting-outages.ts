@@ -25,10 +25,13 @@ import { about, type ClusterFacts, clockStepsOf, ofService } from "./facts.ts"
 import { isSlowStart } from "./services.ts"
 import { witnessesAmong } from "./witnesses.ts"
 
-/** Beyond the start period of the service's health check. */
+/** How long a service may be down, beyond the start period of its health check. */
 const outage_ms_max = minutes(10)
 
-/** Adds the outages that none of these problems names. A mere warning does not stand for a service that used to run. */
+/**
+ * Adds the outages that none of these problems names. A mere warning does not cover the outage of a service that used
+ * to run.
+ */
 export function* withLastingOutages(facts: ClusterFacts, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
   const namedBy = (problems: ReadonlyArray<Problem>) => new Set(problems.flatMap(({ Services }) => Services))
@@ -88,16 +91,16 @@ function outageOf({ reader, now }: ClusterFacts, service: Service): Problem | un
   }
 }
 
-/** A time in which a task was ready, or was awaited in vain. In steady time. */
+/** A period in which a task was ready, or was awaited in vain, in steady time. */
 interface Attempt {
-  /** Undefined if it was ready. */
+  /** When the task was due. Undefined if it was ready. */
   readonly unreadySince: Instant | undefined
   readonly until: Instant
 }
 
 /**
- * The history also has the tasks that were deleted. And it has the time at which a task was given up, whereas one on a
- * lost node is written again when that is back.
+ * A service's attempts, from its tasks and its history. The history also has the tasks that were deleted. And it has
+ * the time at which a task was given up, whereas a task on a lost node is written again when that node is back.
  */
 function attemptsOf(reader: Reader, service: Service, tasks: ReadonlyArray<Task>): ReadonlyArray<Attempt> {
   const attempts = new Map<string, Attempt>()
@@ -115,7 +118,10 @@ function attemptsOf(reader: Reader, service: Service, tasks: ReadonlyArray<Task>
   return [...attempts.values()]
 }
 
-/** Since when no task has been ready, although one was due. So neither a reboot nor another deploy hides an outage. */
+/**
+ * The time since which no task has been ready, although one was due. Neither a reboot nor another deploy resets it, so
+ * they hide no outage.
+ */
 function downSince(attempts: ReadonlyArray<Attempt>): Instant {
   let lastReady = Number.NEGATIVE_INFINITY
   for (const { unreadySince, until } of attempts) if (unreadySince === undefined) lastReady = Math.max(lastReady, until)
@@ -130,7 +136,10 @@ const isInWorkingRelease = (reader: Reader, { Spec }: Service): boolean =>
     (record) => hasWorked(record) && record.Services.some((spec) => spec.Name === Spec.Name && asksForReplicas(spec)),
   )
 
-/** By the wall clock: since when it has been neither stopped nor scaled to 0, as far as its kept revisions show. */
+/**
+ * The wall-clock time since which a service has been neither stopped nor scaled to 0, as far as its kept revisions
+ * show.
+ */
 function wantedSince(reader: Reader, service: Service): Instant {
   const revisions = [...revisionsOf(reader, service.ID), { Spec: service.Spec, Deploy: presentDeploy(service) }]
   const lastPause = revisions.findLastIndex(({ Spec }) => !asksForReplicas(Spec))

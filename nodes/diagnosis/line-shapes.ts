@@ -1,9 +1,12 @@
-// When two lines of a log say the same. Only their form counts, so it works for any program and language.
+// Decides whether two lines of a log say the same. Only their form counts, so this works for any program and language.
 
-/** Comparing a line costs the square of its length, and its beginning tells it from others. */
+/**
+ * How much of a line is compared. The cost grows with the square of its length, and its beginning is enough to
+ * distinguish it.
+ */
 const shapeLength_max = 600
 
-/** What follows the status in an access log describes the visitor. */
+/** Matches what follows the status in an access log, which only describes the visitor. */
 const visitor = /(HTTP\/[\d.]+" \d{3}) .*/
 
 /** A path or URL with its query, and a file's name. */
@@ -23,7 +26,10 @@ export function shapeOf(whole: string): string {
   return status + shape.replace(/\s+/g, " ")
 }
 
-/** Two lines may differ in a word that matters, such as "started" and "finished". */
+/**
+ * How many values a word must have taken to count as a parameter. Two lines may differ in a word that matters, such as
+ * "started" and "finished".
+ */
 const values_min = 3
 
 /** The lines that a program has logged while all was well. A word that has taken several values is a parameter. */

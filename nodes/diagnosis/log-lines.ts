@@ -6,16 +6,19 @@ import { failureWithDetail, type Secrets, withoutSecrets } from "../agent/failur
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 
-/** Lines that are read from the end of a log. Most of them may be a stack trace. */
+/** The number of lines that are read from the end of a log. Most of them may be a stack trace. */
 export const logLinesRead_max = 200
 
 const lines_max = 10
 
-/** A manager searches the log for secrets on its only thread. */
+/** How much of a log is examined. A manager searches it for secrets on its only thread. */
 const logLength_max = 65_536
 const lineLength_max = 16_384
 
-/** Parsing takes up to a millisecond for each kilobyte. This is enough for a bundle of root certificates. */
+/**
+ * The largest total size of a task's secrets. Parsing takes up to a millisecond for each kilobyte. This is enough for a
+ * bundle of root certificates.
+ */
 const secrets_bytes_max = 256 * 1024
 
 /**
@@ -45,7 +48,7 @@ export function secretsOfTask(reader: Reader | undefined, taskId: string): Secre
 export const textOf = (entries: ReadonlyArray<LogEntry>): string =>
   Buffer.from(entries.map(({ data }) => data).join(""), "latin1").toString()
 
-/** Node, Java and .NET print the error above its stack trace, which would fill all the lines. */
+/** Shortens stack traces. Node, Java and .NET print the error above its stack trace, which would fill all the lines. */
 const withShortTraces = (log: string): string =>
   log.replace(/^(([ \t]+)at .*\r?\n)(?:[ \t]+at .*\r?\n){2,}(?=\s*\S)/gm, "$1$2...\n")
 
@@ -66,15 +69,15 @@ export const quotableLines = (log: string, secrets: Secrets): ReadonlyArray<stri
 
 /** What is quoted of a task's log, without passwords and secrets. */
 export interface Quote {
-  /** Its end. If the error stands above that, the error comes first. */
+  /** The end of the log. If the error is above that, the error comes first. */
   readonly Lines: ReadonlyArray<string>
   /** The line that says why the program has ended. Absent if the log is empty. */
   readonly Line?: string
-  /** The program has marked that line as an error. */
+  /** Whether the program has marked that line as an error. */
   readonly IsError?: true
-  /** The last line, if that is another one. */
+  /** The last line, if it is not `Line`. */
   readonly FinalLine?: string
-  /** Only for a log since some time: no line from before is like `Line`. */
+  /** Only for a log since some time: whether no earlier line is like `Line`. */
   readonly IsNew?: true
   /** If `Line` is new but no error: an error since that time which is like an earlier one. */
   readonly RepeatedError?: string
@@ -88,7 +91,7 @@ export function quoteOfLines(lines: ReadonlyArray<string>, secrets: Secrets): Qu
 
   const isAbove = error.at < lines.length - lines_max
   const Lines = isAbove ? [lines[error.at] ?? "", "...", ...lines.slice(2 - lines_max)] : lines.slice(-lines_max)
-  // A line of JSON has been decoded, which may have brought a secret to light.
+  // A line of JSON has been decoded, which may have revealed a secret.
   const Line = failureWithDetail("exit", error.text, secrets).Detail
   const last = lastStatementOf(lines)?.text ?? ""
   const FinalLine = error.text.includes(last) ? undefined : failureWithDetail("exit", last, secrets).Detail

@@ -6,7 +6,7 @@ import { diskAdvice } from "./nodes.ts"
 
 const heading = about("quorum", named("cluster", "managers"))
 
-/** Why no write can succeed. The managers in its `Nodes` get no problem of their own. */
+/** The problem that keeps any write from succeeding. The managers in its `Nodes` get no problem of their own. */
 export function managersProblem(facts: ClusterFacts): Problem | undefined {
   const { managers = [] } = facts
   const { problem: Cause, isLost, unwritable } = quorumOf({ managers })

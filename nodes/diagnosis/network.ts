@@ -7,7 +7,7 @@ import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, isOutOfAction, ofNode } from "./facts.ts"
 
-/** Further reports of the same thing that are listed. */
+/** The number of further reports of the same thing that are listed. */
 const reports_max = 5
 
 /** What nodes report about ports, their hosts and each other. Many nodes that miss one peer are one problem. */
@@ -96,7 +96,7 @@ function adviceFor(node: Node, { Type, Subject }: NodeProblem): string {
   return "let the overlay's traffic pass between the two hosts: UDP port 4789 by default, and ESP if it is encrypted"
 }
 
-/** Those that publish the port, or are reached through the silent node. */
+/** The services that publish the port, or are reached through the silent node. */
 function servicesOf(reader: Reader, { Type, Subject }: NodeProblem): ReadonlyArray<string> {
   if (Type === "port-taken") {
     const [number, protocol] = Subject.split("/")
@@ -110,7 +110,7 @@ function servicesOf(reader: Reader, { Type, Subject }: NodeProblem): ReadonlyArr
   return servicesOn(reader, Subject)
 }
 
-/** Those with a task on the node that is on a network. */
+/** The services that have a task on the node that is attached to a network. */
 function servicesOn(reader: Reader, nodeId: string): ReadonlyArray<string> {
   const tasks = reader
     .find("tasks", "node", nodeId)

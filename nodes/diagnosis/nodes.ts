@@ -20,10 +20,13 @@ import { quorumOf } from "../protocol/quorum.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
 import { about, type ClusterFacts, type Consequence, isOutOfAction, named, ofNode } from "./facts.ts"
 
-/** Consequences that are spelled out for one node. */
+/** The number of consequences that are listed for one node. */
 const consequences_max = 8
 
-/** Lost nodes, each with all that follows from it, bad disks and lack of CPU. `explained`: IDs of nodes to leave out. */
+/**
+ * The problems of nodes: lost nodes, each with all its consequences, bad disks and lack of CPU. `explained` has the IDs
+ * of nodes to leave out.
+ */
 export function* nodeProblems(
   facts: ClusterFacts,
   consequences: ReadonlyArray<Consequence>,
@@ -53,7 +56,7 @@ export function* nodeProblems(
   return [...problems, ...silentManagers(facts)]
 }
 
-/** Whether anybody hears of a problem must not depend on an election. */
+/** A warning if only some managers send alerts. Whether anybody learns of a problem must not depend on an election. */
 function silentManagers({ reader }: ClusterFacts): ReadonlyArray<Problem> {
   const managers = [...reader.all("nodes")].filter(
     ({ ManagerStatus, Description }) => ManagerStatus && Description.Hostname,
@@ -147,7 +150,7 @@ function lostNode(facts: ClusterFacts, node: Node, consequences: ReadonlyArray<C
   }
 }
 
-/** Whether only its daemon or its engine is known to be away. */
+/** Whether a node's host is known to be up, so that only its daemon or its engine is down. */
 export function hostAnswers(facts: ClusterFacts, nodeId: string): boolean {
   const node = facts.reader.get("nodes", nodeId)
   const fault = facts.hosts?.get(nodeId)
@@ -159,7 +162,7 @@ export function hostAnswers(facts: ClusterFacts, nodeId: string): boolean {
   )
 }
 
-/** The tasks of a node that is down which no task elsewhere relieves. */
+/** The tasks on a node that is down which still get traffic, because no task elsewhere serves their service. */
 function servingTasksOn(reader: Reader, { ID: nodeId }: Node): ReadonlyArray<Consequence> {
   return reader.find("tasks", "node", nodeId).flatMap((task) => {
     const service = isLastResort(task) && reader.get("services", task.ServiceID)
@@ -229,7 +232,10 @@ function lossOf(facts: ClusterFacts, node: Node, isHostUp: boolean): Remedy & Pi
   }
 }
 
-/** Whether its host is another node now, and nothing would go with the old entry: no vote, no label, no volume's home. */
+/**
+ * Whether a node's host has joined as another node, and nothing would be lost with the old one: no vote, no label, no
+ * volume's home.
+ */
 function isSuperseded({ reader }: ClusterFacts, node: Node): boolean {
   const successor = reader
     .find("nodes", "name", node.Description.Hostname)

@@ -13,8 +13,9 @@ import type { Problem } from "../protocol/problem.ts"
 import { about, ofService } from "./facts.ts"
 
 /**
- * A service without a running task is no problem while it merely starts, or if somebody has stopped it. It becomes one
- * when a check fails, or a service crashes that needs it. Without `depends_on`, that is assumed only of one that is being rolled back.
+ * The outages behind failing checks and crashes. A service without a running task is no problem while it merely starts,
+ * or if somebody has stopped it. It becomes one when a check fails, or a service that needs it crashes. Without
+ * `depends_on`, only a service that is being rolled back is assumed to be needed.
  */
 export function* outagesBehind(reader: Reader, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const explained = new Set(known.flatMap(({ Level, Services }) => (Level === "failure" ? Services : [])))
@@ -52,7 +53,7 @@ function neededBy(reader: Reader, { Spec }: Service): ReadonlyArray<Service> {
   ]
 }
 
-/** By the user's file, as the last release has it. */
+/** Whether a service is meant to run according to the user's file, as the last release has it. */
 function isMeantToRun(reader: Reader, { Spec }: Service): boolean {
   const released = releasesOf(reader, stackNameOf(Spec) ?? "")
     .at(-1)
@@ -62,7 +63,9 @@ function isMeantToRun(reader: Reader, { Spec }: Service): boolean {
   )
 }
 
-/** One that waits for others is part of their problem. */
+/**
+ * Whether a service has no running task. One that waits for others does not count, because it is part of their problem.
+ */
 function isDown(reader: Reader, { ID, Spec, JobStatus, Hold }: Service): boolean {
   if (JobStatus || isRunOnce(Spec) || (Hold && !isStopped(Spec))) return false
   return !reader

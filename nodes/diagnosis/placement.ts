@@ -21,7 +21,7 @@ import { describeObstacle } from "./obstacles.ts"
 import { rollbackFor } from "./rollback.ts"
 import type { Room } from "./room.ts"
 
-/** Nodes whose reasons are listed. */
+/** The number of nodes whose reasons are listed. */
 const nodes_max = 5
 
 /** A node, and the filters that it would fail even if it took new tasks. */
@@ -32,7 +32,7 @@ interface Candidate {
   readonly hasData: boolean
 }
 
-/** Tasks that ask for the same, and the nodes that they could go to, the most promising first. */
+/** Tasks with the same requirements, and the nodes that they could go to, the most promising first. */
 interface Search {
   readonly service: Service
   readonly tasks: ReadonlyArray<Task>
@@ -41,7 +41,7 @@ interface Search {
   readonly hasData: boolean
 }
 
-/** Why pending tasks get no node. Without tasks: why a global service has none. */
+/** Finds out why pending tasks get no node or, without tasks, why a global service has none. */
 export function* examinePlacement(
   facts: ClusterFacts,
   room: Room,
@@ -85,7 +85,8 @@ function* searchFor(facts: ClusterFacts, room: Room, service: Service, tasks: Re
     const failed = pipeline
       .verdicts(info)
       .flatMap(({ filter, passes }) => (passes || filter.name === "ready" ? [] : filter))
-    // What a node is comes before what runs on it: free memory is no use on a node that the constraints exclude.
+    // A node's fixed properties come before what runs on it: free memory is no use on a node that the constraints
+    // exclude.
     failed.sort((a, b) => Number(a.varies) - Number(b.varies))
     candidates.push({ info, node: info.node, failed, hasData: withData.has(info.id) })
   })
@@ -122,14 +123,17 @@ const takesAll = ({ request, tasks, hasData }: Search, candidate: Candidate): bo
 const lackOf = ({ service, tasks }: Search): string =>
   `${service.Spec.Name} has no node${tasks.length > 1 ? ` for ${counted(tasks.length, "task")}` : ""}`
 
-/** The scheduler has a reason that is no filter, such as a group of services that has to stay together. */
+/**
+ * The problem when the scheduler has a reason that is not a filter, such as a group of services that has to stay
+ * together.
+ */
 const unexplained = (search: Search): Problem => ({
   ...about("placement", ofService(search.service)),
   Cause: `${lackOf(search)}: ${search.tasks[0]?.Status.Err}`,
   Advice: "make room on the node that it needs, or change deploy.placement",
 })
 
-/** Nodes would fit, but each is lost, drained or paused. */
+/** The problem when some nodes would fit, but each is lost, drained or paused. */
 function closedNodes(
   facts: ClusterFacts,
   search: Search,
@@ -187,7 +191,10 @@ function* noSuitableNode(facts: ClusterFacts, room: Room, search: Search, neares
   }
 }
 
-/** Only a node that has run this very spec is known to deserve a label. Which other one has an SSD, nobody here can tell. */
+/**
+ * The remedy of putting a lost label back on a node. Only a node that has run this very spec is known to deserve the
+ * label: the cluster cannot tell which other node has an SSD.
+ */
 function lostLabel(facts: ClusterFacts, search: Search): Remedy | undefined {
   const { service, request, candidates } = search
   const earlier = facts.reader.find("tasks", "spec", request.specId).filter(hadContainer)

@@ -12,7 +12,7 @@ import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, named, ofService } from "./facts.ts"
 import { describeEnd, incidentOf } from "./task-end.ts"
 
-/** An automatic rollback leaves a cluster that works. It is listed for so long, and then only the history has it. */
+/** How long an automatic rollback is listed. It leaves a cluster that works, so afterwards only the history has it. */
 const news_ms = minutes(60)
 
 /** Releases and updates that have failed, where none of the `known` problems shows that. */
@@ -44,12 +44,15 @@ export function* releaseProblems(facts: ClusterFacts, known: ReadonlyArray<Probl
   return problems
 }
 
-/** Whether late crashes are over is for their service to say. */
+/**
+ * Whether a release still counts as failed. Late crashes do not make it so, because the service's own problems show
+ * whether they are over.
+ */
 const isStillFailed = ({ Release: { Failed, Outcome } }: ReleaseRecord): boolean =>
   Failed === true &&
   (Outcome?.State !== "failed later" || (Outcome.Failures ?? []).some(({ Verdict }) => Verdict === "rolled back"))
 
-/** All its services run, but perhaps not in the same version. */
+/** The problem of a failed release whose services all run, but perhaps not in the same version. */
 const failedRelease = ({ Stack, Release }: ReleaseRecord): Problem => ({
   ...about("release", named("stack", Stack)),
   Cause: `release ${Release.Number} of ${Stack} failed`,

@@ -6,7 +6,7 @@ import { nodesWithData } from "../../scheduler/data/whereabouts.ts"
 import { acceptsNode } from "../../scheduler/volumes/binding.ts"
 import { type ClusterFacts, isOpen } from "./facts.ts"
 
-/** What speaks against giving a service this earlier spec, as the end of a sentence. */
+/** The risk of giving a service this earlier spec, as the end of a sentence. */
 export function riskOf(facts: ClusterFacts, service: Service, earlier: ServiceSpec): string | undefined {
   const { reader } = facts
   const removed = referencesOf(earlier).find(({ kind, id }) => !reader.get(`${kind}s`, id))

@@ -4,7 +4,7 @@ import { scan, type Work } from "../../core/work.ts"
 import { NodeIndex } from "../../scheduler/placement/node-index.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 
-/** The room on each node once the tasks that are stopping have stopped. It is counted only if a task lacks some. */
+/** The room on each node once the tasks that are stopping have stopped. It is computed only if a task lacks room. */
 export class Room {
   /** Whether a task is about to free what it holds. Known after `nodes()`. */
   isGrowing = false

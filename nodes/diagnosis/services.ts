@@ -31,10 +31,13 @@ import { examinePlacement } from "./placement.ts"
 import type { Room } from "./room.ts"
 import { examineVolumeWait } from "./volumes.ts"
 
-/** Tasks that are tied to a node can each wait for another reason. So many of a service are examined. */
+/**
+ * The number of a service's tied tasks that are examined. Tasks that are tied to a node can each wait for a different
+ * reason.
+ */
 const tiedTasks_max = 20
 
-/** Few images take longer to pull. */
+/** How long a task may be preparing before that is a problem. Few images take longer to pull. */
 const preparing_ms_max = minutes(10)
 
 export function* examineService(
@@ -130,7 +133,7 @@ export function* sparedReplicas(facts: ClusterFacts, service: Service): Work<Rea
   return problems
 }
 
-/** Saves most services the sorting of their tasks into slots. */
+/** Whether a service is obviously healthy. For most services, this saves sorting their tasks into slots. */
 function* isPlainlyWell(facts: ClusterFacts, service: Service, tasks: ReadonlyArray<Task>): Work<boolean> {
   const nodeIds = new Set<string>()
   let running = 0
@@ -174,7 +177,9 @@ function* examinePending(
   return findings
 }
 
-/** A task stays new while it waits for other services, or gets no address or port. */
+/**
+ * The problem of tasks that get no address or port. Such a task stays new, as does one that waits for other services.
+ */
 function unallocated(service: Service, tasks: ReadonlyArray<Task>): ReadonlyArray<Problem> {
   const stuck = tasks.filter(({ Status }) => Status.State === "new" && Status.Err)
   if (stuck[0] === undefined || service.Hold) return []

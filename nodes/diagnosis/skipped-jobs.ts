@@ -44,7 +44,10 @@ export function* skippedJobProblems(
 
 const namesOf = (specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> => specs.map(({ Name }) => Name)
 
-/** The job may be a dump, which another run would overwrite. So no key repairs this. */
+/**
+ * The problem of a skipped job. The job may be a dump, which another run would overwrite, so the problem comes with no
+ * repair.
+ */
 function skippedJob(
   job: Service,
   outputs: ReadonlyArray<string>,

@@ -14,7 +14,7 @@ import type { Problem } from "../protocol/problem.ts"
 import { knownErrorOf } from "./engine-errors.ts"
 import { secretsIn } from "./log-lines.ts"
 
-/** Why a task has ended. Docker's swarm says some things only in its error. */
+/** Why a task has ended. Docker's swarm reports some causes only in its error. */
 export function incidentOf(reader: Reader, task: Task): Incident {
   const { StopCause, Status, NodeID = "" } = task
   if (!hasEndedByItself(task) && typeof StopCause === "object") return StopCause
@@ -72,11 +72,11 @@ function causeOf(incident: Incident, { Resources, ContainerSpec }: TaskSpec): Pi
   }
 }
 
-/** The engine names each of its layers before it gets to the point. */
+/** The gist of an engine's error. The engine names each of its layers before it gets to the point. */
 export const pointOf = (error: string): string =>
   /^.*(?:container process|container init|on endpoint \S+ \(\w+\)): (.+)/.exec(error)?.[1] ?? error
 
-/** As `docker service ps` has it. */
+/** Describes a task as `docker service ps` shows it. */
 function describeTask(reader: Reader, { Spec }: Service, task: Task, { Type }: Incident): string {
   const { State, Err, ContainerStatus } = task.Status
   const subject = `task ${slotName(reader, Spec.Name, task)}${task.NodeID ? ` on ${hostOf(reader, task.NodeID)}` : ""}`
@@ -86,7 +86,7 @@ function describeTask(reader: Reader, { Spec }: Service, task: Task, { Type }: I
   return `${subject}: ${State}${code}${Err ? `: ${maskSecrets(Err)}` : ""}`
 }
 
-/** After SIGKILL and SIGTERM. */
+/** The exit codes after SIGKILL and SIGTERM. */
 export const signalCodes: ReadonlyArray<number | undefined> = [137, 143]
 
 function adviceFor(

@@ -32,7 +32,7 @@ import {
 } from "./facts.ts"
 import { hostAnswers } from "./nodes.ts"
 
-/** Services that run without their data or have lost it, and moves that get no further. */
+/** Services that run without their data or have lost it, and moves that are stuck. */
 export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
   const volumes = [...(facts.listed?.volumes ?? [])]
@@ -49,7 +49,10 @@ export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem
   return [...idle, ...others]
 }
 
-/** A job between its runs, or a stopped service, has no task that would wait for the volume and so report it. */
+/**
+ * The problem of a missing volume that no task waits for. A job between its runs, or a stopped service, has no task
+ * that would report it.
+ */
 function missingWhileIdle(facts: ClusterFacts, record: VolumeRecord): ReadonlyArray<Problem> {
   const users = liveUsers(facts.reader, record)
   const [first] = users
@@ -130,7 +133,10 @@ function leftData(facts: ClusterFacts, volume: string, { Service, Node, DataOn }
   }
 }
 
-/** Why a task waits for its volumes. Undefined if they are in order, and their node does not take the task. */
+/**
+ * Why a task waits for its volumes. Undefined if the volumes are in order, and it is their node that does not accept
+ * the task.
+ */
 export function examineVolumeWait(
   facts: ClusterFacts,
   service: Service,
@@ -165,7 +171,7 @@ export function examineVolumeWait(
       const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
       return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
     }
-    // These end by themselves.
+    // These waits end by themselves.
     if (Move || Import || (Missing && NewBy) || (Unconfirmed && !Doubt) || (!Fixed && reconnectWaitOf(reader)))
       return []
     if (!Fixed || !exists || Missing || Unconfirmed) return [homeless(facts, service, record)]

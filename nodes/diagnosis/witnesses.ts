@@ -9,20 +9,23 @@ import type { Witness } from "../protocol/problem.ts"
 import { depthOf } from "./dependencies.ts"
 import { secretsOfTask } from "./log-lines.ts"
 
-/** Logs that a client reads for one check. */
+/** The number of logs that a client reads for one check. */
 const witnesses_max = 40
 
 /** When a failing check last passed. It is an estimate if its node is older, or its engine no longer had that run. */
 export function lastPassOf({ Spec }: Service, { Status, UpdatedAt }: Task): string {
   if (Status.Check?.PassedAt) return Status.Check.PassedAt
 
-  // A check counts as failing only after so many runs. The defaults are Docker's.
+  // A check counts as failing only after its retries. The defaults are Docker's.
   const { Interval = 0, Timeout = 0, Retries } = Spec.TaskTemplate.ContainerSpec?.Healthcheck ?? {}
   const run_ms = (nanosToMillis(Interval) || seconds(30)) + (nanosToMillis(Timeout) || seconds(30))
   return toRfc3339(fromRfc3339(UpdatedAt) - (Retries || 3) * run_ms)
 }
 
-/** A check's output says that requests fail, and any replica of the stack's other services may log why. */
+/**
+ * The tasks whose logs may explain a failing check. Its output says that requests fail, and any replica of the stack's
+ * other services may log why.
+ */
 export function witnessesOf(reader: Reader, { Spec }: Service, Since: string): ReadonlyArray<Witness> {
   const runs = (task: Task): boolean => task.Status.State === "running" && isDesiredRunning(task)
   const replicas = reader
@@ -43,7 +46,7 @@ export function witnessesOf(reader: Reader, { Spec }: Service, Since: string): R
     .filter(({ Task }) => secretsOfTask(reader, Task) !== undefined)
 }
 
-/** The whole logs of those of these tasks whose containers run. Their last lines may say what they wait for. */
+/** Witnesses for the whole logs of those tasks whose containers run. Their last lines may say what they wait for. */
 export const witnessesAmong = (reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray<Witness> =>
   tasks
     .filter(({ Status }) => Status.State === "starting" || Status.State === "running")

@@ -21,7 +21,7 @@ export const failureTimes = (reader: Reader, { ID, Spec }: Service): ReadonlyArr
     .map(({ CreatedAt }) => fromRfc3339(CreatedAt))
 
 /**
- * The latest revision with other tasks than the present one that the cluster has seen working. Jobs have none.
+ * The latest revision that the cluster has seen working, and whose tasks differ from the present one's. Jobs have none.
  * A revision that somebody has left for an earlier one never counts: it had a fault, although its tasks may have run.
  */
 export function* lastWorkingRevision(reader: Reader, service: Service): Work<RevisionRecord | undefined> {
@@ -61,7 +61,7 @@ function verdictOfReleases(reader: Reader, spec: ServiceSpec): boolean | undefin
   return verdictOn(spec.Name, releases, checks)
 }
 
-/** For a revision that no release has judged. `until`: when the next one replaced it. */
+/** Whether a revision that no release has judged has run well. `until` is when the next one replaced it. */
 function hasRunWell(reader: Reader, service: Service, { Spec, Deploy }: RevisionRecord, until: Instant): boolean {
   const since = fromRfc3339(Deploy.At)
   const isDuring = (at: Instant): boolean => at > since && at <= until
@@ -85,7 +85,7 @@ function hasRunWell(reader: Reader, service: Service, { Spec, Deploy }: Revision
         Event.Kind === "service" && Event.Action.endsWith("completed") && isDuring(fromRfc3339(CreatedAt)),
     )
   }
-  // No update watches the first tasks. They must have had a node, and have lasted for as long as one would have watched.
+  // No update watches the first tasks. They must have had a node, and have lasted for an update's monitor period.
   const wasPlaced = records.some(
     ({ Event }) => Event.Kind === "task" && Event.Cause === Deploy.Revision + 1 && Event.Stopped?.Node !== undefined,
   )

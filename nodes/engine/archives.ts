@@ -8,7 +8,7 @@ export interface ExportRequest {
   readonly pause_ms_max: number
 }
 
-/** Takes an export: first its facts, and then the archive. `write` resolves when it can take more. */
+/** Receives an export: first its facts, and then the archive. `write` resolves when it can take more. */
 export interface ExportSink {
   readonly begin: (facts: ExportFacts) => void
   readonly write: (bytes: Uint8Array) => Promise<void>
@@ -16,13 +16,13 @@ export interface ExportSink {
 
 /** A daemon's volumes as tar archives. */
 export interface VolumeArchives {
-  /** The archive holds one instant, unless this rejects. */
+  /** Exports a volume. The archive shows it at one instant, unless this rejects. */
   readonly export: (request: ExportRequest, sink: ExportSink, signal: AbortSignal) => Promise<void>
   /** Unpacks an archive into a new volume. There is no such volume unless the archive ends without an error. */
   readonly stage: (volume: string, archive: AsyncIterable<Uint8Array>) => Promise<void>
 }
 
-/** Why what a node has under a volume's name is not the data that the managers mean. */
+/** The error if a node's volume of this name is not the data that the managers mean. */
 export function exportError({ name, expected }: ExportRequest, { found, mark }: Inspected): string | undefined {
   if (found !== "plain") return `volume ${name} ${found === "absent" ? "does not exist" : "has a driver or options"}`
   const hasLeft = typeof mark === "object" && mark.left !== undefined

@@ -13,7 +13,7 @@ export class EventLog {
   /** The last reported log index. A restarted manager applies earlier entries again. */
   #index = 0
 
-  /** Oldest first. */
+  /** The recent events, oldest first. */
   get messages(): ReadonlyArray<EngineMessage> {
     return this.#messages
   }
@@ -24,7 +24,7 @@ export class EventLog {
     for (const listener of [...this.#listeners]) listener(message)
   }
 
-  /** The manager here applied an entry of the log. */
+  /** Adds the events of a log entry that this node's manager has applied. */
   applied(at: Instant, index: number, changes: ReadonlyArray<Applied>): void {
     if (index <= this.#index) return
     this.#index = index
@@ -36,7 +36,7 @@ export class EventLog {
     this.#messages = []
   }
 
-  /** Returns how to stop listening. */
+  /** Adds a listener, and returns a function that removes it. */
   listen(listener: MessageListener): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

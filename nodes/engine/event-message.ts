@@ -10,7 +10,7 @@ export interface EngineMessage {
   readonly at: Instant
 }
 
-/** One line of GET /events. Before API 1.52, containers and images carry what they are in a second, older form too. */
+/** One line of GET /events. Before API 1.52, containers and images also have their fields in an older form. */
 export function renderMessage({ Type, Action, Actor, scope, at }: EngineMessage, level: string): string {
   const old =
     Type === "container"
@@ -26,6 +26,6 @@ export function renderMessage({ Type, Action, Actor, scope, at }: EngineMessage,
     scope,
     time: Math.floor(at / 1_000),
   })
-  // Nanoseconds since 1970 are more than a number holds.
+  // Nanoseconds since 1970 do not fit into a number.
   return `${message.slice(0, -1)},"timeNano":${at}000000}\n`
 }

@@ -1,4 +1,4 @@
-// What real and simulated hosts answer about a host folder.
+// What real and simulated hosts report about a host folder.
 
 import { type FolderFacts, type FolderState, isReportablePath } from "../../core/model/data/folders.ts"
 import type { FolderJob, Inspected } from "./volumes.ts"

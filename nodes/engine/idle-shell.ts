@@ -4,10 +4,10 @@ export interface ProcessTree {
   readonly children: Iterable<ProcessTree>
 }
 
-/** A login shell's name starts with a hyphen. */
+/** Matches the name of a shell. A login shell's name starts with a hyphen. */
 const shell = /^-?(.*\/)?(sh|ash|bash|dash|zsh|ksh|fish|t?csh)$/
 
-/** Whether it is a shell that waits for input, or only waits for one, as `su -` does. */
+/** Whether a process is a shell that waits for input, or only waits for such a shell, as `su -` does. */
 export function isIdleShell({ argv: [program = "", ...args], children }: ProcessTree): boolean {
   const started = [...children]
   if (started.length > 0) return started.every(isIdleShell)

@@ -1,7 +1,7 @@
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isAbsolute } from "../../core/platform/path.ts"
 
-/** Why a spec's mounts cannot be, in Swarm's words. Source: moby daemon/cluster/executor/container/validate.go. */
+/** Why a spec's mounts are invalid, in Swarm's words. Source: moby daemon/cluster/executor/container/validate.go. */
 export function mountsError(mounts: ReadonlyArray<Mount>): string | undefined {
   for (const mount of mounts) {
     const error = mountError(mount)

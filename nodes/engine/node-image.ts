@@ -1,7 +1,7 @@
 import { familiarName, repositoryOf } from "../../core/image-name.ts"
 import type { NodeImage } from "../protocol/node-image.ts"
 
-/** A GET of the Engine API. The type of the response is the caller's word. */
+/** A GET of the Engine API. The type of the response is not checked, but taken from the caller. */
 type Get = <A>(path: string, query?: { readonly all: 1 }) => Promise<A>
 
 interface Listed {
@@ -23,7 +23,10 @@ interface Image {
   readonly Config?: { readonly Volumes?: object | null } | null
 }
 
-/** What an engine has under a name. With `isData`, the last container of that name which had such a volume or folder comes first. */
+/**
+ * Describes the image that an engine has under a name. With `isData`, it prefers the image of the last container that
+ * was created from that name and wrote to such a volume or folder.
+ */
 export async function readNodeImage(
   get: Get,
   name: string,
@@ -40,7 +43,7 @@ export async function readNodeImage(
 
   const path = `/images/${encodeURIComponent(last?.Image ?? name)}/json`
   const { Config, RepoDigests, Descriptor, Created } = await get<Image>(path)
-  // containerd's store forgets the repository of an image whose tag has moved on.
+  // containerd's store forgets the repository of an image whose tag now refers to another one.
   const dangling = last && Descriptor ? [`${repositoryOf(name)}@${Descriptor.digest}`] : []
   return {
     Volumes: Object.keys(Config?.Volumes ?? {}),

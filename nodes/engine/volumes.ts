@@ -13,31 +13,36 @@ export interface VolumeJob {
   readonly id: string
 }
 
-/** For a host folder. What costs more than a glance has to be asked for. */
+/** A job for a host folder. Details that are costly to get have to be requested. */
 export interface FolderJob extends VolumeJob {
-  /** If the name is not its path. */
+  /** The folder's path, if the name is not its path. */
   readonly path?: string | undefined
   readonly wants?: "listing" | undefined
 }
 
-/** What an agent asks of its host about volumes. Each command for a job is answered by its event, or by `failed`. */
+/** What an agent asks of its host about volumes. The reply to each command for a job is its event, or `failed`. */
 export type VolumeCommand =
   /**
    * Ends all transfers but these, and deletes the partial copies of other volumes. From now on the host reports volumes
    * that are removed, if `watches`.
    */
   | { readonly op: "retain"; readonly transfers: ReadonlyArray<VolumeJob>; readonly watches: boolean }
-  /** Lists the volumes that have marks. There is no answer if none has, or if the engine is down. */
+  /** Lists the volumes that have marks. There is no reply if none has, or if the engine is down. */
   | { readonly op: "list" }
-  /** First writes the mark that `markToWrite` returns. It also takes the path of a host folder. */
+  /**
+   * Inspects a volume, after writing the mark that `markToWrite` returns. It also accepts the path of a host folder.
+   */
   | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy; readonly advances?: boolean } & FolderJob)
-  /** `name` is the ID of a container. It needs no order, and `writers` answers it. */
+  /**
+   * Lists the containers that may write where a container does. `name` is that container's ID. It needs no order, and
+   * the reply is `writers`.
+   */
   | ({ readonly op: "list-writers" } & VolumeJob)
   /** Lists the running containers that may be a database on a share or in a host folder. */
   | ({ readonly op: "list-servers"; readonly place: string } & VolumeJob)
   /** Merges what was written to this copy of a path into another. It may be repeated. */
   | ({ readonly op: "merge"; readonly into: string } & VolumeJob)
-  /** Accepts passes from one node. `receiving` answers it, and `sealed` follows the last pass. */
+  /** Accepts passes from one node. The reply is `receiving`, and `sealed` follows the last pass. */
   | ({
       readonly op: "receive"
       readonly from: MovePeer
@@ -50,10 +55,10 @@ export type VolumeCommand =
       readonly to: MovePeer
       readonly isLast: boolean
       readonly verify: boolean
-      /** Before the last pass is answered, the copy with this mark is marked as left. */
+      /** Before the reply to the last pass, the copy with this mark is marked as left. */
       readonly mark?: CopyMark | undefined
     } & VolumeJob)
-  /** Replaces the volume's files by those of its unpacked archive. It may be repeated, and `installed` answers it. */
+  /** Replaces the volume's files by those of its unpacked archive. It may be repeated, and the reply is `installed`. */
   | ({
       readonly op: "import"
       readonly labels: Readonly<Record<string, string>>
@@ -61,7 +66,7 @@ export type VolumeCommand =
     } & VolumeJob)
   /**
    * Copies what a created container mounts at `target` into the new volume `name`, unless that has files already.
-   * `volume`: the mount's volume, if it has a name. It needs no order, and `copied` answers it.
+   * `volume` is the mount's volume, if it has a name. It needs no order, and the reply is `copied`.
    */
   | ({
       readonly op: "copy-aside"
@@ -69,24 +74,24 @@ export type VolumeCommand =
       readonly target: string
       readonly volume?: string
     } & VolumeJob)
-  /** Removes the volume, unless a container uses it. `removed` answers it. */
+  /** Removes the volume, unless a container uses it. The reply is `removed`. */
   | ({ readonly op: "discard" } & VolumeJob)
   /** Gives the sealed copy the volume's name. It may be repeated. Only an unchanged ancestor is replaced. */
   | ({ readonly op: "install"; readonly aside: string; readonly mark?: CopyMark | undefined } & VolumeJob)
 
 /**
  * A running container that is in the way of a move. A task that only reads is not, because the managers restart it.
- * `service` and `nodeId` are absent if it is no task.
+ * `service` and `nodeId` are absent if it is not a task.
  */
 export interface MountingContainer {
   readonly name: string
   readonly service?: string
   readonly nodeId?: string
-  /** It only reads, or has the label that allows a second writer. */
+  /** Whether the container only reads, or has the label that allows a second writer. */
   readonly allowsWriters?: boolean
 }
 
-/** Undefined for a task that only reads. */
+/** Describes a container that mounts a volume. Undefined for a task that only reads. */
 export function mountingContainer(name: string, labels: Labels, writes: boolean): MountingContainer | undefined {
   const service = labels["com.docker.swarm.service.name"]
   const nodeId = labels["com.docker.swarm.node.id"]
@@ -104,7 +109,7 @@ export type VolumeEvent =
         | {
             readonly type: "inspected"
             readonly found: "absent" | "plain" | "not-local"
-            /** The same for nodes that share an engine. */
+            /** Identifies the engine, so it is the same for nodes that share one. */
             readonly engine?: string
             readonly mark?: FoundMark
             readonly isEmpty?: boolean
@@ -116,14 +121,14 @@ export type VolumeEvent =
             /** A digest of the names and sizes of its files. */
             readonly listing?: string
           }
-        /** It has no listing if the container does not exist. */
+        /** The reply to `list-writers`. It has no listing if the container does not exist. */
         | { readonly type: "writers"; readonly listing: WriterListing | undefined }
         | { readonly type: "servers"; readonly listing: ServerListing }
         | { readonly type: "merged"; readonly note: string | undefined }
         | { readonly type: "copied" }
         | { readonly type: "receiving" }
         | { readonly type: "progress"; readonly progress: PassProgress }
-        /** `digest`: after the last pass, of the source's listing. */
+        /** A pass has ended. After the last one, `digest` is that of the source's listing. */
         | { readonly type: "passed"; readonly progress: PassProgress; readonly digest?: string }
         /** The copy is complete and on disk, and nothing changes it any more. */
         | { readonly type: "sealed"; readonly digest: string }

@@ -14,25 +14,33 @@ export interface ListedContainer extends Omit<Program<ListedMount>, "project" | 
   readonly id: string
   readonly name: string
   readonly labels: Labels
-  /** Also while it is paused, or its engine is about to restart it. */
+  /** Also true while the container is paused, or its engine is about to restart it. */
   readonly isRunning: boolean
   readonly hasRestartPolicy: boolean
-  /** Its last run, by the engine's clock. One that goes on ends at the time of the listing. */
+  /** The container's last run, by the engine's clock. A run that continues ends at the time of the listing. */
   readonly ran?: { readonly from: Instant; readonly to: Instant }
 }
 
-/** `others`: at least those that mount one of its volumes, and the running ones that may be a database where it writes. */
+/**
+ * A task's container and its possible rivals. `others` has at least the containers that mount one of its volumes, and
+ * the running ones that may be a database where it writes.
+ */
 export interface WriterListing {
   readonly own: ListedContainer
   readonly others: ReadonlyArray<ListedContainer>
 }
 
-/** At least the running containers that may be a database in one place. `root`: that place, without symbolic links. */
+/**
+ * At least the running containers that may be a database in one place. `root` is that place, without symbolic links.
+ */
 export interface ServerListing {
   readonly root: string
   readonly containers: ReadonlyArray<ListedContainer>
 }
 
-/** Only the variables that choose a data directory leave the engine. The others may be passwords. */
+/**
+ * The environment variables that choose a data directory. Only these leave the engine, because the others may be
+ * passwords.
+ */
 export const directoryVariables = (env: ReadonlyArray<string>): ReadonlyArray<string> =>
   env.filter((pair) => databaseTable.some(({ variable }) => variable && pair.startsWith(`${variable}=`)))

@@ -1,8 +1,8 @@
 import type { Duplex } from "node:stream"
 
 /**
- * Lets two connections speak to each other, each direction with the other's back-pressure and an end of its own (a half close).
- * When one breaks, so does the other; with `idle_ms`, both do when nothing moved for that long.
+ * Pipes two connections into each other. Each direction has the other's back-pressure and its own end (a half close).
+ * When one connection breaks, so does the other. With `idle_ms`, both are closed when no data has moved for that long.
  */
 export function joinStreams(a: Duplex, b: Duplex, idle_ms?: number): void {
   oneWay(a, b)
@@ -14,9 +14,9 @@ function oneWay(from: Duplex, to: Duplex): void {
   from.pipe(to)
   from.on("error", () => to.destroy())
   from.on("close", () => {
-    // Closed without an end of its own: the other end cannot know that nothing more comes.
+    // If it closed without an end, the other side cannot know that nothing more comes.
     if (!from.readableEnded || to.writableFinished) to.destroy()
-    // What it said before it closed is still on its way.
+    // What it sent before it closed is still on its way.
     else to.once("finish", () => to.destroy())
   })
 }

@@ -1,6 +1,6 @@
 /** Limits of the transport, with their reasons. Times in milliseconds. */
 export const wireLimits = {
-  // Connections, before a certificate says who it is.
+  // Connections, before a certificate identifies the peer.
 
   /**
    * A TLS handshake takes a few round trips, but an overloaded host may need many seconds for them. The caps on strangers
@@ -68,16 +68,19 @@ export const wireLimits = {
   /** Interval at which a silent link is pinged, and the silence after which a link is considered dead. */
   ping_ms: 2_000,
   silence_ms: 6_000,
-  /** A link that is not silent is pinged after so many intervals, to measure its round trip. */
+  /** A link that is not silent is pinged after this many intervals, to measure its round trip. */
   pingAnyway_intervals: 15,
-  /** A worker's link without frames for so many intervals is only in reserve, and both times are so much longer. */
+  /**
+   * A worker's link without frames for this many intervals is only in reserve, and both times are then multiplied by
+   * `reserveSlowdown`.
+   */
   reserve_intervals: 15,
   reserveSlowdown: 8,
   /** Timeout of a TCP connection. */
   dial_ms: 5_000,
   /**
-   * Timeout from there to the upgrade. After a restart, all nodes queue at a manager's port. If they gave up before their
-   * turn, it would only ever answer connections that are closed.
+   * Timeout from the TCP connection to the upgrade. After a restart, all nodes queue at a manager's port. If they gave
+   * up before their turn, it would only ever answer connections that are closed.
    */
   reachedDial_ms: 30_000,
   /** Backoff between dials, doubled from the first to the last value. */
@@ -109,7 +112,7 @@ export const wireLimits = {
   sendWindow_bytes_max: 16 * 1024 * 1024,
   /** The window shrinks if those bytes delay a heartbeat by more than this, a sixth of the shortest election timeout. */
   sendDelay_ms: 100,
-  /** After so long a pause, the window starts small again, as TCP's does. */
+  /** After a pause this long, the window starts small again, as TCP's does. */
   sendWindowKept_ms: 1_000,
   /** Messages that wait while a link is dialled. */
   dialQueue_messages: 64,
@@ -147,11 +150,11 @@ export const wireLimits = {
   /** A request to pull has a registry's token, which alone may take 4 kB. Nodes before 0.11.0 never get one. */
   pullHeader_bytes: 32 * 1024,
   /**
-   * Streams that a peer may open on one link: so many for visitors of published ports, and as many for the cluster's
+   * Streams that a peer may open on one link: this many for visitors of published ports, and as many for the cluster's
    * own work. Times the window, this is the most memory it can use.
    */
   streams_max: 256,
-  /** A peer before 0.10.0 takes `streams_max` in all. Visitors leave so many of those to the cluster. */
+  /** A peer before 0.10.0 accepts `streams_max` in all. Visitors leave this many of those to the cluster. */
   streamsReserved: 32,
   /** Control frames that may wait. A peer that reads nothing exceeds this, and is disconnected. */
   streamControl_frames: 4_096,

@@ -18,7 +18,7 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   if (error) return yield* Effect.fail(apiError(400, error))
   if (!gateway.digest) return yield* Effect.fail(apiError(500, noRegistry))
   const digest = yield* gateway.digest(image, call.header("X-Registry-Auth"))
-  // No platform: the image runs on every node.
+  // Without platforms, the image runs on every node.
   return json({ Descriptor: { mediaType: manifestType, digest, size: 0 }, Platforms: [] })
 })
 

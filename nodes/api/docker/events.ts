@@ -30,7 +30,10 @@ const encoder = new TextEncoder()
 const sequence = "application/json-seq"
 const streamTypes = ["application/jsonl", "application/x-ndjson", sequence]
 
-/** Docker 29 lets clients choose among three types, of which RFC 7464's begins each record with a separator. */
+/**
+ * Chooses the format of an event stream. Docker 29 lets clients choose among three types, of which RFC 7464's begins
+ * each record with a separator.
+ */
 export function eventFormat(
   gateway: Gateway,
   call: Call,
@@ -48,7 +51,7 @@ export function eventFormat(
 }
 
 export interface EventQuery {
-  /** Without it, only what happens from now on. */
+  /** Without `since`, the client gets only what happens from now on. */
   readonly since: Instant | undefined
   readonly until: Instant | undefined
   readonly filters: Filters
@@ -113,7 +116,10 @@ function messageMatches(message: EngineMessage, filters: Filters): boolean {
   )
 }
 
-/** "health_status: healthy" and "exec_start: sh" also match by the part before the colon. */
+/**
+ * Whether an action matches the filter. "health_status: healthy" and "exec_start: sh" also match by the part before the
+ * colon.
+ */
 const actionMatches = (action: string, wanted: ReadonlyArray<string>): boolean =>
   wanted.length === 0 || wanted.some((one) => action === one || action.startsWith(`${one}:`))
 

@@ -26,7 +26,7 @@ export function renderEntry(entry: LogEntry, format: LogFormat, details: string 
   return format.raw ? line : frame(entry.stream, line)
 }
 
-/** RFC 3339 with nine digits of a second, always. */
+/** An entry's time in RFC 3339, always with nine decimal places. */
 const nanoTime = ({ at }: LogEntry): string => {
   const [date = "", fraction = ""] = toRfc3339(at).slice(0, -1).split(".")
   return `${date}.${fraction.padEnd(9, "0")}Z`

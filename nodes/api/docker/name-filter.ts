@@ -1,6 +1,9 @@
 // A task's container cannot have its service's `container_name`, but scripts look for it with `docker ps --filter name=`.
 
-/** A name, perhaps with anchors. Other patterns are left to the engine, since they could keep this process busy. */
+/**
+ * Matches a pattern that is only a name, perhaps with anchors. Other patterns are left to the engine, since they could
+ * keep this process busy.
+ */
 const plainPattern = /^\^?(\/\??)?(\\?[.-]|\w)+\$?$/
 
 /** Adds a pattern for each container whose `container_name` matches. */

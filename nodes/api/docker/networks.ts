@@ -80,7 +80,10 @@ const startingWith = (local: ReadonlyArray<LocalNetwork>, prefix: string): Local
   return found.length === 1 ? found[0] : undefined
 }
 
-/** Services can attach to bridge and host, so these can also be inspected with swarm scope. */
+/**
+ * Renders bridge or host as a swarm network. Services can attach to them, so they can also be inspected with swarm
+ * scope.
+ */
 const predefined = (local: ReadonlyArray<LocalNetwork>, name: string): object | undefined => {
   const own = exactly(local, name)
   return own && serviceNetworks.includes(own.Name) ? { ...renderLocalNetwork(own), Scope: "swarm" } : undefined

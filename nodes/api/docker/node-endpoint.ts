@@ -16,7 +16,7 @@ export const forcedNodeEndpoint: (
   network: string,
   body: unknown,
 ) => Effect.Effect<string | undefined> = Effect.fnUntraced(function* (gateway, network, body) {
-  // The engine takes these names in any case.
+  // The engine accepts these field names in upper or lower case.
   const members = new Map(Object.entries(objectAt(body)).map(([key, value]) => [key.toLowerCase(), value]))
   const name = String(members.get("container"))
   if (members.get("force") !== true || !name.endsWith("-endpoint")) return undefined
@@ -25,7 +25,7 @@ export const forcedNodeEndpoint: (
   const inspected = yield* ask(gateway, { op: "network.inspect", name: network }).pipe(
     Effect.orElseSucceed(() => networkView && joinedNetwork(networkView, nodeId, network, false)),
   )
-  // The endpoint leaves with the node's last container, which the same client may just have disconnected.
+  // The endpoint disappears with the node's last container, which the same client may just have disconnected.
   const { Name, Driver } = objectAt(inspected)
   return Driver === "overlay" && name === `${Name}-endpoint` ? name : undefined
 })

@@ -12,7 +12,7 @@ export const pingRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("HEAD", "/_ping", () => Effect.sync(() => ping(gateway.local(), ""))),
 ]
 
-/** Builder 2 is BuildKit. */
+/** The response to a ping. Builder version 2 is BuildKit. */
 const ping = (local: LocalView, body: string) =>
   HttpServerResponse.setHeaders(plain(body), { ...fresh, "Builder-Version": "2", Swarm: standing(local) })
 

@@ -12,7 +12,10 @@ import { objectAt } from "../http/json.ts"
 import { ApiLevel } from "../http/protocol-version.ts"
 import { type Call, fromAnswer } from "../http/route.ts"
 
-/** What can be pruned, as the filters see it. Created: RFC 3339; absent for what has no age, as volumes. */
+/**
+ * An object that can be pruned, as the filters see it. `Created` is in RFC 3339, and absent for objects without an age,
+ * such as volumes.
+ */
 export interface Prunable {
   readonly Labels?: Readonly<Record<string, string>> | null
   readonly Created?: string
@@ -38,7 +41,7 @@ export function choiceOf(filters: Filters, accepted: ReadonlyArray<string>, now:
   )
 }
 
-/** The filters of a prune of volumes. From API 1.42 on, it takes only anonymous ones unless `all` is set. */
+/** The filters of a prune of volumes. From API 1.42 on, it removes only anonymous ones unless `all` is set. */
 export const volumeChoiceOf = Effect.fnUntraced(function* (call: Call, now: Instant) {
   const filters = yield* fromAnswer(call.filters())
   const knowsAll = atLeast(yield* ApiLevel, "1.42")
@@ -79,7 +82,7 @@ const unit_ms: Readonly<Record<string, number>> = {
   ns: 1e-6,
 }
 
-/** "1h30m", as Go writes it, in milliseconds. */
+/** Parses a duration as Go writes it, such as "1h30m", into milliseconds. */
 function durationOf(text: string): number | undefined {
   if (!/^(\d+(\.\d+)?(h|ms?|s|[uµn]s))+$/.test(text)) return undefined
   let sum = 0

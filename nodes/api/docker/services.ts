@@ -106,7 +106,8 @@ export function withRegistryAuth(spec: ServiceSpec, auth: string | undefined): S
 }
 
 /**
- * The cluster does not know the IDs of local networks. Predefined ones are referred to by name, and others are refused.
+ * Replaces references to local networks in a spec, because the cluster does not know their IDs. Predefined ones are
+ * referred to by name, and others are refused.
  */
 const withoutLocalIds = Effect.fnUntraced(function* (spec: ServiceSpec, locals: ReadonlyArray<LocalNetwork>) {
   const named = (attachments: ReadonlyArray<NetworkAttachmentConfig>) =>

@@ -14,7 +14,10 @@ export function swarmSection(gateway: Gateway): Effect.Effect<object> {
   })
 }
 
-/** `Warnings` of GET /info: those of the engine, then those of the cluster, as docker prints them. Null: none. */
+/**
+ * `Warnings` of GET /info: those of the engine, then those of the cluster, as docker prints them. Null if there are
+ * none.
+ */
 export function infoWarnings(engine: unknown, { warnings = [] }: LocalView): ReadonlyArray<unknown> | null {
   const all = [...(Array.isArray(engine) ? engine : []), ...warnings.map((text) => `WARNING: ${text}`)]
   return all.length > 0 ? all : null

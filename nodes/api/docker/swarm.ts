@@ -56,7 +56,7 @@ export const swarmRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
 ]
 
-/** ListenAddr is required. A host that is already in a swarm skips this check. */
+/** Checks that ListenAddr is given. A host that is already in a swarm skips this check. */
 const addressed = (gateway: Gateway, { ListenAddr }: { readonly ListenAddr: string }) =>
   ListenAddr === "" && gateway.local().swarm === "inactive"
     ? Effect.fail(apiError(400, 'invalid ListenAddr "": invalid empty address'))

@@ -12,7 +12,10 @@ import { json, streamed } from "../http/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../http/route.ts"
 import { layersOf } from "./backup-layers.ts"
 
-/** A backup holds the root key and all secrets, so it is a POST: proxies that allow only reads must not pass it. */
+/**
+ * The routes for backup and restore. A backup holds the root key and all secrets, so it is a POST: proxies that allow
+ * only reads must not pass it.
+ */
 export const backupRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("POST", "/drydock/backup", (call) =>
     Effect.gen(function* () {

@@ -34,7 +34,7 @@ const decodeTime = decodeWith(
 
 const count = (text: string): number => (/^\d{1,15}$/.test(text) ? Number(text) : Number.NaN)
 
-/** `at`: milliseconds since the epoch; `event`: a number of events. */
+/** Parses a moment in the past. `at` is in milliseconds since the epoch, and `event` is a number of events. */
 function pastMoment(at: string | undefined, event: string | undefined): Answer<PastMoment> {
   if ((at === undefined) === (event === undefined)) return refuse(400, "specify either at or event")
   const value = count(at ?? event ?? "")
@@ -48,7 +48,7 @@ function pastMoment(at: string | undefined, event: string | undefined): Answer<P
 const asked = ({ said, ...status }: ClusterStatus, call: Call): ClusterStatus =>
   said && call.flag("said") ? { ...status, said } : status
 
-/** Nodes are only measured while somebody asks. */
+/** Adds the usage of nodes on request. Nodes are only measured while somebody asks. */
 const withUsage = (status: ClusterStatus, call: Call, source: { usage(): ClusterUsage } | undefined): ClusterStatus =>
   source && call.flag("usage") ? { ...status, usage: source.usage() } : status
 

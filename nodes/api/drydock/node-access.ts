@@ -9,10 +9,10 @@ import { json } from "../http/reply.ts"
 import { type Route, route } from "../http/route.ts"
 import { exportVolume, importVolume } from "./volume-archives.ts"
 
-/** Their IDs must fit into the header of a stream. */
+/** The most services or tasks that a request for stats may name. Their IDs must fit into the header of a stream. */
 const ids_max = 100
 
-/** What a manager reports of the engines of all nodes. Its GET routes need no quorum. */
+/** The routes by which a manager reports on the engines of all nodes. The GET routes need no quorum. */
 export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyArray<Route> {
   const onManager = <A>(answer: () => Effect.Effect<A, ApiError>) =>
     Effect.suspend(() => {
@@ -64,7 +64,7 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
         return json({})
       }),
     ),
-    // It shows which paths a host has, so proxies that allow only reads must not pass it.
+    // This route shows which paths a host has, so it is a POST: proxies that allow only reads must not pass it.
     route("POST", "/drydock/nodes/:id/folder", (call) =>
       onManager(() => {
         const path = call.query("path") ?? ""

@@ -42,7 +42,7 @@ export const planningRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
 ]
 
-/** Requests of the Engine API as a client would send them. */
+/** A request of the Engine API as a client would send it. */
 const Change = Schema.Struct({
   Method: Schema.Literals(["POST", "DELETE"]),
   Path: Schema.String,

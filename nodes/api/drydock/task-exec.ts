@@ -68,8 +68,8 @@ export const readStart = (frame: ExecFrame | undefined): Answer<ExecStart> =>
   frame?.type === "start" ? decodeStart(frame.request) : refuse(400, "an exec session must begin with a start frame")
 
 /**
- * Answers the request: with 101 if this host is a manager and `connect` finds a way to the task, else with the error.
- * Returns what `connect` returned, or undefined after an error.
+ * Responds to the request: with 101 if this host is a manager and `connect` finds a way to the task, else with the
+ * error. Returns what `connect` returned, or undefined after an error.
  */
 export const acceptTaskExec = <A>(
   gateway: Gateway,

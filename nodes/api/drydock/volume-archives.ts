@@ -17,7 +17,7 @@ import { type Call, fromAnswer } from "../http/route.ts"
 const defaultPause_ms = 30_000
 const pause_ms_limit = 3_600_000
 
-/** Once a read is answered, this manager's store has every write that was acknowledged before. */
+/** Returns the store after a read from the cluster, so that it has every write that was acknowledged before. */
 const currentStore = Effect.fnUntraced(function* (gateway: Gateway, name: string) {
   yield* ask(gateway, { op: "volume.homes", name })
   return gateway.swarm.store?.() ?? (yield* Effect.fail(apiError(503, "this node is no longer a manager")))
@@ -69,7 +69,7 @@ export const importVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes
 
 const importCounts = new WeakMap<Gateway, number>()
 
-/** Unique without randomness, so that a simulation repeats it. */
+/** A new ID for an import. It is unique without randomness, so that a simulation can repeat it. */
 function importId(gateway: Gateway): string {
   const count = (importCounts.get(gateway) ?? 0) + 1
   importCounts.set(gateway, count)
@@ -77,7 +77,10 @@ function importId(gateway: Gateway): string {
   return createHash("sha256").update(`${nodeId} ${now} ${count}`).digest("hex").slice(0, 25)
 }
 
-/** Reads the body to its end even after an error: a client that is still sending would not see the response. */
+/**
+ * Uploads the body, and checks that the archive is intact. It reads the body to its end even after an error, because a
+ * client that is still sending would not see the response.
+ */
 const sendChecked = Effect.fnUntraced(function* (call: Call, upload: ArchiveUpload) {
   const check = new ArchiveCheck()
   let failure: ApiError | undefined

@@ -4,10 +4,10 @@ import { shortened } from "../../../core/shown-text.ts"
 
 export type Client = Omit<Actor, "Via">
 
-/** The part of Node's sockets that is read here. Requests in a page have none. */
+/** The part of Node's sockets that is read here. Requests in a web page have no socket. */
 interface ClientSocket {
   readonly remoteAddress?: string | undefined
-  /** TLS only: the client's certificate was verified. */
+  /** TLS only: whether the client's certificate was verified. */
   readonly authorized?: boolean
   getPeerCertificate?(): { readonly subject?: { readonly CN?: string | ReadonlyArray<string> } }
 }

@@ -27,7 +27,7 @@ export function isOwnClient(socket: Socket): boolean {
 
 const tables = ["/proc/net/tcp", "/proc/net/tcp6"] as const
 
-/** On Linux, /proc lists the owner of every socket. */
+/** The user ID of a connection's client on Linux, where /proc lists the owner of every socket. */
 function ownerInTable(ends: Ends): number | undefined {
   const client = [placeOf(ends.remoteAddress, ends.remotePort), placeOf(ends.localAddress, ends.localPort)]
   for (const table of tables) {
@@ -54,7 +54,10 @@ function placeOf(address = "", port = 0): string | undefined {
 /** Strips the prefix of an IPv4-mapped IPv6 address. */
 const short = (place: string): string => place.replace(/^0{16}(FFFF0000|0000FFFF)(?=.{8}:)/, "")
 
-/** Without /proc, asks lsof. It lists only the user's own processes, or all for root. */
+/**
+ * The user ID of a connection's client according to lsof, for systems without /proc. lsof lists only the user's own
+ * processes, or all for root.
+ */
 export function ownerByLsof({ remotePort, localPort }: Ends, timeout = 5_000): number | undefined {
   if (remotePort === undefined || localPort === undefined) return undefined
   try {

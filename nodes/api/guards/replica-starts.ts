@@ -1,9 +1,9 @@
 /*
- * On a protected volume or a project's host folder, a container stands for its replica: a restart stops whichever
- * container that has now, and both commands wait for the next.
- * If the replica has moved, a manager passes the command on to its new node.
+ * Serves `docker start` and `docker restart` for a container on a protected volume or a project's host folder. Such a
+ * container stands for its replica: a restart stops whichever container the replica has now, and both commands wait for
+ * the next one. If the replica has moved, a manager passes the command on to its new node.
  *
- * This only gives scripts a true answer. The agent keeps a second writer out (nodes/agent/succession.ts).
+ * This only gives scripts a true response. It is the agent that keeps a second writer out (nodes/agent/succession.ts).
  */
 
 import * as Effect from "effect/Effect"
@@ -24,15 +24,15 @@ export interface ReplicaHost {
   readonly isRunning: (containerId: string) => Effect.Effect<boolean, ApiError>
   readonly start: (containerId: string) => Effect.Effect<unknown, ApiError>
   readonly stop: (containerId: string, query: StopQuery) => Effect.Effect<unknown, ApiError>
-  /** Keeps a network on the engine. Absent: the engine needs none to start a container. */
+  /** Keeps a network on the engine. Absent if the engine does not need that to start a container. */
   readonly holdNetwork?: (network: Network) => Effect.Effect<unknown, ApiError, Scope>
 }
 
 const poll_ms = 100
 
 /**
- * Returns false if the request is the engine's, because no other container takes over.
- * `takeAttachedClient` reports each client only once, because its connection may outlast it.
+ * Starts or restarts a container's replica. Returns false if the engine should handle the request, because no other
+ * container takes over. `takeAttachedClient` reports each client only once, because its connection may outlast it.
  */
 export const startReplica = Effect.fnUntraced(function* (
   gateway: Gateway,
@@ -51,7 +51,10 @@ export const startReplica = Effect.fnUntraced(function* (
   return true
 })
 
-/** The old container must not fill the empty folder for which its successor waits. */
+/**
+ * Fails if a folder for which the container's successor waits is missing or empty, because the old container must not
+ * fill it.
+ */
 const refuseBlankFolders = Effect.fnUntraced(function* (
   gateway: Gateway,
   look: () => Replica,
@@ -91,7 +94,7 @@ export const startMovedReplica = Effect.fnUntraced(function* (
   return null
 })
 
-/** "own": no other container takes over, so this one is to be started. */
+/** The outcome of a start. "own" means that no other container takes over, so this one is to be started. */
 type Outcome = "done" | "own" | "moved"
 
 const startHere = Effect.fnUntraced(function* (
@@ -137,7 +140,7 @@ const awaitSuccessor = Effect.fnUntraced(function* (
 
     if (now.state === "ended" || isOverdue) {
       if (!replica.isReplaced) return "own"
-      // A job's next attempt may start and complete between two looks.
+      // A job's next attempt may start and complete between two polls.
       if (now.state === "ended" && now.hasCompleted) return "done"
       return yield* Effect.fail(replacedError(replica))
     }
@@ -145,7 +148,10 @@ const awaitSuccessor = Effect.fnUntraced(function* (
   }
 })
 
-/** A worker can neither see nor reach the tasks of other nodes. */
+/**
+ * Passes the command on to the replica's new node. That fails on a worker, which can neither see nor reach the tasks of
+ * other nodes.
+ */
 const startElsewhere = Effect.fnUntraced(function* (gateway: Gateway, asked: ContainerStart, replica: Replica) {
   const { manager, nodeId } = gateway.local()
   if (!manager || gateway.nodes === undefined) return yield* Effect.fail(replacedError(replica))

@@ -17,11 +17,11 @@ export interface UnusedVolume {
 
 export interface PrunePlan {
   readonly remove: ReadonlyArray<string>
-  /** One for each volume that is kept. */
+  /** One warning for each volume that is kept. */
   readonly warnings: ReadonlyArray<string>
 }
 
-/** `all`: the prune is for named volumes too. */
+/** Decides which unused volumes a prune removes. `all` means that the prune is for named volumes too. */
 export function planPrune(local: NodeOrders, unused: ReadonlyArray<UnusedVolume>, all: boolean): PrunePlan {
   const remove: Array<string> = []
   const warnings: Array<string> = []

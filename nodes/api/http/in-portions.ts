@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import type { Work } from "../../../core/work.ts"
 
-/** Lets the manager's timers and messages run after every so many items. */
+/** Runs work, and lets the manager's timers and messages run after every `items` items. */
 export const inPortions = <A>(work: Work<A>, items = 1): Effect.Effect<A> =>
   Effect.gen(function* () {
     let done = 0

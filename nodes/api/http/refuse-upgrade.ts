@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream"
 import type { ApiError } from "../../../core/errors.ts"
 
-/** Answers a request for an upgrade with an error, and closes the connection. */
+/** Responds to a request for an upgrade with an error, and closes the connection. */
 export function refuseUpgrade(socket: Duplex, { status, message }: ApiError): void {
   const body = `${JSON.stringify({ message })}\n`
   const lines = [

@@ -23,7 +23,7 @@ export interface Call {
   readonly query: (key: string) => string | undefined
   /** All values of a query key. */
   readonly queries: (key: string) => ReadonlyArray<string>
-  /** Docker's booleans: absent, empty, 0, no, false and none are false. */
+  /** A boolean as Docker reads it: absent, empty, 0, no, false and none are false. */
   readonly flag: (key: string) => boolean
   /** A boolean as strconv.ParseBool reads it; absent is false. */
   readonly bool: (key: string) => Answer<boolean>
@@ -75,7 +75,8 @@ function callOf(request: HttpServerRequest, params: Readonly<Record<string, stri
         const text = yield* textOf(request)
         if (text.length > limits.specBytes) return yield* Effect.fail(tooLarge(text))
         const read = yield* fromAnswer(decodeText(type, text, yield* ApiLevel))
-        // Validation takes as long again. Timers and links get their turn between the first and the second pause.
+        // Validation takes as long as the decoding did. Timers and links get their turn between the first and the
+        // second yield.
         if (text.length > piece_bytes) yield* Effect.andThen(Effect.yieldNow, Effect.yieldNow)
         return read
       }),
@@ -94,7 +95,7 @@ function strictBool(key: string, text: string): Answer<boolean> {
   return refuse(400, `invalid value for ${key}: ${text}${why}`)
 }
 
-/** The `limit` of a query; 0 is none. Errors: 500, in Go's words. */
+/** The `limit` of a query; 0 means no limit. Errors: 500, in Go's words. */
 export function limitOf(call: Call): Answer<number> {
   const text = call.query("limit") || "0"
   return /^[+-]?\d+$/.test(text)
@@ -106,7 +107,10 @@ const isTrue = (text: string): boolean => !["", "0", "no", "false", "none"].incl
 
 const cutShort = apiError(413, "request body too large or incomplete")
 
-/** In Docker's words. A range of ports looks short to its user, so it is named if it is the likely cause. */
+/**
+ * The error for a spec that is too large, in Docker's words. A range of ports looks short to its user, so it is named
+ * if it is the likely cause.
+ */
 export function tooLarge(spec: string): ApiError {
   const ports = spec.split('"TargetPort"').length - 1
   const cause = `: the service publishes ${ports} ports, and each counts towards the ${limits.specBytes / 2 ** 20} MiB of its spec. Publish at most 20000, or use the host's network`

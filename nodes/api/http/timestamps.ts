@@ -5,7 +5,10 @@ import type { Instant } from "../../../core/instant.ts"
 /** The largest time that a Date can hold. */
 const instant_max: Instant = 8.64e15
 
-/** A `since` or `until` of a query: seconds since 1970, maybe with nanoseconds ("1700000000.5"). Undefined when it is not there. Errors: 500, in Go's words. */
+/**
+ * A `since` or `until` of a query: seconds since 1970, maybe with nanoseconds ("1700000000.5"). Undefined if it is
+ * absent. Errors: 500, in Go's words.
+ */
 export function parseTimestamp(text: string | undefined): Answer<Instant | undefined> {
   if (text === undefined || text === "" || text === "0") return Result.succeed(undefined)
   const [whole = "", fraction = ""] = text.split(".", 2)

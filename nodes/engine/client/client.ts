@@ -21,7 +21,7 @@ export type TlsOptions = SecureContextOptions & { readonly rejectUnauthorized?: 
 export interface TcpAddress {
   readonly hostname: string
   readonly port: number
-  /** Comes before every path. */
+  /** A prefix for every path. */
   readonly prefix?: string
   /** Certificates of the client and of the authority, as PEM. Without it the connection is plain HTTP. */
   readonly tls?: TlsOptions
@@ -34,12 +34,12 @@ export type Address = UnixAddress | TcpAddress
 
 export interface ApiRequest {
   readonly method?: "GET" | "HEAD" | "POST" | "PUT" | "DELETE"
-  /** With the API version, if the engine's own is not to be used. */
+  /** The path, with an API version if the engine's own is not to be used. */
   readonly path: string
-  /** Objects travel as JSON, e.g. filters. What is undefined is left out. */
+  /** The query. Objects, such as filters, are sent as JSON. Undefined values are left out. */
   readonly query?: Readonly<Record<string, string | number | boolean | object | undefined>>
   readonly headers?: Readonly<Record<string, string>>
-  /** Sent as JSON; bytes and streams are tar archives, and sent as they are. */
+  /** The body, which is sent as JSON. Bytes and streams are tar archives, and are sent as they are. */
   readonly body?: unknown
   /** Aborting it closes the connection, also while the body of the response is read. */
   readonly signal?: AbortSignal
@@ -85,7 +85,9 @@ const bytes_max = 64 * 1024 * 1024
 export const send = async (address: Address, request: ApiRequest): Promise<ApiResponse> =>
   read(await open(address, request))
 
-/** The same for an endless body, such as events or logs. The caller must destroy the stream if it stops early. */
+/**
+ * Like `send`, but for an endless body, such as events or logs. The caller must destroy the stream if it stops early.
+ */
 export async function open(address: Address, request: ApiRequest): Promise<IncomingMessage> {
   const outgoing = await begin(address, request)
   return accepted(
@@ -97,10 +99,9 @@ export async function open(address: Address, request: ApiRequest): Promise<Incom
 }
 
 /**
- * Leaves HTTP for a stream in both directions, as attach and exec start do. Rejects as `send` does.
+ * Switches from HTTP to a stream in both directions, as attach and exec start do. Rejects as `send` does.
  *
- * @example
- * const socket = await hijack(address, { method: "POST", path: `/exec/${id}/start`, body: { Tty: false } })
+ * @example const socket = await hijack(address, { method: "POST", path: `/exec/${id}/start`, body: { Tty: false } })
  */
 export async function hijack(address: Address, request: ApiRequest): Promise<Duplex> {
   const headers = { Upgrade: "tcp", ...request.headers, Connection: "Upgrade" }

@@ -2,7 +2,7 @@ import { Socket } from "node:net"
 
 type Written = (error?: Error | null) => void
 
-/** What a write meets when the other side reads no more. */
+/** The errors of a write after the other side has stopped reading. */
 const deaf: ReadonlySet<string> = new Set(["EPIPE", "ECONNRESET"])
 
 /**
@@ -24,8 +24,8 @@ export class ListeningSocket extends Socket {
   }
 
   /**
-   * A named pipe cannot be half closed: Node would close all of it after 50 ms of silence, and lose later output.
-   * Docker's pipes take an empty message for the end of input.
+   * Ends the input. A named pipe cannot be half closed: Node would close all of it after 50 ms of silence, and lose
+   * later output. Docker's pipes treat an empty message as the end of input.
    */
   override _final(done: Written): void {
     // The write fails if the engine has closed the pipe first, which the reading side reports.

@@ -9,7 +9,10 @@ import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 
-/** The engine's and the operator's sockets, and the daemon's that tasks get in their place, which is alone in its folder. */
+/**
+ * The sockets of the engine and the operator, and the daemon's socket that tasks get in their place, which is alone in
+ * its folder.
+ */
 export interface ApiSockets {
   readonly replaced: ReadonlyArray<string>
   readonly daemon: string
@@ -18,10 +21,12 @@ export interface ApiSockets {
 const folderInContainer = "/.drydock"
 
 /**
- * In Swarm, a task that mounts the engine's socket sees the swarm: proxies and dashboards live on that. Here it gets the daemon's socket for it.
+ * Replaces mounts of the engine's socket with the daemon's. In Swarm, a task that mounts the engine's socket sees the
+ * swarm, and proxies and dashboards rely on that.
  *
- * A mounted socket is dead once its daemon restarts, and the container outlives that. So the folder is mounted, and `links` are the paths that are to lead
- * there. Where no link can be written, the socket itself is mounted.
+ * A mounted socket is dead once its daemon restarts, and the container outlives that. So the socket's folder is
+ * mounted, and `links` are the paths that are to link to it. Where no link can be written, the socket itself is
+ * mounted.
  */
 export function withApiSocket(
   request: ContainerRequest,
@@ -84,13 +89,13 @@ async function linkArchive(name: string, { daemon }: ApiSockets): Promise<Buffer
   return await buffer(archive)
 }
 
-/** In most images /var/run is /run. */
+/** Whether one mount's target contains another's. In most images /var/run is /run. */
 const covers = ({ Target: outer = "" }: Mount, { Target: inner = "" }: Mount): boolean =>
   [inner, inner.replace(/^\/var\/run\//, "/run/"), `/var${inner}`].some((one) => one.startsWith(posix.join(outer, "/")))
 
 function isSameFile(a: string, b: string): boolean {
   try {
-    // The name first: other sources may lie on a file server that does not answer.
+    // Compare the names first, because other sources may be on a file server that does not respond.
     return basename(a) === basename(b) && realpathSync(a) === realpathSync(b)
   } catch (error) {
     reportUnless("cannot resolve a socket's path", error, ...unreadable)

@@ -55,7 +55,7 @@ export interface ContainerEndpoint {
   readonly IPAddress: string
   readonly MacAddress?: string
   readonly Gateway?: string
-  /** What was asked for when the container was made. */
+  /** The address that was requested when the container was created. */
   readonly IPAMConfig?: { readonly IPv4Address?: string } | null
   readonly Aliases?: ReadonlyArray<string> | null
   readonly Links?: ReadonlyArray<string> | null

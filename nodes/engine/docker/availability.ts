@@ -6,10 +6,13 @@ import type { DockerClient } from "./client.ts"
 /** The interval of pings. */
 const pause = "3 seconds"
 
-/** A ping without an answer for so long is late. */
+/** A ping without a response for this long is late. */
 const late_ms = 5_000
 
-/** An engine hangs if a ping is late and it has answered nothing else for so long. A busy engine takes several seconds. */
+/**
+ * An engine hangs if a ping is late and it has responded to nothing else for this long. A busy engine takes several
+ * seconds.
+ */
 const silence_ms = 20_000
 
 /** Reports when the engine stops responding, and when it is back. The event stream shows an exit, and pings show a hang. */
@@ -36,7 +39,7 @@ export class Availability {
     this.#emit(reason === undefined ? { type: "back" } : { type: "away", reason })
   }
 
-  /** Pings the engine until it is interrupted. A ping is never given up, so a late answer counts. */
+  /** Pings the engine until it is interrupted. A ping is never given up, so a late response counts. */
   watch(docker: Pick<DockerClient, "callOnce" | "answers">): Effect.Effect<never> {
     const answered = (): void => this.set("ping", undefined)
     return Effect.raceFirst(docker.callOnce({ path: "/_ping" }), this.#judgeSilence(docker)).pipe(
@@ -47,7 +50,7 @@ export class Availability {
     )
   }
 
-  /** Runs for as long as a ping has no answer. */
+  /** Reports a hang if the engine stays silent. Runs for as long as a ping has no response. */
   #judgeSilence(docker: Pick<DockerClient, "answers">): Effect.Effect<never> {
     return Effect.gen({ self: this }, function* () {
       let silent_ms = 0

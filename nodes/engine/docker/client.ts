@@ -5,14 +5,14 @@ import type * as Scope from "effect/Scope"
 import { type ApiRequest, open, send, type UnixAddress } from "../client/client.ts"
 import { type EngineError, engineError } from "./error.ts"
 
-/** How long a command waits for an engine that does not answer, before it fails. */
+/** How long a command waits for an engine that does not respond, before it fails. */
 const timeout = "30 seconds"
 const pauses = Schedule.exponential("50 millis", 1.5).pipe(
   Schedule.modifyDelay(({ duration }) => Effect.succeed(Duration.min(duration, Duration.seconds(1)))),
   Schedule.upTo({ duration: timeout }),
 )
 
-/** The Engine API as effects. The type of a response is the caller's word. */
+/** The Engine API as effects. The type of a response is not checked, but taken from the caller. */
 export class DockerClient {
   readonly #address: UnixAddress
   #answers = 0
@@ -26,7 +26,7 @@ export class DockerClient {
     return this.#answers
   }
 
-  /** Repeated while the engine cannot be reached: only for what may be done twice. */
+  /** Sends a request, and repeats it while the engine cannot be reached. Use it only for what may be done twice. */
   call<A = unknown>(request: ApiRequest): Effect.Effect<A, EngineError> {
     return this.callOnce<A>(request).pipe(Effect.retry({ while: (error) => error.isUnreachable, schedule: pauses }))
   }
@@ -68,7 +68,10 @@ export class DockerClient {
     })
   }
 
-  /** Hands out the parts of a body as they come, until it ends. `begun` is called when the engine has agreed. */
+  /**
+   * Passes on the parts of a body as they arrive, until it ends. `begun` is called when the engine has accepted the
+   * request.
+   */
   stream(request: ApiRequest, part: (chunk: Buffer) => void, begun?: () => void): Effect.Effect<void, EngineError> {
     return Effect.tryPromise({
       try: async (signal) => {
@@ -83,14 +86,14 @@ export class DockerClient {
     })
   }
 
-  /** The same for a body of lines, such as events; empty ones are left out. */
+  /** Like `stream`, for a body of lines, such as events. Empty lines are left out. */
   lines(request: ApiRequest, line: (line: string) => void, begun?: () => void): Effect.Effect<void, EngineError> {
     return Effect.suspend(() => {
       const decoder = new TextDecoder()
       let rest = ""
       const part = (chunk: Buffer): void => {
         const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n")
-        // A line that never ends is none of the engine's.
+        // The engine sends no line that is this long, so an endless one is cut.
         rest = (lines.pop() ?? "").slice(-lineLength_max)
         for (const one of lines) if (one.trim() !== "") line(one)
       }

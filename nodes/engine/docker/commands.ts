@@ -33,7 +33,10 @@ import { addressOf, healthOf, hostPorts, summaryOf } from "./summary.ts"
 /** Limit of concurrent inspections. */
 const inspections_max = 16
 
-/** A container that the engine never gives up must not block all updates on its node. */
+/**
+ * How long to wait for the engine to report an exit. A container that it keeps showing as running must not block all
+ * updates on its node.
+ */
 const exitReport_ms_max = 10_000
 
 export interface CommandsOptions extends ProjectFilesOptions {
@@ -43,17 +46,17 @@ export interface CommandsOptions extends ProjectFilesOptions {
   readonly sockets?: ApiSockets
   /** Labels that mark this daemon's containers. */
   readonly labels?: Readonly<Record<string, string>>
-  /** Done once containers may be made: nothing is in their way any more. */
+  /** Completes once containers may be created, because nothing is in their way any more. */
   readonly cleared?: Effect.Effect<void>
 }
 
-/** Where a container is reached from its host, by its task. */
+/** The address at which a host reaches a task's container. */
 interface Place {
   readonly containerId: string
   readonly address: string
 }
 
-/** Carries out the port's commands, each on its own: nothing here waits for anything but the engine. */
+/** Carries out the commands of the engine port, each independently. Nothing here waits for anything but the engine. */
 export class Commands {
   readonly #options: CommandsOptions
   readonly #logs: LogReaders
@@ -63,7 +66,10 @@ export class Commands {
   readonly #places = new Map<string, Place>()
   readonly #processes = new Processes()
   #swept = false
-  /** The engine makes a container with its place on one network, and takes the others later: before version 1.44 of its API. */
+  /**
+   * Whether the engine accepts only one network when it creates a container, so that the others are connected later.
+   * That is so before API version 1.44.
+   */
   #connectsApart = false
 
   constructor(options: CommandsOptions) {
@@ -121,7 +127,10 @@ export class Commands {
     })
   }
 
-  /** An engine that is busy, or was hanging, calls a container running for a while after its process has exited. */
+  /**
+   * Waits for the engine to report the exits of processes that are gone. An engine that is busy, or was hanging, shows
+   * a container as running for a while after its process has exited.
+   */
   get #awaitExits(): Effect.Effect<void> {
     const { tracker } = this.#options
     return Effect.gen({ self: this }, function* () {
@@ -222,7 +231,10 @@ export class Commands {
     }
   }
 
-  /** Only the engine knows which paths it sees, and it names one missing path at a time. */
+  /**
+   * Creates a container without the optional mounts whose paths are missing. Only the engine knows which paths it sees,
+   * and it names one missing path at a time.
+   */
   #createWithPresentPaths(request: ContainerRequest): Effect.Effect<string, EngineError> {
     return Effect.catch(this.#create(request), (failed) => {
       const container = request.spec.ContainerSpec ?? {}
@@ -252,7 +264,8 @@ export class Commands {
               const call = { method: "POST", path: "/containers/create", query: { name: request.name }, body } as const
               return Effect.map(this.#options.docker.call<{ readonly Id: string }>(call), ({ Id }) => Id)
             }
-            // Whom an engine connects later, it gives a MAC address of its own choice, unless it is older than this way.
+            // For a network that is connected later, the engine chooses the MAC address itself, unless it is so old
+            // that it needs this way.
             const apart = Effect.tap(make(true), (id) => this.#connect(id, attachments.slice(1)))
             if (this.#connectsApart) return apart
             return Effect.catch(make(false), (failed) => {
@@ -271,7 +284,10 @@ export class Commands {
     return files.whileCreating(request.name, Effect.andThen(cleared, make))
   }
 
-  /** The name server has to know before the start whether there is a health check, which may be the image's. */
+  /**
+   * Records a new container. The name server has to know before the start whether there is a health check, which may be
+   * the image's.
+   */
   #noteCreated(containerId: string, { labels, spec, networks = [] }: ContainerRequest): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       this.#options.tracker.created(containerId)
@@ -288,7 +304,9 @@ export class Commands {
     return this.#delete(containerId).pipe(orReport("cannot remove an unfinished container"))
   }
 
-  /** The engine chooses a container's SELinux label when it creates the container. */
+  /**
+   * Gives a container's secrets and configs its SELinux label, which the engine chooses when it creates the container.
+   */
   #relabel(containerId: string, name: string): Effect.Effect<void, EngineError> {
     return this.#inspect(containerId).pipe(
       Effect.flatMap(({ MountLabel }) => (MountLabel ? this.#options.files.relabel(name, MountLabel) : Effect.void)),
@@ -314,7 +332,7 @@ export class Commands {
       }),
     ).pipe(
       Effect.asVoid,
-      // Half connected it would look like one that is whole.
+      // A container with only some of its networks would look like a complete one.
       Effect.tapError(() => this.#discard(containerId)),
     )
   }
@@ -342,7 +360,7 @@ export class Commands {
           ...(isChecked && { health: "starting" }),
           ...(ports.length > 0 && { ports }),
         })
-        // Of one that has ended, only how it ended is of interest.
+        // For a container that has ended, only how it ended matters.
         const health = container.State.Running ? healthOf(container.State.Health?.Status) : undefined
         this.#emitAll(tracker.started(containerId, health ?? (isChecked ? "starting" : undefined)))
       }),
@@ -357,7 +375,8 @@ export class Commands {
     const askedAt = Date.now()
     return Effect.suspend(() => {
       tracker.stopping(containerId)
-      // The stop signal is the container's own, given when it was made. The engine counts in whole seconds, as Swarm does.
+      // The stop signal is the container's own, set when it was created. The engine counts in whole seconds, as Swarm
+      // does.
       return docker.call({
         method: "POST",
         path: `/containers/${containerId}/stop`,
@@ -384,7 +403,10 @@ export class Commands {
     )
   }
 
-  /** The engine connects and starts a container under one lock, so no start can slip through. */
+  /**
+   * Fences a container, so that it cannot be started. The engine connects and starts a container under one lock, so no
+   * start can slip through.
+   */
   #fence(containerId: string): Effect.Effect<EngineReply, EngineError> {
     const { docker, warn } = this.#options
     const isFenced = ({ NetworkSettings }: ContainerInspect): boolean =>
@@ -402,7 +424,7 @@ export class Commands {
         )
       const { State, Name } = yield* this.#inspect(containerId)
       const isRunning = State.Running || State.StartedAt !== before.State.StartedAt
-      // An engine that refuses, as a plugin may make it, must not keep the service down for good.
+      // An engine that refuses, perhaps because of a plugin, must not keep the service down for good.
       if (refusal !== undefined && !isRunning)
         warn?.(
           `cannot keep the replaced container ${Name.slice(1)} from starting, and will kill it if it does: ${refusal}`,
@@ -458,7 +480,10 @@ export class Commands {
     return Effect.sync(() => networks.created(Id, Config.Labels, HostConfig.Dns ?? [], Config))
   }
 
-  /** One unreadable manifest must not keep the agent from all its containers. */
+  /**
+   * Adds a container's volumes, or only warns if that fails. One unreadable manifest must not keep the agent from
+   * listing all its containers.
+   */
   #withVolumes(
     container: ContainerInspect,
   ): Effect.Effect<{ readonly container: ContainerInspect } & Pick<ContainerSummary, "volumes">> {
@@ -479,7 +504,10 @@ export class Commands {
       : summary
   }
 
-  /** The node has left the swarm: containers that are no tasks stay, but not on the cluster's networks, which go. */
+  /**
+   * Removes the cluster's networks after the node has left the swarm. Containers that are not tasks stay, but are
+   * disconnected from them.
+   */
   get leaveNetworks(): Effect.Effect<void> {
     const { docker, networks, cleared = Effect.void } = this.#options
     return docker.call<ReadonlyArray<ContainerListItem>>({ path: "/containers/json", query: { all: true } }).pipe(
@@ -514,7 +542,7 @@ export class Commands {
     })
   }
 
-  /** Nothing, if it has gone meanwhile. */
+  /** Inspects a container. The result is empty if it is gone. */
   #look(containerId: string): Effect.Effect<ReadonlyArray<ContainerInspect>, EngineError> {
     return this.#inspect(containerId).pipe(
       Effect.map((container) => [container]),
@@ -551,7 +579,7 @@ export class Commands {
 const givenName = (labels: Readonly<Record<string, string>>, name = ""): string =>
   labels["com.docker.swarm.task.name"] ?? name.replace(/^\//, "")
 
-/** What has to happen at one go, without anything in between. */
+/** Runs a step synchronously, so that nothing can happen in the middle of it. */
 const thenDo =
   <A>(step: (value: A) => void) =>
   <E>(effect: Effect.Effect<A, E>): Effect.Effect<void, E> =>

@@ -16,15 +16,20 @@ export type ContainerEvent =
 
 export interface EventHandlers {
   readonly happened: (happening: ContainerEvent) => void
-  /** What may have been missed: called each time that events flow (again). */
+  /** Catches up with what may have been missed. Called each time that events begin to flow. */
   readonly catchUp: Effect.Effect<void, EngineError>
-  /** Events flow, and nothing is left to catch up with; or why there are none. */
+  /**
+   * Called with undefined when events flow and nothing is left to catch up with, or with the reason why there are none.
+   */
   readonly flowing: (error: string | undefined) => void
 }
 
 const pause = "200 millis"
 
-/** An engine that restarts accepts connections long before it answers them. */
+/**
+ * How long a reopened stream may take before the engine is reported as restarting. An engine that restarts accepts
+ * connections long before it responds.
+ */
 const reopening = "1 second"
 
 /** Follows the events of a node's containers for ever; a stream that breaks is opened again. */
@@ -64,7 +69,10 @@ export const watchEvents = (docker: DockerClient, label: string, watcher: EventH
   }).pipe(orReport("cannot follow the events of containers"), Effect.andThen(Effect.sleep(pause)), Effect.forever)
 }
 
-/** {"Type":"container","Action":"die","Actor":{"ID":..,"Attributes":{"exitCode":"3"}}}, or Action "health_status: healthy". */
+/**
+ * Parses an event such as {"Type":"container","Action":"die","Actor":{"ID":..,"Attributes":{"exitCode":"3"}}}, or one
+ * with the Action "health_status: healthy".
+ */
 function parseContainerEvent(line: string): ContainerEvent | undefined {
   const event: EngineMessage = JSON.parse(line)
   const containerId = event.Actor?.ID

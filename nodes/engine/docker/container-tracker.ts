@@ -1,7 +1,7 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
 import type { ContainerSummary, EngineEvent, Health } from "../engine.ts"
 
-/** INT, QUIT and TERM. Others, such as HUP, usually make a program reload. */
+/** The signals that stop a container: INT, QUIT and TERM. Others, such as HUP, usually make a program reload. */
 const stopSignals = [2, 3, 15]
 const killSignal = 9
 
@@ -37,10 +37,10 @@ const untracked: Readonly<TrackedContainer> = {
   ended: undefined,
 }
 
-/** A container that lives longer after the kill of a process has got over it. */
+/** A container that lives longer than this after the kill of a process has survived it. */
 const dying_ms_max = seconds(30)
 
-/** How a container was found when the engine was asked. */
+/** The state of a container as an inspection found it. */
 export type ContainerObservation = Pick<ContainerSummary, "containerId" | "state" | "exitCode" | "health">
 
 /**
@@ -82,7 +82,8 @@ export class ContainerTracker {
   }
 
   /**
-   * The start succeeded. `health` is set if the container has a health check. Returns the events that were held back.
+   * Records that the start succeeded. `health` is set if the container has a health check. Returns the events that were
+   * held back.
    */
   started(containerId: string, health?: Health): ReadonlyArray<EngineEvent> {
     const container = this.#container(containerId)
@@ -105,7 +106,7 @@ export class ContainerTracker {
     this.#container(containerId).stops += 1
   }
 
-  /** A stop is about to be answered. Returns the events that follow the reply. */
+  /** Records that a stop is about to get its reply. Returns the events that follow the reply. */
   stopped(containerId: string): ReadonlyArray<EngineEvent> {
     const container = this.#container(containerId)
     const runsAgain = container.ended?.runsAgain
@@ -115,7 +116,7 @@ export class ContainerTracker {
     return runsAgain ? this.runs(containerId) : []
   }
 
-  /** A stop failed. If the container exited anyway, that exit is reported now. */
+  /** Records that a stop failed. If the container exited anyway, that exit is reported now. */
   notStopped(containerId: string): ReadonlyArray<EngineEvent> {
     const container = this.#container(containerId)
     container.stops -= 1
@@ -135,7 +136,7 @@ export class ContainerTracker {
     container.gotKillSignal ||= signal === killSignal
   }
 
-  /** The engine has started a container. That is news unless the agent has asked for it. */
+  /** Records that the engine has started a container. That is reported unless the agent has asked for it. */
   runs(containerId: string): ReadonlyArray<EngineEvent> {
     const container = this.#containers.get(containerId)
     if (container?.ended) container.ended = { ...container.ended, runsAgain: true }
@@ -178,7 +179,7 @@ export class ContainerTracker {
     })
   }
 
-  /** A list is being made: from now on ends of unknown containers count. */
+  /** Records that a list is being made. From now on, the exits of unknown containers are kept. */
   listing(): void {
     this.#lists += 1
   }

@@ -17,13 +17,13 @@ export interface Attachment {
   /** A network's ID on this engine; "host", "none" or "bridge" for those that every engine has. */
   readonly network: string
   readonly endpoint: object
-  /** Absent: only the engine resolves names on this network. */
+  /** Absent if only the engine resolves names on this network. */
   readonly names?: NetworkNames
 }
 
 /** The host-specific parts of a container's configuration. */
 export interface HostContext {
-  /** The first is the container's main network. */
+  /** The container's endpoints. The first is on its main network. */
   readonly attachments: ReadonlyArray<Attachment>
   /** Configure only the main network. The container is connected to the others after it is created. */
   readonly isMainAlone?: boolean
@@ -128,7 +128,7 @@ const dns = ({ Nameservers, Search, Options }: DnsConfig, attachments: ReadonlyA
   DnsSearch: Search,
 })
 
-/** "IP name aliases.." as in hosts(5), to name:IP. Swarm takes the first name only. */
+/** Converts "IP name aliases.." as in hosts(5) to name:IP. Swarm takes only the first name. */
 function extraHost(line: string): ReadonlyArray<string> {
   const [address, name] = line.split(/\s+/).filter((word) => word !== "")
   return address === undefined || name === undefined ? [] : [`${name}:${address}`]
@@ -136,7 +136,7 @@ function extraHost(line: string): ReadonlyArray<string> {
 
 const portKey = ({ TargetPort = 0, Protocol = "tcp" }: PortConfig): string => `${TargetPort}/${Protocol}`
 
-/** One port of a container may be published more than once. */
+/** The container's PortBindings. One port of a container may be published more than once. */
 function bindings(spec: TaskSpec, ports: ReadonlyArray<PortConfig>): Record<string, ReadonlyArray<object>> {
   const made: Record<string, Array<object>> = {}
   for (const port of ports) {

@@ -30,15 +30,18 @@ export interface DockerEngineOptions {
   readonly taskSocket?: string | undefined
   /** The daemon's other sockets. A task that mounts one gets `taskSocket` too. */
   readonly operatorSockets?: ReadonlyArray<string> | undefined
-  /** Only containers with this node's label are seen. */
+  /** The node's ID. Only containers with this node's label are seen. */
   readonly nodeId: string
   /** Which daemon this is, among those that share the engine: see daemonLabel. */
   readonly daemon: string
-  /** Where the secrets and configs of this node's containers are kept; of this node alone, and made if it is not there. */
+  /**
+   * The folder for the secrets and configs of this node's containers. It belongs to this node alone, and is created if
+   * it is missing.
+   */
   readonly filesFolder: string
   /** Without it, a project's files are read-only. */
   readonly disk?: OpenDisk
-  /** The port's events. Never called from within `command`. */
+  /** Receives the events of the engine port. Never called from within `command`. */
   readonly event: (event: EngineEvent) => void
   readonly warn: (message: string) => void
   /** Joins this host's networks to those of other hosts. */
@@ -49,21 +52,29 @@ export interface DockerEngineOptions {
 
 /** A real engine behind the Engine port. */
 export interface DockerEngine {
-  /** Returns at once. The result is an event with this number, unless the scope has closed by then. */
+  /**
+   * Starts a command and returns at once. The result is an event with this number, unless the scope has closed by then.
+   */
   readonly command: (number: number, command: EngineCommand) => void
   /** The host as its engine describes it. */
   readonly describe: Effect.Effect<NodeDescription, EngineError>
   /** Where this host reaches the container of one of its tasks; undefined while it does not run. */
   readonly addressOf: (taskId: string) => string | undefined
-  /** What stands for a network of the cluster, for a container that is no task's. */
+  /** Holds the local network that stands for a network of the cluster, for a container that is not a task's. */
   readonly holdNetwork: (network: Network) => Effect.Effect<NetworkLease, EngineError>
-  /** Places that the cluster gives to such containers; absent: its networks end at this host. */
+  /** The addresses that the cluster gives to such containers. Absent if its networks do not reach beyond this host. */
   readonly attachments?: Attachments
-  /** The node has left the swarm: takes containers that are no tasks off the cluster's networks, and removes those from the host. */
+  /**
+   * Takes containers that are not tasks off the cluster's networks, and removes those networks from the host. Call it
+   * when the node has left the swarm.
+   */
   readonly leaveNetworks: Effect.Effect<void>
 }
 
-/** An engine that does not answer yet is waited for: commands given meanwhile are carried out when it does, or fail after half a minute. */
+/**
+ * Connects to a real engine. One that does not respond yet is waited for: commands given meanwhile are carried out when
+ * it does, or fail after half a minute.
+ */
 export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<DockerEngine, never, Scope.Scope> =
   Effect.fnUntraced(function* ({
     socketPath,

@@ -37,7 +37,10 @@ export function replaceEndpoint(
   )
 }
 
-/** An exited container has the ID of a bridge that was recreated. Reconnected by the bridge's name, it can still start. */
+/**
+ * Reconnects an exited container to a bridge that was recreated. The container has the old bridge's ID, and can start
+ * again once it is reconnected by the bridge's name.
+ */
 export const moveToRecreatedBridge = Effect.fnUntraced(function* (
   docker: DockerClient,
   containerId: string,

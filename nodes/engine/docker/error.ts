@@ -4,10 +4,10 @@ import { StatusError } from "../client/client.ts"
 /** A failed call to the engine: its message and status, or a connection error. */
 export class EngineError extends Data.TaggedError("EngineError")<{
   readonly message: string
-  /** HTTP status; absent when there was no answer. */
+  /** HTTP status; absent when there was no response. */
   readonly status?: number
 }> {
-  /** The engine is not there (yet, or any more): the same call may succeed later. */
+  /** Whether the engine could not be reached, so that the same call may succeed later. */
   get isUnreachable(): boolean {
     return this.status === undefined
   }

@@ -25,8 +25,8 @@ async function isMountPoint(folder: string): Promise<boolean> {
 }
 
 /**
- * Mounts a tmpfs on the folder, unless there is one. It needs its own even inside another tmpfs: containers inherit
- * the mount's flags, and /run is usually `noexec`, which would break entrypoints and health checks in configs.
+ * Mounts a tmpfs on the folder, unless there is one. The folder needs its own even inside another tmpfs: containers
+ * inherit the mount's flags, and /run is usually `noexec`, which would break entrypoints and health checks in configs.
  */
 export async function mountTmpfs(folder: string): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 })

@@ -61,7 +61,7 @@ export class TaskFiles {
     })
   }
 
-  /** The engine's error, with the cause if it does not find files that are there. */
+  /** Adds the cause to an engine's error if the engine does not find files that exist. */
   explained(error: EngineError): EngineError {
     if (!error.message.includes(`${missingSource}: ${this.#folder}/`)) return error
     const message = `${error.message}: the engine does not see the daemon's mounts, see 'drydock daemon --check'`
@@ -81,7 +81,10 @@ export class TaskFiles {
     )
   }
 
-  /** Keeps a container's files from every sweep that overlaps its creation, and whose list may therefore lack it. */
+  /**
+   * Protects a container's files from every sweep that overlaps its creation, and whose list may therefore lack the
+   * container.
+   */
   whileCreating<A, E>(containerName: string, create: Effect.Effect<A, E>): Effect.Effect<A, E> {
     const name = folderName(containerName)
     return Effect.suspend(() => {
@@ -113,7 +116,7 @@ export class TaskFiles {
     })
   }
 
-  /** Where no tmpfs can be mounted, the files are written all the same, readable only by root. */
+  /** Mounts the tmpfs. Where that fails, the files are written all the same, readable only by root. */
   #mount(): Promise<void> {
     this.#mounting ??= mountTmpfs(this.#folder)
       .catch((error: unknown) => {
@@ -141,7 +144,7 @@ interface WantedFile {
   readonly data: string
 }
 
-/** The files of the spec's references. One without a target is no file. */
+/** The files of the spec's references. A reference without a target has no file. */
 function wantedFiles({ spec, secrets = [], configs = [] }: ContainerRequest): ReadonlyArray<WantedFile> {
   const files: Array<WantedFile> = []
   const container = spec.ContainerSpec ?? {}

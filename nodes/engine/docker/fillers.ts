@@ -6,7 +6,7 @@ import { orReport } from "../../../core/or-report.ts"
 import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
-/** On fillers and on the copies of tasks. Its value is the node's ID, because nodes can share an engine. */
+/** The label on fillers and on the copies of tasks. Its value is the node's ID, because nodes can share an engine. */
 export const ownerLabel = "drydock.files-of"
 
 /**
@@ -37,7 +37,7 @@ export class Fillers {
     const Mounts = [{ Type: "volume", Source, Target: `/${filesFolder}`, VolumeOptions: { Labels } }]
     const body = { Image, Cmd: ["none"], Labels: owner, HostConfig: { NetworkMode: "none", Mounts } }
 
-    // Not repeated: the engine would take a volume that it has half filled for a full one.
+    // This call is not repeated, because the engine would mistake a volume that it has half filled for a full one.
     const path = `/volumes/${encodeURIComponent(Source)}`
     const fill = this.#docker
       .callOnce<{ readonly Id: string }>({ method: "POST", path: "/containers/create", body })

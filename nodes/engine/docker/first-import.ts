@@ -21,7 +21,7 @@ export const willImport: (docker: DockerClient, containerId: string) => Effect.E
   Effect.orElseSucceed(() => false),
 )
 
-/** Reads the folder's archive only up to its first file. */
+/** Whether a container's folder has any file. Reads the folder's archive only up to its first file. */
 const holdsFiles: (docker: DockerClient, containerId: string, folder: string) => Effect.Effect<boolean, EngineError> =
   Effect.fnUntraced(
     function* (docker: DockerClient, containerId: string, folder: string) {
@@ -45,7 +45,7 @@ const holdsFiles: (docker: DockerClient, containerId: string, folder: string) =>
     Effect.catch((error) => (error.status === 404 ? Effect.succeed(false) : Effect.fail(error))),
   )
 
-/** Links count too. */
+/** Whether a tar header is that of a file or a link, other than a placeholder. */
 const isOfFile = (header: Buffer): boolean =>
   /^[012]$/.test(headerText(header, 156, 1)) &&
   !headerPath(header)

@@ -14,12 +14,12 @@ export const daemonLabel = "drydock.daemon"
 
 const nodeLabel = "com.docker.swarm.node.id"
 
-/** How long to leave the engine alone after it failed to do what must be done. */
+/** The delay before another attempt, after the engine has failed to remove the containers. */
 const pause = "1 second"
 
 export interface FormerContainersOptions {
   readonly docker: DockerClient
-  /** As in the label. */
+  /** The value of `daemonLabel`. */
   readonly daemon: string
   readonly nodeId: string
   readonly disk?: OpenDisk | undefined

@@ -16,7 +16,7 @@ interface ExecInspect {
 
 type ProcessRow = readonly [pid: string, parent: string, command: string]
 
-/** For a request that may fail without consequences, unless the engine is unreachable. */
+/** Turns the failure of a request into undefined, unless the engine is unreachable. */
 const orNothing = <A>(call: Effect.Effect<A, EngineError>): Effect.Effect<A | undefined, EngineError> =>
   Effect.catch(call, (error) => (error.isUnreachable ? Effect.fail(error) : Effect.succeed(undefined)))
 
@@ -28,7 +28,7 @@ export const withEarlyChecks: (
   const { checksEarly, spec } = request
   if (checksEarly === undefined) return request
   const { Image, Healthcheck: own = {} } = spec.ContainerSpec ?? {}
-  // The creation reports a missing image.
+  // A missing image is reported when the container is created.
   const image = yield* orNothing(
     docker.call<{ readonly Config?: { readonly Healthcheck?: Healthcheck } }>({ path: `/images/${Image}/json` }),
   )
@@ -41,7 +41,9 @@ export const withEarlyChecks: (
   return { ...request, spec: { ...spec, ContainerSpec: { ...spec.ContainerSpec, Healthcheck } } }
 })
 
-/** Answers the command `activity`. The engine knows every `exec`, also one that did not pass through this daemon. */
+/**
+ * Carries out the command `activity`. The engine knows every `exec`, even one that did not pass through this daemon.
+ */
 export const readActivity: (docker: DockerClient, containerId: string) => Effect.Effect<EngineReply, EngineError> =
   Effect.fnUntraced(function* (docker, containerId) {
     const { ExecIDs, Config, State } = yield* docker.call<ContainerInspect>({ path: `/containers/${containerId}/json` })
@@ -64,7 +66,10 @@ export const readActivity: (docker: DockerClient, containerId: string) => Effect
     }
   })
 
-/** The engine lists its own health checks among the execs, some behind the image's shell. */
+/**
+ * Whether an exec is the container's health check. The engine lists those among the execs, some behind the image's
+ * shell.
+ */
 function isProbe({ ProcessConfig }: ExecInspect, { Test: [, ...test] = [] }: Healthcheck = {}): boolean {
   const end = [ProcessConfig.entrypoint, ...(ProcessConfig.arguments ?? [])].slice(-test.length)
   return test.length > 0 && test.every((word, index) => word === end[index])

@@ -8,7 +8,10 @@ const part_bytes = 16 * 1024
 /** What the driver json-file returns for each byte that is not UTF-8, as when a part ends inside a character. */
 const replacement = Buffer.from("\ufffd")
 
-/** Takes the engine's log stream apart: frames of [stream, 0, 0, 0, length] and a line, or with a terminal lines alone, each after its time. */
+/**
+ * Parses the engine's log stream. It has frames of [stream, 0, 0, 0, length] and a line or, with a terminal, only
+ * lines. Each line begins with its time.
+ */
 export class LogLines {
   readonly #tty: boolean
   #rest: Buffer = Buffer.alloc(0)
@@ -20,13 +23,13 @@ export class LogLines {
     this.#tty = tty
   }
 
-  /** The entries that are whole now. */
+  /** Adds a chunk, and returns the entries that are complete now. */
   take(chunk: Buffer): ReadonlyArray<LogEntry> {
     this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
     return this.#tty ? this.#lines() : this.#frames()
   }
 
-  /** What came last without a line end. */
+  /** Returns the last text, if it had no line end. */
   end(): ReadonlyArray<LogEntry> {
     const rest = this.#rest
     this.#rest = Buffer.alloc(0)
@@ -57,7 +60,7 @@ export class LogLines {
     return entries
   }
 
-  /** A terminal's text without a time continues the last entry. */
+  /** Parses a line into an entry. A terminal's text without a time continues the last entry. */
   #entry(stream: LogEntry["stream"], line: Buffer): LogEntry {
     const prefix = timePrefix(line)
     const time = prefix.trimEnd()
@@ -71,7 +74,7 @@ export class LogLines {
 const timePrefix = (line: Buffer): string =>
   /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d) /.exec(line.toString("latin1", 0, 36))?.[0] ?? ""
 
-/** Where the first line or part of a terminal's log ends. Undefined if it is not whole yet. */
+/** Where the first line or part of a terminal's log ends. Undefined if it is not complete yet. */
 function endOfPart(text: Buffer): number | undefined {
   const lineEnd = text.indexOf(10) + 1 || Number.POSITIVE_INFINITY
   if (lineEnd <= part_bytes) return lineEnd

@@ -37,7 +37,10 @@ export class LogReaders {
     )
   }
 
-  /** The stream stays open, because the engine would have to search the whole log to continue it. */
+  /**
+   * Pauses or resumes a reader. The stream stays open, because the engine would have to search the whole log to
+   * continue it.
+   */
   pause(number: number, isPaused: boolean): void {
     const flowing = this.#readers.get(number)?.flowing
     if (isPaused) flowing?.closeUnsafe()
@@ -86,5 +89,8 @@ export class LogReaders {
 const ended: EngineReply = { op: "logs" }
 const cut: EngineReply = { op: "logs", isCut: true }
 
-/** The engine takes seconds with nine places and shows what came at that time or later. */
+/**
+ * Converts `since` to seconds. The engine accepts nine decimal places, and returns what was logged at that time or
+ * later.
+ */
 const seconds = (since: number): number => Number((since / 1_000).toFixed(3))

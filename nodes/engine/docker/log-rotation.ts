@@ -28,14 +28,15 @@ export class LogRotation {
     }).pipe(this.#turn.withPermits(1))
   }
 
-  /** The engine may have restarted with other settings. */
+  /** Forgets what is known of the engine, which may have restarted with other settings. */
   forget(): void {
     this.#isUnlimited = undefined
   }
 
   /**
-   * The API shows an engine's log options only in its containers, so this creates one and never starts it. It is
-   * labelled as a filler: a sweep removes it after a crash, but may also do so too early.
+   * Finds out whether the engine's logs are unlimited. The API shows an engine's log options only in its containers, so
+   * this creates one and never starts it. It is labelled as a filler: a sweep removes it after a crash, but may also do
+   * so too early.
    */
   #probe(Image: string | undefined): Effect.Effect<boolean, EngineError> {
     const docker = this.#docker

@@ -20,7 +20,7 @@ export class LogSkips {
     this.#openedAt = openedAt
   }
 
-  /** The entries before the first such place. */
+  /** The entries before the first place where something may have been skipped. */
   beforeSkip(entries: ReadonlyArray<LogEntry>, now: Instant): ReadonlyArray<LogEntry> {
     for (const [index, { at }] of entries.entries()) {
       const last = this.#last
@@ -33,7 +33,10 @@ export class LogSkips {
   }
 }
 
-/** In bytes. The driver `local`, and the cache of remote drivers, rotate at 20 MB by default. */
+/**
+ * The size in bytes at which a log file is rotated. The driver `local`, and the cache of remote drivers, rotate at 20
+ * MB by default.
+ */
 function fileSize({ Type, Config }: ContainerInspect["HostConfig"]["LogConfig"] = {}): number {
   const [, number, unit = ""] =
     /^([\d.]+) ?([kmg]?)/i.exec(Config?.["max-size"] ?? Config?.["cache-max-size"] ?? "") ?? []

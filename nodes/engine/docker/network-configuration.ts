@@ -6,8 +6,8 @@ import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
 /**
- * The settings of this host's configuration network, where the spec names one. The engine would take its name instead,
- * but then no label, by which the network is found again.
+ * The settings of this host's configuration network, where the spec names one. The engine would accept just its name,
+ * but then refuses the label by which the network is found again.
  */
 export const configurationOf: (
   docker: DockerClient,
@@ -30,7 +30,10 @@ export const configurationOf: (
   return { EnableIPv4, EnableIPv6, Options, IPAM }
 })
 
-/** Docker 29 shows only subnets that are allocated. So this creates a network from the configuration, and removes it. */
+/**
+ * Creates a network from the configuration, inspects it and removes it, because Docker 29 shows only subnets that are
+ * allocated.
+ */
 function inspectSample(
   docker: DockerClient,
   id: string,

@@ -24,8 +24,8 @@ export interface FenceOptions {
  * Removes the containers with which Docker's own swarm would write to the data of a migrated service. Drydock's tasks
  * wait for another writer (nodes/agent/gate/gate.ts), but Docker's do not.
  *
- * It goes by the engine's containers alone. So it works without managers, and ends as soon as this node's writer has
- * stopped, which every way back to the old swarm begins with.
+ * This relies only on the engine's containers. So it works without managers, and ends as soon as this node's writer has
+ * stopped, which is the first step of every way back to the old swarm.
  */
 export function fenceOldSwarm(options: FenceOptions): Effect.Effect<never> {
   const due = Latch.makeUnsafe(false)
@@ -69,7 +69,10 @@ const removeSecondWriters = Effect.fnUntraced(function* (options: FenceOptions) 
   }
 })
 
-/** Labels alone do not tell: `docker commit` copies a task's labels to the image, and so to each container of that image. */
+/**
+ * Whether a container is a task of Docker's own swarm. Labels alone do not show that: `docker commit` copies a task's
+ * labels to the image, and so to each container of that image.
+ */
 const isTaskOfDocker = ({ Labels, Names }: ContainerListItem): boolean =>
   !(daemonLabel in Labels) && Names.includes(`/${Labels["com.docker.swarm.task.name"]}`)
 
@@ -78,7 +81,10 @@ const writtenData = ({ Mounts }: ContainerListItem): ReadonlyArray<string> =>
     .flatMap(({ Name, Source, RW }) => (RW && (Name || Source)) || [])
     .filter((source) => !source.endsWith(".sock"))
 
-/** The old swarm tries again every few seconds, so anonymous volumes must go too, unless they may have data. */
+/**
+ * Kills and removes a container. The old swarm tries again every few seconds, so its anonymous volumes are removed too,
+ * unless they may have data.
+ */
 const remove = Effect.fnUntraced(function* ({ docker, disk }: FenceOptions, container: ContainerListItem) {
   const path = `/containers/${container.Id}`
   const hasRun = container.State !== "created"
@@ -89,7 +95,7 @@ const remove = Effect.fnUntraced(function* ({ docker, disk }: FenceOptions, cont
   yield* docker.call({ method: "DELETE", path, query: { force: true, v: !mayHaveData } })
 })
 
-/** True if the daemon cannot tell. */
+/** Whether a container's anonymous volumes have files. Also true if the daemon cannot tell. */
 const hasAnonymousFiles = (
   open: OpenDisk | undefined,
   container: ContainerListItem,
@@ -104,6 +110,6 @@ const hasAnonymousFiles = (
     catch: engineError,
   })
 
-/** The container may have exited, or its swarm may be removing it. */
+/** Ignores the errors that mean that the container has exited, or that its swarm is removing it. */
 const unlessGone = (call: Effect.Effect<unknown, EngineError>): Effect.Effect<unknown, EngineError> =>
   Effect.catch(call, (error) => (error.status === 404 || error.status === 409 ? Effect.void : Effect.fail(error)))

@@ -3,12 +3,15 @@ import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 /** Watches containers' processes through the host's kernel, which works while the engine is down. */
 export class Processes {
-  /** By container. */
+  /** The process IDs, by container ID. */
   readonly #pids = new Map<string, number>()
-  /** What `takeGone` has returned. The engine may still call these containers running. */
+  /** The containers that `takeGone` has returned. The engine may still show them as running. */
   #taken = new Set<string>()
 
-  /** A daemon that is in a container itself may see others under these numbers, or none: it knows nothing, then. */
+  /**
+   * Records a container's process. A daemon that is in a container itself may see other processes under these IDs, or
+   * none, and then records nothing.
+   */
   started(containerId: string, pid: number): void {
     if (isProcessOf(containerId, pid)) this.#pids.set(containerId, pid)
   }
@@ -37,7 +40,7 @@ export class Processes {
   }
 }
 
-/** A process is in the control group of its container, which has its ID for a name. */
+/** Whether a process belongs to a container. It is then in a control group that is named after the container's ID. */
 export function isProcessOf(containerId: string, pid: number): boolean {
   try {
     return readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(containerId)

@@ -74,10 +74,13 @@ export class ProjectFiles {
   readonly #lock = Semaphore.makeUnsafe(1)
   /** Containers that were never started, and whose files may need a last step before that. */
   readonly #unstarted = new Map<string, ContainerInspect>()
-  /** False once a sweep has found nothing, so that a node without such files makes no further requests. */
+  /**
+   * Whether a sweep is needed. False once a sweep has found nothing, so that a node without such files makes no further
+   * requests.
+   */
   #mayHaveCopies = true
   readonly #spares = new Spares()
-  /** Deleting many files takes long, so it waits until the next container has started. */
+  /** Whether a sweep is pending. Deleting many files takes long, so it waits until the next container has started. */
   #isSweepDue = false
 
   constructor(options: ProjectFilesOptions) {
@@ -97,7 +100,7 @@ export class ProjectFiles {
 
       const { Source: volume = "" } = yield* this.#fillers.fill(image)
       const entries = isShared ? yield* onDisk(() => disk.run(readRelease(disk.files, volume))) : undefined
-      // The flush after the renewal would otherwise have to write all of them.
+      // The flush after the renewal would otherwise have to write all these files.
       if (isShared) yield* onDisk(() => disk.flush())
       yield* this.#fillers.release
       this.#spares.add({ taskId, image, volume, entries })
@@ -226,7 +229,7 @@ export class ProjectFiles {
     })
   }
 
-  /** The mounts that stand for one of the spec's. The first has the volume. */
+  /** The mounts that replace one mount of the spec. The first has the volume. */
   #filled(mount: Mount, index: number): Effect.Effect<ReadonlyArray<Mount>, EngineError> {
     const image = filesImageOf(mount)
     if (image === undefined) return Effect.succeed([mount])
@@ -236,7 +239,10 @@ export class ProjectFiles {
     )
   }
 
-  /** `containerId`: the container that is about to start. Without it, one is about to be created. */
+  /**
+   * Gives a copy the files of its image, if it needs them. `containerId` is the container that is about to start.
+   * Without it, one is about to be created.
+   */
   #renew(disk: VolumeDisk, copy: CopyMount, containerId?: string): Effect.Effect<void, EngineError> {
     const { emit } = this.#options
     return Effect.gen({ self: this }, function* () {
@@ -273,7 +279,7 @@ export class ProjectFiles {
     return this.#orWarn(steps)
   }
 
-  /** What is left now is removed by a later sweep. */
+  /** Turns a failed removal into a warning. What is left now is removed by a later sweep. */
   #orWarn(removal: Effect.Effect<unknown, EngineError>): Effect.Effect<void> {
     return Effect.catch(Effect.asVoid(removal), ({ message }) =>
       Effect.sync(() => this.#options.warn?.(`cannot remove unused copies of project files: ${message}`)),

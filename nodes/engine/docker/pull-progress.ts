@@ -16,12 +16,15 @@ export class PullProgress {
     this.#layers.set(id, { status, current: progressDetail.current })
   }
 
-  /** Call it each second. Returns the seconds without progress. */
+  /** Returns the seconds without progress. Call it each second. */
   tick(): number {
     return this.#isUnpacking ? 0 : ++this.#idle_s
   }
 
-  /** An engine may be silent while it unpacks a layer, and some do not even say that they have begun. */
+  /**
+   * Whether the engine is unpacking a layer. It may be silent meanwhile, and some engines do not even report that they
+   * have begun.
+   */
   get #isUnpacking(): boolean {
     const has = (words: RegExp): boolean => [...this.#layers.values()].some(({ status }) => words.test(status))
     return has(/^Extracting/) || (has(/^Download complete/) && !has(/^(Pulling|Waiting|Downloading|Retrying)/))

@@ -9,9 +9,9 @@ import { EngineError } from "./error.ts"
 import { PullProgress } from "./pull-progress.ts"
 
 /**
- * Pulls as Swarm does: an image that is named by its ID, or by a digest and is there, needs no registry; everything else
- * is asked for each time, so that a tag follows its registry. With DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1, which dockerd
- * reads too, an image that is there is enough.
+ * Pulls as Swarm does. An image that is named by its ID, or by a digest and is present, needs no registry. Everything
+ * else is requested each time, so that a tag follows its registry. With DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1, which
+ * dockerd reads too, any image that is present is enough.
  */
 export function pullImage(
   docker: DockerClient,
@@ -35,7 +35,7 @@ export function pullImage(
   )
 }
 
-/** An image that was built or loaded on this host is in no registry. */
+/** Ignores a failed pull if the engine has the image. One that was built or loaded on this host is in no registry. */
 export const orLocalImage = (
   pull: Effect.Effect<void, EngineError>,
   docker: DockerClient,
@@ -93,7 +93,7 @@ const streamPull = (
     },
   )
 
-/** Without a tag all of them would come. */
+/** Adds ":latest" to an image without a tag or digest. Otherwise the engine would pull all tags. */
 function tagged(image: string): string {
   if (image.includes("@")) return image
   return image.slice(image.lastIndexOf("/") + 1).includes(":") ? image : `${image}:latest`

@@ -10,7 +10,7 @@ import { orLocalImage, pullImage } from "./pull.ts"
 export class Pulls {
   readonly #docker: DockerClient
   readonly #downloads = new Map<string, { readonly fiber: Fiber.Fiber<void, EngineError>; waiting: number }>()
-  /** By the number of the command. */
+  /** What stops each pull, by command number. */
   readonly #stops = new Map<number, Deferred.Deferred<never, EngineError>>()
 
   constructor(docker: DockerClient) {

@@ -11,7 +11,7 @@ const wholeVolumes = "/.drydock-files/"
 
 const subpathApi_minor = 45
 
-/** The mounts that stand for one with a name and a `Subpath`. */
+/** The mounts that replace a mount with a name and a `Subpath`. */
 export const mountSubpath = Effect.fnUntraced(function* (
   docker: DockerClient,
   mount: Mount,
@@ -24,7 +24,7 @@ export const mountSubpath = Effect.fnUntraced(function* (
   const path = `/volumes/${encodeURIComponent(mount.Source ?? "")}`
   const { Mountpoint } = yield* docker.call<{ readonly Mountpoint: string }>({ path })
   return [
-    // Through a writable one, the container could replace the file with a link to a file of the node.
+    // Through a writable mount, the container could replace the file with a link to a file of the node.
     { ...place, VolumeOptions, ReadOnly: true, Target: `${wholeVolumes}${index}` },
     { ...place, Type: "bind", Source: Mountpoint + cleanPath(`/${Subpath}`) },
   ]
@@ -49,7 +49,7 @@ export const refuseLinks = Effect.fnUntraced(function* (
   }
 })
 
-/** Whether 0.5.0 has given the container such a volume writable. */
+/** Whether release 0.5.0 has mounted such a whole volume writable in the container. */
 export const canReplaceFiles = ({ Mounts }: ContainerInspect): boolean =>
   Mounts?.some(({ Destination, RW }) => RW && Destination?.startsWith(wholeVolumes)) ?? false
 

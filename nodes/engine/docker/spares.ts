@@ -13,12 +13,12 @@ export interface Spare {
   readonly entries: Manifest["entries"] | undefined
 }
 
-/** A replacement that has not come by then has probably gone to another node. */
+/** How long a spare waits for its replacement. One that has not come by then has probably gone to another node. */
 const awaited_ms = 120_000
 
 /** The spares that wait for a container. One that is forgotten is removed by the next sweep. */
 export class Spares {
-  /** With the time until which each is awaited. */
+  /** The spares, each with the time until which it waits. */
   readonly #waiting = new Map<Spare, number>()
 
   add(spare: Spare): void {
@@ -39,7 +39,10 @@ export class Spares {
     this.#waiting.clear()
   }
 
-  /** Whether a replacement is still expected. None is once the old task's container is gone, as with its service. */
+  /**
+   * Whether a replacement is still expected. None is expected once the old task's container is gone, as after the
+   * removal of its service.
+   */
   areAwaited(docker: DockerClient): Effect.Effect<boolean, EngineError> {
     return Effect.gen({ self: this }, function* () {
       for (const [{ taskId }, until] of this.#waiting) {

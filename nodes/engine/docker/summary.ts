@@ -19,7 +19,10 @@ export function summaryOf(container: ContainerInspect): ContainerSummary {
   }
 }
 
-/** The engine calls a container unhealthy when it stops or pauses it, and after a pause until the next check. */
+/**
+ * A container's health according to its checks. The engine also calls a container unhealthy when it stops or pauses it,
+ * and after a pause until the next check.
+ */
 function checkedHealth({ State }: ContainerInspect): Health | undefined {
   const health = healthOf(State.Health?.Status)
   const hasPassed = State.Health?.FailingStreak === 0
@@ -27,17 +30,20 @@ function checkedHealth({ State }: ContainerInspect): Health | undefined {
   return health === "unhealthy" && (hasPassed || State.Status === "paused") ? "starting" : health
 }
 
-/** A paused container still runs; one that is being removed does no more. */
+/**
+ * Converts Docker's status of a container. A paused container still counts as running, and one that is being removed
+ * does not.
+ */
 export function stateOf(status: string): ContainerSummary["state"] {
   if (status === "created") return "created"
   return status === "running" || status === "paused" || status === "restarting" ? "running" : "exited"
 }
 
-/** Undefined where there is no health check ("none"). */
+/** Converts Docker's health status. Undefined where there is no health check ("none"). */
 export const healthOf = (status: string | undefined): Health | undefined =>
   status === "starting" || status === "healthy" || status === "unhealthy" ? status : undefined
 
-/** The host's ports that a container has got, one entry an address family. */
+/** The host ports that a container was given, with one entry for each address family. */
 export function hostPorts({ NetworkSettings }: ContainerInspect): ReadonlyArray<PortConfig> {
   return Object.entries(NetworkSettings.Ports ?? {}).flatMap(([key, bindings]): ReadonlyArray<PortConfig> => {
     const [target = "", protocol = ""] = key.split("/")
@@ -57,6 +63,6 @@ export function addressOf({ NetworkSettings, HostConfig }: ContainerInspect): st
   return Object.values(NetworkSettings.Networks).find(({ IPAddress }) => IPAddress !== "")?.IPAddress
 }
 
-/** The engine has merged the image's health check into these settings. */
+/** Whether a container has a health check. The engine has merged the image's into these settings. */
 export const hasHealthCheck = ({ Healthcheck }: ContainerInspect["Config"]): boolean =>
   (Healthcheck?.Test?.[0] ?? "NONE") !== "NONE"

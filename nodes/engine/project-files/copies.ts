@@ -17,7 +17,7 @@ export function enterCopy(files: VolumeFiles, mount: CopyMount, moment: "create"
   const { volume, image, service, isData, isFile } = mount
   const manifest = readManifest(files, volume)
   const isNew = manifest.image === undefined && (!isData || files.list(dataOf(volume)).length === 0)
-  // A service that only restarts must not take back the files that another has brought.
+  // A service that only restarts must not revert the files that another service has brought.
   const isNews = moment === "start" && manifest.services.get(service) !== image
   const needsFiles = isNew || (isNews && manifest.image !== image)
 
@@ -30,7 +30,7 @@ export function enterCopy(files: VolumeFiles, mount: CopyMount, moment: "create"
   return needsFiles
 }
 
-/** To be called once the files of a renewal are on disk. */
+/** Writes the result of a renewal to the manifest. Call it once the renewal's files are on disk. */
 export function commitRenewal(files: VolumeFiles, mount: CopyMount, { entries, bases }: Renewal): void {
   const { volume, image, service, isData } = mount
   const { services, written = isData ? "." : undefined } = readManifest(files, volume)
@@ -44,9 +44,9 @@ export function* isDisposableCopy(files: VolumeFiles, volume: string): Work<bool
 }
 
 /**
- * On the user's machine, a container that does not run as root usually has the ID that owns the project. So it gets its
- * own copies, a shared copy that no writer has yet, and an empty data folder. One that really has that ID
- * (`ownerUid`) comes before all others.
+ * Makes a container's user the owner of a project's files. On the user's machine, a container that does not run as root
+ * usually has the ID that owns the project. So it gets its own copies, a shared copy that no writer has yet, and an
+ * empty data folder. A container that really has that ID (`ownerUid`) takes precedence over all others.
  */
 export function* giveToUser(files: VolumeFiles, mount: Mount, volume: string, user: Owner, ownerUid = 0): Work<void> {
   if (user.uid === 0) return

@@ -1,4 +1,4 @@
-// What a node knows about a copy of a project's path. It lies beside the copy's files, and moves with them.
+// What a node knows about a copy of a project's path. It is stored beside the copy's files, and moves with them.
 import { textOf } from "../../../core/files/bytes.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import { jsonOr } from "../../../core/unexpected.ts"
@@ -19,21 +19,21 @@ export interface Manifest {
   readonly services: ReadonlyMap<string, string>
   /** The users that were given the files, the present one last. */
   readonly owners: ReadonlyArray<Owner & { readonly isWriter: boolean }>
-  /** What the engine creates in it for other mounts. */
+  /** The mount points that the engine creates in the copy for other mounts. */
   readonly mountPoints: ReadonlyArray<string>
-  /** Containers mount one file of it, which therefore has to keep its inode. */
+  /** Whether containers mount one file of the copy, which therefore has to keep its inode. */
   readonly isFile?: boolean
   /** As `TaskVolume.Written`. */
   readonly written?: string
   /** As `TaskVolume.Places`. */
   readonly places?: ReadonlyArray<string>
-  /** Written files that have left the release, each with the version that it had there. */
+  /** Written files that are no longer in the release, each with the version that it had there. */
   readonly bases?: ReadonlyArray<readonly [name: string, version: string]>
   /** The time that the last attempt at a renewal has given to files. */
   readonly renewedAt?: number
   /** A renewal that has begun, with the time that each of its attempts has given to files. */
   readonly renewing?: { readonly image: string; readonly times: ReadonlyArray<number> } | undefined
-  /** Its changes are in another copy now. */
+  /** The copy's changes have been merged into another copy. */
   readonly isMerged?: true
 }
 
@@ -52,7 +52,7 @@ export function readManifest(files: VolumeFiles, volume: string): Manifest {
   return { ...stored, entries: new Map(stored.entries), services: new Map(stored.services) }
 }
 
-/** A power cut may have torn the latest version, if the one before it is still there. */
+/** Reads a stored manifest. If the previous version is still there, a power cut may have torn the latest one. */
 function readStored(files: VolumeFiles, path: string): Stored | undefined {
   if (files.stat(path) === undefined) return undefined
   const read = (file: string): string => new TextDecoder().decode(files.read(file))
@@ -107,7 +107,7 @@ export function isWritten(files: VolumeFiles, volume: string, manifest: Manifest
   return facts.time !== entry.time && !hasContent(files, dataOf(volume, name), entry)
 }
 
-/** An entry's name for people. A container has chosen it. */
+/** An entry's name in a form that is safe to show, because a container has chosen it. */
 export const shownName = ({ isFile }: Manifest, name: string): string =>
   name === "" || isFile
     ? "."

@@ -32,7 +32,10 @@ export function* readRelease(files: VolumeFiles, source: string): Work<Manifest[
   return entries
 }
 
-/** As `applyRelease`, for a source that was read before and is not needed afterwards. A new copy takes its files. */
+/**
+ * Like `applyRelease`, for a source that was read before and is not needed afterwards. A new copy takes over the
+ * source's files.
+ */
 export function* takeRelease(
   files: VolumeFiles,
   volume: string,
@@ -80,7 +83,7 @@ interface Release {
 interface Covered {
   readonly path: string
   readonly facts: FileFacts
-  /** It was in use under the very release that is being applied, so this is a rollback to it. */
+  /** Whether the file was in use under the very release that is being applied, so that this is a rollback to it. */
   readonly isOfRelease: boolean
 }
 
@@ -93,9 +96,12 @@ class ReleaseMerge {
   readonly #before: Manifest["entries"]
   readonly #bases: Map<string, string>
   readonly #asideFolders: ReadonlyArray<string>
-  /** For changed files. Those of a new copy keep the times of their image. */
+  /** The time to give to changed files. Those of a new copy keep the times of their image. */
   readonly #time: number | undefined
-  /** By these, a file that an interrupted attempt has put in place is told from one that a container wrote. */
+  /**
+   * The times of earlier attempts. They distinguish a file that an interrupted attempt has put in place from one that a
+   * container wrote.
+   */
   readonly #earlierTimes: ReadonlyArray<number>
   #hasBroughtBack = false
 
@@ -142,7 +148,7 @@ class ReleaseMerge {
     return { entries, bases, note: this.#target.note ?? (this.#hasBroughtBack ? "" : undefined) }
   }
 
-  /** Takes away an entry that the release does not have, or has with another type. */
+  /** Removes an entry that the release does not have, or has with another type. */
   *#withdraw(name: string): Work<void> {
     if (this.#wasApplied(name)) return
     this.#target.removeShipped(name)
@@ -150,7 +156,7 @@ class ReleaseMerge {
 
     const present = this.#stat(name)
     const covered = this.#findCovered(name, undefined)
-    // Two folders do not exclude each other, and what is in them has had its own turn.
+    // Two folders do not conflict, and their contents have been handled already.
     const areFolders = present?.type === "folder" && covered?.facts.type === "folder"
     if (covered && (present === undefined || (covered.isOfRelease && !areFolders))) {
       if (present) yield* this.#setAside(name)
@@ -172,7 +178,7 @@ class ReleaseMerge {
       return
     }
 
-    // A `chown -R` in a container also counts for the files that come later.
+    // A `chown -R` in a container also applies to the files that come later.
     const { uid, gid } = (target.manifest.written && (present ?? files.stat(parentOf(path)))) || entry
     const keepsMode = present?.type === entry.type && this.#before.get(name)?.mode === entry.mode
     const attributes = {
@@ -189,7 +195,7 @@ class ReleaseMerge {
 
     const isWritten = present !== undefined && (present.type === "folder" || !target.isAsShipped(name))
     if (isWritten && entry.type !== "folder" && this.#baseOf(name) === versionOf(entry)) return
-    // Also a file with the release's own content: a rollback would otherwise take it away.
+    // This includes a file with the release's own content, which a rollback would otherwise remove.
     if (isWritten) yield* this.#setAside(name, !hasContent(files, path, entry))
 
     const covered = this.#findCovered(name, entry)

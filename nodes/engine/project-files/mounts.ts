@@ -14,9 +14,12 @@ import type { ContainerRequest, KeptVolumes } from "../engine.ts"
 import { digestOf, readManifest, writesOf } from "./manifest.ts"
 import type { VolumeFiles } from "./volume-files.ts"
 
-/** On the mount of a path's copy, with the ID of the node that may remove it while it is unwritten. */
+/**
+ * The label on the mount of a path's copy. Its value is the ID of the node that may remove the copy while it is
+ * unwritten.
+ */
 export const copyLabel = "drydock.copy-of"
-/** On the mount of a path's copy that is data whether or not this node sees a write. */
+/** The label on the mount of a path's copy that counts as data whether or not this node sees a write. */
 const dataLabel = "drydock.is-data"
 
 export const withMounts = (request: ContainerRequest, Mounts: ReadonlyArray<Mount>): ContainerRequest => ({
@@ -71,7 +74,10 @@ export function namedMounts(
 export const copiesOf = (files: VolumeFiles, path: string): ReadonlyArray<string> =>
   files.list("").filter((name) => name.replace(/_[0-9a-f]{8}$/, "") === path && name !== path)
 
-/** Each release has its own copy on each node, until one is written. The leader may not know of that write yet. */
+/**
+ * The name of the copy that a release uses for a path. Each release has its own copy on each node, until one is
+ * written. The leader may not know of that write yet.
+ */
 function copyFor(files: VolumeFiles, path: string, release: string): string {
   const copies = copiesOf(files, path)
   const outdated = copies.filter((name) => files.hasLeft(name) || readManifest(files, name).isMerged)

@@ -1,4 +1,4 @@
-// Written files that another version has covered. They lie beside their copy's files, and move with them.
+// Written files that another version has covered. They are stored beside their copy's files, and move with them.
 import { file, folder, symlink } from "../../../core/files/entry.ts"
 import { type ArchiveEntry, pack, placeOf, unpack } from "../../../core/tar/tar.ts"
 import { digestOf, type ShippedEntry } from "./manifest.ts"
@@ -6,11 +6,17 @@ import { parentOf, type VolumeFiles, within } from "./volume-files.ts"
 
 export const asideRoot = (volume: string): string => `${volume}/set-aside`
 
-/** What a release has under a name. A container's version of that file belongs to all releases that have the same. */
+/**
+ * Identifies what a release has under a name. A container's version of that file belongs to all releases that have the
+ * same.
+ */
 export const versionOf = (entry: ShippedEntry | undefined): string =>
   entry === undefined ? "none" : digestOf(`${entry.type} ${entry.digest}`).slice(0, 12)
 
-/** `origin`: the image or the stray copy in which the files were in use. Release 0.6.0 noted no `base`. */
+/**
+ * The folder for files that are set aside. `origin` is the image or the stray copy in which they were in use. Release
+ * 0.6.0 recorded no `base`.
+ */
 export const asideFolder = (volume: string, origin: string, base?: string): string =>
   `${asideRoot(volume)}/${digestOf(origin).slice(0, 12)}${base ? `-${base}` : ""}`
 
@@ -28,7 +34,10 @@ export function makeRoom(files: VolumeFiles, path: string): void {
   files.rename(path, `${path}.~${number}~`)
 }
 
-/** The archive is made in memory, while the volume's tasks are stopped. What does not fit stays on its node. */
+/**
+ * The most bytes of set-aside files that move with a volume. The archive is made in memory, while the volume's tasks
+ * are stopped. What does not fit stays on its node.
+ */
 const moved_bytes_max = 64 * 2 ** 20
 
 /** An archive of what is set aside, for the volume's next node. */
@@ -57,8 +66,8 @@ export function packAside(files: VolumeFiles, volume: string): Buffer {
 }
 
 /**
- * What this node has from an earlier stay of the volume is outdated, so it is kept where no rollback looks. The caller
- * flushes the files.
+ * Unpacks the set-aside files of a volume that has moved here. What this node has from an earlier stay of the volume is
+ * outdated, so it is kept where no rollback looks. The caller flushes the files.
  */
 export function unpackAside(files: VolumeFiles, volume: string, archive: Uint8Array): void {
   makeRoom(files, asideRoot(volume))

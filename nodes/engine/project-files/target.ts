@@ -1,4 +1,4 @@
-// The single steps that change a copy of a path. A crash between any two of them loses no written file.
+// The individual steps that change a copy of a path. A crash between any two of them loses no written file.
 import type { Attributes } from "../../../core/files/entry.ts"
 import type { Work } from "../../../core/work.ts"
 import { hasContent, type Manifest, readManifest, shownName } from "./manifest.ts"
@@ -47,7 +47,9 @@ export class Target {
     if (isConflict) this.#conflicts.set(name, folder)
   }
 
-  /** Readers see the old entry or the new one, and so does the next attempt after a crash. */
+  /**
+   * Writes an entry atomically: readers see the old entry or the new one, and so does the next attempt after a crash.
+   */
   put(name: string, type: FileFacts["type"], content: Uint8Array, attributes: Attributes): void {
     const files = this.#files
     const path = dataOf(this.#volume, name)
@@ -71,14 +73,14 @@ export class Target {
     files.remove(from)
   }
 
-  /** A folder stays while it has files that containers wrote. */
+  /** Removes an entry if it is as it was shipped. A folder stays while it has files that containers wrote. */
   removeShipped(name: string): void {
     const path = dataOf(this.#volume, name)
     if (this.isAsShipped(name) && this.#files.list(path).length === 0) this.#files.remove(path)
   }
 }
 
-/** A file that is mounted alone cannot be renamed, and is about to be overwritten. So its copy has to be durable first. */
+/** Copies a file durably. A file that is mounted alone cannot be renamed, and is about to be overwritten. */
 function* copyFile(files: VolumeFiles, from: string, to: string, facts: FileFacts): Work<void> {
   const content = files.read(from)
   files.write(to, "file", content)

@@ -5,7 +5,7 @@ import type { VolumeFiles } from "./volume-files.ts"
 /** The volumes of a real engine on the daemon's host. */
 export interface VolumeDisk {
   readonly files: VolumeFiles
-  /** Does work on the files, one at a time, and lets the daemon's other work go on meanwhile. */
+  /** Runs work on the files, one job at a time, and lets the daemon's other work continue meanwhile. */
   run<A>(work: Work<A>): Promise<A>
   /** Writes all files to disk. */
   flush(): Promise<void>
@@ -16,5 +16,5 @@ export interface VolumeDisk {
   unwatch(volume: string): void
 }
 
-/** Resolves to undefined if the daemon cannot reach them. */
+/** Opens the engine's volumes. Resolves to undefined if the daemon cannot reach them. */
 export type OpenDisk = () => Promise<VolumeDisk | undefined>

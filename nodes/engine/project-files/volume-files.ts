@@ -11,11 +11,11 @@ export interface FileFacts extends Attributes {
 
 /**
  * An engine's folder of volumes, real or simulated. A volume's files are in NAME/_data, and what is beside them is
- * hidden from containers. Paths are bytes, as latin1. No function follows a link, not even on the way.
+ * hidden from containers. Paths are bytes, as latin1. No function follows a link, not even in the middle of a path.
  */
 export interface VolumeFiles {
   stat(path: string): FileFacts | undefined
-  /** Nothing, if it is no folder. "" lists the volumes. */
+  /** The names in a folder, or none if the path is not a folder. "" lists the volumes. */
   list(path: string): ReadonlyArray<string>
   /** The content of a file, or the target of a link. */
   read(path: string): Uint8Array
@@ -53,7 +53,7 @@ export function* entriesOf(files: VolumeFiles, volume: string, name = ""): Gener
   for (const inner of files.list(dataOf(volume, name))) yield* entriesOf(files, volume, within(name, inner))
 }
 
-/** Gives a user the entries that have one of these owners. */
+/** Makes a user the owner of the entries that have one of the owners `from`. */
 export function* changeOwner(
   files: VolumeFiles,
   volume: string,

@@ -9,7 +9,7 @@ import { dataOf, parentOf, type VolumeFiles, within } from "./volume-files.ts"
 export const mayLearnMore = ({ Written = "", Places = [] }: Partial<Writes> = {}): boolean =>
   Written !== "." && Places.length < places_max
 
-/** Judges the entries of one copy. */
+/** Finds the written entries of one copy. */
 export class WriteFinder {
   readonly #files: VolumeFiles
   readonly #volume: string
@@ -44,7 +44,10 @@ export class WriteFinder {
     changeManifest(this.#files, this.#volume, { written, places: [...new Set([...places, this.#placeOf(name)])] })
   }
 
-  /** The first entry that is news. It does not look into folders that containers have created, which may be large. */
+  /**
+   * The first written entry in a place that is not known yet. It does not look into folders that containers have
+   * created, which may be large.
+   */
   *find(): Work<string | undefined> {
     for (const [name, { type }] of this.#manifest.entries) {
       const inner = type === "folder" ? this.#files.list(dataOf(this.#volume, name)) : []
@@ -59,7 +62,10 @@ export class WriteFinder {
     return undefined
   }
 
-  /** An entry that was not shipped is written, unless it leads to a mount point. */
+  /**
+   * Finds a write at or below an entry that was not shipped. Such an entry is written, unless it leads to a mount
+   * point.
+   */
   *#findAdded(name: string): Work<string | undefined> {
     yield
     if (this.isNews(name)) return name
@@ -79,7 +85,7 @@ export class WriteFinder {
       if (this.#filled.has(path)) continue
       const isFolder = path !== name || this.#files.stat(dataOf(this.#volume, name))?.type === "folder"
       const shown = shownName(this.#manifest, path)
-      // Advice cannot use a name that had to be changed for showing it.
+      // Advice cannot use a name that had to be changed to be shown.
       if (isFolder && shown === textOf(path)) return `${shown}/`
       break
     }

@@ -65,7 +65,7 @@ export const newUnlockKey = (): string => formatUnlockKey(randomBytes(32))
 
 const formatUnlockKey = (key: Uint8Array): string => prefix + Buffer.from(key).toString("base64").replace(/=+$/, "")
 
-/** Returns undefined for an invalid unlock key. */
+/** Parses an unlock key. Returns undefined if it is invalid. */
 export function parseUnlockKey(text: string): Uint8Array | undefined {
   const digits = form.exec(text)?.[1]
   if (digits === undefined) return undefined

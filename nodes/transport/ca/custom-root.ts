@@ -11,7 +11,10 @@ const canSign = ({ asymmetricKeyType, asymmetricKeyDetails }: KeyObject): boolea
   asymmetricKeyType === "rsa" ||
   ["prime256v1", "secp384r1", "secp521r1"].includes(asymmetricKeyDetails?.namedCurve ?? "")
 
-/** `root`: "current", "next" (of a rotation in progress) or "desired". */
+/**
+ * The error for a root that no reachable external CA has. `root` is "current", "next" (of a rotation in progress) or
+ * "desired".
+ */
 export const noExternalCa = (root: string): ApiError =>
   rpcError(
     "InvalidArgument",

@@ -49,7 +49,7 @@ export const externalSigner =
     throw new Error(`no external CA signed the certificate: ${refusals.join("; ")}`)
   }
 
-/** Whether a server with a certificate of the trusted root answers at the URL. */
+/** Whether a server with a certificate of the trusted root responds at the URL. */
 export const isReachable = (url: string, { certificate, key, trust }: Credentials): Effect.Effect<boolean> =>
   Effect.callback((resume) => {
     const { protocol, hostname, port } = URL.canParse(url) ? new URL(url) : { protocol: "", hostname: "", port: "" }

@@ -6,8 +6,8 @@ import type { Identity } from "../credentials.ts"
 import { splitCertificates } from "./root-ca.ts"
 
 /**
- * The identity in a node's certificate (the first of a chain), or undefined if it is no node's. Does not verify who
- * signed it.
+ * The identity in a node's certificate (the first of a chain), or undefined if it is not a node's certificate. Does not
+ * verify who signed it.
  */
 export function identityOf(certificate: string): Identity | undefined {
   const [pem] = splitCertificates(certificate)

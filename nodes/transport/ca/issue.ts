@@ -97,7 +97,7 @@ const rootName = "CN=swarm-ca"
 /** 20 years, as swarmkit's RootCAExpiration. */
 const rootExpiry_ms = hours(24 * 365 * 20)
 
-/** Certificates are valid from an hour ago, as clocks of nodes may be late. */
+/** Certificates are valid from an hour ago, as clocks of nodes may be behind. */
 export const backdate_ms = hours(1)
 
 /** Creates a root certificate and its key. */

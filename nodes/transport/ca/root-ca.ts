@@ -14,7 +14,7 @@ export interface RootKeys {
  */
 export interface RootCA extends RootKeys {
   readonly RootRotation?: RootKeys & { readonly CrossSignedCACert: string }
-  /** Signs instead of the key that signs now. */
+  /** An external CA that signs instead of the current signing key. */
   readonly externalSigner?: ExternalSigner
 }
 
@@ -44,7 +44,7 @@ export interface Issuer {
 export function issuerInfo(CACert: string): Issuer {
   const [signed = Buffer.alloc(0)] = elementsOf(new X509Certificate(CACert).raw)
   const fields = elementsOf(signed)
-  // Version (absent in the first), serial number, algorithm, issuer, validity, subject, key.
+  // The fields are: version (absent in X.509 v1), serial number, algorithm, issuer, validity, subject, key.
   const subject = fields[0]?.[0] === 0xa0 ? 5 : 4
   return {
     CertIssuerSubject: fields[subject]?.toString("base64") ?? "",

@@ -40,7 +40,10 @@ async function crossSign(root: RootCA, coming: RootKeys, now: Instant): Promise<
   return toPem(certificate)
 }
 
-/** The external CA must have a profile "CA", which signs certificates of authorities. */
+/**
+ * Has the new root cross-signed by an external CA, which must have a profile "CA" that signs certificates of
+ * authorities.
+ */
 async function crossSignElsewhere(CACert: string, coming: RootKeys, sign: ExternalSigner): Promise<string> {
   const { publicKey, subject: name } = firstCertificate(coming.CACert)
   const keys = { publicKey: await publicKey.export(), privateKey: await importKey(coming.CAKey) }
@@ -68,7 +71,7 @@ export async function isTrustedBy(
   const isByKnown = (signed: X509Certificate) => [...known.values()].some((key) => signed.verify(key))
   for (const pem of splitCertificates(certificate).slice(1)) {
     const cross = new X509Certificate(pem)
-    // Node certificates are signed by the root, too, but are no CAs.
+    // Node certificates are signed by the root, too, but are not CAs.
     if (cross.ca && isByKnown(cross)) known.set(...keyOf(cross))
   }
   const roots = splitCertificates(trust).map((pem) => keyOf(new X509Certificate(pem)))

@@ -28,7 +28,7 @@ export const makeToken = (CACert: string, secret: string): string =>
     .toString(36)
     .padStart(digestDigits, "0")}-${secret}`
 
-/** Returns undefined for an invalid join token. */
+/** Parses a join token. Returns undefined if it is invalid. */
 export function parseToken(text: string): JoinToken | undefined {
   const [, digits, secret] = form.exec(text) ?? []
   if (digits === undefined || secret === undefined) return undefined

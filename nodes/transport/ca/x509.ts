@@ -1,4 +1,4 @@
-// tsyringe, a dependency of @peculiar/x509, requires it first.
+// tsyringe, a dependency of @peculiar/x509, requires this import to come first.
 import "reflect-metadata"
 import { createPrivateKey, webcrypto } from "node:crypto"
 import * as x509 from "@peculiar/x509"
@@ -18,7 +18,7 @@ export function firstCertificate(text: string): x509.X509Certificate {
   return new x509.X509Certificate(first)
 }
 
-/** With the crypto provider set above. */
+/** The library, with the crypto provider set above. */
 export { x509 }
 
 /** An invalid certificate, key or request. */

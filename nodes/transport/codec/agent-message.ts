@@ -132,7 +132,7 @@ const decoders: ReadonlyMap<string, (input: unknown) => Decoded> = new Map(
   ]),
 )
 
-/** Returns undefined for an invalid message. */
+/** Validates a message from an agent. Returns undefined if it is invalid. */
 export function agentMessage(input: unknown): AgentMessage | undefined {
   if (typeof input !== "object" || input === null || !("type" in input) || typeof input.type !== "string")
     return undefined
@@ -140,7 +140,9 @@ export function agentMessage(input: unknown): AgentMessage | undefined {
   return decode && Result.getOrUndefined(decode(input))
 }
 
-/** An agent checks a message, and then its link does. */
+/**
+ * The last message that was valid. It is remembered because an agent checks a message, and then its link does so again.
+ */
 let lastValid: AgentMessage | undefined
 
 /** The path of the first field that a manager would refuse, such as "put.0.address". It never quotes the value. */

@@ -3,7 +3,7 @@ import type { AssignmentMessage } from "../../protocol/dispatcher.ts"
 import { partsOf } from "../../protocol/shared-records.ts"
 import { compressPiece, endOfPieces } from "./compression.ts"
 
-/** From so many records on, about 8 KiB, an array is worth compressing on its own. */
+/** The number of records, about 8 KiB, from which an array is worth compressing on its own. */
 const shared_records_min = 40
 
 const compressed = new WeakMap<ReadonlyArray<NetworkRecord>, Uint8Array>()

@@ -3,8 +3,8 @@ import { reportUnless } from "../../../core/unexpected.ts"
 import { wireLimits } from "../limits.ts"
 
 /**
- * Deflates bytes if that seems worthwhile, by size and entropy, and is. Level 1 has most of the gain in a fifth of the
- * time.
+ * Deflates bytes, unless their size and entropy, or the result, show that this is not worthwhile. Level 1 has most of
+ * the gain in a fifth of the time.
  */
 export function compress(bytes: Uint8Array): Uint8Array | undefined {
   if (bytes.length < wireLimits.deflate_bytes_min || entropy(bytes) > wireLimits.deflate_entropy_max) return undefined
@@ -46,7 +46,10 @@ function entropy(bytes: Uint8Array): number {
   return bits
 }
 
-/** Returns undefined for invalid data, or if the result exceeds `bytes_max`; it then stops early. */
+/**
+ * Inflates bytes. Returns undefined for invalid data, or if the result exceeds `bytes_max`, in which case it stops
+ * early.
+ */
 export function decompress(bytes: Uint8Array, bytes_max: number): Uint8Array | undefined {
   try {
     return inflateRawSync(bytes, { maxOutputLength: bytes_max })

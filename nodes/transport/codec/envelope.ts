@@ -23,7 +23,10 @@ type RaftEnvelope = Extract<Envelope, { readonly kind: "raft" }>
 
 let lastAppend: { readonly envelope: RaftEnvelope; readonly bytes: Uint8Array } | undefined
 
-/** Followers at the same index get the same message, one after the other. It is compressed once. */
+/**
+ * Encodes an append message. Followers at the same index get the same message, one after the other, so it is compressed
+ * only once.
+ */
 function encodeAppend(envelope: RaftEnvelope): Uint8Array {
   if (lastAppend?.envelope.message !== envelope.message || lastAppend.envelope.member !== envelope.member)
     lastAppend = { envelope, bytes: encodeWhole(envelope) }
@@ -43,7 +46,7 @@ function encodeWhole(envelope: Envelope): Uint8Array {
   return Buffer.concat([Buffer.of(tag, 1), smaller])
 }
 
-/** Returns undefined for an invalid envelope, or one that exceeds `bytes_max` when inflated. Never throws. */
+/** Decodes an envelope. Returns undefined if it is invalid, or exceeds `bytes_max` when inflated. Never throws. */
 export const decodeEnvelope = (bytes: Uint8Array, bytes_max: number): Envelope | undefined =>
   readEnvelope(bytes, bytes_max).envelope
 
@@ -77,7 +80,7 @@ function read(kind: Envelope["kind"], content: Uint8Array, isOwn: boolean): Enve
 const head_bytes = 2
 const member_bytes = 8
 
-/** Leaves room for the header. */
+/** Encodes a Raft message, and leaves room for the header. */
 function withRaft(member: number, message: Message): Buffer {
   const encoded = encodeMessage(message)
   const bytes = Buffer.allocUnsafe(head_bytes + member_bytes + encoded.length)
@@ -86,7 +89,7 @@ function withRaft(member: number, message: Message): Buffer {
   return bytes
 }
 
-/** Leaves room for the header. */
+/** Encodes JSON, and leaves room for the header. */
 function withJson(json: unknown): Buffer {
   const text = JSON.stringify(json)
   const length = Buffer.byteLength(text)

@@ -17,7 +17,7 @@ export function decodeFetch({ image, chunk, verify, review }: Readonly<Record<st
 
 const head_bytes = 3
 
-/** The outcome's number, the key's length in two bytes, the key, and the data. */
+/** Encodes the response to a fetch: the outcome's number, the key's length in two bytes, the key, and the data. */
 export function encodeFetched({ key, outcome, data }: Fetched): ReadonlyArray<Uint8Array> {
   const head = Buffer.of(fetchOutcomes.indexOf(outcome), 0, 0)
   head.writeUInt16LE(Buffer.byteLength(key), 1)

@@ -29,7 +29,7 @@ export type Frame =
   | { readonly type: "end"; readonly stream: number }
   | { readonly type: "reset"; readonly stream: number }
 
-// Never reused.
+// A tag is never reused.
 const tags = { envelope: 1, part: 2, open: 3, data: 4, window: 5, end: 6, reset: 7 } as const satisfies Record<
   Frame["type"],
   number
@@ -68,7 +68,7 @@ export function encodeFrame(frame: Frame): Uint8Array {
   }
 }
 
-/** Returns undefined for an invalid frame. Bodies are views of `bytes`. Never throws. */
+/** Decodes a frame, or returns undefined if it is invalid. Bodies are views of `bytes`. Never throws. */
 export function decodeFrame(bytes: Uint8Array): Frame | undefined {
   const end = bytes.length - crc_bytes
   if (end < head_bytes || bytes[0] !== wireVersion) return undefined

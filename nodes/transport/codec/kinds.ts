@@ -17,7 +17,7 @@ interface Kind {
 const large = wireLimits.managerEnvelope_bytes
 const small = { bytes_max: wireLimits.smallEnvelope_bytes, growth_max: wireLimits.workerEnvelope_growth }
 
-/** Workers may only send reports, redirects and requests for images to managers. */
+/** The kinds of envelopes. Workers may only send reports, redirects and requests for images to managers. */
 export const kinds: { readonly [K in Envelope["kind"]]: Kind } = {
   raft: { tag: 1, from: ["manager"], bytes_max: large },
   forward: { tag: 2, from: ["manager"], bytes_max: large },

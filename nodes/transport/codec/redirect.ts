@@ -19,7 +19,7 @@ export const isAddress = (addr: unknown): addr is string => typeof addr === "str
 /** "ip:port". */
 export const Address = Schema.String.check(Schema.isPattern(address))
 
-/** Returns undefined for an invalid redirect. */
+/** Validates a redirect. Returns undefined if it is invalid. */
 export function decodeRedirect(input: unknown): ManagerRedirect | undefined {
   const way = Option.getOrUndefined(decode(input))
   return way && { ...way, managers: way.managers.filter(({ nodeId, addr }) => id.test(nodeId) && address.test(addr)) }

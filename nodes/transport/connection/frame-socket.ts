@@ -13,7 +13,7 @@ export interface FrameSocket {
   /** Until uncork(), frames may be held back to be sent together. */
   cork(): void
   uncork(): void
-  /** Sends a ping. The peer answers by itself: `alive`. */
+  /** Sends a ping. The peer responds automatically, which causes the event `alive`. */
   ping(number: number): void
   /** Stops reading, which slows the peer down. */
   pause(): void

@@ -36,9 +36,9 @@ export interface LinkOptions {
   /** The release that the peer runs. */
   readonly release: string
   readonly format?: number | undefined
-  /** The peer's release cannot be told this. */
+  /** Called when an envelope cannot be translated for the peer's release. */
   readonly untold: (reason: string) => void
-  /** An envelope was dropped, because the peer would refuse it. */
+  /** Called when an envelope was dropped, because the peer would refuse it. */
   readonly unsendable: (reason: string) => void
   /** Whether this end dialled. */
   readonly dialled: boolean
@@ -68,7 +68,7 @@ export class Link {
   readonly #options: LinkOptions
   readonly #socket: FrameSocket
   readonly #counters: Counters
-  /** Undefined where the peer speaks as this release does. */
+  /** Translates for a peer of an earlier release. Undefined if the peer needs no translation. */
   readonly #dialect: Dialect | undefined
   readonly #sender: Sender
   readonly #streams: Streams
@@ -78,9 +78,9 @@ export class Link {
   #lastReceivedAt = performance.now()
   #lastCheckedAt = performance.now()
   #checksSincePing = 0
-  /** Checks since the last frame in either direction. */
+  /** The number of checks since the last frame in either direction. */
   #idleChecks = 0
-  /** Envelopes that wait in the intake. */
+  /** The number of envelopes that wait in the intake. */
   #deferred = 0
   readonly #probes = new Set<(responds: boolean) => void>()
   #closed: string | undefined
@@ -134,7 +134,7 @@ export class Link {
     }
   }
 
-  /** Returns false if the envelope is dropped, which is counted. */
+  /** Sends an envelope. Returns false if it is dropped, which is counted. */
   send(envelope: Envelope): boolean {
     if (this.#dialect === undefined) return this.#send(envelope)
     const translated = this.#dialect.send(envelope)
@@ -167,7 +167,7 @@ export class Link {
     return true
   }
 
-  /** Returns undefined if the link is closed. */
+  /** Opens a stream. Returns undefined if the link is closed. */
   openStream(header: StreamHeader): Duplex | StreamLimitError | undefined {
     return this.#closed === undefined ? this.#streams.open(header) : undefined
   }
@@ -222,7 +222,10 @@ export class Link {
     }
   }
 
-  /** A worker's envelope may have to wait, and its socket is not read in the meantime. */
+  /**
+   * Handles an envelope, now or through the intake. A worker's envelope may have to wait, and its socket is not read in
+   * the meantime.
+   */
   #takeEnvelope(body: Uint8Array): boolean {
     if (this.#deferred === 0 && this.#options.isManager()) return this.#handleEnvelope(body)
     const { intake } = this.#options
@@ -294,7 +297,10 @@ export class Link {
     this.#sender.pong(number)
   }
 
-  /** A worker's link to a follower carries nothing until an election, and is checked less often. */
+  /**
+   * Whether the link is only kept in reserve. A worker's link to a follower carries nothing until an election, and is
+   * checked less often.
+   */
   get #isInReserve(): boolean {
     return this.#options.hasWorker && this.#idleChecks >= wireLimits.reserve_intervals
   }

@@ -118,7 +118,7 @@ export class Outbox<Body extends { readonly length: number }> {
   }
 }
 
-/** Limited in number and bytes. A single envelope may be larger. */
+/** A queue that is limited in number and bytes. A single envelope may be larger than the limit. */
 class Queue<Body extends { readonly length: number }> {
   readonly #bytes_max: number
   readonly #waiting: Array<Waiting<Body>> = []

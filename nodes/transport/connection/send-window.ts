@@ -5,7 +5,7 @@ interface Ping {
   readonly sentAt: number
   /** The bytes that were sent before it. */
   readonly offset: number
-  /** No earlier ping was on its way, so it does not wait behind data. */
+  /** Whether no earlier ping was on its way, so that this one does not wait behind data. */
   readonly isFirst: boolean
   readonly arrived: (() => void) | undefined
 }
@@ -43,7 +43,7 @@ export class SendWindow {
     return this.#pings.length > 0
   }
 
-  /** How many bytes the next frame should have at most. 0: the window is full. */
+  /** How many bytes the next frame should have at most. 0 means that the window is full. */
   room(): number {
     // The link may have become slower in a pause.
     if (this.#size > smallest && !this.awaitsPong && this.#now() - this.#lastPongAt > wireLimits.sendWindowKept_ms) {
@@ -72,7 +72,7 @@ export class SendWindow {
     this.#ping(number)
   }
 
-  /** All pings up to this one have arrived. By default, that is the last one. */
+  /** Records that all pings up to this one have arrived. By default, that is the last one. */
   pong(number: number = this.#lastNumber): void {
     const now = this.#now()
     this.#lastPongAt = now
@@ -84,7 +84,7 @@ export class SendWindow {
     }
   }
 
-  /** Within a round trip, this doubles or halves the window. */
+  /** Adapts the window to a ping's delay. Within a round trip, this doubles or halves it. */
   #resize({ isFirst, offset }: Ping, rtt_ms: number): void {
     this.rtt_ms = isFirst ? rtt_ms : Math.min(rtt_ms, this.rtt_ms ?? rtt_ms)
     const bytes = offset - this.#arrived

@@ -16,7 +16,7 @@ export interface SenderOptions {
   readonly sent: (bytes: number) => void
 }
 
-/** Urgent envelopes have no parts, so they can share a lane. */
+/** The lane of each traffic class. Urgent envelopes have no parts, so they can share a lane. */
 const lanes: Readonly<Record<TrafficClass, Lane>> = {
   urgent: "control",
   control: "control",
@@ -25,7 +25,7 @@ const lanes: Readonly<Record<TrafficClass, Lane>> = {
   content: "content",
 }
 
-/** For a peer that lacks the lane of images. */
+/** `classOf` for a peer that lacks the lane of images. */
 const classWithoutContent: typeof classOf = (envelope, bytes) => {
   const usual = classOf(envelope, bytes)
   return usual === "content" ? "bulk" : usual
@@ -63,17 +63,22 @@ export class Sender {
   pong(number: number | undefined): void {
     this.#receivedSincePong = 0
     this.window.pong(number)
-    // Not before the pongs that have come with this one, or the window would never see that the link is empty.
+    // Flush only after the pongs that have come with this one, or the window would never see that the link is empty.
     setImmediate(() => this.flush())
   }
 
-  /** An older peer answers no ping while its own socket is full, so its data counts as an answer. */
+  /**
+   * Counts received bytes. An older peer answers no ping while its own socket is full, so its data counts as a pong.
+   */
   received(bytes: number): void {
     this.#receivedSincePong += bytes
     if (this.#isOlder && this.#receivedSincePong >= wireLimits.buffered_bytes / 2) this.pong(undefined)
   }
 
-  /** Such a peer may fall quiet after it has dropped a ping, and the window would then stay full for ever. */
+  /**
+   * Whether an older peer may have dropped a ping. It may fall quiet after that, and the window would then stay full
+   * for ever.
+   */
   get mayHaveLostPing(): boolean {
     return this.#isOlder && this.window.awaitsPong
   }

@@ -16,7 +16,7 @@ export class StreamQuota {
   readonly #others = new Set<number>()
   readonly #isShared: boolean
 
-  /** `isShared`: the end that takes the streams has one limit for all, as releases before 0.10.0 do. */
+  /** `isShared` means that the end that accepts the streams has one limit for all, as releases before 0.10.0 do. */
   constructor({ isShared }: { readonly isShared: boolean }) {
     this.#isShared = isShared
   }

@@ -66,7 +66,7 @@ export class LinkStream extends Duplex {
     return chunk
   }
 
-  /** Returns false if the peer exceeds its window. */
+  /** Takes data from the peer. Returns false if the peer exceeds its window. */
   arrive(bytes: Uint8Array): boolean {
     if (this.#remoteEnded || bytes.length > this.#receiveWindow) return false
     this.#receiveWindow -= bytes.length
@@ -77,7 +77,7 @@ export class LinkStream extends Duplex {
     return true
   }
 
-  /** The peer has read more. Returns false if that exceeds what was sent. */
+  /** Widens the send window when the peer has read more. Returns false if that exceeds what was sent. */
   widen(bytes: number): boolean {
     if (this.#sendWindow + bytes > wireLimits.streamWindow_bytes_max) return false
     this.#sendWindow += bytes
@@ -93,7 +93,7 @@ export class LinkStream extends Duplex {
     this.#host.window(this, bytes)
   }
 
-  /** The peer has closed its direction. Returns false if it had done so before. */
+  /** Records that the peer has closed its direction. Returns false if it had done so before. */
   finish(): boolean {
     if (this.#remoteEnded) return false
     this.#remoteEnded = true
@@ -163,7 +163,10 @@ export class LinkStream extends Duplex {
   }
 }
 
-/** For a reader that takes everything at once: the peer need not wait for it. Call it when the stream is new. */
+/**
+ * Gives a stream the largest window, so that the peer need not wait for a reader that takes everything at once. Call it
+ * when the stream is new.
+ */
 export function openWindow(stream: Duplex): void {
   if (stream instanceof LinkStream) stream.openWindow()
 }

@@ -94,7 +94,7 @@ export class Streams {
     return undefined
   }
 
-  /** Returns false for a protocol violation. */
+  /** Handles a frame of a stream. Returns false for a protocol violation. */
   receive(frame: StreamFrame): boolean {
     if (frame.type === "open") return this.#opened(frame.stream, frame.body)
     const stream = this.#streams.get(frame.stream)

@@ -22,7 +22,7 @@ export function classOf(envelope: Envelope, bytes: number): TrafficClass {
     case "agent": {
       const { message } = envelope
       if (message.type === "log-batch") return "content"
-      // A daemon exits once its stop is acknowledged, so that stays behind its statuses.
+      // A daemon exits once its stop is acknowledged, so that heartbeat must not overtake its statuses.
       return message.type === "heartbeat" && !message.stopping ? urgent : "control"
     }
     case "dispatch":
@@ -39,7 +39,7 @@ export function classOf(envelope: Envelope, bytes: number): TrafficClass {
 
 const aboutSessions: ReadonlySet<string> = new Set(["redirect", "session", "session-lost", "heartbeat-ack"])
 
-/** Equal for an envelope and its repetitions. Undefined if it is never repeated, or always small. */
+/** A key that is equal for an envelope and its repetitions. Undefined if it is never repeated, or always small. */
 export function repetitionKey(envelope: Envelope): string | undefined {
   switch (envelope.kind) {
     case "raft":

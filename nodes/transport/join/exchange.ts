@@ -24,9 +24,9 @@ export interface HttpResponse {
   readonly body: unknown
 }
 
-/** Longer than a manager's own timeouts. */
+/** The timeout of a whole request, which is longer than a manager's own timeouts. */
 const timeout_ms = wireLimits.handshake_ms + wireLimits.admission_ms + wireLimits.request_ms
-/** A response has certificates, roots and a list of managers. */
+/** The largest response. It has certificates, roots and a list of managers. */
 const answer_bytes = 256 * 1024
 
 const unreachable = (message: string) => new JoinError({ reason: "unreachable", message })

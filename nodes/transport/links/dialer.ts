@@ -11,7 +11,10 @@ export interface Connection extends Hello {
 
 /** Opens connections to peers. */
 export interface Dialer {
-  /** Rejects if the peer is unreachable or another node answers. `signal` cancels. `reached`: its host has accepted the connection. */
+  /**
+   * Connects to a peer. Rejects if the peer is unreachable or another node responds. `signal` cancels, and `reached` is
+   * called when its host has accepted the connection.
+   */
   dial(id: string, address: string, signal: AbortSignal, reached?: () => void): Promise<Connection>
 }
 

@@ -2,23 +2,25 @@ import { features } from "../../../core/model/features.ts"
 import { storeFormat } from "../../../core/store/migrations.ts"
 import { drydockVersion } from "../../../core/version.ts"
 
-/** How a process introduces itself to its peers, in the headers of the request that opens a link and of its answer. */
+/**
+ * How a process introduces itself to its peers, in the headers of the request that opens a link and of its response.
+ */
 export interface Hello {
   /** Identifies the process; new after each start. */
   readonly instanceId: string
   /** The release of Drydock that it runs. */
   readonly release: string
-  /** The newest format of the store that it reads, from 0.4.0 on. Absent: the same as this process. */
+  /** The newest format of the store that it reads, from 0.4.0 on. If absent, it is the same as this process's. */
   readonly format?: number | undefined
 }
 
 const instanceHeader = "x-drydock-instance"
 const releaseHeader = "x-drydock-release"
 const formatHeader = "x-drydock-format"
-/** What 0.1.0 calls the instance. Nodes that send this one alone are of that release. */
+/** The name of the instance header in 0.1.0. Nodes that send only this one are of that release. */
 const firstInstanceHeader = "x-drydock-life"
 
-/** The releases whose nodes do not say which they are. */
+/** The releases whose nodes do not send their version. */
 export const firstRelease = "0.1.0"
 const secondRelease = "0.2.0"
 
@@ -29,7 +31,7 @@ export const helloHeaders = (instanceId: string): Readonly<Record<string, string
   [formatHeader]: String(storeFormat),
 })
 
-/** Undefined if the peer is no node. */
+/** Reads a peer's hello from headers. Undefined if the peer is not a node. */
 export function readHello(headers: Readonly<Record<string, unknown>>): Hello | undefined {
   const { [instanceHeader]: instanceId, [firstInstanceHeader]: first, [releaseHeader]: release } = headers
   // Early builds of 0.4.0 do not send it.
@@ -38,7 +40,7 @@ export function readHello(headers: Readonly<Record<string, unknown>>): Hello | u
   return isInstanceId(first) ? { instanceId: first, release: firstRelease } : undefined
 }
 
-/** Why there can be no link with a node, as its answer says; undefined if that says nothing of its release. */
+/** Why there can be no link with a node, according to its headers. Undefined if they do not name its release. */
 export function releaseConflict(headers: Readonly<Record<string, unknown>>): string | undefined {
   const release = headers[releaseHeader]
   if (!isRelease(release)) return undefined

@@ -62,7 +62,8 @@ export class LinkTable implements Links {
     const peer = this.#peers.get(to)
     if (peer === undefined) return this.#countDropped("noLink")
     peer.lastUsedAt = performance.now()
-    // Leaders of earlier releases do not add it themselves, and whoever upgrades them last wants to see what the others run.
+    // Leaders of earlier releases do not add a node's release themselves, and whoever upgrades them last wants to see
+    // what the others run.
     const told = withRelease(envelope, drydockVersion)
     if (peer.live) return peer.live.link.send(told)
     if (peer.address === undefined) return this.#countDropped("noLink")
@@ -119,7 +120,7 @@ export class LinkTable implements Links {
       peer.backoff.reset()
       peer.live?.link.close("renewed")
       if (!peer.dialling) continue
-      // It would show the former certificate, and a member that is no more.
+      // A dial in progress would show the former certificate, and a member that no longer exists.
       peer.stopDialling()
       this.#dial(peer)
     }

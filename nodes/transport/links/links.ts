@@ -15,8 +15,8 @@ export type StreamHeader = Readonly<Record<string, unknown>>
  */
 export interface Links {
   /**
-   * Sends an envelope, also to this node itself. False: it was dropped (no link and no address, or a full queue). True
-   * does not mean that it arrives.
+   * Sends an envelope, also to this node itself. Returns false if it was dropped (no link and no address, or a full
+   * queue). True does not mean that it arrives.
    */
   send(to: string, envelope: Envelope): boolean
   /** Sets a node's address ("ip:port"). The first message dials it; then the link is kept up. */
@@ -38,7 +38,7 @@ export interface Links {
 }
 
 /**
- * Whether a node was removed from the cluster, so that no link to it is allowed. `certified`: its identity, if it
+ * Whether a node was removed from the cluster, so that no link to it is allowed. `certified` is its identity, if it
  * asks for a link or has one.
  */
 export type RemovedPeer = (id: string, certified?: Peer) => boolean
@@ -53,11 +53,11 @@ export interface LinksHandlers {
   readonly down: (peer: Peer, reason: string) => void
   /** Workers' envelopes have been waiting this long, because this process is overloaded. */
   readonly behind?: (waited_ms: number) => void
-  /** A peer did not answer when it was dialled, or refused the link. */
+  /** A peer did not respond when it was dialled, or refused the link. */
   readonly unreached?: (id: string, reason: string) => void
   /** A second process with the ID of a peer that still responds was refused. Its link ends with `cloneReason`. */
   readonly cloned?: (id: string, address: string) => void
-  /** A peer's release cannot be told something that it would have to know. */
+  /** A message that a peer would need cannot be translated for its release. */
   readonly untold?: (peer: Peer, release: string, reason: string) => void
   /** An envelope was dropped, because the peer would refuse it. */
   readonly unsendable?: (peer: Peer, reason: string) => void

@@ -66,7 +66,7 @@ export class PeerLink {
 /** One of two links to the same peer. */
 export interface CompetingLink {
   readonly dialledBy: string
-  /** Of the peer's process. */
+  /** The instance ID of the peer's process. */
   readonly instanceId: string
   /** Milliseconds since it was established. */
   readonly age_ms: number

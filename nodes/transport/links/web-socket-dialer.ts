@@ -11,7 +11,10 @@ export const linkPath = "/link"
 
 const contexts = new WeakMap<Credentials, SecureContext>()
 
-/** Parsing the certificates and the key costs more than a handshake, and a node redials a lost manager many times. */
+/**
+ * The cached TLS context for credentials. Parsing the certificates and the key costs more than a handshake, and a node
+ * redials a lost manager many times.
+ */
 function contextFor(credentials: Credentials): SecureContext {
   const { certificate: cert, key, trust: ca } = credentials
   const context = contexts.get(credentials) ?? createSecureContext({ cert, key, ca, minVersion: "TLSv1.2" })

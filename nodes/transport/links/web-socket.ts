@@ -28,7 +28,7 @@ export class WebSocketFrames implements FrameSocket {
     this.#ws = ws
     this.#socket = socket
     socket.setNoDelay(true)
-    // Until attach().
+    // The socket stays paused until attach().
     ws.pause()
   }
 
@@ -59,7 +59,7 @@ export class WebSocketFrames implements FrameSocket {
 
   #drained: () => void = () => {}
 
-  /** While the buffer is full, only the last ping is kept (RFC 6455, section 5.5.3). */
+  /** Responds to the last ping. While the buffer is full, only that one is kept (RFC 6455, section 5.5.3). */
   #answerPing(): void {
     if (this.#unanswered === undefined || this.buffered >= wireLimits.buffered_bytes) return
     this.#ws.pong(this.#unanswered)

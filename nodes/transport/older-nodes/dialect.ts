@@ -5,15 +5,18 @@ import { firstRelease } from "../links/hello.ts"
 import { formatRefusal } from "./first-format.ts"
 import { FirstRelease } from "./first-release.ts"
 
-/** Translates what is said on one link to a peer of an earlier release. */
+/** Translates the messages on one link for a peer of an earlier release. */
 export interface Dialect {
-  /** What the peer is to be sent in place of an envelope; a text: why it cannot be told. */
+  /** The envelopes to send to the peer in place of this one, or the reason why it cannot be translated. */
   send(envelope: Envelope): ReadonlyArray<Envelope> | string
-  /** What the peer means by an envelope. */
+  /** The envelopes that one from the peer stands for. */
   receive(envelope: Envelope): ReadonlyArray<Envelope>
 }
 
-/** Undefined for a peer that speaks as this release does. `newestFormat`: of the store, if its release does not say. */
+/**
+ * The dialect for a peer, or undefined if it needs no translation. `newestFormat` is the newest format of the store
+ * that it reads, unless its release determines that.
+ */
 export function dialectOf(release: string, newestFormat: number = storeFormat): Dialect | undefined {
   const format = releaseSupports(release, "history") ? newestFormat : 1
   // Earlier releases would close the link at an envelope of the kind "disk", or at a problem that they do not know.

@@ -17,9 +17,9 @@ function hasHead(message: Message, head: Uint8Array): boolean {
 }
 
 /**
- * Says why a message must not be sent to a manager that reads no format beyond `format`. It would save the entries, get
- * a vote for being up to date, and exit when it applies them, which could cost the cluster its quorum. Without them it
- * stays a learner.
+ * Returns a function that gives the reason why a message must not be sent to a manager that reads no format beyond
+ * `format`. It would save the entries, get a vote for being up to date, and exit when it applies them, which could cost
+ * the cluster its quorum. Without them it stays a learner.
  */
 export function formatRefusal(format: number): (envelope: Envelope) => string | undefined {
   const heads = Array.from({ length: storeFormat - format }, (_, i) => headOf(format + 1 + i))

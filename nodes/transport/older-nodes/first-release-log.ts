@@ -4,7 +4,7 @@ import { checksum, type Entry, type Message } from "../../../raft/index.ts"
 /** Bytes before the change set of a snapshot: the index of the last entry. */
 const snapshotHead_bytes = 8
 
-/** A message between managers as one of 0.1.0 understands it; a text: why it cannot be told. */
+/** A Raft message in the form that a manager of 0.1.0 understands, or the reason why it cannot be translated. */
 export function raftForFirstRelease(message: Message): Message | string {
   if (message.type === "snapshot-refused") return "it has sent a snapshot that is too large"
   if (message.type === "append") {
@@ -27,13 +27,13 @@ export function raftForFirstRelease(message: Message): Message | string {
 
 const newTable = "it does not support standalone containers on the cluster's networks"
 
-/** What 0.1.0 calls otherwise, as it stands in JSON. Most entries have none of it and are passed on as they are. */
+/** The JSON of the names that differ in 0.1.0. Most entries have none of them, and are passed on as they are. */
 const newNames = ['"table":"requests"', '"table":"attachments"', '"JoinID":']
 
 function changesFor(data: Uint8Array, head_bytes: number): Uint8Array | undefined {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length)
   if (!newNames.some((name) => bytes.includes(name))) return data
-  // Written by encodeChangeSet() of this release.
+  // The text was written by encodeChangeSet() of this release.
   const payload: { readonly changes: ReadonlyArray<StoredChange> } = JSON.parse(bytes.toString("utf8", head_bytes))
   const changes = payload.changes.map(toFirstRelease)
   if (changes.includes(undefined)) return undefined

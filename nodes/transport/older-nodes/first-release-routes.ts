@@ -4,24 +4,24 @@ import type { NetworkRecord, RecordChanges } from "../../network/record.ts"
 import { NetworkView } from "../../network/view.ts"
 import type { AssignmentMessage } from "../../protocol/dispatcher.ts"
 
-/** How a leader of 0.1.0 tells agents of published ports, all at once and apart from assignments. */
+/** The message in which a leader of 0.1.0 sends agents all published ports at once, apart from assignments. */
 export interface RoutesMessage {
   readonly type: "routes"
   readonly session: string
-  /** Grows with each change; agents say with each heartbeat which they have. */
+  /** A number that grows with each change. Agents report the one that they have with each heartbeat. */
   readonly number: number
   readonly routes: ReadonlyArray<IngressRoute>
   readonly network?: Network
 }
 
-/** Makes that message of what this release's leader tells an agent of 0.1.0. */
+/** Builds that message for an agent of 0.1.0 from the assignments of this release's leader. */
 export class RoutesForAgent {
   #session = ""
   #view = new NetworkView()
   #number = 0
   #told = ""
 
-  /** Undefined when the published ports are as before. */
+  /** The routes to send after these assignments. Undefined if the published ports are as before. */
   after({ session, networks, complete }: AssignmentMessage): RoutesMessage | undefined {
     if (session !== this.#session) {
       this.#session = session
@@ -42,8 +42,8 @@ export class RoutesForAgent {
 }
 
 /**
- * Makes assignments of what a leader of 0.1.0 tells of published ports. They are inserted between its own, whose numbers
- * change by that.
+ * Converts the routes from a leader of 0.1.0 into assignments. They are inserted between that leader's own assignments,
+ * which changes their numbers.
  */
 export class RoutesFromLeader {
   #session = ""
@@ -67,7 +67,10 @@ export class RoutesFromLeader {
     return sequence - this.#inserted.filter((after, at) => after + at + 1 <= sequence).length
   }
 
-  /** Undefined for routes that are known, and before the first assignments, which the leader sends again with the next heartbeat. */
+  /**
+   * The assignments for a routes message. Undefined for routes that are known, and before the first assignments. The
+   * leader sends such routes again with the next heartbeat.
+   */
   assignments({ session, number, routes, network }: RoutesMessage): AssignmentMessage | undefined {
     if (session !== this.#session || number <= this.number || this.#last === 0) return undefined
     this.number = number
@@ -89,7 +92,10 @@ export class RoutesFromLeader {
   }
 }
 
-/** Routes do not name their services. Those with the same tasks are taken for one. */
+/**
+ * The network records for routes. Routes do not name their services, so those with the same tasks are assumed to be of
+ * one service.
+ */
 function recordsOf(network: Network, routes: ReadonlyArray<IngressRoute>): ReadonlyArray<NetworkRecord> {
   const networkId = network.ID
   const services = new Map<string, Array<IngressRoute>>()

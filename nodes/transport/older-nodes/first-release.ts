@@ -5,13 +5,13 @@ import { raftForFirstRelease } from "./first-release-log.ts"
 import { RoutesForAgent, RoutesFromLeader, type RoutesMessage } from "./first-release-routes.ts"
 
 /**
- * How a node of 0.1.0 is spoken with: it closes the link over a message that it does not know, ends over a log entry
- * with a table that it does not know, and tells and hears of published ports in its own way.
+ * The dialect for a node of 0.1.0. Such a node closes the link at a message that it does not know, exits at a log entry
+ * with a table that it does not know, and exchanges published ports in its own way.
  */
 export class FirstRelease {
   readonly #toAgent = new RoutesForAgent()
   readonly #fromLeader = new RoutesFromLeader()
-  /** What the agent has asked since the leader was last heard. */
+  /** The drain that the agent has asked for since the leader's last message. */
   #draining: Extract<AgentMessage, { readonly type: "draining" }> | undefined
 
   send(envelope: Envelope): ReadonlyArray<Envelope> | string {
@@ -47,14 +47,16 @@ export class FirstRelease {
 
   #toLeader(message: AgentMessage): ReadonlyArray<AgentMessage> {
     if (message.type === "draining") this.#draining = message
-    // Only a later leader gives addresses to containers that were made by hand: agents ask again.
+    // Only a later leader gives addresses to standalone containers. Agents repeat their request.
     if (message.type === "draining" || message.type === "attachments") return []
     if (message.type === "heartbeat") return [withFields(message, { routes: this.#fromLeader.number })]
     if (message.type !== "assigned") return [message]
     return [{ ...message, sequence: this.#fromLeader.original(message.sequence) }]
   }
 
-  /** A leader of 0.1.0 tells nobody that a task is to end, so there is nothing to wait for. */
+  /**
+   * Confirms a drain at once. A leader of 0.1.0 tells no node that a task is to end, so there is nothing to wait for.
+   */
   #drained(): ReadonlyArray<Envelope> {
     if (this.#draining === undefined) return []
     const { session, tasks } = this.#draining
@@ -70,7 +72,10 @@ export class FirstRelease {
   }
 }
 
-/** `RoutesMessage` is no message of this release: only the codec sees it, which writes whatever a dispatcher says. */
+/**
+ * Wraps a dispatcher's message. `RoutesMessage` is not a message of this release, but only the codec sees it, which
+ * writes any such message.
+ */
 const dispatched = (message: DispatchMessage | RoutesMessage): Envelope => ({
   kind: "dispatch",
   message: message as DispatchMessage,

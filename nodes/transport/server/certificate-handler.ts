@@ -35,7 +35,10 @@ export class CertificateHandler {
     this.#options = options
   }
 
-  /** `peer`: the identity in the client certificate, if any. `answering` is called when the request is complete. */
+  /**
+   * Responds to a request. `peer` is the identity in the client certificate, if any. `answering` is called when the
+   * request is complete.
+   */
   async answer(
     request: IncomingMessage,
     response: ServerResponse,
@@ -108,7 +111,7 @@ function admissionRequest(
     const isOwn = lostMember !== undefined && (peer.member ?? lostMember) === lostMember
     return { type: "renew", peer: { id: peer.id, role: peer.role }, ...(isOwn && { lostMember }) }
   }
-  // Longer than any secret.
+  // No secret is this long.
   if (secret === undefined || secret.length > 64) return undefined
   if (joinId !== undefined && (joinId.length < 16 || joinId.length > 64)) return undefined
   return {

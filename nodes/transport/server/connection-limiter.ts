@@ -28,7 +28,7 @@ export interface ConnectionLimiterMetrics {
  */
 export class ConnectionLimiter {
   readonly #entries = new Map<string, Entry>()
-  /** In the order of arrival. */
+  /** The connections without a verified certificate, in the order of arrival. */
   readonly #strangers = new Set<Entry>()
   readonly #byNode = new Map<string, Set<Entry>>()
   readonly #connects = new RateLimiter(wireLimits.connectsPerAddress_burst, wireLimits.connectsPerAddress_perSecond)

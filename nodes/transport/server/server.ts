@@ -27,7 +27,7 @@ export interface TransportServerOptions extends CertificateHandlerOptions {
   readonly credentials: Credentials
   readonly clusterId: string
   readonly links: Pick<LiveLinks, "accept" | "instanceId">
-  /** A node of this cluster cannot have a link. */
+  /** Called when a node of this cluster cannot have a link. */
   readonly refused?: (peer: Peer, reason: string) => void
 }
 
