@@ -16,7 +16,10 @@ import type { ControlRequest } from "./controlapi/request.ts"
 
 export const hasRegistered = ({ Description }: Node): boolean => Description.Hostname !== ""
 
-/** Present and future managers. One whose join ended before it reached Raft or the dispatcher reads no store. */
+/**
+ * The present and future managers. A manager whose join ended before it reached Raft or the dispatcher is left out,
+ * because it reads no store.
+ */
 const managersOf = (reader: Reader): ReadonlyArray<Node> => [
   ...new Set([
     ...reader.find("nodes", "group", "member"),
@@ -24,7 +27,10 @@ const managersOf = (reader: Reader): ReadonlyArray<Node> => [
   ]),
 ]
 
-/** A member of Raft that has never registered may run any release, and there may be no host to upgrade. */
+/**
+ * The advice for managers that are too old. A member of Raft that has never registered may run any release, and there
+ * may be no host to upgrade, so the advice is to remove it.
+ */
 function remedyFor(older: ReadonlyArray<Node>): string {
   const known = older.filter(hasRegistered).map(nodeName)
   const removals = older
@@ -36,7 +42,7 @@ function remedyFor(older: ReadonlyArray<Node>): string {
   return [...(known.length > 0 ? [`upgrade ${known.join(", ")}`] : []), ...removals].join("; ")
 }
 
-/** Those that may not be able to read the history. */
+/** The managers that may not be able to read the history. */
 const olderManagers = (reader: Reader): ReadonlyArray<Node> =>
   managersOf(reader).filter((node) => !supports(node, "history"))
 
@@ -53,11 +59,14 @@ export function raiseFormat(tx: Transaction): void {
     if ((cluster.StoreFormat ?? 1) < StoreFormat) tx.update("clusters", { ...cluster, StoreFormat })
 }
 
-/** Why the cluster cannot keep homes of volumes yet. Managers record them; every node has to answer for its own. */
+/**
+ * Why the cluster cannot keep homes of volumes yet. Managers record them, and every node has to report on its own
+ * volumes.
+ */
 export function homesError(reader: Reader, needed: "managers" | "all nodes"): ApiError | undefined {
   if (!policyOf(reader).knowsVolumes) return apiError(501, "Docker's swarm does not know where volumes are")
   if (needed === "managers" && recordsVolumes(reader)) return undefined
-  // A node that has never registered has not said what it can do.
+  // A node that has never registered has not reported its features.
   const nodes = needed === "managers" ? managersOf(reader) : [...reader.all("nodes")]
   const older = nodes.filter((node) => !supports(node, "volumes") && hasRegistered(node)).map(nodeName)
   if (older.length > 0) return upgradeError("homes of volumes", older)
@@ -67,13 +76,16 @@ export function homesError(reader: Reader, needed: "managers" | "all nodes"): Ap
   return apiError(503, "homes of volumes are not available yet: this manager is still catching up")
 }
 
-/** An older node would start a service without the volumes that it keeps. */
+/**
+ * The error if some node is too old for kept volumes. It would start a service without the volumes that the service
+ * keeps.
+ */
 export function keepError(reader: Reader): ApiError | undefined {
   const older = [...reader.all("nodes")].filter((node) => !supports(node, "keep") && hasRegistered(node))
   return older.length > 0 ? upgradeError("the volumes of compose projects", older.map(nodeName)) : undefined
 }
 
-/** An older leader would start no run. */
+/** The error if some manager is too old for jobs. As the leader, it would start no run. */
 export function jobsError(reader: Reader): ApiError | undefined {
   const older = managersOf(reader).filter((node) => hasRegistered(node) && !supports(node, "jobs"))
   return older.length > 0
@@ -81,16 +93,23 @@ export function jobsError(reader: Reader): ApiError | undefined {
     : undefined
 }
 
-/** An older node would hand them to its engine as plain archives. Any node may get a task, also one that is down now. */
+/**
+ * The error if some node is too old for compressed layers, which it would hand to its engine as plain archives. Any
+ * node may get a task, even one that is down now.
+ */
 export function compressedLayersError(reader: Reader): ApiError | undefined {
-  // A joining manager may run any release. That matters only for the switch: an older one gets no entries after it.
+  // A joining manager may run any release. That matters only for the switch of the format, after which an older one
+  // gets no entries.
   const managers = storesCompressedLayers(reader) ? [] : managersOf(reader)
   const nodes = new Set([...managers, ...[...reader.all("nodes")].filter(hasRegistered)])
   const older = [...nodes].filter((node) => !supports(node, "compressed-layers"))
   return older.length > 0 ? upgradeError("compressed layers", older.map(nodeName)) : undefined
 }
 
-/** Not part of `raiseFormat`: a cluster without compressed layers can go on taking managers of earlier releases. */
+/**
+ * Raises the store's format to allow compressed layers. This is not part of `raiseFormat`, so that a cluster without
+ * such layers can still accept managers of earlier releases.
+ */
 export function allowCompressedLayers(tx: Transaction): void {
   if (storesCompressedLayers(tx)) return
   for (const cluster of [...tx.all("clusters")])
@@ -109,7 +128,10 @@ function upgradeError(what: string, older: ReadonlyArray<string>): ApiError {
   return apiError(501, `${what} need this release of Drydock on all nodes; upgrade or remove ${names}`)
 }
 
-/** An older leader would store the label and do nothing about it. */
+/**
+ * Whether a request needs homes of volumes. That includes a spec with the volume label, which an older leader would
+ * store and then ignore.
+ */
 function needsHomes(reader: Reader, request: ControlRequest): boolean {
   if (request.op !== "service.create" && request.op !== "service.update") return request.op.startsWith("volume.")
   if (recordsVolumes(reader) || !policyOf(reader).knowsVolumes) return false
@@ -123,7 +145,9 @@ const historyRequests: Partial<Record<ControlRequest["op"], string>> = {
   "service.restore": "a rollback to a revision",
 }
 
-/** Clients answer 501 by sending a deploy step by step. */
+/**
+ * The error if the cluster keeps no releases or shipped images. Clients react to 501 by sending a deploy step by step.
+ */
 function releasesError(reader: Reader, { op }: ControlRequest): ApiError | undefined {
   if (keepsReleases(reader)) return undefined
   const what = op.startsWith("image.") ? "shipped images" : "releases"
@@ -135,7 +159,10 @@ function releasesError(reader: Reader, { op }: ControlRequest): ApiError | undef
   return apiError(501, `${what} need ${releaseFor("releases")} on all managers; ${remedyFor(older)}`)
 }
 
-/** Refuses a request that needs a newer format. The manager that takes it does this: an older leader would not know the request. */
+/**
+ * Refuses a request that needs a newer format. The manager that receives the request does this, because an older leader
+ * would not know it.
+ */
 export function formatError(reader: Reader, request: ControlRequest): ApiError | undefined {
   if (request.op.startsWith("stack.") || request.op.startsWith("image.")) return releasesError(reader, request)
   if (request.op.startsWith("pull.") && managersOf(reader).some((node) => !supports(node, "pull-ahead")))
@@ -157,8 +184,8 @@ export function promotionError(reader: Reader, node: Node, spec: NodeSpec): ApiE
 const hasJobs = (reader: Reader): boolean => [...reader.all("services")].some(({ Spec }) => hasTriggers(Spec))
 
 /**
- * Whether a joining manager has to tell its release before it gets a vote. It does so when it registers. Only jobs need
- * this: a release that is too old for anything else cannot follow the log, and so never gets one.
+ * Whether a joining manager has to report its release before it gets a vote. It does so when it registers. Only jobs
+ * need this: a release that is too old for anything else cannot follow the log, and so never gets a vote.
  */
 export const mustRegisterFirst = (reader: Reader, node: Node): boolean => !hasRegistered(node) && hasJobs(reader)
 

@@ -7,7 +7,7 @@ export interface ConsensusGroup {
   readonly voters: ReadonlyArray<MemberId>
   readonly learners: ReadonlyArray<MemberId>
   readonly removed: ReadonlyArray<MemberId>
-  /** No configuration change is under way. */
+  /** Whether no configuration change is under way. */
   readonly settled: boolean
   /** Voters that responded recently, including the leader. */
   readonly reachable: ReadonlySet<MemberId>

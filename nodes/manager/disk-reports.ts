@@ -7,22 +7,30 @@ import type { ManagerState } from "./manager-state.ts"
 import { diskRefuses } from "./request-deadlines.ts"
 import { tooBusy } from "./requests.ts"
 
-/** A manager repeats its report at this interval for as long as its disk is unwell. */
+/** A manager repeats its report at this interval for as long as its disk has a problem. */
 const repeat_ms = 2_000
 
-/** A report that was not repeated for so long is forgotten. */
+/** A report that was not repeated for this long is forgotten. */
 const valid_ms = 3 * repeat_ms
 
-/** A request may have to wait for an election, for the cycle in flight and for its own: two flushes each. */
+/**
+ * The number of flushes that a request may wait for: two each for an election, for the cycle in flight and for its own
+ * cycle.
+ */
 const request_flushes = 6
 
-/** A request must not be repeated after its record has expired: see `limits.requestRecord_ms`. */
+/**
+ * The longest extra wait. A request must not be repeated after its record has expired: see `limits.requestRecord_ms`.
+ */
 const extra_ms_max = 30_000
 
 /** The errors that a disk may have caused. */
 const explained: ReadonlySet<ApiError> = new Set([noLeader, deadlineExceeded, diskRefuses, tooBusy])
 
-/** The managers' disks that are unwell. Managers tell each other directly, because such disks may let nothing be committed. */
+/**
+ * The reports of managers whose disks have a problem. Managers tell each other directly, because such disks may keep
+ * anything from being committed.
+ */
 export class DiskReports {
   readonly #state: ManagerState
   readonly #reports = new Map<string, { readonly disk: DiskReport; readonly until: Instant }>()
@@ -45,7 +53,7 @@ export class DiskReports {
     return Math.min(request_flushes * flush_ms, extra_ms_max)
   }
 
-  /** This manager's own disk. Undefined: it is well again. */
+  /** Sets the report on this manager's own disk. Undefined means that it is healthy again. */
   setOwn(disk: DiskReport | undefined): void {
     this.#note(this.#state.options.nodeId, disk, Number.POSITIVE_INFINITY)
     this.#send(disk)
@@ -64,7 +72,7 @@ export class DiskReports {
     return this.#repeatAt
   }
 
-  /** Names the disks in those of a step's error replies that they may have caused. */
+  /** Adds the disks' problems to those of a step's error replies that they may have caused. */
   explain(outputs: ReadonlyArray<ManagerOutput>): ReadonlyArray<ManagerOutput> {
     if (this.#reports.size === 0) return outputs
     return outputs.map((output) => {

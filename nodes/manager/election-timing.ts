@@ -9,16 +9,18 @@ const tick_ms = seconds(1)
 /** Larger values of ElectionTick count as this. The setting can only be corrected while there is a leader. */
 const ticks_max = 600
 
-/** A leader was short-lived if it was lost within so many of the longest election timeouts. */
+/** A leader was short-lived if it was lost within this many of the longest election timeouts. */
 const shortTerm_timeouts = 10
 
 /** Timeouts do not grow beyond Swarm's default. */
 const grown_ms_max = seconds(20)
 
-/** After so long with one leader, a grown timeout is halved. */
+/** After this long with one leader, a grown timeout is halved. */
 const stable_ms = seconds(60)
 
-/** So many terms in a row without a winner double the timeout of candidates, twice at most. Split votes cause fewer. */
+/**
+ * This many terms in a row without a winner double the timeout of candidates, twice at most. Split votes cause fewer.
+ */
 const failedTerms = 4
 
 /** A manager that needs this long to load its state starts with twice the timeout, and four times if it needs twice as long. */
@@ -68,13 +70,15 @@ export class ElectionTiming {
   /** How long this process was blocked before it knew a leader. */
   #startup_ms: Millis = 0
   #shrinkAt: Instant = Number.POSITIVE_INFINITY
-  /** The link to the leader broke, or the leader itself asks for votes. */
+  /** Whether the leader is known to be gone, because the link to it broke, or it asks for votes itself. */
   #isLeaderGone = false
   #inUse: Timing
   /** Added to the heartbeat interval, and to the election timeouts. */
   #slack = { heartbeat_ms: 0, election_ms: 0, until: Number.NEGATIVE_INFINITY }
 
-  /** `usual`: the timeouts of this process, unless the swarm's settings ask for others. `chosen_ms` overrides both. */
+  /**
+   * `usual` has the timeouts of this process, unless the swarm's settings ask for others. `chosen_ms` overrides both.
+   */
   constructor(usual: Partial<Timing> = {}, chosen_ms?: Millis) {
     this.#usual = { ...defaultTiming, ...usual }
     this.#chosen = chosen_ms === undefined ? undefined : timingFor(chosen_ms, this.#usual.heartbeat_ms)
@@ -92,8 +96,8 @@ export class ElectionTiming {
   }
 
   /**
-   * The process was blocked, as when it replays its log. A slow start shows a state that is large for this host, so the
-   * first leader would be lost like the short-lived ones.
+   * Notes that the process was blocked, as when it replays its log. A slow start shows a state that is large for this
+   * host, so the first leader would be lost like the short-lived ones.
    */
   wasBusy(ms: Millis): void {
     if (this.#leadership !== undefined) return
@@ -115,7 +119,7 @@ export class ElectionTiming {
     this.#isLeaderGone = false
   }
 
-  /** Call it before Raft gets the message. */
+  /** Notes a Raft message. Call it before Raft gets the message. */
   heard(from: MemberId, message: Message): void {
     const leadership = this.#leadership
     if (leadership === undefined) return
@@ -178,7 +182,10 @@ export class ElectionTiming {
     return !isHandedOver && lostAt - since < shortTerm_timeouts * timeout_ms
   }
 
-  /** The count stops at the largest timeout. Counting further would only delay shrinking it again. */
+  /**
+   * The count of short-lived leaders after one more. It stops at the largest timeout, because counting further would
+   * only delay shrinking it again.
+   */
   #nextCount(): number {
     const isAtMost = this.#shortTerms > 0 && this.#capped(2 * this.#leaderFactor) === this.#capped(this.#leaderFactor)
     return isAtMost ? this.#shortTerms : this.#shortTerms + 1

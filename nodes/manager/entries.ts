@@ -18,9 +18,9 @@ export interface EntryLimits {
 /**
  * Splits the changes of a control cycle into entries within the limits; nearly always that is one. Otherwise the first
  * entry has all effects and answers of requests, then come other objects, then the tasks, slot by slot, and last the
- * history and the deletion of unused specs. If the leader is lost in between, every request is executed whole or not at all, and the next
- * leader's control loops can continue. Changes that depend on each other share an entry, even if it gets larger.
- * `requested`: what the requests wrote.
+ * history and the deletion of unused specs. If the leader is lost in between, every request is executed whole or not at
+ * all, and the next leader's control loops can continue. Changes that depend on each other share an entry, even if it
+ * gets larger. `requested` is what the requests wrote.
  */
 export function* entriesOf(
   store: Reader,
@@ -31,7 +31,7 @@ export function* entriesOf(
   if (changes.length === 0) return []
   if (changes.length <= changes_max) {
     const bytes = sizeOf(changes)
-    // The entry is encoded next, at once.
+    // The entry is encoded next, in one step.
     yield* chargeFor(bytes)
     if (bytes <= bytes_max) return [changes]
   }
@@ -118,7 +118,9 @@ interface SlotChanges {
   readonly reserves: Set<string>
 }
 
-/** Such a slot depends on no other: it takes no resources. */
+/**
+ * Whether a slot has a rejected task and no new one. Such a slot depends on no other, because it takes no resources.
+ */
 const isOnlyRejected = ({ changes, reserves }: SlotChanges): boolean =>
   reserves.size === 0 &&
   changes.some((change) => change.op === "put" && change.table === "tasks" && change.object.Status.State === "rejected")
@@ -152,7 +154,7 @@ function* slotsIn(store: Reader, changes: ChangeSet): Work<ReadonlyArray<SlotCha
 function releases(before: Task, after: Task | undefined, limitsReplicas: (serviceId: string) => boolean): boolean {
   if (!isOnNode(before.Status.State)) return false
   if (after === undefined || !isOnNode(after.Status.State)) return true
-  // It does stop counting towards its service's limit of replicas per node.
+  // A task that is told to stop does stop counting towards its service's limit of replicas per node.
   const isStopped = isToRun(before.DesiredState) && !isToRun(after.DesiredState)
   return isStopped && limitsReplicas(before.ServiceID)
 }
@@ -213,5 +215,8 @@ function groupByNode(slots: ReadonlyArray<SlotChanges>): ReadonlyArray<ReadonlyA
   return [...groups.values()]
 }
 
-/** Tasks may still refer to a deleted spec, and the history must not name a change that was lost with its leader. */
+/**
+ * Whether a change belongs in the last entry. Tasks may still refer to a deleted spec, and the history must not name a
+ * change that was lost with its leader.
+ */
 const comesLast = ({ table, op }: Change): boolean => table === "history" || (table === "specs" && op === "delete")

@@ -7,7 +7,7 @@ import type { Change } from "../../core/store/change.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import { describeNodeEvent } from "./history/words.ts"
 
-/** Changes that a summary names. The rest are only counted. */
+/** The number of changes that a summary names. The rest are only counted. */
 export const named_max = 3
 
 /** The changes that describe an entry. */

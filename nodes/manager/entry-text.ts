@@ -9,7 +9,10 @@ import { type NamedChanges, named_max, summarizeChanges } from "./entry-summary.
 /** Larger entries are not decoded, because a status request would stall the manager. */
 const decodedBytes_max = 100_000
 
-/** Order of importance. An entry is described by its first kind: the new service, not the tasks that follow from it. */
+/**
+ * The tables in order of importance. An entry is described by its first kind: the new service, not the tasks that
+ * follow from it.
+ */
 const kinds: ReadonlyArray<TableName> = ["secrets", "configs", "networks", "services", "nodes", "tasks"]
 
 /** Descriptions of an entry that has none of those kinds, also in order of importance. */
@@ -42,7 +45,10 @@ function describe(change: Change, nodeEvents: ReadonlyArray<NodeEvent>, store: C
   return "Spec" in change.object && "Name" in change.object.Spec ? `${noun} ${change.object.Spec.Name}` : noun
 }
 
-/** A follower's log can have entries of a later release's leader before it applies them. */
+/**
+ * Decodes an entry, or returns undefined if it is too new. A follower's log can have entries of a later release's
+ * leader before it applies them.
+ */
 function changesIn(data: Uint8Array): ChangeSet | undefined {
   try {
     return decodeChangeSet(data)
@@ -53,7 +59,7 @@ function changesIn(data: Uint8Array): ChangeSet | undefined {
 }
 
 interface Digest extends NamedChanges {
-  /** For an entry in which no change is named. */
+  /** The texts for an entry in which no change is named. */
   readonly fallback: EntryTexts
 }
 
@@ -66,8 +72,8 @@ function nodeEventsIn(changes: ChangeSet, named: ReadonlyArray<Change>): Readonl
 }
 
 /**
- * An entry is decoded once. Its texts are not kept: they take names from the store, so a status would depend on when
- * somebody first asked, and a replay would differ from its recording.
+ * A cache, so that an entry is decoded only once. Its texts are not kept: they take names from the store, so a status
+ * would depend on when somebody first asked, and a replay would differ from its recording.
  */
 const digests = new WeakMap<Uint8Array, Digest>()
 

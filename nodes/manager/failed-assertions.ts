@@ -27,7 +27,7 @@ export class FailedAssertions {
     this.#log = log
   }
 
-  /** For one transaction. */
+  /** The handler for one transaction. */
   handler(): AssertionHandler {
     return { note: (subject, violation) => this.note(subject, violation) }
   }
@@ -44,7 +44,8 @@ export class FailedAssertions {
     const stored = cluster.FailedAssertions ?? []
     for (const failure of stored) if (tx.wallTime - failure.At < storeAgain_ms) this.#unstored.delete(keyOf(failure))
 
-    // A full list of recent failures stays, or more than it holds would replace each other in every cycle.
+    // A full list of recent failures stays as it is. Otherwise, more failures than it holds would replace each other in
+    // every cycle.
     const others = stored.filter((failure) => !this.#unstored.has(keyOf(failure)))
     const room = kept_max - others.filter(({ At }) => tx.wallTime - At < storeAgain_ms).length
     const added = [...this.#unstored.values()].slice(0, room).map((failure) => ({ ...failure, At: tx.wallTime }))
@@ -54,7 +55,7 @@ export class FailedAssertions {
   }
 }
 
-/** Whether users get out of trouble with it. */
+/** Whether a request is one by which users get out of trouble. */
 const isWayOut = (request: ControlRequest): boolean =>
   request.op === "stack.rollback" ||
   request.op === "service.restore" ||

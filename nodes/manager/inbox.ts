@@ -81,7 +81,7 @@ export class Inbox {
     state.output({ type: "send", to: from.id, envelope: { kind: "raft", member: state.options.raftId, message } })
   }
 
-  /** From a reader's manager to the leader, or from the leader to a reader here. */
+  /** Handles a log message: from a reader's manager to the leader, or from the leader to a reader here. */
   #receiveLogs(from: Peer, message: LogMessage): void {
     const { state, logs } = this.#options
     const dispatcher = state.leader?.dispatcher

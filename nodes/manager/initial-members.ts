@@ -26,7 +26,7 @@ export interface InitialMember {
   readonly availability: Availability
   /** An IP address. */
   readonly addr: string
-  /** Managers only. */
+  /** The member's Raft ID. Only managers have one. */
   readonly raftId?: MemberId
   readonly managerAddr?: string
 }

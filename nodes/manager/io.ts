@@ -15,14 +15,17 @@ import type { PrepareOutput } from "./raft-store.ts"
 export type ManagerInput =
   | ClockChange
   | { readonly type: "message"; readonly from: Peer; readonly envelope: Envelope }
-  /** A client's request at this manager's own API; `number` comes back with the reply. `streams`: a list may be a Listing. */
+  /**
+   * A client's request at this manager's own API; `number` comes back with the reply. With `streams`, the answer to a
+   * list may be a Listing.
+   */
   | { readonly type: "request"; readonly number: number; readonly request: ControlRequest; readonly streams?: boolean }
   | { readonly type: "saved"; readonly ticket: Ticket }
   /** A disk write failed: see RaftInput. */
   | { readonly type: "save-failed"; readonly ticket: Ticket }
   /** The snapshot of the output `prepare` is written, or could not be. */
   | { readonly type: "prepared"; readonly index: number }
-  /** What is wrong with this host's disk. Undefined: it is well again. */
+  /** What is wrong with this host's disk. Undefined means that it is healthy again. */
   | { readonly type: "disk"; readonly disk: DiskReport | undefined }
   | LogInput
   /** The list of managers that this node's agent has learned. */
@@ -34,7 +37,7 @@ export type ManagerInput =
   /** This manager is about to stop: if it leads, it transfers leadership. */
   | { readonly type: "hand-over" }
 
-/** From clients that read logs. */
+/** The inputs from clients that read logs. */
 export type LogInput =
   /** A client of this manager starts reading logs. `number` is returned with every chunk, and must not be reused. */
   | {

@@ -48,7 +48,7 @@ export interface RequestResult {
 /** The context of a control cycle's entry, kept until it is applied. */
 export interface CycleContext {
   readonly leader: Leader
-  /** To be answered now: the first entry of a cycle has all of them. */
+  /** The results to answer when the entry is applied. The first entry of a cycle has all of them. */
   readonly results: ReadonlyArray<RequestResult>
   readonly isLast: boolean
 }
@@ -59,7 +59,10 @@ export type ReadContext = { readonly results: ReadonlyArray<RequestResult> } | {
 export interface LeaderOptions {
   /** This manager's own node. */
   readonly nodeId: string
-  /** They outlast a term, because this manager may lead again when a late copy arrives. */
+  /**
+   * The latest refusals of forwarded requests. They outlast a term, because this manager may lead again when a late
+   * copy of a request arrives.
+   */
   readonly refusals: Refusals
   readonly assertions: FailedAssertions | undefined
   readonly raft: RaftStore<CycleContext, ReadContext>
@@ -87,7 +90,10 @@ type Cycle =
   | { readonly phase: "deciding"; readonly work: Work<ReadonlyArray<ChangeSet>> }
   | {
       readonly phase: "replicating"
-      /** Not proposed yet. They go one at a time, so that no manager has to save or apply all of them at once. */
+      /**
+       * The entries that are not proposed yet. They are proposed one at a time, so that no manager has to save or apply
+       * all of them at once.
+       */
       readonly entries: Array<ChangeSet>
       readonly changes: Array<Applied>
       isInFlight: boolean
@@ -120,7 +126,10 @@ export class Leader {
   readonly #portion: Portion
   #cycle: Cycle | undefined
   #isFirstCycle = true
-  /** Inherited records of requests have another leader's timestamps. If its clock was behind, they seem to have expired. */
+  /**
+   * No record of a request is deleted before this time. Inherited records have another leader's timestamps, and if its
+   * clock was behind, they seem to have expired.
+   */
   #keepsRecordsUntil: Instant = Number.NEGATIVE_INFINITY
   #hasBegun = false
   #hasFailed = false
@@ -187,7 +196,7 @@ export class Leader {
     }
   }
 
-  /** For plans, which have a clock of their own. */
+  /** What this leader knows of silent nodes, for plans, which have a clock of their own. */
   #silences(now: Instant): Silences {
     return {
       isLostLeader: this.#options.isLostLeader,
@@ -201,7 +210,7 @@ export class Leader {
     if (paused_ms > 0) this.dispatcher.resumed(now, paused_ms)
   }
 
-  /** Takes back the requests that had no effect. */
+  /** Removes and returns the requests that have had no effect. */
   takeQueue(): ReadonlyArray<PendingRequest> {
     return [...this.#results.map(({ pending }) => pending), ...this.#executing, ...this.#queue.takeAll()]
   }
@@ -234,7 +243,7 @@ export class Leader {
     return []
   }
 
-  /** A failed assertion that no part of the cycle has caught discards all of it. */
+  /** Continues to decide a cycle. A failed assertion that no part of the cycle has caught discards all of it. */
   #continueDeciding(work: Work<ReadonlyArray<ChangeSet>>): ReadonlyArray<ChangeSet> | undefined {
     const { assertions } = this.#options
     try {
@@ -247,7 +256,7 @@ export class Leader {
     }
   }
 
-  /** An entry of this leader is applied. */
+  /** Notes that an entry of this leader is applied. */
   applied(now: Instant, context: CycleContext, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
     const cycle = this.#cycle
     if (cycle?.phase !== "replicating") return []
@@ -267,7 +276,7 @@ export class Leader {
     else if (step) raft.changeConfiguration(now, step.change)
   }
 
-  /** The messages to agents when this manager stops leading. `leader`: the next leader's node ID, if it is known. */
+  /** The messages to agents when this manager stops leading. `leader` is the next leader's node ID, if it is known. */
   end(leader: string | undefined): ReadonlyArray<ManagerOutput> {
     return this.dispatcher.stepDown(leader).map(toAgent)
   }
@@ -302,7 +311,7 @@ export class Leader {
     )
   }
 
-  /** Returns the cycle's entries. */
+  /** Decides a cycle, and returns its entries. */
   *#decide(now: Instant): Work<ReadonlyArray<ChangeSet>> {
     const { nodeId, raft, membership, random, founding, recoveredAt, assertions } = this.#options
     const tx = raft.store.begin(now + this.#wallOffset)
@@ -386,7 +395,7 @@ export class Leader {
     return this.#results.splice(0).map(({ pending }) => replyTo(pending, failure))
   }
 
-  /** The cycle's changes are applied, or it had none. */
+  /** Ends a cycle whose changes are applied, or that had none. */
   #endCycle(now: Instant, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
     this.#hasBegun = true
     this.roles.committed(changes)

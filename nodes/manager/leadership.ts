@@ -8,7 +8,7 @@ import { Refusals } from "./requests.ts"
 /** Backoff after a cycle could not be proposed, because the next one may fail in the same way. */
 const failedCycle_ms = 1_000
 
-/** Agents that a former leader redirects in one step. */
+/** The number of agents that a former leader redirects in one step. */
 const redirects_max = 200
 
 /** Starts and stops a manager's `Leader`, and hands requests and agents over when it does. */
@@ -17,7 +17,10 @@ export class Leadership {
    * Nodes whose links broke, until they send again. If this manager becomes leader, it gives them a shorter timeout.
    */
   readonly unlinked = new Set<string>()
-  /** The leader that this manager followed last. It is silent from the end of its lead until it sends again. */
+  /**
+   * The leader that this manager followed last. It counts as silent from the end of its leadership until it sends
+   * again.
+   */
   #former: { readonly nodeId: string | undefined; isSilent: boolean } | undefined
   readonly #refusals = new Refusals()
   readonly #state: ManagerState
@@ -30,12 +33,12 @@ export class Leadership {
     this.#requests = requests
   }
 
-  /** This manager no longer follows that leader. */
+  /** Notes that this manager no longer follows that leader. */
   leaderLost(nodeId: string | undefined): void {
     this.#former = { nodeId, isSilent: true }
   }
 
-  /** A node has sent a message, or its link has broken. */
+  /** Notes that a node has sent a message, or that its link has broken. */
   setSilent(nodeId: string, isSilent: boolean): void {
     if (nodeId === this.#former?.nodeId) this.#former.isSilent = isSilent
   }

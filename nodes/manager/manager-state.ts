@@ -11,7 +11,7 @@ import { RaftStore } from "./raft-store.ts"
 
 /** What the components of a manager share: its Raft member, its role, the time, and the outputs of the present step. */
 export class ManagerState {
-  /** Without the log that was loaded at the start, which must be freed once it is compacted. */
+  /** The options, without the log that was loaded at the start, which must be freed once it is compacted. */
   readonly options: Omit<ManagerOptions, "stored">
   readonly membership: Membership
   readonly raft: RaftStore<CycleContext, ReadContext>

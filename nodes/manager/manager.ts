@@ -67,7 +67,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     const workBefore = state.raft.meter.units
     this.#route(now, input)
     this.#executeReady()
-    // Only now, because a leader that hands over starts the election with this very message.
+    // This happens only now, because a leader that hands over starts the election with this very message.
     if (input.type === "message") this.#leadership.setSilent(input.from.id, false)
     this.#leadership.runCycles(this.#executeReady)
     state.leader?.changeGroup(now)
@@ -94,7 +94,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     return this.#timing.timeout_ms
   }
 
-  /** The managers whose disks are unwell, by node ID. They are known also without a quorum. */
+  /** The managers whose disks have a problem, by node ID. They are known even without a quorum. */
   disks(now: Instant): ReadonlyMap<string, DiskReport> {
     return this.#requests.disks.at(now)
   }

@@ -28,7 +28,7 @@ export class MemberDirectory {
     return member === none ? undefined : this.#nodes.get(member)
   }
 
-  /** The managers to use while there are no cluster objects here. */
+  /** Sets the managers to use while there are no cluster objects here. */
   setRemotes(remotes: ReadonlyArray<ManagerAddress>): void {
     this.#remotes = remotes
   }
@@ -51,7 +51,7 @@ export class MemberDirectory {
     return managersIn(reader).filter((manager) => this.setAddress(manager.nodeId, manager.addr))
   }
 
-  /** Returns whether the address is new. */
+  /** Records a node's address, and returns whether it is new. */
   setAddress(nodeId: string, addr: string): boolean {
     if (this.#addresses.get(nodeId) === addr) return false
     this.#addresses.set(nodeId, addr)

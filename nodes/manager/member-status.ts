@@ -23,7 +23,10 @@ const entryView = ({ index, term, kind, data }: Entry): LogEntryView => ({
 const logWithTexts = (manager: Manager): ReadonlyArray<LogEntryView> =>
   manager.tail(shownEntries).map((entry) => ({ ...entryView(entry), ...describeEntry(entry, manager.store) }))
 
-/** `now`: on the manager's own clock. `withTexts`: decode the entries and describe them. */
+/**
+ * A manager's view of its Raft member. `now` is on the manager's own clock. With `withTexts`, the entries are decoded
+ * and described.
+ */
 export function memberView(manager: Manager, now: Instant, withTexts = true): MemberView {
   const status = manager.status()
   const { role, term, vote, commit, delivered, lastIndex, progress, voters, votes, timer, timer_ms_max } = status
@@ -49,7 +52,7 @@ export function memberView(manager: Manager, now: Instant, withTexts = true): Me
   }
 }
 
-/** Nothing, while the manager has yet to learn which nodes its voters are. */
+/** The node IDs of a manager's voters. Empty while the manager has yet to learn which nodes they are. */
 export function votersIn(manager: Manager): Pick<ManagerView, "voters"> {
   const { voters } = manager.status()
   const nodes = manager.store.find("nodes", "group", "member").filter(({ RaftID = 0 }) => voters.includes(RaftID))

@@ -72,13 +72,13 @@ export class Membership {
     return { to: agent.id, message: { type: "redirect", managers: this.managers(store), ...known } }
   }
 
-  /** The managers that the leader, this one, can reach. */
+  /** The managers that this leader can reach. */
   reachable(group: ConsensusGroup): Managers {
     const nodeIds = [...group.reachable].map((member) => this.nodeIdOf(member) ?? "")
     return { leader: this.#nodeId, reachable: new Set([this.#nodeId, ...nodeIds]) }
   }
 
-  /** The nodes in the store have changed. */
+  /** Reads the managers from the store, after its nodes have changed. */
   readNodes(store: Reader): Outputs {
     return this.#members.readNodes(store).flatMap(({ nodeId, addr }) => this.#announce(nodeId, addr))
   }
@@ -103,8 +103,8 @@ export class Membership {
 
   /**
    * Whether a node's links are refused. Once the list of removed nodes is full, any unknown node may have dropped off
-   * it. A new worker then has to dial again until this manager has heard of it. A new manager is told by its Raft ID,
-   * because it may be the leader that this one has to catch up with.
+   * it. A new worker then has to dial again until this manager has learned of it. A new manager is recognized by its
+   * Raft ID, because it may be the leader that this one has to catch up with.
    */
   isRemoved(store: Reader, nodeId: string, certified?: Peer): boolean {
     if (store.get("nodes", nodeId) !== undefined) return false
@@ -123,12 +123,12 @@ export class Membership {
     return (from.member ?? member) === member && this.#members.bind(member, from.id)
   }
 
-  /** The managers to use while there are no cluster objects here. */
+  /** Sets the managers to use while there are no cluster objects here. */
   setRemotes(managers: ReadonlyArray<ManagerAddress>): void {
     this.#members.setRemotes(managers)
   }
 
-  /** A new configuration of the consensus group is in use. */
+  /** Notes the voters of a new configuration of the consensus group. */
   setVoters(voters: ReadonlyArray<MemberId>): Outputs {
     const before = this.#isVoter
     this.#isVoter = voters.includes(this.#raftId)
@@ -146,7 +146,7 @@ export class Membership {
     })
   }
 
-  /** This member was permanently removed from the group. */
+  /** Stops asking to join, because this member was permanently removed from the group. */
   stopJoining(): void {
     this.#joinAt = undefined
   }

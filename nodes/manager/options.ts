@@ -39,7 +39,10 @@ export interface ManagerOptions {
   readonly electionTimeout_ms?: Millis | undefined
   /** Reads an entry of the log, by its index. Default: `decodeChangeSet`. */
   readonly decode?: ((data: Uint8Array, index: number) => ChangeSet) | undefined
-  /** Makes a snapshot of the store; `last`: the entry that changed it last, where it is known. Default: `store.encode()`. */
+  /**
+   * Makes a snapshot of the store. `last` is the entry that changed it last, where it is known. Default:
+   * `store.encode()`.
+   */
   readonly encode?: ((store: ClusterStore, last: Uint8Array | undefined) => Uint8Array) | undefined
   /** The storage writes snapshots ahead of their saves: the manager's output `prepare`. */
   readonly prepares?: boolean | undefined
@@ -51,7 +54,7 @@ export interface Compaction {
   readonly tail_entries: number
 }
 
-/** Undefined while the swarm has no such setting. */
+/** The swarm's settings for log compaction. Undefined while it has none. */
 export function compactionOf(store: Reader): Compaction | undefined {
   for (const { Spec } of store.all("clusters")) {
     const { SnapshotInterval = 0, LogEntriesForSlowFollowers = 500 } = Spec.Raft

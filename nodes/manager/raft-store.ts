@@ -63,7 +63,7 @@ export type RaftStoreOutput<Context, Read = Context> =
   | SaveOutput
   | PrepareOutput
   | { readonly type: "send"; readonly to: MemberId; readonly message: Message }
-  /** An entry was applied to the store. `own`: the context of a proposal of this member. */
+  /** An entry was applied to the store. `own` is the context of a proposal of this member. */
   | {
       readonly type: "applied"
       readonly index: number
@@ -78,7 +78,8 @@ export type RaftStoreOutput<Context, Read = Context> =
   /** The store was replaced by another member's snapshot. */
   | { readonly type: "restored"; readonly index: number }
   /**
-   * A proposal of this member will never be applied. `unknown`: a snapshot covers its index, so its outcome is unknown.
+   * A proposal of this member will never be applied. With `unknown`, a snapshot covers its index, so its outcome is
+   * unknown.
    */
   | { readonly type: "lost" | "unknown"; readonly context: Context }
   /** The store has all that was committed when readIndex() was called. A leader still led then. */
@@ -96,7 +97,7 @@ const portion_bytes = 256 * 1024
 /** A larger snapshot is written ahead of its save. */
 const unprepared_bytes_max = 1024 * 1024
 
-/** Committed entries are applied until they have so many bytes together; the others wait for the next `wake`. */
+/** Committed entries are applied until they have this many bytes together; the others wait for the next `wake`. */
 const applied_bytes = 256 * 1024
 
 interface Proposal<Context> {
@@ -121,7 +122,7 @@ export class RaftStore<Context, Read = Context> {
   /** The last entry that changed the store, unless a snapshot did. */
   #last: Uint8Array | undefined
   readonly #proposals = new Proposals<Proposal<Context>>()
-  /** Kept until an entry at its index is applied. */
+  /** This member's last proposal, until an entry at its index is applied. */
   #lastProposal: { readonly index: number; readonly term: Term; readonly context: Context } | undefined
   readonly #reads = new Map<number, Read>()
   #store: ClusterStore
@@ -189,7 +190,7 @@ export class RaftStore<Context, Read = Context> {
     this.#makeSnapshot(now)
   }
 
-  /** The storage has written the snapshot of the output `prepare`, or could not. */
+  /** Continues once the storage has written the snapshot of the output `prepare`, or has failed to. */
   prepared(now: Instant, index: number): void {
     const preparing = this.#preparing
     if (preparing?.index !== index) return
@@ -236,7 +237,10 @@ export class RaftStore<Context, Read = Context> {
     if (changed.accepted) this.#take(now, changed.outputs)
   }
 
-  /** Takes a snapshot every so many entries from now on, and keeps so many older ones for slow followers. */
+  /**
+   * From now on, takes a snapshot every `snapshotInterval_entries` entries, and keeps `tail_entries` older ones for
+   * slow followers.
+   */
   compactAfter(snapshotInterval_entries: number, tail_entries: number): void {
     this.#raft.setCompaction({ snapshotInterval_entries, tail_entries })
   }
@@ -253,12 +257,12 @@ export class RaftStore<Context, Read = Context> {
     return this.#raft.status()
   }
 
-  /** The last entries of the log, at most so many. */
+  /** The last entries of the log, at most `count`. */
   tail(count: number): ReadonlyArray<Entry> {
     return this.#raft.lastEntries(count)
   }
 
-  /** Leadership is on its way to another member; nothing can be proposed meanwhile. */
+  /** Whether leadership is being transferred to another member. Nothing can be proposed meanwhile. */
   get isTransferring(): boolean {
     return this.#raft.isTransferring
   }
@@ -295,7 +299,7 @@ export class RaftStore<Context, Read = Context> {
     }
   }
 
-  /** The store has exactly the entries up to `index` now. */
+  /** Starts a snapshot. The store has exactly the entries up to `index` now. */
   #startSnapshot(index: number): void {
     if (this.#encode) this.#snapshotMade(this.#now, index, this.#encode(this.#store, this.#last))
     // A snapshot that is due while another is under way waits for the next time.
@@ -341,8 +345,8 @@ export class RaftStore<Context, Read = Context> {
   }
 
   /**
-   * What was committed before the start is applied at once: the node must not act on older settings, such as an earlier
-   * unlock key, and no other manager relies on this one yet.
+   * Applies a portion of the committed entries. What was committed before the start is applied at once: the node must
+   * not act on older settings, such as an earlier unlock key, and no other manager relies on this one yet.
    */
   #applyPortion(entries: ReadonlyArray<Entry>): void {
     let count = 0

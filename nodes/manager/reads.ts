@@ -35,7 +35,7 @@ const readers: Partial<Record<ControlRequest["op"], "any manager" | "leader">> =
   "swarm.info": "any manager",
 }
 
-/** Undefined: the request needs a control cycle. */
+/** Who can answer a request. Undefined if it needs a control cycle. */
 export function readerOf(request: ControlRequest): "any manager" | "leader" | undefined {
   if (request.op === "stack.history" && request.verdicts !== undefined) return "leader"
   return Object.hasOwn(readers, request.op) ? readers[request.op] : undefined
@@ -43,7 +43,7 @@ export function readerOf(request: ControlRequest): "any manager" | "leader" | un
 
 export interface ReadsOptions {
   readonly meter: WorkMeter
-  /** The present state to read from. Undefined: this manager can no longer answer the request. */
+  /** The present state to read from. Undefined if this manager can no longer answer the request. */
   readonly context: (pending: PendingRequest) => ControlContext | undefined
   readonly reply: (pending: PendingRequest, answer: Answer<unknown>) => void
   /** Gives a request back that has to be answered elsewhere. */
@@ -77,7 +77,7 @@ export class Reads {
     return this.#ids.has(id)
   }
 
-  /** ReadIndex was requested for this read. */
+  /** Notes that ReadIndex was requested for this read. */
   started(pending: PendingRequest): void {
     this.#ids.add(pending.id)
     this.#unconfirmed.add(pending)
@@ -89,7 +89,7 @@ export class Reads {
     this.#answerMore()
   }
 
-  /** The leader changed before the read was confirmed. */
+  /** Gives a read back, because the leader changed before it was confirmed. */
   lost(pending: PendingRequest): void {
     if (this.#unconfirmed.delete(pending)) this.#retry(pending)
   }

@@ -8,7 +8,7 @@ import { unconfirmHomes } from "../../scheduler/volumes/recovery.ts"
 import { clusterOf } from "./controlapi/swarm.ts"
 import { demote } from "./role-manager.ts"
 
-/* A restore and `--force-new-cluster` go on from a state that may lack nodes, managers and volumes. */
+/* A restore and `--force-new-cluster` continue from a state that may lack nodes, managers and volumes. */
 
 /**
  * Demotes all managers but the survivor, and returns a Raft ID that no member ever had. Managers trust IDs above the
@@ -24,14 +24,17 @@ export function retireManagers(tx: Transaction, survivorId?: string): MemberId {
   return LastRaftID
 }
 
-/** For a clock that is behind that of an earlier recovery. */
+/** The fewest Raft IDs that a recovery skips, in case the clock is behind that of an earlier recovery. */
 const skippedIds_min = 1_000
 
 /** Whether the store is still from before the entry that `--force-new-cluster` has appended at `recoveredAt`. */
 export const isBeforeRecovery = (reader: Reader, recoveredAt: number | undefined): boolean =>
   recoveredAt !== undefined && (clusterOf(reader)?.Version.Index ?? 0) <= recoveredAt
 
-/** The first cycle after `--force-new-cluster`. It cancels a demotion of the survivor, which would leave no manager. */
+/**
+ * Makes this manager the only one, in the first cycle after `--force-new-cluster`. It cancels a demotion of the
+ * survivor, which would leave no manager.
+ */
 export function continueAlone(tx: Transaction, nodeId: string, RaftID: MemberId): void {
   unconfirmHomes(tx, tx.find("nodes", "group", "member").length)
   retireManagers(tx, nodeId)
@@ -48,8 +51,8 @@ export function mayBeForgotten(reader: Reader, nodeId: string): boolean {
 }
 
 /**
- * The node that a certificate names. A forgotten one is taken in again, because it may have volumes. It becomes a paused
- * worker: its labels are lost, and so is its removal if there was one.
+ * The node that a certificate names. A forgotten one is admitted again, because it may have volumes. It becomes a
+ * paused worker: its labels are lost, and so is its removal if there was one.
  */
 export function findOrReadmit(tx: Transaction, nodeId: string): Node | undefined {
   const known = tx.get("nodes", nodeId)

@@ -13,7 +13,7 @@ export const diskRefuses = rpcError(
 
 /** The deadlines of the open requests of this manager's clients. Ensures that each gets exactly one reply, in time. */
 export class RequestDeadlines {
-  /** By number; the earliest first. */
+  /** The deadlines by request number, earliest first. */
   readonly #deadlines = new Map<number, Instant>()
   #canSave = true
   /** Set while disk writes fail and there is no leader: the time from which requests fail. */

@@ -33,25 +33,25 @@ interface Waiting {
  * because on a slow link more would not arrive before they are resent.
  */
 export class RequestForwarder {
-  /** In order of arrival, which is mostly the order of their deadlines. */
+  /** The waiting requests in order of arrival, which is mostly the order of their deadlines. */
   readonly #waiting = new Map<string, Waiting>()
   #waitingBytes = 0
   /** Requests that were not sent to the present leader. */
   readonly #unsent = new Map<string, Waiting>()
   #unsentBytes = 0
-  /** When to send the others again. */
+  /** When to resend the requests that were sent. */
   #resends = new Timers()
   #leader: string | undefined
   #leaderlessSince: Instant | undefined
   readonly #extra_ms: () => Millis
 
-  /** `extra_ms`: how much longer than usual to wait for a leader. */
+  /** `extra_ms` returns how much longer than usual to wait for a leader. */
   constructor(now: Instant, extra_ms: () => Millis = () => 0) {
     this.#extra_ms = extra_ms
     this.#leaderlessSince = now
   }
 
-  /** `leader`: a node ID; undefined while none is known. */
+  /** Sets the leader's node ID, which is undefined while none is known. */
   setLeader(now: Instant, leader: string | undefined): ReadonlyArray<ManagerOutput> {
     this.#leaderlessSince = leader === undefined ? (this.#leaderlessSince ?? now) : undefined
     if (leader === this.#leader) return []
@@ -63,7 +63,10 @@ export class RequestForwarder {
     return this.#sendMore(now)
   }
 
-  /** The process was blocked, as when it loads its store. That time does not count towards the wait for a leader. */
+  /**
+   * Notes that the process was blocked, as when it loads its store. That time does not count towards the wait for a
+   * leader.
+   */
   wasBusy(ms: Millis): void {
     if (this.#leaderlessSince !== undefined) this.#leaderlessSince += ms
   }
@@ -76,7 +79,7 @@ export class RequestForwarder {
     return requests
   }
 
-  /** Returns the requests that need not be forwarded after all. */
+  /** Removes and returns the requests that need not be forwarded after all. */
   take(isWanted: (pending: PendingRequest) => boolean): ReadonlyArray<PendingRequest> {
     const taken = [...this.#waiting.values()].filter(({ pending }) => isWanted(pending))
     for (const waiting of taken) this.#forget(waiting)
@@ -113,7 +116,7 @@ export class RequestForwarder {
     return []
   }
 
-  /** An entry was applied here. It may have the answer to a request that waits, whoever led when it was proposed. */
+  /** Looks in an applied entry for the answers to waiting requests, whoever led when it was proposed. */
   applied(now: Instant, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
     if (this.#waiting.size === 0) return []
     const outputs: Array<ManagerOutput> = []
@@ -125,7 +128,7 @@ export class RequestForwarder {
     return outputs.length === 0 ? outputs : [...outputs, ...this.#sendMore(now)]
   }
 
-  /** The store was replaced by a snapshot, which may have answers too. */
+  /** Looks for answers in the store after it was replaced by a snapshot. */
   restored(now: Instant, store: Reader): ReadonlyArray<ManagerOutput> {
     const outputs = [...this.#waiting.values()].flatMap((waiting) => {
       const record = store.get("requests", waiting.pending.id)

@@ -25,7 +25,7 @@ export class RequestRouter {
   readonly #state: ManagerState
   readonly #processId: string
 
-  /** `processId`: the prefix of request IDs, which makes them unique across restarts. */
+  /** `processId` is the prefix of request IDs, which makes them unique across restarts. */
   constructor(state: ManagerState, processId: string) {
     this.#state = state
     this.#processId = processId
@@ -39,7 +39,7 @@ export class RequestRouter {
     })
   }
 
-  /** A request of this manager's own client. */
+  /** Accepts a request of this manager's own client. */
   accept(input: Extract<ManagerInput, { readonly type: "request" }>): void {
     const state = this.#state
     const pending = clientRequest(state.now, this.#processId, input, this.disks.extra_ms)
@@ -65,7 +65,7 @@ export class RequestRouter {
     for (const { pending, answer } of results) this.#state.output(replyTo(pending, answer))
   }
 
-  /** Another manager leads now, or none. */
+  /** Follows the new leader, when another manager leads or none does. */
   followLeader(): void {
     const { now, leaderId } = this.#state
     // Reads that waited for a leader are answered here: a new leader has enough to do.
@@ -74,7 +74,7 @@ export class RequestRouter {
     for (const pending of reads) this.submit(pending)
   }
 
-  /** Undefined: it is well again. */
+  /** Sets the report on this manager's own disk. Undefined means that it is healthy again. */
   setOwnDisk(disk: DiskReport | undefined): void {
     this.disks.setOwn(disk)
     // A follower's reads may be waiting for this very disk.
@@ -86,7 +86,7 @@ export class RequestRouter {
     return earliest(earliest(this.forwarder.nextWake(), this.deadlines.nextWake()), this.disks.nextWake())
   }
 
-  /** Returns false if the request is not a read, or this manager cannot answer it. */
+  /** Starts a read here. Returns false if the request is not a read, or this manager cannot answer it. */
   #startRead(pending: PendingRequest): boolean {
     if (this.reads.has(pending)) return true
     const { raft, now } = this.#state

@@ -15,7 +15,7 @@ import type { ManagerInput, ManagerOutput } from "./io.ts"
 
 /** Where a request came from: this manager's own clients, or another manager that forwarded it. */
 export type RequestOrigin =
-  /** `streams`: the client accepts a list as a Listing, which is rendered while it is sent. */
+  /** `streams` means that the client accepts a list as a Listing, which is rendered while it is sent. */
   | { readonly type: "client"; readonly number: number; readonly streams?: boolean }
   | { readonly type: "manager"; readonly nodeId: string }
 
@@ -29,7 +29,10 @@ export interface PendingRequest {
   readonly deadline: number
 }
 
-/** `process`: the ID of this manager's process. `extra_ms`: added to the timeout. */
+/**
+ * A request of this manager's own client. `process` is the ID of this manager's process, and `extra_ms` is added to the
+ * timeout.
+ */
 export const clientRequest = (
   now: Instant,
   process: string,
@@ -48,7 +51,7 @@ export const forwardedRequest = (
   { id, request }: { readonly id: string; readonly request: ControlRequest },
 ): PendingRequest => ({ id, origin: { type: "manager", nodeId }, request, deadline: now + limits.requestTimeout_ms })
 
-/** A snapshot covers the entry's index, so it is unknown whether the entry was committed. */
+/** The error when a snapshot covers the entry's index, so that it is unknown whether the entry was committed. */
 export const outcomeUnknown = rpcError(
   "Unknown",
   "the leader changed during the request, so its outcome is unknown: check before you retry",
@@ -62,7 +65,10 @@ export const replyTo = (pending: PendingRequest, answer: Answer<unknown>): Manag
     ? { type: "reply", number: pending.origin.number, answer }
     : forwardedOutcome(pending, pending.origin.nodeId, { type: "answered", answer: withinLink(answer) })
 
-/** A link drops oversized messages. Without this check, the client would only see a timeout. */
+/**
+ * Replaces an answer that is too large with an error. A link drops oversized messages, so the client would otherwise
+ * only see a timeout.
+ */
 const withinLink = (answer: Answer<unknown>): Answer<unknown> =>
   Result.isSuccess(answer) && sizeOf(answer.success) > limits.forwardedAnswerBytes
     ? Result.fail(answerTooLarge)
@@ -122,7 +128,10 @@ export class RequestQueue {
  * forwarded request is committed with its changes, under the request's ID.
  */
 
-/** Executes a request, unless an earlier leader committed it: then its recorded answer. A refused request leaves no change. */
+/**
+ * Executes a request or, if an earlier leader has committed it, returns its recorded answer. A refused request leaves
+ * no change.
+ */
 export function* executeOnce(context: ControlContext, { id, origin, request }: PendingRequest): Work<Answer<unknown>> {
   const { tx } = context
   const record = tx.get("requests", id)
@@ -136,7 +145,10 @@ export function* executeOnce(context: ControlContext, { id, origin, request }: P
   return result
 }
 
-/** More than a leader refuses within the time in which a request is repeated, unless it is flooded. */
+/**
+ * The number of refusals to remember. It is more than a leader refuses within the time in which a request is repeated,
+ * unless it is flooded.
+ */
 const refusals_max = 1_000
 
 /**

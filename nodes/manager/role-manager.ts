@@ -11,7 +11,7 @@ import { takeRaftId } from "./controlapi/raft-ids.ts"
 /** A step that the leader takes with the consensus group. */
 export type GroupChange =
   | { readonly type: "change"; readonly change: ConfigurationChange }
-  /** Another manager has to lead first: this one becomes a worker. */
+  /** Another manager has to lead first, because this one becomes a worker. */
   | { readonly type: "transfer"; readonly to: MemberId }
 
 interface Candidate {
@@ -27,8 +27,9 @@ const retry_ms: Millis = 500
 const fresh_ms: Millis = 3_000
 
 /**
- * Keeps the consensus group and the nodes' desired roles in step. A promoted node gets its certificate first and joins the group then; a demoted one
- * leaves the group first and becomes a worker when that is committed (swarmkit manager/role_manager.go). One for each leader.
+ * Keeps the consensus group and the nodes' desired roles in step. A promoted node gets its certificate first and joins
+ * the group then; a demoted one leaves the group first and becomes a worker when that is committed (swarmkit
+ * manager/role_manager.go). Each leader has its own.
  *
  * `write` takes part in the control cycle's transaction; `next` returns the next step for the group.
  */
@@ -38,7 +39,7 @@ export class RoleManager {
   #wantsStep = true
   #retryAt: Instant | undefined
 
-  /** A manager asks to become a member. */
+  /** Notes that a manager asks to become a member. */
   addCandidate(now: Instant, nodeId: string, member: MemberId, addr: string): void {
     const known = this.#candidates.get(nodeId)
     this.#candidates.set(nodeId, { member, addr, at: now })
@@ -46,7 +47,7 @@ export class RoleManager {
     this.#wantsStep = true
   }
 
-  /** Another configuration is committed. */
+  /** Notes that another configuration is committed. */
   groupChanged(): void {
     this.#wantsCycle = true
     this.#wantsStep = true
@@ -96,7 +97,7 @@ export class RoleManager {
     return this.#wantsStep || (this.#retryAt !== undefined && now >= this.#retryAt)
   }
 
-  /** The next step, if there is one that can be taken now. `store`: as it is committed. */
+  /** The next step, if there is one that can be taken now. `store` is the committed state. */
   next(now: Instant, store: Reader, group: ConsensusGroup): GroupChange | undefined {
     this.#wantsStep = false
     this.#retryAt = undefined
@@ -158,7 +159,7 @@ function promote(tx: Transaction, node: Node): void {
   }
 }
 
-/** Its member is gone: the node is a worker. */
+/** Makes a node a worker, once its Raft member is gone. */
 export function demote(tx: Transaction, node: Node): void {
   const { ManagerStatus: _, RaftID: __, ...rest } = node
   tx.update("nodes", { ...rest, Role: "worker", Spec: { ...node.Spec, Role: "worker" } })

@@ -17,7 +17,7 @@ export class StoreQuota {
   /** Bytes of the store with all requests so far. */
   #bytes: number
 
-  /** `bytes`: the size of the store before the transaction. */
+  /** `bytes` is the size of the store before the transaction. */
   constructor(tx: Transaction, bytes: number, max: number = limits.storeBytes) {
     this.#tx = tx
     this.#bytes = bytes
@@ -75,7 +75,7 @@ const mebibytes = (bytes: number): string => (bytes / 1024 / 1024).toFixed(bytes
 
 const smallUpdate_bytes = 128 * 1024
 
-/** A task with two networks, as sizeOf() counts it. */
+/** The size of a task with two networks, as sizeOf() counts it. */
 const task_bytes = 700
 
 /** A request with more new tasks than this also counts the missing tasks of other services. */

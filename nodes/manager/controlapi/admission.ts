@@ -68,7 +68,10 @@ export function admitNode(
   return Result.succeed(admissionOf(context, cluster, node))
 }
 
-/** Nodes that are down do not count: in clusters with short-lived hosts, they are often never removed. */
+/**
+ * Whether the swarm has as many nodes as it may have. Nodes that are down do not count: in clusters with short-lived
+ * hosts, they are often never removed.
+ */
 function isFull(tx: ControlContext["tx"]): boolean {
   if (tx.count("nodes") < limits.nodes) return false
   return [...tx.all("nodes")].filter(({ Status }) => Status.State !== "down").length >= limits.nodes

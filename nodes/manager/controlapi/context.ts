@@ -17,12 +17,15 @@ export interface Managers {
 
 /** What the leader has seen of releases over time, which is not in the store either. */
 export interface Judging {
-  /** By its monotonic clock. */
+  /** The time by the leader's monotonic clock. */
   readonly now: Instant
-  /** Of the last entry that it has applied. */
+  /** The index of the last entry that the leader has applied. */
   readonly index: number
   readonly examinerFor: (record: ReleaseRecord, waiter: number) => Examiner
-  /** For a verdict that cannot wait for a node's answer: false only if the node is known to be silent. */
+  /**
+   * For a verdict that cannot wait for a node's answer: whether the node seems to have confirmed. It is false only if
+   * the node is known to be silent.
+   */
   readonly seemsConfirmed: HasConfirmed
 }
 

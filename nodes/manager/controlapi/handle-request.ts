@@ -44,7 +44,7 @@ type Requests = { [O in Op]: Extract<ControlRequest, { readonly op: O }> }
 const whole = <Item>(list: Answer<Listing<Item>>): Answer<ReadonlyArray<Item>> =>
   Result.map(list, (items) => complete(collectItems(items)))
 
-/** Handlers that look at the whole cluster work in portions. */
+/** Handles one kind of request. Handlers that look at the whole cluster work in portions. */
 type Handler<O extends Op> = (
   context: ControlContext,
   request: Requests[O],
@@ -123,7 +123,7 @@ export function* executeRequest<O extends Op>(
   return "next" in result ? yield* result : result
 }
 
-/** The same in one step. */
+/** Like `executeRequest`, but in one step. */
 export const handleRequest = <O extends Op>(
   context: ControlContext,
   request: Requests[O] & { readonly op: O },

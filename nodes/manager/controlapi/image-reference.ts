@@ -19,7 +19,10 @@ const referencePattern = new RegExp(`^(${component}(?:/${component})*)(?::\\w[\\
 const label = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])"
 const domainPattern = new RegExp(`^(?:${label}(?:\\.${label})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?$`)
 
-/** The registry's host is what comes before the first slash, if it looks like a host: a dot, a port, or localhost. */
+/**
+ * Splits off the registry's host. That is what comes before the first slash, if it looks like a host: it has a dot or a
+ * port, or is localhost.
+ */
 function splitDomain(image: string): { readonly domain: string | undefined; readonly rest: string } {
   const slash = image.indexOf("/")
   const first = slash < 0 ? "" : image.slice(0, slash)

@@ -92,7 +92,10 @@ export function replicationOf(reader: Reader, image: string): Replication {
   return { IsHeld: Managers.filter(({ Holds }) => Holds).length > Managers.length / 2, Managers }
 }
 
-/** Only images that are new to the service are checked, so that one whose layers are lost can still be scaled down. */
+/**
+ * The error for a shipped image that no majority of the managers has. Only images that are new to the service are
+ * checked, so that a service whose layers are lost can still be scaled down.
+ */
 export function unheldImageError(
   reader: Reader,
   spec: ServiceSpec,
@@ -117,8 +120,8 @@ export function lastHolderError({ tx, managers }: ControlContext, node: Node, sp
 }
 
 /**
- * Names an image that would be lost with this manager, or be left with one copy while a `reachable` manager is still
- * making another. Without other managers, the whole swarm goes with it.
+ * The error for an image that would be lost with this manager, or be left with one copy while a `reachable` manager is
+ * still making another. There is no error without other managers, because the whole swarm then ends with this one.
  */
 export function onlyCopyError(reader: Reader, nodeId: string, reachable?: ReadonlySet<string>): ApiError | undefined {
   const node = reader.get("nodes", nodeId)

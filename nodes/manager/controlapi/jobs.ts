@@ -15,7 +15,7 @@ export interface JobRequest {
   readonly action: JobAction
 }
 
-/** `Run`: the number of the run that is in progress. */
+/** Runs, cancels or resumes a job. `Run` is the number of the run that is in progress. */
 export function controlJob(context: ControlContext, { name, action }: JobRequest): Answer<{ readonly Run?: number }> {
   return Result.flatMap(resolve(context.tx, "services", name), (job) => {
     if (!hasTriggers(job.Spec)) return refuse(400, `${job.Spec.Name} is not one of a project's jobs`)
@@ -37,7 +37,10 @@ function act(context: ControlContext, job: Service, action: JobAction): Service 
   }
 }
 
-/** The job has no completions to wait for, so Docker's client would report "job complete" before the run began. */
+/**
+ * The error for an update that would force a run. The job has no completions to wait for, so Docker's client would
+ * report "job complete" before the run began.
+ */
 export const forcedRunError = (job: Service): ApiError =>
   manualRunError(job) ?? apiError(400, `no update runs the job ${job.Spec.Name}: use 'drydock compose run'`)
 

@@ -15,7 +15,7 @@ import {
 import type { ControlContext } from "./context.ts"
 import type { ControlRequest } from "./request.ts"
 
-/** With `name`, only that volume. */
+/** Lists the cluster's volumes or, with `name`, only that volume. */
 export function* listVolumes(
   { tx }: ControlContext,
   { name, stack }: Extract<ControlRequest, { readonly op: "volume.homes" }>,

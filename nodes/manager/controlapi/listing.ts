@@ -4,12 +4,12 @@ import type { Work } from "../../../core/work.ts"
 import { sortedById } from "./filters.ts"
 
 /**
- * The items of a list, which are filtered, sorted and rendered while they are read. It can be read once. `undefined`
- * is no item: it lets the reader pause while there is nothing to show yet.
+ * The items of a list, which are filtered, sorted and rendered while they are read. It can be read once. `undefined` is
+ * not an item, but lets the reader pause while there is nothing to show yet.
  */
 export type Listing<Item> = Iterable<Item | undefined>
 
-/** Lists of up to so many objects are rendered at once. */
+/** Lists of up to this many objects are rendered at once. */
 const atOnce_max = 500
 
 export interface ListOptions<Stored, Item> {
@@ -17,7 +17,7 @@ export interface ListOptions<Stored, Item> {
   readonly objects: Iterable<Stored>
   /** The tables in which `matches` and `render` look up objects by ID. */
   readonly joins?: ReadonlyArray<TableName>
-  /** Rendering one object reads many others, so even a short list is rendered while it is read. */
+  /** Set if rendering one object reads many others. Even a short list is then rendered while it is read. */
   readonly isCostly?: boolean
   readonly matches: (object: Stored, reader: Reader) => boolean
   readonly render: (object: Stored, reader: Reader) => Item

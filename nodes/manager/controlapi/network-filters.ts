@@ -49,8 +49,8 @@ const holdsOne = (text: string, patterns: ReadonlyArray<string>): boolean =>
   patterns.length === 0 || patterns.some((pattern) => holds(text, pattern))
 
 /**
- * Docker accepts a regular expression. Only its anchors are supported here, because matching a client's pattern could
- * take unbounded time.
+ * Whether a text matches a filter's pattern. Docker accepts a regular expression. Only its anchors are supported here,
+ * because matching a client's pattern could take unbounded time.
  */
 function holds(text: string, pattern: string): boolean {
   const fromStart = pattern.startsWith("^")

@@ -96,7 +96,10 @@ function endpoint(
 
 const endpointId = (network: string, owner: string): string => newHexId(new Random(`endpoint ${network} ${owner}`))
 
-/** As Docker 29 sends it. Earlier engines send "<nil>", which the docker CLI 29 cannot parse at any API version. */
+/**
+ * An absent address, as Docker 29 sends it. Earlier engines send "<nil>", which the docker CLI 29 cannot parse at any
+ * API version.
+ */
 const noAddress = ""
 
 /** Firewall marks of load balancers begin here. */

@@ -67,14 +67,17 @@ function demotionError(context: ControlContext, node: Node, spec: NodeSpec): Api
   return keepsQuorumWithout(context, node.ID) ? undefined : rpcError("FailedPrecondition", quorumLoss)
 }
 
-/** A node is about to leave the swarm. */
+/** Demotes a manager that is about to leave the swarm. */
 export const leaveGroup = ({ tx }: ControlContext, nodeId: string): Answer<null> =>
   demoteLeavingManager(tx, nodeId) ? Result.succeed(null) : Result.fail(lastManager)
 
 const lastManager = rpcError("FailedPrecondition", "attempting to demote the last manager of the swarm")
 const quorumLoss = "can't remove member from the raft: this would result in a loss of quorum"
 
-/** Counts the members that will stay. `RoleManager` removes the others in an order that keeps the quorum. */
+/**
+ * Whether the managers that will stay have a quorum without this one. `RoleManager` removes the others in an order that
+ * keeps the quorum.
+ */
 function keepsQuorumWithout({ tx, managers }: ControlContext, id: string): boolean {
   const staying = tx.find("nodes", "role", "manager").filter((node) => node.ManagerStatus && node.ID !== id)
   return staying.filter(({ ID }) => managers.reachable.has(ID)).length > staying.length / 2
@@ -141,7 +144,7 @@ function renderNode(stored: Node, managers: Managers): Node {
   return { ...node, ManagerStatus: renderManagerStatus(node.ID, node.ManagerStatus, managers) }
 }
 
-/** Go leaves an engine's labels out when it has none. */
+/** Leaves out an engine's labels if it has none, as Go does. */
 function withoutEmptyLabels(node: Node): Node {
   const { Labels = {}, ...Engine } = node.Description.Engine
   return Object.keys(Labels).length > 0 ? node : { ...node, Description: { ...node.Description, Engine } }

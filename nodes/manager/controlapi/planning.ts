@@ -109,8 +109,9 @@ export function* plan(context: ControlContext, requests: ReadonlyArray<Planned>,
 }
 
 /**
- * The copy first finishes what is under way, such as a rolling update, which gives objects new versions. A request that
- * names the cluster's current version would be accepted, so it gets the copy's.
+ * Translates the version in a request for the copy of the cluster. The copy first finishes what is under way, such as a
+ * rolling update, which gives objects new versions. A request that names the cluster's current version would be
+ * accepted, so it gets the copy's.
  */
 function withVersionInCopy(request: Planned, real: Reader, copy: Reader): Planned {
   if (request.op !== "service.update" && request.op !== "node.update") return request

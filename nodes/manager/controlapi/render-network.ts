@@ -47,7 +47,7 @@ const renderIpam = (ipam: Ipam | undefined): ApiNetwork["IPAM"] => ({
   Config: ipam?.Config ?? null,
 })
 
-/** Go's empty maps come out of Swarm as null. */
+/** Turns an empty map into null, as Swarm does. */
 const orNull = (map: Readonly<Record<string, string>> | undefined) =>
   map === undefined || Object.keys(map).length === 0 ? null : map
 

@@ -31,7 +31,7 @@ export function renderService(
   }
 }
 
-/** The first iteration is number 0, which Go leaves out. */
+/** Renders a job's iteration. The first is number 0, which Go leaves out. */
 export const renderIteration = (iteration: Version): Version => (iteration.Index === 0 ? ({} as Version) : iteration)
 
 /**

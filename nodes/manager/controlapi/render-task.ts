@@ -30,7 +30,7 @@ export function renderTask(reader: Reader, task: Task): ApiTask {
   }
 }
 
-/** A service's template names its runtime, a task's spec does not. */
+/** Renders a task's spec. Unlike a service's template, it does not name its runtime. */
 function renderSpec({ Runtime: _, ...spec }: TaskSpec): TaskSpec {
   return renderTaskSpec(spec)
 }

@@ -56,7 +56,7 @@ export type ControlRequest =
   /** Rolls a service back to one of the specs that the cluster keeps. */
   | ({ readonly op: "service.restore"; readonly name: string; readonly revision: number } & Attributed)
   | { readonly op: "pull.targets"; readonly name: string }
-  /** A node has pulled a service's image. `slots`: those whose tasks a drain is about to replace. */
+  /** Records that a node has pulled a service's image. `slots` are those whose tasks a drain is about to replace. */
   | {
       readonly op: "pull.note"
       readonly name: string
@@ -71,7 +71,7 @@ export type ControlRequest =
   /** The shipped images of a repository, and the layers with these diff IDs in any image. */
   | { readonly op: "image.find"; readonly repository: string; readonly layers: ReadonlyArray<string> }
   | { readonly op: "image.announce"; readonly image: ShippedImage }
-  /** A manager reports whether its disk has all of an image. `createdAt`: that of the image's record. */
+  /** A manager reports whether its disk has all of an image. `createdAt` is that of the image's record. */
   | {
       readonly op: "image.report"
       readonly name: string
@@ -83,7 +83,10 @@ export type ControlRequest =
   | { readonly op: "task.list"; readonly filters: Filters }
   | { readonly op: "task.inspect"; readonly name: string }
   | { readonly op: "network.list"; readonly filters: Filters }
-  /** `node`: with what that node has on the network. `verbose`: with its services. */
+  /**
+   * With `node`, the answer includes what that node has on the network. With `verbose`, it includes the network's
+   * services.
+   */
   | {
       readonly op: "network.inspect"
       readonly name: string
@@ -109,7 +112,7 @@ export type ControlRequest =
   | { readonly op: "volume.use"; readonly name: string; readonly node: string; readonly empty: boolean }
   | { readonly op: "volume.move"; readonly name: string; readonly node?: string; readonly verify: boolean }
   | { readonly op: "volume.forget"; readonly name: string }
-  /** The node has unpacked the archive of the import `id`. */
+  /** Reports that the node has unpacked the archive of the import `id`. */
   | { readonly op: "volume.import"; readonly name: string; readonly node: string; readonly id: string }
   | { readonly op: "volume.cancel"; readonly name: string }
   | { readonly op: "swarm.inspect" }
@@ -157,9 +160,9 @@ export interface Secrets {
   readonly tokens: JoinTokens
   /** "SWMKEY-1-<base 64 of 32 bytes>". */
   readonly unlockKey: string
-  /** A root to take the place of the present one, which has signed it, too. */
+  /** A new root to replace the present one, which has cross-signed it. */
   readonly rotation?: RootRotation
-  /** The user's own root, which signs already: it may have its key now, or have it no longer. */
+  /** The user's own root, if it is already the signing one. The update may add its key, or remove it. */
   readonly own?: RootKeys
 }
 

@@ -98,7 +98,7 @@ function shown(table: DataTable, object: DataObject): DataObject {
   return withShownVersion({ ...object, Spec: spec })
 }
 
-/** Managers do not call secret plugins, whether the engine has them or not. */
+/** The error for a secret with a driver. Managers do not call secret plugins, whether the engine has them or not. */
 const driverError = (name: string | undefined): ApiError =>
   name
     ? rpcError("InvalidArgument", `unsupported driver "${name}": secret drivers are not supported`)
@@ -113,7 +113,7 @@ export function fileNameError(name: string): ApiError | undefined {
   return name.length > 64 || !namePattern.test(name) ? rpcError("InvalidArgument", badName) : undefined
 }
 
-/** Data must be base 64, not empty, and below `limit` bytes. */
+/** The error for data that is not base 64, is empty, or is not below `limit` bytes. */
 function dataError(kind: string, data: string | undefined, limit: number): ApiError | undefined {
   const text = (data ?? "").replace(/[\r\n]/g, "")
   const invalidAt = base64Error(text)
@@ -142,8 +142,8 @@ function inUseError(kind: string, name: string, users: ReadonlyArray<Service>): 
 }
 
 /**
- * Unlike in other lists, names, name prefixes and ID prefixes are alternatives (swarmkit ListSecrets). All labels must
- * match.
+ * Whether a secret or config matches the filters. Unlike in other lists, names, name prefixes and ID prefixes are
+ * alternatives (swarmkit ListSecrets). All labels must match.
  */
 function dataMatches(object: { readonly ID: string; readonly Spec: DataSpec }, filters: Filters): boolean {
   const names = valuesOf(filters, "names")

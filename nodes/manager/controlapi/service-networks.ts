@@ -45,7 +45,7 @@ function targetId(reader: Reader, target: string): Answer<string> {
   return Result.succeed(network.success.ID)
 }
 
-/** Docker returns 500, not 404, for a missing object that a service refers to. */
+/** Turns a 404 into a 500, as Docker does for a missing object that a service refers to. */
 const unresolved = (error: ApiError): ApiError => (error.status === 404 ? apiError(500, error.message) : error)
 
 /** The error for changing the deprecated `Networks` of a service spec. Moving them to the task template is allowed. */

@@ -191,7 +191,10 @@ export function updateService(
   return Result.succeed({ Warnings: volumeWarnings(context.tx, after) })
 }
 
-/** Scaling during a release's rollout leaves the update as it is. Otherwise its rollback would only undo the scaling. */
+/**
+ * The service with its new spec. Scaling during a release's rollout leaves the update as it is, because otherwise its
+ * rollback would only undo the scaling.
+ */
 function updated({ tx, isRelease }: ControlContext, service: Service, spec: ServiceSpec): Service {
   const { PreviousSpec, UpdateStatus } = service
   const isRollingOut =
@@ -203,8 +206,8 @@ function updated({ tx, isRelease }: ControlContext, service: Service, spec: Serv
 }
 
 /**
- * For a service that a release leaves unchanged. As after Docker's deploy, its rollback then changes nothing, instead of
- * undoing an earlier release. An unfinished update still needs the spec that it came from.
+ * Forgets the previous spec of a service that a release leaves unchanged. As after Docker's deploy, its rollback then
+ * changes nothing, instead of undoing an earlier release. An unfinished update still needs the spec that it came from.
  */
 export function forgetPreviousSpec({ tx }: ControlContext, id: string): void {
   const service = tx.get("services", id)
@@ -253,7 +256,7 @@ export function restoreService(
   return Result.succeed({ Warnings: null })
 }
 
-/** Takes the login of `sent` for later pulls. The service's specs, tasks and runs stay as they are. */
+/** Stores the login of `sent` for later pulls. The service's specs, tasks and runs stay as they are. */
 export function renewLogin({ tx }: ControlContext, id: string, sent: ServiceSpec): void {
   const service = tx.get("services", id)
   const login = sent.TaskTemplate.ContainerSpec?.PullOptions?.RegistryAuth ?? noLogin
@@ -262,7 +265,10 @@ export function renewLogin({ tx }: ControlContext, id: string, sent: ServiceSpec
   if (login !== present) tx.update("services", { ...service, ...loginsToStore(tx, service, sent) })
 }
 
-/** Nothing while there is a manager before 0.5.0, which would not renew the field and would show it in its status. */
+/**
+ * The logins to store with a service. None while there is a manager before 0.5.0, which would not renew the field and
+ * would show it in its status.
+ */
 function loginsToStore(reader: Reader, before: Service, sent?: ServiceSpec): Pick<Service, "Logins"> {
   const Logins = renewedLogins(before, sent?.TaskTemplate)
   return Logins.length > 0 && keepsReleases(reader) ? { Logins } : {}
@@ -283,7 +289,7 @@ const jobStatus = (context: ControlContext, iteration: number): JobStatus => ({
   LastExecution: toRfc3339(context.now),
 })
 
-/** Every update of a job runs it again, unless it runs once for each release. */
+/** Starts a job's next iteration. Every update of a job runs it again, unless it runs once for each release. */
 function withNextIteration(context: ControlContext, before: Service, after: Service): Service {
   if (!after.JobStatus || keepsRun(context.tx, before, after)) return after
   return { ...after, JobStatus: jobStatus(context, after.JobStatus.JobIteration.Index + 1) }

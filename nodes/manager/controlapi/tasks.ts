@@ -71,7 +71,8 @@ function matches(reader: Reader, task: Task, filters: Filters): boolean {
 }
 
 /**
- * Label filters match the labels of a task's service. If the service was removed, those stored with the spec are used.
+ * The labels that a task's label filters match, which are those of its service. If the service was removed, those
+ * stored with the spec are used.
  */
 const serviceLabels = (reader: Reader, task: Task): Readonly<Record<string, string>> =>
   reader.get("services", task.ServiceID)?.Spec.Labels ?? specRecordOf(reader, task)?.ServiceLabels ?? {}

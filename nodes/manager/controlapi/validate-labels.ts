@@ -29,7 +29,7 @@ export function carriedLabelsError(reader: Reader, spec: ServiceSpec): ApiError 
   return error === undefined ? undefined : rpcError("InvalidArgument", error)
 }
 
-/** Refuses a wrong `drydock.rollback`. Docker's swarm takes any label. */
+/** Refuses a wrong `drydock.rollback`. Docker's swarm accepts any label. */
 export function jobLabelError(reader: Reader, spec: ServiceSpec, before?: ServiceSpec): ApiError | undefined {
   const error = policyOf(reader).honoursComposeKeys ? rollbackLabelError(spec, before) : undefined
   return error === undefined ? undefined : rpcError("InvalidArgument", error)
@@ -67,7 +67,7 @@ function conflictError(spec: ServiceSpec): string | undefined {
   return undefined
 }
 
-/** Services in a cycle would wait for each other for ever. */
+/** The error for a dependency cycle, whose services would wait for each other for ever. */
 function cycleError(reader: Reader, spec: ServiceSpec): string | undefined {
   // Each name with the direct dependency through which it was reached. A Map iterates over entries that are added.
   const reached = new Map(dependenciesOf(spec).map(({ Service }) => [Service, Service]))

@@ -52,7 +52,7 @@ export function plainNetworkError(spec: NetworkCreate): ApiError | undefined {
   return undefined
 }
 
-/** Docker accepts any value, and then rejects every task on the network. */
+/** The error for an invalid MTU. Docker accepts any value, and then rejects every task on the network. */
 function mtuError(spec: NetworkCreate): ApiError | undefined {
   const mtu = spec.Driver === "overlay" ? containerMtu(spec) : undefined
   if (mtu === undefined || (mtu >= containerMtu_min && mtu <= containerMtu_max)) return undefined

@@ -51,7 +51,7 @@ export function nameError(name: string): ApiError | undefined {
 
 const isJob = (mode: ServiceMode = {}): boolean => mode.ReplicatedJob !== undefined || mode.GlobalJob !== undefined
 
-/** Beyond this a single request would fill the cluster's memory. */
+/** The most replicas of a service. With more, a single request would fill the cluster's memory. */
 const replicasMax = 1_000_000
 
 function modeError(mode: ServiceMode = {}): ApiError | undefined {
@@ -106,7 +106,10 @@ const sctpIngressPorts = (spec: ServiceSpec | undefined): ReadonlyArray<number> 
     .filter(({ Protocol, PublishMode }) => Protocol === "sctp" && PublishMode !== "host")
     .map(({ TargetPort = 0 }) => TargetPort)
 
-/** The routing mesh does not forward SCTP. Earlier releases accepted such ports, and their services can still be updated. */
+/**
+ * The error for an SCTP port in ingress mode, which the routing mesh does not forward. Earlier releases accepted such
+ * ports, and their services can still be updated.
+ */
 export function sctpError(spec: ServiceSpec, before: ServiceSpec | undefined): ApiError | undefined {
   const known = new Set(sctpIngressPorts(before))
   const port = sctpIngressPorts(spec).find((one) => !known.has(one))

@@ -117,7 +117,7 @@ const sampleTask = (Labels: Labels): TemplateContext => ({
   Task: { ID: "", Name: "taskname", Slot: "1" },
 })
 
-/** A reference to a secret or config. `plain`: the task gets it without a file. */
+/** A reference to a secret or config. `plain` means that the task gets it without a file. */
 export interface Reference {
   readonly id: string
   readonly name: string

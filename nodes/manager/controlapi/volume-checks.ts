@@ -10,7 +10,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { overlapError } from "../../../scheduler/data/sharing.ts"
 import { homesError, keepError } from "../cluster-format.ts"
 
-/** Refuses volume labels that are wrong, or that some node could not honour. Docker's swarm takes any label. */
+/** Refuses volume labels that are wrong, or that some node could not honour. Docker's swarm accepts any label. */
 export function volumeLabelsError(
   reader: Reader,
   spec: ServiceSpec,

@@ -57,7 +57,10 @@ const isOpen = ({ Status, Spec }: Node): boolean => Status.State === "ready" && 
 const refuseClosed = (node: Node): Answer<never> =>
   refuse(409, `${nodeName(node)} is ${closed(node)}, so no task can start there`)
 
-/** A volume on network storage has no copies to choose from. The user only says that its lost server is off. */
+/**
+ * Carries out `volume use` for a volume on network storage. It has no copies to choose from, so the user only confirms
+ * that its lost server is off.
+ */
 function useShare({ tx }: ControlContext, name: string, node: Node, empty: boolean): Answer<null> {
   if (empty) return refuse(400, `volume ${name} is on network storage, which Drydock never empties`)
   if (!isOpen(node)) return refuseClosed(node)
@@ -118,7 +121,7 @@ export function* moveVolume(context: ControlContext, request: Request<"volume.mo
 export const cancelVolumeMove = ({ tx }: ControlContext, name: string): Answer<null> =>
   Result.flatMap(findVolume(tx, name), (record) => cancelMove(tx, record))
 
-/** A removed node can never report that its copy is gone. */
+/** Forgets the copy of a volume on a removed node, which can never report that its copy is gone. */
 export const forgetVolume = ({ tx }: ControlContext, name: string): Answer<null> =>
   Result.flatMap(findVolume(tx, name), (record) => {
     const { Home } = record

@@ -61,7 +61,10 @@ function putAttachment(tx: Transaction, nodeId: string, request: AttachmentReque
   return undefined
 }
 
-/** A project's network is open to the nodes that are in it anyway, so that its services can start containers. */
+/**
+ * Whether a node may attach a standalone container to a network. A project's network is open to the nodes that are on
+ * it anyway, so that its services can start containers.
+ */
 function mayAttach(store: Reader, nodeId: string, { ID, Spec }: Network): boolean {
   if (Spec.Attachable) return true
   return (

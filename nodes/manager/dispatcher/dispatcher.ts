@@ -66,9 +66,9 @@ export class Dispatcher {
   readonly #engines: EngineWatch
   readonly #problems = new ProblemReports()
   readonly #volumes: VolumeReports
-  /** The nodes that were removed last. Registrations of others that the store lacks fail too, but cost a cycle. */
+  /** The most recently removed nodes. Registrations of other nodes that the store lacks fail too, but cost a cycle. */
   readonly #removed = new Set<string>()
-  /** The last registration attempt of nodes that left: the message may arrive again. */
+  /** The last registration attempt of each node that has left, because that message may arrive again. */
   readonly #left = new Map<string, string>()
   /** The sessions that ended because their nodes fell silent, until these make a new attempt. */
   readonly #expired = new Map<string, Session>()
@@ -159,7 +159,7 @@ export class Dispatcher {
     this.#liveness.shorten(now, nodeId)
   }
 
-  /** This process was paused, so missed heartbeats are not the nodes' fault. */
+  /** Notes that this process was paused, so missed heartbeats are not the nodes' fault. */
   resumed(now: Instant, paused_ms: Millis): void {
     this.#liveness.resumed(now, paused_ms)
   }
@@ -188,9 +188,9 @@ export class Dispatcher {
     const updates = this.#incoming.takeForCycle()
     const { registrations } = updates
     for (const nodeId of updates.leaving) registrations.delete(nodeId)
-    // First, because nodes may repeat their registrations between two portions.
+    // This comes first, because nodes may repeat their registrations between two portions.
     this.#distributor.written.merge(updates)
-    // Before the registrations, which end a withdrawal of an earlier session.
+    // This comes before the registrations, which end a withdrawal of an earlier session.
     for (const [nodeId, taskIds] of updates.withdrawals) yield* withdrawTasks(tx, nodeId, taskIds)
     for (const registration of registrations.values()) {
       registerNode(tx, registration)
@@ -284,8 +284,8 @@ export class Dispatcher {
     }
     const expired = this.#expired.get(peer.id)
     if (expired?.attempt === attempt) {
-      // This node may be unable to hear the leader, so it stays down. If it does get the reply, its first heartbeat finds
-      // the session lost, and it makes a new attempt.
+      // This node may be unable to receive the leader's messages, so it stays down. If it does get the reply, its first
+      // heartbeat finds the session lost, and it makes a new attempt.
       this.#sessions.sendSession(expired)
       return
     }
@@ -347,7 +347,7 @@ export class Dispatcher {
     return engineError === undefined && !isReporting
   }
 
-  /** The node has left the swarm for good. */
+  /** Records that the node has left the swarm for good. */
   #leave(tx: Transaction, now: Instant, nodeId: string): void {
     this.#left.set(nodeId, this.#sessions.get(nodeId)?.attempt ?? "")
     this.#incoming.registrations.delete(nodeId)

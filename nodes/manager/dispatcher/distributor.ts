@@ -34,7 +34,7 @@ export interface DistributorOptions {
 
 /** Sends the nodes what a control cycle has committed: new sessions, assignments, and acknowledgements. */
 export class Distributor {
-  /** Written into the transaction, not committed yet. */
+  /** The updates that are written into the transaction, but not committed yet. */
   readonly written = new PendingUpdates()
   readonly pace = new NewsPace()
   readonly #options: DistributorOptions
@@ -47,7 +47,7 @@ export class Distributor {
     this.#networks = new NetworkUpdates((records) => options.sessions.encodeAhead(records))
   }
 
-  /** After the next cycle, all nodes are notified that this node leads. */
+  /** Has all nodes notified after the next cycle that this node leads. */
   announce(leader: string | undefined): void {
     this.#unannounced = leader
   }

@@ -4,7 +4,8 @@ import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
 import type { Session } from "./session.ts"
 
 /**
- * A stopping task. `behind`: the nodes that may still send it connections, and the message that each has yet to apply.
+ * A stopping task. `behind` has the nodes that may still send it connections, and the message that each has yet to
+ * apply.
  */
 interface Drain {
   readonly nodeId: string
@@ -15,7 +16,10 @@ interface Drain {
 export class Drains {
   readonly #drains = new Map<string, Drain>()
 
-  /** `members`: the sessions of the nodes on the task's networks. A repeated request is ignored. */
+  /**
+   * Adds a stopping task. `members` are the sessions of the nodes on the task's networks. A repeated request is
+   * ignored.
+   */
   add(taskId: string, nodeId: string, members: Iterable<Session>): void {
     if (this.#drains.has(taskId)) return
     const behind = new Map(
@@ -26,7 +30,7 @@ export class Drains {
     this.#drains.set(taskId, { nodeId, behind })
   }
 
-  /** A node has applied more messages, or its session ended (`session` is undefined). */
+  /** Notes that a node has applied more messages, or that its session has ended (`session` is undefined). */
   changed(nodeId: string, session: Session | undefined): void {
     for (const { behind } of this.#drains.values()) {
       const mark = behind.get(nodeId)

@@ -14,7 +14,7 @@ export class EngineWatch {
   readonly #liveness: Liveness
   readonly #deadlines = new Timers()
   readonly #expired = new Set<string>()
-  /** Engine errors that are not written yet, by node ID. Undefined: the engine is back. */
+  /** Engine errors that are not written yet, by node ID. Undefined means that the engine is back. */
   readonly #news = new Map<string, string | undefined>()
 
   constructor(liveness: Liveness) {
@@ -27,7 +27,7 @@ export class EngineWatch {
     this.#news.set(session.nodeId, error)
   }
 
-  /** A session begins. The node's status is the one that its registration committed. */
+  /** Notes that a session begins. The node's status is the one that its registration committed. */
   registered(now: Instant, { ID, Status }: Node, error: string | undefined): void {
     // Without its engine the node stays down, and the time until its tasks are orphaned keeps running.
     if (Status.State === "down") return
@@ -37,7 +37,7 @@ export class EngineWatch {
     else this.#deadlines.set(ID, now + this.#liveness.heartbeatTimeout())
   }
 
-  /** The session ended, or a new registration will report the engine's state. */
+  /** Forgets a node whose session has ended, or whose new registration will report the engine's state. */
   forget(nodeId: string): void {
     this.#deadlines.clear(nodeId)
     this.#expired.delete(nodeId)

@@ -3,7 +3,7 @@ import { arePortsEqual, type PublishedPort } from "../../network/record.ts"
 
 type Publisher = { readonly Ports?: ReadonlyArray<PortConfig> } | undefined
 
-/** All tasks of a service ask for the same list, which may be long. */
+/** A cache of converted lists of ports. All tasks of a service ask for the same list, which may be long. */
 const known = new WeakMap<ReadonlyArray<PortConfig>, ReadonlyArray<PublishedPort>>()
 
 /** The ports that the routing mesh forwards, as network records have them. */

@@ -12,7 +12,9 @@ const gracePeriods = 3
  */
 const gracePeriodsUnknown = 2.5
 
-/** For a daemon that has announced its stop: enough for a backup or an upgrade, 30 s by default. */
+/**
+ * Grace periods for a daemon that has announced its stop. They are enough for a backup or an upgrade: 30 s by default.
+ */
 export const gracePeriodsStopped = 6
 
 /** How long an agent at its maximum backoff may take to reconnect and register. */
@@ -23,7 +25,7 @@ const orphaned_ms = hours(24)
 
 const orphanedAtOnce = 10
 
-/** Nodes that one cycle declares down. It also replaces their tasks, and requests wait for it. */
+/** The most nodes that one cycle declares down. It also replaces their tasks, and requests wait for it. */
 const downAtOnce = 50
 
 /** Heartbeat periods after which a heartbeat is overdue. Agents vary theirs by a tenth, and it may have to queue. */
@@ -47,7 +49,7 @@ export class Liveness {
   readonly #silent = new Map<string, Silence>()
   /** The time of each node's last heartbeat, or since when it is expected. */
   readonly #heardAt = new Map<string, Instant>()
-  /** Nodes whose links broke after that. */
+  /** Nodes whose links broke after their last heartbeat. */
   readonly #unlinked = new Set<string>()
   /** Nodes that have not registered with this leader yet. */
   readonly #unheard = new Set<string>()
@@ -64,7 +66,7 @@ export class Liveness {
   #slack_ms: Millis = 0
   /** The heartbeat period. */
   period: Millis
-  /** False: as in swarmkit, only missed heartbeats count, and a new leader waits twice as long for the first. */
+  /** If false, only missed heartbeats count, as in swarmkit, and a new leader waits twice as long for the first. */
   judgesByCause = true
 
   constructor(random: Random, period: Millis) {
@@ -72,7 +74,7 @@ export class Liveness {
     this.period = period
   }
 
-  /** A node has yet to register. */
+  /** Starts to expect a node that has yet to register. */
   expect(now: Instant, nodeId: string): void {
     this.#unheard.add(nodeId)
     this.#heardAt.set(nodeId, now)
@@ -84,12 +86,12 @@ export class Liveness {
     return this.#unheard.has(nodeId)
   }
 
-  /** All expected nodes will register at once. If they exceed one cycle's limit, some have to queue. */
+  /** Notes that all expected nodes will register at once. If they exceed one cycle's limit, some have to queue. */
   expectCrowd(): void {
     if (this.#unheard.size > limits.registrationsPerCycle) this.#crowd = new Set(this.#unheard)
   }
 
-  /** A node's session starts. */
+  /** Notes that a node's session starts. */
   registered(now: Instant, nodeId: string): void {
     if (this.#crowd.delete(nodeId)) this.#heldUntil = Math.max(this.#heldUntil, now + crowdPause_ms)
     this.#unheard.delete(nodeId)
@@ -104,7 +106,7 @@ export class Liveness {
     this.#silence.set(nodeId, now + this.heartbeatTimeout())
   }
 
-  /** A node's daemon stops, and is expected back. */
+  /** Notes that a node's daemon stops, and is expected back. */
   stopped(now: Instant, nodeId: string): void {
     this.#stopped.add(nodeId)
     this.#heardAt.set(nodeId, now)
@@ -127,8 +129,9 @@ export class Liveness {
   }
 
   /**
-   * The leader was paused. Heartbeats are waiting in its sockets, and after a long pause the nodes have given up their
-   * links and are backing off: they need time to reconnect, even those whose links are now reported as broken.
+   * Suspends the deadlines after the leader was paused. Heartbeats are waiting in its sockets, and after a long pause
+   * the nodes have given up their links and are backing off. They need time to reconnect, even those whose links are
+   * now reported as broken.
    */
   resumed(now: Instant, paused_ms: Millis): void {
     if (!this.isHeld(now)) this.#pausedAt = now - paused_ms
@@ -158,7 +161,10 @@ export class Liveness {
     return listenedUntil - (this.#heardAt.get(nodeId) ?? now) > overduePeriods * this.period + this.#slack_ms
   }
 
-  /** A node is down: its tasks are orphaned if it stays so. `elapsed_ms`: how long it was down under earlier leaders. */
+  /**
+   * Notes that a node is down, so that its tasks are orphaned if it stays so. `elapsed_ms` is how long it was down
+   * under earlier leaders.
+   */
   down(now: Instant, nodeId: string, elapsed_ms: Millis = 0): void {
     const left_ms = orphaned_ms - Math.max(0, elapsed_ms)
     // The managers may have been down themselves, so the node always gets the time to reconnect.
@@ -182,7 +188,7 @@ export class Liveness {
     this.#stopped.delete(nodeId)
   }
 
-  /** The node was removed from the swarm. */
+  /** Forgets a node that was removed from the swarm. */
   removed(nodeId: string): void {
     this.forget(nodeId)
     this.#orphans.clear(nodeId)

@@ -35,7 +35,7 @@ export class NetworkUpdates {
 
   readonly #encodeAhead: (records: ReadonlyArray<NetworkRecord>) => void
 
-  /** `encodeAhead` gets the parts of a long list of records, one by one, before any node is to get the list. */
+  /** `encodeAhead` gets the parts of a long list of records, one by one, before the list is sent to any node. */
   constructor(encodeAhead: (records: ReadonlyArray<NetworkRecord>) => void = () => {}) {
     this.#encodeAhead = encodeAhead
   }
@@ -46,7 +46,7 @@ export class NetworkUpdates {
     return [...networks.values()].flatMap(({ put }) => put)
   }
 
-  /** For a node that connects. `known`: digests of what it knows already, by network ID. */
+  /** The records for a node that connects. `known` has digests of what it knows already, by network ID. */
   *initial(store: Reader, nodeId: string, known: Readonly<Record<string, string>>): Work<InitialRecords> {
     const networks = new Map<string, RecordChanges>()
     const unchanged: Array<string> = []
@@ -79,7 +79,7 @@ export class NetworkUpdates {
       }
       const members = store.find("nodes", "network", id)
       yield* scan(members, ({ ID }) => {
-        // A node that has just joined the network gets all its records below, and they include the news.
+        // A node that has just joined the network gets all its records below, and they include this change.
         if (!moves.get(ID)?.joined.includes(id)) notify(ID, id, news, pauseFor(members.length))
       })
       yield
@@ -154,13 +154,13 @@ interface IngressChange {
   readonly changes: ReadonlyArray<Applied>
 }
 
-/** IDs of networks. */
+/** The IDs of the networks that a node has joined and left. */
 interface Move {
   readonly joined: ReadonlyArray<string>
   readonly left: ReadonlyArray<string>
 }
 
-/** By node ID. A cycle changes each node at most once. */
+/** The networks that nodes have joined and left, by node ID. A cycle changes each node at most once. */
 function* movesIn(store: Reader, changes: ReadonlyArray<Applied>): Work<ReadonlyMap<string, Move>> {
   const moves = new Map<string, Move>()
   for (const change of changes) {

@@ -3,21 +3,21 @@ import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 /** A network with no more nodes than this gets each change at once. */
 const small_nodes = 32
 
-/** Well below the two seconds for which a task goes on serving after its removal. */
+/** The longest pause, which is well below the two seconds for which a task keeps serving after its removal. */
 const pause_ms_max = 500
 
-/** How long the leader is silent about a network after it has told all its nodes. */
+/** How long the leader holds back further changes of a network after it has notified all its nodes. */
 export const pauseFor = (nodes: number): Millis => (nodes <= small_nodes ? 0 : Math.min(pause_ms_max, 4 * nodes))
 
 /**
- * Gathers the changes of large networks, because each is a message to every node. After a quiet time the first change
- * goes out at once. A message that a node gets for its own sake takes the waiting changes along.
+ * Gathers the changes of large networks, because each is a message to every node. After a quiet time, the first change
+ * is sent at once. A message that a node gets for another reason includes the waiting changes.
  */
 export class NewsPace {
   #nodes = new Set<string>()
   #sentAt: Instant = Number.NEGATIVE_INFINITY
   #dueAt: Instant | undefined
-  /** The next cycle has to tell them. */
+  /** Whether the next cycle has to notify the waiting nodes. */
   isDue = false
 
   add(nodeId: string, pause: Millis): void {
@@ -29,7 +29,7 @@ export class NewsPace {
     this.isDue ||= this.#dueAt !== undefined && this.#dueAt <= now
   }
 
-  /** The nodes to tell now. */
+  /** The nodes to notify now. */
   take(now: Instant): Iterable<string> {
     this.update(now)
     if (!this.isDue) return []

@@ -27,8 +27,8 @@ export interface Registration {
 }
 
 /**
- * Writes a node's description and marks it ready, if its engine answers. It writes even if nothing differs: the commit proves that this manager still
- * leads. Nodes that were removed from the swarm are ignored.
+ * Writes a node's description and marks it ready, if its engine responds. It writes even if nothing differs: the commit
+ * proves that this manager still leads. Nodes that were removed from the swarm are ignored.
  */
 export function registerNode(tx: Transaction, registration: Registration): void {
   const { peer, description, addr, managerAddr, engineError, features, running = [] } = registration
@@ -55,8 +55,9 @@ export function registerNode(tx: Transaction, registration: Registration): void 
 }
 
 /**
- * A request to join does not say which release the host runs, so its first registration is the first chance to apply the
- * rule for promotions. A manager that has registered before stays one: it may be in a downgrade, or have lost its database.
+ * Makes a joining manager a worker if its release is too old. A request to join does not say which release the host
+ * runs, so its first registration is the first chance to apply the rule for promotions. A manager that has registered
+ * before stays one: it may be in a downgrade, or have lost its database.
  */
 function admitOlderManagerAsWorker(tx: Transaction, node: Node): void {
   const isNewManager = node.Spec.Role === "manager" && node.ManagerStatus === undefined
@@ -67,8 +68,8 @@ function admitOlderManagerAsWorker(tx: Transaction, node: Node): void {
 }
 
 /**
- * A node's host shuts down. Its tasks lose their traffic, but are replaced only once the node is down: if this is the
- * only manager, they start again beside their data.
+ * Withdraws the tasks of a node whose host shuts down. They lose their traffic, but are replaced only once the node is
+ * down: if this is the only manager, they start again beside their data.
  */
 export function* withdrawTasks(tx: Transaction, nodeId: string, taskIds: ReadonlyArray<string>): Work<void> {
   if (tx.get("nodes", nodeId)?.Status.State === "ready")
@@ -79,7 +80,10 @@ export function* withdrawTasks(tx: Transaction, nodeId: string, taskIds: Readonl
   })
 }
 
-/** Tasks that a reboot has stopped stay withdrawn, because they count as running until the node reports on them. */
+/**
+ * Ends the withdrawal of a node's running tasks. Tasks that a reboot has stopped stay withdrawn, because they count as
+ * running until the node reports on them.
+ */
 function endWithdrawal(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
   for (const taskId of running) {
     const task = tx.get("tasks", taskId)
@@ -91,7 +95,10 @@ function endWithdrawal(tx: Transaction, nodeId: string, running: ReadonlyArray<s
 
 const stoppedMessage = "the daemon was shut down; its containers keep running"
 
-/** A node's daemon stops. The node gets no new tasks, and keeps those that it has. Returns false if it was not ready. */
+/**
+ * Records that a node's daemon stops. The node gets no new tasks, and keeps those that it has. Returns false if it was
+ * not ready.
+ */
 export function setStopped(tx: Transaction, nodeId: string): boolean {
   const node = tx.get("nodes", nodeId)
   if (node?.Status.State !== "ready") return false
@@ -143,7 +150,9 @@ const noEnginePrefix = "the engine does not answer: "
 export const hasOnlyLostEngine = ({ State, Message }: NodeStatus): boolean =>
   State === "disconnected" || (State === "down" && Message?.startsWith(noEnginePrefix) === true)
 
-/** A node misses its heartbeats. Returns false if it was down already, for want of its engine. */
+/**
+ * Records that a node has missed its heartbeats. Returns false if it was down already, because it had lost its engine.
+ */
 export function setSilent(tx: Transaction, nodeId: string, Message: string, Detail: string): boolean {
   const node = tx.get("nodes", nodeId)
   if (node?.Status.State === "down" && hasOnlyLostEngine(node.Status))
@@ -151,7 +160,10 @@ export function setSilent(tx: Transaction, nodeId: string, Message: string, Deta
   return setNodeState(tx, nodeId, "down", Message, Detail)
 }
 
-/** A node with an unreachable engine gets no new tasks, but keeps its tasks until it is marked down. */
+/**
+ * The status of a connected node. One with an unreachable engine gets no new tasks, but keeps its tasks until it is
+ * marked down.
+ */
 function standing(node: Node, error: string | undefined): NodeStatus {
   if (error === undefined) return { State: "ready" }
   const Message = `${noEnginePrefix}${error}`

@@ -5,7 +5,7 @@ import { type PageItem, replaceShared } from "../../protocol/assignment-pages.ts
 import type { Assignment, AssignmentMessage } from "../../protocol/dispatcher.ts"
 import { sizeOfRecords } from "../../protocol/shared-records.ts"
 
-/** A value that is smaller than the task itself is simply repeated. */
+/** The smallest value that is shared. One that is smaller than the task itself is simply repeated. */
 const shared_bytes_min = 512
 
 /** The leader's end of nodes/protocol/assignment-pages.ts, for one session. Stored values never change, so it knows them by identity. */
@@ -22,7 +22,7 @@ export class PageWriter {
     const records = networks && sizeOfRecords(networks.put) > limits.unpagedBytes ? networks.put : []
     const items = [
       ...assign.flatMap((assignment) => this.#itemsOf(assignment)),
-      // Only now, because a task's replacement uses the same files.
+      // Values are released only now, because a task's replacement uses the same files.
       ...released.flatMap((value) => this.#release(value)),
       ...records.map((record): PageItem => ({ type: "record", record })),
     ]

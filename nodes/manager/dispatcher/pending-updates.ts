@@ -15,15 +15,15 @@ interface Batch {
 }
 
 interface AttachmentBatch extends Batch, AttachmentChanges {
-  /** Known once it is written. */
+  /** The refused attachments, which are known once the batch is written. */
   refused?: ReadonlyArray<RefusedAttachment>
 }
 
 /** Messages of agents that are confirmed once their effects are committed. */
 export class PendingUpdates {
-  /** By node. */
+  /** The registrations, by node ID. */
   readonly registrations = new Map<string, Registration>()
-  /** By task. */
+  /** The statuses, by task ID. */
   readonly reports = new Map<string, Report>()
   /** By node: the batch of reports to confirm. */
   readonly batches = new Map<string, Batch>()

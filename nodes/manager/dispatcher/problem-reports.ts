@@ -7,15 +7,21 @@ import type { AgentMessage } from "../../protocol/dispatcher.ts"
 type Heartbeat = Extract<AgentMessage, { readonly type: "heartbeat" }>
 type Report = Pick<NodeStatus, "Problems" | "Answering" | "Disk" | "Unsent" | "IsOverfilled">
 
-/** A refused clone soon stops trying, so nothing says when it is gone. */
+/** How long a refused clone is reported. It soon stops trying, so nothing shows when it is gone. */
 const cloneReport_ms = minutes(10)
 
-/** Every heartbeat lists all that its node knows to be broken. This writes the reports that differ from the store's. */
+/**
+ * Writes the nodes' reports of problems where they differ from the store's. Every heartbeat lists all problems that its
+ * node knows of.
+ */
 export class ProblemReports {
   readonly #news = new Map<string, Report>()
   readonly #clones = new Map<string, { readonly address: string; readonly until: Instant }>()
 
-  /** A refused clone counts only from a manager, and is written with the next heartbeat of the cloned node. */
+  /**
+   * Takes the problems in a heartbeat. A refused clone counts only from a manager, and is written with the next
+   * heartbeat of the cloned node.
+   */
   heard(now: Instant, node: Node | undefined, heartbeat: Heartbeat, isOverfilled = false): void {
     const { problems: reported = [], answering = [], clone: refused, disk, unsent } = heartbeat
     if (node === undefined) return

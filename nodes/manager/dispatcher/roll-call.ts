@@ -7,7 +7,7 @@ import type { Sessions } from "./sessions.ts"
 
 const repeat_ms = 1_000
 
-/** A healthy node has answered by then. */
+/** A healthy node answers a call within this time. */
 const answer_ms_max = 500
 
 /**
@@ -16,7 +16,7 @@ const answer_ms_max = 500
  */
 export class RollCall implements Confirmations {
   answers = 0
-  /** An awaited answer has come since the last cycle began. */
+  /** Whether an awaited answer has come since the last cycle began. */
   needsCycle = false
   readonly #store: Reader
   readonly #sessions: Sessions
@@ -38,13 +38,18 @@ export class RollCall implements Confirmations {
     return false
   }
 
-  /** Whether the node has not confirmed that time, and has left a call unanswered or `isOverdue`. It is not asked. */
+  /**
+   * Whether the node has not confirmed that time, and has left a call unanswered or `isOverdue`. This sends no call.
+   */
   isSilent(now: Instant, nodeId: string, since: Instant, isOverdue: boolean): boolean {
     const isLate = this.#takesCalls(nodeId) && now - (this.#open.get(nodeId)?.calledAt ?? now) > answer_ms_max
     return (isLate || isOverdue) && !this.#covers(nodeId, since)
   }
 
-  /** A heartbeat. That of an older node counts as its answer, if nothing else of the node is known to be outstanding. */
+  /**
+   * Takes a heartbeat. That of an older node counts as its answer, if nothing else of the node is known to be
+   * outstanding.
+   */
   heard(now: Instant, nodeId: string, answer: Instant | undefined, isQuiet: boolean): void {
     const at = answer ?? (isQuiet && !this.#takesCalls(nodeId) ? now : undefined)
     if (at === undefined || at > now || this.#covers(nodeId, at)) return

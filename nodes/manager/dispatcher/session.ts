@@ -41,7 +41,7 @@ const resendMax_ms = 8_000
  * the meantime are coalesced by task, and sent in the next message.
  *
  * A node before 0.11.0 knows no pages, and gets every config again with each task. Its changes are spread over several
- * messages. The first message cannot be, because the node removes all tasks that it lacks.
+ * messages. The first message cannot be split, because the node removes all tasks that are not in it.
  */
 export class Session {
   readonly id: string
@@ -49,22 +49,22 @@ export class Session {
   readonly attempt: string
   /** The engine error that the node last reported; undefined while its engine is reachable. */
   engineError: string | undefined
-  /** Changes to send, by task ID; undefined: remove the task. */
+  /** Changes to send, by task ID; undefined means that the task is to be removed. */
   readonly #changes = new Map<string, Assignment | undefined>()
   /** The unsent changes of the node's networks, by network ID. */
   readonly #networks = new Map<string, Array<RecordChanges>>()
-  /** They are worth a message of their own. */
+  /** Whether those changes are worth a message of their own. */
   #areNetworksDue = false
   #volumes: ReadonlyArray<VolumeOrder> = []
   /** Whether the node lacks the latest orders, and whether that is worth a message of its own. */
   #volumeNews: "urgent" | "can wait" | undefined
   #sequence = 0
-  /** What only the first message says, until that is sent. */
+  /** The fields that only the first message has, until that is sent. */
   #beginning: Beginning | undefined
   #pages: PageWriter | undefined
   /** The message in flight, or its page in flight and the further ones. */
   #unconfirmed: ReadonlyArray<AssignmentMessage> = []
-  /** The next message is too large for a node without pages, and stays so until something changes. */
+  /** Whether the next message is too large for a node without pages. It stays so until something changes. */
   #isStuck = false
   /** The tasks that are too large for such a node even alone. */
   readonly #withheld = new Set<string>()
@@ -95,7 +95,9 @@ export class Session {
     return this.#isStuck || this.#withheld.size > 0
   }
 
-  /** Prepares the first message, which has the complete state. `assign`: undefined if the node has its tasks already. */
+  /**
+   * Prepares the first message, which has the complete state. `assign` is undefined if the node has its tasks already.
+   */
   begin(state: {
     readonly assign: ReadonlyArray<Assignment> | undefined
     readonly networks: ReadonlyMap<string, RecordChanges>
@@ -155,12 +157,15 @@ export class Session {
     return this.#volumeNews === "urgent"
   }
 
-  /** The node reports on volumes, so it should not be left with orders that were withdrawn. */
+  /**
+   * Makes pending orders urgent. Call it when the node reports on volumes, so that it is not left with orders that were
+   * withdrawn.
+   */
   hurryVolumes(): void {
     if (this.#volumeNews) this.#volumeNews = "urgent"
   }
 
-  /** The node has the messages up to `sequence`, and so many pages of the next. */
+  /** Notes that the node has the messages up to `sequence`, and `pages` pages of the next. */
   confirmed(sequence: number, pages = 0): void {
     const [sent] = this.#unconfirmed
     const hasPage = sent?.sequence === sequence + 1 && sent.page?.index === pages - 1
@@ -229,6 +234,9 @@ export class Session {
   }
 }
 
-/** By an estimate, which spares the leader from encoding what is plainly too large. */
+/**
+ * Whether assignments fit into one message. It uses an estimate, which spares the leader from encoding what is plainly
+ * too large.
+ */
 const fitsLink = (assignments: ReadonlyArray<Assignment>): boolean =>
   assignments.reduce((sum, one) => sum + sizeOfAssignment(one), 0) <= wireLimits.managerEnvelope_bytes

@@ -18,7 +18,7 @@ export interface SessionsOptions {
   readonly meter: WorkMeter | undefined
 }
 
-/** Unconfirmed messages that are sent again in one step. */
+/** The most unconfirmed messages that are sent again in one step. */
 const resends_max = 20
 
 /** What it costs to encode and compress a network record, as WorkMeter counts it. */
@@ -41,7 +41,7 @@ export class Sessions {
     this.#options = options
   }
 
-  /** By node ID. */
+  /** All sessions, by node ID. */
   get all(): ReadonlyMap<string, Session> {
     return this.#sessions
   }
@@ -50,7 +50,7 @@ export class Sessions {
     return this.#sessions.get(nodeId)
   }
 
-  /** Replaces the node's earlier session. */
+  /** Starts a session, which replaces the node's earlier one. */
   start(now: Instant, session: Session): void {
     this.#sessions.set(session.nodeId, session)
     this.sendSession(session)
@@ -67,7 +67,7 @@ export class Sessions {
     this.#resends.clear(nodeId)
   }
 
-  /** The node has received its assignments up to `sequence`, and applied their networks up to `applied`. */
+  /** Notes that the node has received its assignments up to `sequence`, and applied their networks up to `applied`. */
   confirm(now: Instant, session: Session, sequence: number, applied: number, pages?: number): void {
     session.confirmed(sequence, pages)
     session.applied = Math.max(session.applied, applied)
@@ -76,7 +76,7 @@ export class Sessions {
     this.#sendDrained()
   }
 
-  /** These tasks of the node wait until no node sends them new connections. */
+  /** Starts to drain these tasks of the node, which wait until no node sends them new connections. */
   drain({ nodeId }: Session, taskIds: ReadonlyArray<string>): void {
     const { store } = this.#options
     for (const taskId of taskIds) {
@@ -148,7 +148,7 @@ export class Sessions {
     return outgoing
   }
 
-  /** These records will be in messages to many nodes. */
+  /** Has records encoded ahead, because they will be in messages to many nodes. */
   encodeAhead(records: ReadonlyArray<NetworkRecord>): void {
     if (this.#options.meter) this.#options.meter.units += encoding_units * records.length
     this.#unencoded.push(records)

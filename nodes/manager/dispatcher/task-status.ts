@@ -30,7 +30,10 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
   write(tx, { ...task, Status, ...(endsUnready(task.Status, status) && { WasNeverReady: true }) })
 }
 
-/** A quick script may complete before its start was reported. A server exits with 0 too, when its engine stops it. */
+/**
+ * Whether a task ends without ever having been ready. A quick script may complete before its start was reported. A
+ * server exits with 0 too, when its engine stops it.
+ */
 function endsUnready(before: TaskStatus, { State, Failure, WasStopped }: TaskStatus): boolean {
   const hasFinished = State === "complete" && !Failure && !WasStopped
   return stateRank(before.State) < stateRank("running") && isTerminal(State) && !hasFinished
@@ -41,7 +44,10 @@ function write(tx: Transaction, task: Task): void {
   tx.update("tasks", service && isBeingJudged(tx, service, task) ? { ...task, IsOnTrial: true } : task)
 }
 
-/** A restart is an update too, and a restore often follows it at once. */
+/**
+ * Whether a task's version is still being judged. Being on trial is not enough, because a restart is an update too, and
+ * a restore often follows it at once.
+ */
 function isBeingJudged(tx: Transaction, service: Service, task: Task): boolean {
   const isDeploying = releasesOf(tx, stackNameOf(service.Spec) ?? "").at(-1)?.Release.Outcome?.State === "deploying"
   return isOnTrial(tx, service, task) && (isDeploying || !hasVersionWorked(tx, service, task))

@@ -30,10 +30,10 @@ export class VolumeReports {
   readonly #store: Reader
   /** The latest report for each node and order. */
   #reports = new Map<string, { readonly nodeId: string; readonly report: VolumeReport }>()
-  /** By the volume's name. */
+  /** The surveys in progress, by volume name. */
   readonly #surveys = new Map<string, Survey>()
   readonly #complete = new Set<string>()
-  /** By node. */
+  /** The marks that are not written yet, by node ID. */
   readonly #marks = new Map<string, ReadonlyArray<MarkedVolume>>()
 
   constructor(store: Reader) {
@@ -44,7 +44,7 @@ export class VolumeReports {
     return this.#reports.size > 0 || this.#complete.size > 0 || this.#marks.size > 0
   }
 
-  /** A new leader continues the surveys of the last. */
+  /** Continues the surveys of the previous leader. */
   begin(reader: Reader): void {
     for (const record of reader.find("volumes", "state", "surveying")) this.#startSurvey(record)
   }
@@ -132,7 +132,10 @@ export class VolumeReports {
     }
   }
 
-  /** Nodes that are down are not waited for: one that has left the swarm stays down until somebody removes it. */
+  /**
+   * Starts a survey. Nodes that are down are not waited for: one that has left the swarm stays down until somebody
+   * removes it.
+   */
   #startSurvey({ ID, Query }: VolumeRecord): void {
     const nodes = [...this.#store.all("nodes")].filter(
       (node) => node.Status.State !== "down" && supports(node, "volumes"),

@@ -5,7 +5,7 @@ import type { SpecChange } from "../../protocol/history.ts"
 
 const hidden = "(hidden)"
 
-/** Below these, users choose the names and values, and put passwords there. */
+/** Matches the paths below which users choose the names and values, and put passwords. */
 const freeText = /(^|\.)(Env|Args|Command|Test|Labels|Options|DriverOpts|Sysctls|PullOptions|CredentialSpec)(\.|$)/
 
 /** The texts that are shown. A field that is added to specs is hidden until it is listed here. */

@@ -2,7 +2,7 @@ import type { ClusterStore } from "../../../core/store/store.ts"
 import type { ShownEvent } from "../../protocol/history.ts"
 import { recentEvents } from "./list.ts"
 
-/** More than a tall screen shows. */
+/** The number of events in a status, which is more than a tall screen shows. */
 const events_max = 60
 
 const cached = new WeakMap<ClusterStore, { readonly index: number; readonly events: ReadonlyArray<ShownEvent> }>()

@@ -20,10 +20,13 @@ export interface HistoryQuery {
 
 const defaultLimit = 100
 
-/** Deploys whose changes are computed for one request, the latest first: specs can be large. */
+/**
+ * The number of deploys whose changes are computed for one request, the latest first. It is limited because specs can
+ * be large.
+ */
 const diffs_max = 100
 
-/** GET /drydock/history. The single steps of rolling updates are left out: their deploy stands for them. */
+/** GET /drydock/history. The individual steps of rolling updates are left out: their deploy stands for them. */
 export function listHistory(reader: Reader, query: HistoryQuery): Answer<History> {
   if (query.service === undefined) return Result.succeed(historyOf(reader, notableRecords(reader), query))
   const records = recordsOfService(reader, query.service, ["deploys", "incidents"])

@@ -10,7 +10,7 @@ import { liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { hostOf } from "../../../scheduler/volumes/records.ts"
 import { isStopped } from "../dispatcher/node-records.ts"
 
-/** The events of one write to a service. `by`: the sender, if a request made it. */
+/** The events of one write to a service. `by` is the sender, if a request made it. */
 export function serviceEvents(
   reader: Reader,
   { id, before, after }: AppliedTo<"services">,
@@ -26,20 +26,20 @@ export function serviceEvents(
   return [{ Kind: "service", ...subject, Action: state, ...pausedBy(reader, after) }]
 }
 
-/** Swarm's message for a paused update ends with the ID of the task that failed. */
+/** The failed task that has paused an update. Swarm's message for a paused update ends with that task's ID. */
 export function pausedBy(reader: Reader, { Spec, UpdateStatus }: Service): Pick<ServiceEvent, "Failed"> {
   const task = reader.get("tasks", UpdateStatus?.Message?.split(" ").at(-1) ?? "")
   return task ? { Failed: failedTask(reader, Spec.Name, task) } : {}
 }
 
-/** The tasks that have started without their data, by one write to a volume. */
+/** The events for the tasks that have started without their data, according to one write to a volume. */
 export function volumeEvents(reader: Reader, { id, before, after }: AppliedTo<"volumes">): ReadonlyArray<TaskEvent> {
   const isNews = ({ Service, DataOn }: VolumeUser): boolean =>
     DataOn !== undefined && !before?.Users.some((user) => user.Service === Service && user.DataOn === DataOn)
   if (!after?.Users.some(isNews)) return []
   return liveUsers(reader, after).flatMap(({ user, service, tasks }): ReadonlyArray<TaskEvent> => {
     if (!isNews(user)) return []
-    // It may have ended already.
+    // The task may have ended already.
     const task = tasks.find(({ NodeID }) => NodeID === user.Node)
     const Task = `${user.Service}.${task?.Slot ?? user.Slot ?? 1}`
     const Created = { ID: task?.ID ?? "", Node: hostOf(reader, user.Node) }
@@ -69,7 +69,7 @@ function statusNews(before: Node, after: Node): ReadonlyArray<NodeNews> {
   if (State === "down") return [{ Action: "down", ...(Detail && { Detail }) }]
   if (State === "disconnected") return [{ Action: "disconnected", ...(Message && { Detail: Message }) }]
   if (isStopped(after.Status)) return [{ Action: "stopped" }]
-  // After each election all nodes are unknown for a moment, which is no news.
+  // After each election all nodes are unknown for a moment, which is not worth an event.
   const wasOut = before.Status.State !== "unknown" || isStopped(before.Status)
   return State === "ready" && wasOut ? [{ Action: "ready" }] : []
 }

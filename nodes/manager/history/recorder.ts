@@ -17,7 +17,7 @@ import { hostnameOf, taskEvents } from "./task-events.ts"
 
 /**
  * Writes the history at the end of each control cycle, from what the cycle has changed. The events are committed with
- * those changes, so every manager has them. One recorder for each leader.
+ * those changes, so every manager has them. Each leader has its own recorder.
  */
 export class HistoryRecorder {
   #lastNumber = 0
@@ -32,7 +32,7 @@ export class HistoryRecorder {
     this.#election = { nodeId, term }
   }
 
-  /** A request was executed in this cycle, and made these writes. */
+  /** Notes that a request was executed in this cycle, and made these writes. */
   requested(request: ControlRequest, steps: ReadonlyArray<Applied>): void {
     const by = "by" in request ? request.by : undefined
     if (by) for (const step of steps) if (step.table !== "tasks") this.#actors.set(step, by)
@@ -47,7 +47,7 @@ export class HistoryRecorder {
     this.#requested = []
   }
 
-  /** Causes come before their effects. */
+  /** The events of a cycle, with causes before their effects. */
   *#eventsOf(tx: Transaction): Work<ReadonlyArray<HistoryEvent>> {
     const events = [...this.#elected(tx), ...this.#requested]
     // What became of an update follows from what happened to its tasks.

@@ -19,7 +19,10 @@ export const recordsOfService = (
 
 export const byNumber = (a: HistoryRecord, b: HistoryRecord): number => Number(a.ID) - Number(b.ID)
 
-/** Looks in the service, its kept specs and the history. `name` finds the history of a service that was removed. */
+/**
+ * Returns a function that finds a deploy in the service, its kept specs and the history. `name` finds the history of a
+ * service that was removed.
+ */
 export const deployFinder =
   (reader: Reader, name?: string): FindDeploy =>
   (serviceId, revision): Deploy | undefined => {
@@ -49,7 +52,10 @@ export function showRecord(reader: Reader, record: HistoryRecord): ShownEvent {
   }
 }
 
-/** The first leader is elected before it has a host name, and a task may get its node after it was created. */
+/**
+ * Fills in the present names of an event's nodes. The first leader is elected before it has a host name, and a task may
+ * get its node after it was created.
+ */
 function withPresentNodes(reader: Reader, event: HistoryEvent): HistoryEvent {
   if (event.Kind === "election") return { ...event, Node: hostnameOf(reader, event.NodeID) ?? event.Node }
   if (event.Kind !== "task" || event.Created === undefined) return event
@@ -67,8 +73,8 @@ function withPresentNodes(reader: Reader, event: HistoryEvent): HistoryEvent {
 }
 
 /**
- * A node that joins gets the tasks of global services before it has a host name, so their cause has the beginning of its
- * ID. Returns such a cause with the name.
+ * Returns a cause with its node's name in place of the beginning of the node's ID. A node that joins gets the tasks of
+ * global services before it has a host name, so their cause has only that ID.
  */
 export function joinedNodeOf(reader: Reader, cause: Cause): (Incident & { readonly Node: string }) | undefined {
   if (typeof cause === "number" || cause.Type !== "node-available" || cause.Node?.length !== shortId_length)
@@ -95,7 +101,7 @@ export function foldRepeats(records: Iterable<HistoryRecord>): ReadonlyArray<Run
     if (Event.Kind === "deploy") deploys.set(Event.Service, ID)
     const key = failureKey(Event, deploys) ?? ID
     const before = runs.get(key)
-    // Deleted first, so that the run moves to the end.
+    // Deleting it first moves the run to the end.
     runs.delete(key)
     runs.set(key, { last: record, count: (before?.count ?? 0) + 1, since: before?.since ?? CreatedAt })
   }
@@ -108,7 +114,7 @@ const ownFailures: ReadonlySet<string> = new Set(["exit", "out-of-memory", "unhe
 export const isOwnFailure = (cause: Cause | undefined): cause is Incident =>
   typeof cause === "object" && ownFailures.has(cause.Type)
 
-/** Equal for the events of one crash loop. `deploys`: the last deploy of each service. */
+/** A key that is equal for the events of one crash loop. `deploys` has the last deploy of each service. */
 function failureKey(event: HistoryEvent, deploys: ReadonlyMap<string, string>): string | undefined {
   if (event.Kind !== "task" || !isOwnFailure(event.Cause)) return undefined
   const { Service, Task, Cause, Created } = event

@@ -34,7 +34,7 @@ import {
 } from "./why-task.ts"
 import { becauseFailed, describeDeploy } from "./words.ts"
 
-/** Groups of tasks that are described. The rest is counted. */
+/** The number of groups of tasks that are described. The rest are only counted. */
 const groups_max = 6
 
 /** The task that stands for a slot: the newest that should run, or else the newest. */
@@ -67,7 +67,7 @@ export function* whyService(
     if (task === undefined) continue
     const problem = isWell(reader, task) ? [] : [stateOf(reader, task), ...abandonmentOf(reader, task)]
     const origin = [...originOf(reader, task, task.Cause, task.CreatedAt), ...stopByHandOf(reader, task)].filter(isNew)
-    // A failure is told of one task, with its node and its count.
+    // A failure is described for one task, with its node and its count.
     const alike = isOwnFailure(task.Cause) ? group.slice(1) : []
     const creation = creationOf(
       reader,

@@ -11,7 +11,10 @@ import { problemStatements } from "./why-problems.ts"
 import { summaryOf, whyService } from "./why-service.ts"
 import { main } from "./why-task.ts"
 
-/** A stack's last release and problems, its unwell services in full, and a summary of the others. Empty if there is none. */
+/**
+ * Explains a stack: its last release and problems, its unhealthy services in full, and a summary of the others. Empty
+ * if there is no such stack.
+ */
 export function* whyStack(
   reader: Reader,
   stack: string,

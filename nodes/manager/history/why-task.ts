@@ -32,7 +32,7 @@ function causePart(reader: Reader, task: Task, cause: Cause): ReturnType<typeof 
   )
 }
 
-/** Why a task was created. `all`: the names of several tasks with that cause, this one included. */
+/** Why a task was created. `all` has the names of several tasks with that cause, this one included. */
 export function creationOf(reader: Reader, task: Task, all?: string): Statement {
   const name = taskName(reader, task)
   const node = hostnameOf(reader, task.NodeID)
@@ -60,7 +60,7 @@ const nodeActions: Readonly<Record<string, NodeEvent["Action"]>> = {
   constraint: "labelled",
 }
 
-/** The next link of the chain: the request behind a cause. `at`: when the cause took effect. */
+/** The request behind a cause, which is the next link of the chain. `at` is when the cause took effect. */
 export function originOf(reader: Reader, task: Task, cause: Cause | undefined, at: string): ReadonlyArray<Statement> {
   if (cause === undefined) return []
   const service = serviceNameOf(reader, task)
@@ -80,7 +80,7 @@ export function originOf(reader: Reader, task: Task, cause: Cause | undefined, a
   return record ? [showRecord(reader, record)] : []
 }
 
-/** Whether a task does what it should: it runs on a node that is there, or it has completed. */
+/** Whether a task does what it should: it runs on a node that is ready, or it has completed. */
 export function isWell(reader: Reader, task: Task): boolean {
   const { State } = task.Status
   if (State === "complete") {
@@ -134,7 +134,9 @@ function progressOf(reader: Reader, task: Task, on: string): string {
   return `is ${State}${on}`
 }
 
-/** Says so if a task was the last of its slot, and its restart policy leaves the slot empty. */
+/**
+ * The statement that a task was the last of its slot, and that its restart policy leaves the slot empty, if that is so.
+ */
 export function abandonmentOf(reader: Reader, task: Task): ReadonlyArray<Statement> {
   if (task.DesiredState !== "shutdown" || mayRestart(reader, task) || isWell(reader, task)) return []
   if (reader.find("tasks", "slot", slotKey(task)).some(isDesiredRunning)) return []

@@ -19,7 +19,7 @@ import { currentTask, leftVolumesOf, whyService } from "./why-service.ts"
 import { whyStack } from "./why-stack.ts"
 import { detail, isWell, main, whyTask } from "./why-task.ts"
 
-/** Earlier events that are listed for a slot, a node, or something that was removed. */
+/** The number of earlier events that are listed for a slot, a node, or something that was removed. */
 const events_max = 8
 
 type Problems = ReadonlyArray<Problem>
@@ -50,10 +50,10 @@ function* statementsAbout({ reader, now }: ClusterFacts, name: string, problems:
   if (named.length > 0) return Result.succeed(named)
   const slot = whySlot(reader, name, problems)
   if (slot.length > 0) return Result.succeed(slot)
-  // A name comes before the beginning of an ID, also if it is the name of something that was removed.
+  // A name takes precedence over the beginning of an ID, even if it is the name of something that was removed.
   const removed = whyGone(reader, name, (event) => namesIn(event).includes(name))
   if (removed.length > 0) return Result.succeed(removed)
-  // A container's name is its slot's, and its task's ID.
+  // A container's name is its slot's name followed by its task's ID.
   const id = /\.([0-9a-z]{25})$/.exec(name)?.[1] ?? name
   const found = yield* whyId(reader, id, now, problems)
   if (!isNotFound(found)) return found
@@ -62,7 +62,7 @@ function* statementsAbout({ reader, now }: ClusterFacts, name: string, problems:
   return byId.length > 0 ? Result.succeed(byId) : refuse(404, `no such service, task or node: ${name}`)
 }
 
-/** An ambiguous ID is an error of its own, which ends the search. */
+/** Whether an answer is a 404. An ambiguous ID is an error of its own, which ends the search. */
 const isNotFound = (answer: Answer<unknown>): boolean => Result.isFailure(answer) && answer.failure.status === 404
 
 function* whyId(reader: Reader, id: string, now: Instant, problems: Problems): Work<Answer<Statements>> {
@@ -79,7 +79,7 @@ function whyGone(reader: Reader, name: string, isAbout: (event: HistoryEvent) =>
   return events.length === 0 ? [] : [main({ What: `${name} does not exist any more`, Level: "info" }), ...events]
 }
 
-/** Of something that was removed. A shorter beginning would match several. */
+/** The shortest beginning of an ID that finds something that was removed. A shorter one would match several. */
 const idLength_min = 6
 
 function namesIn(event: HistoryEvent): ReadonlyArray<string> {

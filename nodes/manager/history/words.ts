@@ -14,7 +14,7 @@ import type { Statement } from "../../protocol/history.ts"
 /** Finds how a service got one of its revisions, if the cluster still knows. */
 export type FindDeploy = (serviceId: string, revision: number) => Deploy | undefined
 
-/** An incident as the end of "because ...". `task`: what to call the task to which it happened. */
+/** An incident as the end of "because ...". `task` is what to call the task to which it happened. */
 export function describeIncident({ Type, Node, ExitCode, WasKilled, Detail, Gap }: Incident, task = "it"): string {
   if (Gap) return `the simulation cannot judge ${task}: ${Gap}`
 
@@ -64,7 +64,7 @@ export function describeIncident({ Type, Node, ExitCode, WasKilled, Detail, Gap 
     case "service-removed":
       return "its service was removed"
     default:
-      // Recorded by a later release.
+      // The type was recorded by a later release.
       return `of ${String(Type)}${on}${detail}`
   }
 }
@@ -123,7 +123,7 @@ export function describeDeploy(service: string, deploy: Deploy): Statement {
   }
 }
 
-/** What happened in a slot. `from` and `to`: the nodes of the old and the new task, where they are known. */
+/** What happened in a slot. `from` and `to` are the nodes of the old and the new task, where they are known. */
 export function describeReplacement(
   task: string,
   cause: Cause,

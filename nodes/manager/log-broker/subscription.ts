@@ -38,9 +38,12 @@ export class LogSubscription {
   readonly #heard = new Map<string, Instant>()
   /** Acknowledgements that wait for the client, by ticket. */
   readonly #waiting = new Map<string, { readonly nodeId: string; readonly ack: LogAck }>()
-  /** Nodes that have sent lines of an unknown task: the batch, and whether the leader has listed the tasks since. */
+  /**
+   * Nodes that have sent lines of an unknown task, each with the batch, and whether the leader has listed the tasks
+   * since.
+   */
   readonly #early = new Map<string, { readonly batchId: string; isListed: boolean }>()
-  /** When a leader last said where the tasks are. Until then, when the read began. */
+  /** When a leader last reported where the tasks are. Until then, when the read began. */
   #answeredAt: Instant
   #members: ReadonlyMap<string, LogMember> | undefined
   /** Members that the leader no longer knows. They stay until their logs have ended. */
@@ -83,14 +86,17 @@ export class LogSubscription {
     return next
   }
 
-  /** Nodes could send nothing during the election, so their silence counts only from the next leader's answer. */
+  /**
+   * Handles a change of leader. Nodes could send nothing during the election, so their silence counts only from the
+   * next leader's answer.
+   */
   leaderChanged(now: Instant): void {
     this.#heard.clear()
     this.#unreachable.clear()
     this.renew(now)
   }
 
-  /** Its tasks have changed: subscribe again now. */
+  /** Subscribes again now, because the subscription's tasks have changed. */
   renew(now: Instant): void {
     this.#renewAt = now
   }
@@ -178,7 +184,9 @@ export class LogSubscription {
     this.#endWhenDone(now)
   }
 
-  /** A batch can overtake the list of tasks. It then gets no acknowledgement, so that its node sends it again. */
+  /**
+   * Whether a batch has overtaken the list of tasks. It then gets no acknowledgement, so that its node sends it again.
+   */
   #isEarly(nodeId: string, { batchId, parts }: LogBatch): boolean {
     if (parts.every(({ taskId }) => this.#members?.has(taskId) || !this.#isOpen(taskId))) return false
     const early = this.#early.get(nodeId)
@@ -193,7 +201,7 @@ export class LogSubscription {
     if (ack) this.#acknowledge(ack)
   }
 
-  /** The client has disconnected. */
+  /** Ends the subscription, because the client has disconnected. */
   stop(): void {
     if (!this.#over) this.#unsubscribe()
     this.#over = true

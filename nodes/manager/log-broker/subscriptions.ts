@@ -9,7 +9,7 @@ import { LogSubscription } from "./subscription.ts"
  * The log streams that clients of this manager read. The protocol between this manager, the leader and the agents: nodes/protocol/log-broker.ts.
  */
 export class LogSubscriptions {
-  /** Unique among all processes that ever ran. */
+  /** The ID of this process, which is unique among all processes that ever ran. */
   readonly #process: string
   readonly #byNumber = new Map<number, LogSubscription>()
   #leader: string | undefined
@@ -18,7 +18,7 @@ export class LogSubscriptions {
     this.#process = process
   }
 
-  /** `leader`: a node ID, perhaps this manager's own; undefined while none is known. */
+  /** Sets the leader's node ID, which may be this manager's own. It is undefined while none is known. */
   setLeader(now: Instant, leader: string | undefined): void {
     if (leader === this.#leader) return
     this.#leader = leader
@@ -59,7 +59,7 @@ export class LogSubscriptions {
     return this.#flush()
   }
 
-  /** An entry was applied. Renews the affected subscriptions, so that new tasks are included at once. */
+  /** Renews the subscriptions that an applied entry affects, so that new tasks are included at once. */
   applied(now: Instant, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
     if (this.#byNumber.size === 0) return []
     for (const change of changes) {

@@ -32,13 +32,13 @@ export type ReleaseRequest = Extract<ControlRequest, { readonly op: "stack.deplo
 export interface Origin
   extends Pick<Release, "Restores" | "Undoes" | "Commit">,
     Pick<ReleaseRecord, "Request" | "Checkout"> {
-  /** Services for whose failure an unfinished release before it would have been undone. */
+  /** The services whose failure would have undone an unfinished earlier release. */
   readonly guarded?: ReadonlyArray<string>
 }
 
 type Remarks = Pick<StackPlan, "Warnings" | "Refusals">
 
-/** `stack deploy` stops an ordinary job as Swarm does. */
+/** The running jobs that a release has to wait for. `stack deploy` stops an ordinary job, as Swarm does. */
 export const migrationsBefore = ({ tx, stack }: ReleaseContext, request: ReleaseRequest): ReadonlyArray<Migration> =>
   runningMigrations(tx, stack, request.op === "stack.rollback" || request.undo === true)
 
@@ -94,7 +94,10 @@ export function* carryOut(
   return remarks
 }
 
-/** A service that the deploy has left alone is no reason to undo it, unless it is a check. */
+/**
+ * The services whose failure undoes a deploy. A service that the deploy has left alone is not among them, unless it is
+ * a check.
+ */
 function guardOf(
   { tx, stack }: ReleaseContext,
   request: ReleaseRequest,
@@ -108,14 +111,17 @@ function guardOf(
   return { UndoFor, ...(Skipped && { Skipped }) }
 }
 
-/** `docker compose up` would run it again. The plan names the unchanged jobs for which no service waits. */
+/**
+ * Whether a deploy skips a job that `docker compose up` would run again. The plan already names the unchanged jobs for
+ * which no service waits.
+ */
 function isSkippedJob(tx: Transaction, job: Service, { Action }: Step): boolean {
   const { Spec, JobStatus } = job
   if (!JobStatus || !isOfProject(Spec.Labels) || hasTriggers(Spec) || isCheck(Spec)) return false
   return !hasNewRun(tx, job) && (Action === "update" || (Action === "keep" && isRunOnce(Spec)))
 }
 
-/** Stops at the first step that is refused. */
+/** Takes a release's steps, and stops at the first that is refused. */
 export function* takeSteps(
   context: ReleaseContext,
   request: ReleaseRequest,

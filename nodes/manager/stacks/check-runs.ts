@@ -14,7 +14,7 @@ import { trialOf } from "./records.ts"
 /** What the leader has to do with a check: start a new run, begin to count its time, or have it wait again. */
 export type CheckStep = "start" | "time" | "postpone"
 
-/** To stop a check or scale it to 0 switches it off. */
+/** Whether a spec is that of a check that is switched on. Stopping a check or scaling it to 0 switches it off. */
 export function isRunnableCheck(spec: ServiceSpec): boolean {
   if (!isCheck(spec) || isStopped(spec)) return false
   if (modeOf(spec) === "replicated") return replicasOf(spec) > 0
@@ -54,7 +54,10 @@ export function takeCheckSteps(
   return tx.update("releases", { ...record, Trial: { ...trial, Checks } })
 }
 
-/** Its spec stays the same, so that a run is no change of the stack. Only its `depends_on` can still hold it. */
+/**
+ * Starts a new run of a check. Its spec stays the same, so that a run does not change the stack. Only its `depends_on`
+ * can still hold it.
+ */
 function startAnew(tx: Transaction, held: Service): Service {
   const { AwaitsRelease: _awaits, UpdateStatus: _status, Hold, ...rest } = held
   const check = { ...rest, ...(Hold && { Hold: { For: [] } }) }
@@ -69,13 +72,13 @@ function startAnew(tx: Transaction, held: Service): Service {
   return tx.update("services", { ...check, SpecVersion: { Index } })
 }
 
-/** For a check that is not asked about its release: a script does not run, and a watching check only watches. */
+/** Skips a check that is not to judge its release: a script does not run, and a watching check only watches. */
 export function skipCheck(context: NewTaskContext, check: Service): void {
   if (check.JobStatus) skipRun(context, startAnew(context.tx, check), notRunMessage)
   else if (check.AwaitsRelease) startAnew(context.tx, check)
 }
 
-/** A release that has ended without its checks must not hold them for ever. */
+/** Releases the checks of a release that has ended without them, which must not hold them for ever. */
 export function freeChecks(context: NewTaskContext, { Stack, Release: { Outcome } }: ReleaseRecord): void {
   if (Outcome?.State === "deploying" || Outcome?.Undo?.State === "pending") return
   for (const service of context.tx.find("services", "stack", Stack))

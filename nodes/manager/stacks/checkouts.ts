@@ -13,7 +13,7 @@ import type { Refusal, WantedStack } from "../../protocol/release.ts"
 export const checkoutOf = (reader: Reader, stack: string): Checkout | undefined =>
   [...reader.all("clusters")][0]?.Checkouts?.find(({ Stack }) => Stack === stack)?.Checkout
 
-/** Returns whether that is a change. */
+/** Sets the folder in which a stack runs in place. Returns whether that is a change. */
 export function setCheckout(tx: Transaction, Stack: string, Checkout: Checkout | undefined): boolean {
   const [cluster] = tx.all("clusters")
   if (cluster === undefined || isSameCheckout(checkoutOf(tx, Stack), Checkout)) return false
@@ -22,7 +22,10 @@ export function setCheckout(tx: Transaction, Stack: string, Checkout: Checkout |
   return true
 }
 
-/** An older client names no checkout, and neither does `stack deploy`. */
+/**
+ * Refuses a deploy that would take a stack out of its checkout without asking for that. An older client names no
+ * checkout, and neither does `stack deploy`.
+ */
 export function checkoutRefusals(
   reader: Reader,
   { Name, Checkout, LeavesCheckout }: WantedStack,
@@ -32,7 +35,10 @@ export function checkoutRefusals(
   return [{ Message: `${otherCheckoutError(Name, present)}. Both need ${releaseFor("in-place")} or later` }]
 }
 
-/** The rollback of one service can neither ask about its data, nor take the rest of the project along. */
+/**
+ * The error for a service's rollback into or out of its project's folder. The rollback of one service can neither ask
+ * about its data, nor take the rest of the project along.
+ */
 export function switchBackError(present: ServiceSpec, target: ServiceSpec): ApiError | undefined {
   const haveFiles = [present, target].every(({ Labels }) => Labels?.[inPlaceLabel] || detailsLabel.isIn(Labels))
   if (!haveFiles || present.Labels?.[inPlaceLabel] === target.Labels?.[inPlaceLabel]) return undefined

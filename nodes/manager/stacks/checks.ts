@@ -39,14 +39,14 @@ export type CheckFinding =
       readonly type: "undecided"
       readonly Reason: string
       readonly step?: CheckStep
-      /** When time alone may change that. */
+      /** When time alone may change this finding. */
       readonly until?: Instant | undefined
     }
 
-/** How the services of a release are that are no checks. */
+/** The state of a release's services that are not checks. */
 export interface OtherServices {
   readonly failures: ReadonlyArray<ServiceFailure>
-  /** The checks have to wait for one of them. */
+  /** Whether the checks have to wait for one of them. */
   readonly isAwaited: boolean
 }
 
@@ -71,7 +71,7 @@ export class CheckExaminer {
     return copy
   }
 
-  /** `now`: by the leader's monotonic clock. */
+  /** Judges one run of a check. `now` is by the leader's monotonic clock. */
   *examine(
     tx: Transaction,
     record: ReleaseRecord,
@@ -119,7 +119,10 @@ export class CheckExaminer {
   }
 }
 
-/** What a watching check says after it has passed is not about the release. */
+/**
+ * Whether a check has passed for its release. What a watching check reports after it has passed is not about the
+ * release.
+ */
 const hasPassed = (check: CheckState<Task>): boolean =>
   check.state === "passed" || check.state === "not run" || (check.state === "failing" && check.result.Number > 1)
 
@@ -144,7 +147,7 @@ function failureOf(
     return tx.steadyTime >= Deadline ? `the check has not passed within ${limit}` : undefined
   }
 
-  // One that cannot start has as long as any other service of the release.
+  // A check that cannot start has as much time as any other service of the release.
   const [reason] = condition.reasons
   const isLate = tx.steadyTime >= (trialOf(record).Deadline ?? Number.POSITIVE_INFINITY)
   const isStuck = condition.state === "paused" || (isLate && condition.state === "degraded")
@@ -183,7 +186,10 @@ function* startOrWait(tx: Transaction, record: ReleaseRecord, { Spec }: Service,
   return { type: "undecided", Reason, until: now + left_ms }
 }
 
-/** Its `depends_on` may never be met, and the release must not get away with that. */
+/**
+ * The finding for a check that depends on a failed service. Its `depends_on` may never be met, so it fails at its
+ * timeout.
+ */
 function behindFailure(
   tx: Transaction,
   { Spec }: Service,
@@ -228,7 +234,7 @@ function nodesOf(reader: Reader, stack: string): ReadonlyArray<string> {
   return [...ids].filter((id) => !isNodeDown(reader.get("nodes", id)))
 }
 
-/** For a waiting client, on a check that its release does not wait for. */
+/** The verdict on a check that its release does not wait for, for a waiting client. */
 export function* verdictOnCheck(tx: Transaction, record: ReleaseRecord, check: Service): Work<ServiceVerdict> {
   const { ID, JobStatus, Spec } = check
   const stored = record.Release.Outcome?.Failures?.find(({ Name }) => Name === Spec.Name)

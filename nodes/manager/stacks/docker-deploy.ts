@@ -11,8 +11,8 @@ import { refusalOf, type Step } from "./steps.ts"
 import { type ReleaseContext, takeStep } from "./take-step.ts"
 
 /**
- * Takes a plan's steps as Docker does. Those before a refused one stay. `engineNetworks`: those of the manager's
- * engine. Docker finds a removed network among them, and so does not create it again.
+ * Takes a plan's steps as Docker does. Those before a refused one stay. `engineNetworks` are the networks of the
+ * manager's engine. Docker finds a removed network among them, and so does not create it again.
  */
 export function* deployAsDocker(
   context: ReleaseContext,
@@ -32,7 +32,7 @@ export function* deployAsDocker(
   const Warnings = [...plan.Warnings]
   for (const step of Steps) {
     yield specWork
-    // Each is a request of its own, so a port that a later one frees is still taken.
+    // Each step is a request of its own, so a port that a later one frees is still taken.
     const taken = takeStep({ ...context, isRelease: false }, step)
     if (Result.isFailure(taken)) return { ...plan, Steps, Refusals: [refusalOf(step, taken.failure)] }
     Warnings.push(...taken.success)
@@ -43,7 +43,7 @@ export function* deployAsDocker(
 const asUpdate = (step: Step): Step =>
   step.Kind === "service" && (step.Action === "keep" || step.Action === "retry") ? { ...step, Action: "update" } : step
 
-/** Docker keeps the services in a Go map. The other steps stay where they are. */
+/** Shuffles the steps of services, which Docker keeps in a Go map. The other steps stay where they are. */
 function withServicesShuffled(steps: ReadonlyArray<Step>, random: Random): ReadonlyArray<Step> {
   const isService = ({ Kind, Action }: Step): boolean => Kind === "service" && Action !== "remove"
   const left = steps.filter(isService)

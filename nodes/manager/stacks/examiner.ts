@@ -33,9 +33,9 @@ import { type Subject, verdictsOn } from "./verdicts.ts"
 export interface Findings {
   readonly failures: ReadonlyArray<ServiceFailure>
   readonly undecided: ReadonlyArray<Undecided>
-  /** When they may change without a write to the store. */
+  /** When the findings may change without a write to the store. */
   readonly until: Instant | undefined
-  /** By the name of the check. */
+  /** The steps to take for checks, by the name of the check. */
   readonly checkSteps: ReadonlyMap<string, CheckStep>
 }
 
@@ -44,7 +44,9 @@ export const isBroken = ({ Verdict }: ServiceFailure): boolean => Verdict !== "s
 export const mustBeUndone = (record: ReleaseRecord, { failures }: Pick<Findings, "failures">): boolean =>
   failures.some((failure) => isBroken(failure) && trialOf(record).UndoFor?.includes(failure.Name))
 
-/** Judges the services of one release. A new one needs no earlier looks: it only takes longer to give a service up. */
+/**
+ * Judges the services of one release. A new examiner needs no history: it only takes longer to give up on a service.
+ */
 export class Examiner {
   readonly #judges = new Map<string, Judge<Task>>()
   /**
@@ -56,21 +58,23 @@ export class Examiner {
   readonly #slack_ms: number
   readonly #checks: CheckExaminer
 
-  /** `slack_ms`: how much of a monitor period may be missing. */
+  /** `slack_ms` is how much of a monitor period may be missing. */
   constructor(hasConfirmed = allConfirmed.hasConfirmed, slack_ms = 0, checks = new CheckExaminer(hasConfirmed)) {
     this.#hasConfirmed = hasConfirmed
     this.#slack_ms = slack_ms
     this.#checks = checks
   }
 
-  /** It knows what this one has seen, and its looks do not change this one. */
+  /** A copy that knows what this examiner has seen, and whose looks do not change this one. */
   copy(): Examiner {
     const copy = new Examiner(this.#hasConfirmed, this.#slack_ms, this.#checks.copy())
     for (const [id, judge] of this.#judges) copy.#judges.set(id, judge.copy())
     return copy
   }
 
-  /** `release`: the record as the history shows it, if its outcome counts. */
+  /**
+   * The verdict on each service of a release. `release` is the record as the history shows it, if its outcome counts.
+   */
   *verdicts(
     tx: Transaction,
     record: ReleaseRecord,
@@ -100,7 +104,8 @@ export class Examiner {
   }
 
   /**
-   * A check starts when the other services have their verdicts, good or bad, and none is missing for want of a node.
+   * Examines a release's services and checks. A check starts when the other services have their verdicts, good or bad,
+   * and none is missing because it lacks a node.
    *
    * - It is skipped only if it could change nothing: the release is undone anyway, or it has failed and this check has
    *   no power to undo it.
@@ -110,7 +115,7 @@ export class Examiner {
    * - A manual change runs no check. It is not good if a watching check passed before it and has failed since: see
    *   manual-changes.ts.
    *
-   * `now`: by any monotonic clock.
+   * `now` is by any monotonic clock.
    */
   *examine(tx: Transaction, record: ReleaseRecord, now: Instant = 0): Work<Findings> {
     const services = yield* this.#examineServices(tx, record, now)
@@ -135,7 +140,7 @@ export class Examiner {
     return { failures, undecided, until, checkSteps }
   }
 
-  /** standings.ts has the rules for each service. */
+  /** Examines the services that are not checks. standings.ts has the rules for each service. */
   *#examineServices(
     tx: Transaction,
     record: ReleaseRecord,
@@ -222,7 +227,10 @@ function situationOf(
   }
 }
 
-/** No service waits for a rollback's job once it has failed, so one that is retried for ever would only use up the timeout. */
+/**
+ * The number of failed attempts after which a rollback's job has failed. No service waits for such a job once it has
+ * failed, so one that is retried for ever would only use up the timeout.
+ */
 const rollbackJobAttempts_max = 4
 
 const lookAt = (tx: Transaction, now: Instant, slack_ms: number, hasConfirmed: HasConfirmed): Look => ({

@@ -12,13 +12,16 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { writesData } from "../../../scheduler/data/holdings.ts"
 import { clusterOf } from "../controlapi/swarm.ts"
 
-/** Of databases, and again of other services. Nothing reports that a bind mount's data was deleted, so the oldest go. */
+/**
+ * How many former images are remembered for databases, and again for other services. Nothing reports that a bind
+ * mount's data was deleted, so the oldest are dropped.
+ */
 const remembered_max = 100
 
 export const formerImagesOf = (reader: Reader, stack: string): ReadonlyArray<FormerImage> =>
   clusterOf(reader)?.FormerImages?.filter(({ Stack }) => Stack === stack) ?? []
 
-/** For a service that is being removed. */
+/** Records the image of a service that is being removed. */
 export function noteFormerImage(tx: Transaction, spec: ServiceSpec): void {
   const cluster = clusterOf(tx)
   const Stack = stackNameOf(spec)

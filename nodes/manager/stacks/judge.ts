@@ -23,22 +23,31 @@ export interface Judgement {
 
 /** One look at the cluster. */
 export interface Look {
-  /** By the clock of whoever looks. */
+  /** The time by the clock of whoever looks. */
   readonly now: Instant
   /** The cluster's clock shows at least this. */
   readonly clusterNow: Instant
-  /** By the clock of the manager that answers. It may be ahead of the leader's, so it shortens no monitoring period. */
+  /**
+   * The time by the clock of the manager that answers. It may be ahead of the leader's, so it shortens no monitoring
+   * period.
+   */
   readonly managerNow: Instant
   readonly isDown: (nodeId: string) => boolean
   readonly nodeOf: NonNullable<Facts<SeenTask>["nodeOf"]>
-  /** Only the leader can ask the nodes. */
+  /** Whether a node has confirmed its tasks. Only the leader can ask the nodes. */
   readonly hasConfirmed?: HasConfirmed
 }
 
-/** Docker's swarm takes a moment to begin an update that revives a service. */
+/**
+ * How long a service must be down to count as failed. Docker's swarm takes a moment to begin an update that revives a
+ * service.
+ */
 const down_ms_min = 2_000
 
-/** Time for a database to start, while the application that needs it crashes. */
+/**
+ * How long a service may be degraded. It is the time for a database to start, while the application that needs it
+ * crashes.
+ */
 const degraded_ms_max = 120_000
 
 /** How the engine refuses a bind mount. */
@@ -62,7 +71,10 @@ export function areConfirmed<Task extends SeenTask>(
 
 export type JudgedTask = SeenTask & { readonly UpdatedAt: string }
 
-/** For a service with the spec of its release. A rollback that has led to this very spec was that of another change. */
+/**
+ * Leaves out a completed rollback, for a service with the spec of its release. A rollback that has led to this very
+ * spec was that of another change.
+ */
 export function withoutEarlierRollback<Service extends SeenService>(
   service: Service,
 ): Service | Omit<Service, "UpdateStatus"> {
@@ -70,7 +82,7 @@ export function withoutEarlierRollback<Service extends SeenService>(
   return UpdateStatus?.State === "rollback_completed" ? settled : service
 }
 
-/** `tasks`: the current ones. */
+/** A service's condition during a deploy. `tasks` are the current ones. */
 export function conditionInDeploy<Task extends SeenTask>(
   service: SeenService,
   tasks: ReadonlyArray<Task>,
@@ -79,7 +91,7 @@ export function conditionInDeploy<Task extends SeenTask>(
   const { State, StartedAt = "" } = service.UpdateStatus ?? {}
   // An older release may have had the same spec.
   const isOfThisUpdate = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
-  // Its stopped tasks would pass for replicas that were given up, until the update reaches their slots.
+  // The older release's stopped tasks would pass for replicas that were given up, until the update reaches their slots.
   const counted =
     State === "updating" ? tasks.filter((task) => isOfThisUpdate(task) || isToRun(task.DesiredState)) : tasks
   return conditionOf(service, counted, {
@@ -95,7 +107,7 @@ export function conditionInDeploy<Task extends SeenTask>(
  */
 export class Judge<Task extends JudgedTask> {
   condition: ServiceCondition<Task> | undefined
-  /** Its replicas as they were last seen, and since when they are so. */
+  /** The service's replicas as they were last seen, and since when they have been so. */
   #replicas: string | undefined
   #since: Instant = 0
   #hasConverged = false
@@ -105,7 +117,7 @@ export class Judge<Task extends JudgedTask> {
   #degradedSince: Instant | undefined
   /** By slot and node: the first task that found no image there. The cluster keeps only the last few. */
   #withoutImage = new Map<string, string>()
-  /** As of the last look, it has failed although the managers keep trying. */
+  /** Whether, as of the last look, the service has failed although the managers keep trying. */
   hasGivenUp = false
 
   constructor(failsFast = false) {
@@ -131,7 +143,7 @@ export class Judge<Task extends JudgedTask> {
     return copy
   }
 
-  /** It had converged, and has crashed repeatedly since. */
+  /** Whether the service had converged, and has crashed repeatedly since. */
   get hasRelapsed(): boolean {
     return this.#hasConverged && (this.condition?.slots.some((slot) => probationOf(slot) > 0) ?? false)
   }
@@ -141,12 +153,14 @@ export class Judge<Task extends JudgedTask> {
     return reason && describeReason(reason)
   }
 
-  /** Nothing else is starting, so from now on a crash is not for want of another service. */
+  /** Notes that nothing else is starting, so that from now on a crash is not caused by a missing service. */
   leaveAlone({ clusterNow }: Look): void {
     this.#aloneSince ??= clusterNow
   }
 
-  /** `tasks`: those that have the service's present spec. */
+  /**
+   * Looks at a service, and returns its verdict if it has one. `tasks` are those that have the service's present spec.
+   */
   *see(service: SeenService, tasks: ReadonlyArray<Task>, look: Look): Work<Judgement | undefined> {
     const { State: update, Message } = service.UpdateStatus ?? {}
     const condition = yield* conditionInDeploy(service, tasks, look)
@@ -174,7 +188,10 @@ export class Judge<Task extends JudgedTask> {
     return { verdict: "converged" }
   }
 
-  /** A service that is only slow, such as a long migration, has no time limit. */
+  /**
+   * The verdict on a service that is still degraded at the deadline. One that is only slow, such as a long migration,
+   * has no time limit.
+   */
   timeOut({ now }: Look, deadline: Instant | undefined): Judgement | undefined {
     const since = this.#degradedSince
     if (since === undefined || deadline === undefined || now < deadline) return undefined
@@ -213,7 +230,10 @@ export class Judge<Task extends JudgedTask> {
     return isBetweenAttempts && now - this.#degradedSince >= degraded_ms_max
   }
 
-  /** The placer returns to a node that lacks such an image only after it has tried all others that fit. */
+  /**
+   * Whether no node has an image that cannot be pulled. The placer returns to a node that lacks such an image only
+   * after it has tried all others that fit.
+   */
   #hasNoNodeItsImage({ slots }: ServiceCondition<Task>): boolean {
     let hasReturned = false
     for (const { ID, Slot, NodeID } of slots.flatMap(({ failures }) => failures).filter(lacksUnpushableImage)) {

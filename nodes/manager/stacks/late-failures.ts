@@ -49,7 +49,10 @@ export function* reviewLateFailures(tx: Transaction, stack: string, look: Asking
   return until
 }
 
-/** The earlier crashes of a spec still count after a rollback to it. */
+/**
+ * A service's condition with all tasks of its present spec. The earlier crashes of a spec still count after a rollback
+ * to it.
+ */
 const conditionOfSpec = (tx: Transaction, service: Service): Work<ServiceCondition<Task>> =>
   conditionOf(service, tx.find("tasks", "service", service.ID), {
     now: tx.wallTime,
@@ -80,7 +83,10 @@ function hasSpecOf(record: ReleaseRecord, service: Service): boolean {
   return spec !== undefined && haveSameTasks(spec, service.Spec)
 }
 
-/** The release under which the crashes began is at fault if it has changed the service. So are its copies. */
+/**
+ * Marks the releases that are at fault for a service's crashes: the one under which they began, if it has changed the
+ * service, and its copies.
+ */
 function blame(tx: Transaction, stack: string, service: Service, crashes: ReadonlyArray<Task>, isDown: boolean): void {
   const { Name } = service.Spec
   const began = Math.min(...crashes.map((task) => Date.parse(isDown ? task.UpdatedAt : task.CreatedAt)))
@@ -115,7 +121,10 @@ function addFailure(tx: Transaction, record: ReleaseRecord, failure: ServiceFail
     setOutcome(tx, record, outcomeWith("failed later", [...known, failure]))
 }
 
-/** A fresh task shows nothing yet, since those that crashed have run for a while too. */
+/**
+ * Takes back a late failure once the service has recovered. A fresh task shows nothing yet, since those that crashed
+ * have run for a while too.
+ */
 function clearLateFailure(
   tx: Transaction,
   stack: string,

@@ -14,7 +14,7 @@ import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constra
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { isBeingCopied } from "../../../scheduler/volumes/binding.ts"
 
-/** Whether a service waits for a node that is down. Other services may crash for want of it, and no release is to blame. */
+/** Whether a service waits for a node that is down. Other services may crash without it, and no release is to blame. */
 export function lacksNode(reader: Reader, { Spec }: Service, condition: ServiceCondition<Task> | undefined): boolean {
   const types = condition?.reasons.map(({ type }) => type) ?? []
   if (types.includes("lost")) return true
@@ -31,7 +31,7 @@ export function lacksNode(reader: Reader, { Spec }: Service, condition: ServiceC
 
 interface MissingService {
   readonly name: string
-  /** It waits for a node that is down or drained. Otherwise it is only starting or moving. */
+  /** Whether it waits for a node that is down or drained. Otherwise it is only starting or moving. */
   readonly isStranded: boolean
 }
 
@@ -57,7 +57,7 @@ export function* missingServices(tx: Transaction, stack: string): Work<ReadonlyA
   return missing
 }
 
-/** For `Trial.Stranded`. `unproven` also has what the unfinished releases before this one have changed. */
+/** The services for `Trial.Stranded`. `unproven` also has what the unfinished releases before this one have changed. */
 export function* strandedServices(
   tx: Transaction,
   stack: string,

@@ -53,7 +53,10 @@ export function* recordOutsideChanges(
   else if (failures.length > 0) setOutcome(tx, found, outcomeWith("failed", failures))
 }
 
-/** A restart or a scaling gives a crashing service fresh tasks, which look well until their first crash. */
+/**
+ * The late failures of services whose tasks have not changed. A restart or a scaling gives a crashing service fresh
+ * tasks, which look healthy until their first crash.
+ */
 function uncuredCrashes(last: ReleaseRecord, present: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceFailure> {
   if (last.Release.Outcome?.State !== "failed later") return []
   return (last.Release.Outcome.Failures ?? []).filter(({ Name }) => {

@@ -19,7 +19,10 @@ export interface Migration {
   readonly task: Task
 }
 
-/** `anyJob`: also the jobs that no service waits for, whose tasks Swarm stops at an update. */
+/**
+ * The running migrations of a stack. `anyJob` includes the jobs that no service waits for, whose tasks Swarm stops at
+ * an update.
+ */
 export const runningMigrations = (reader: Reader, stack: string, anyJob: boolean): ReadonlyArray<Migration> =>
   reader
     .find("services", "stack", stack)
@@ -32,16 +35,25 @@ const runsOf = (reader: Reader, job: Service): ReadonlyArray<Migration> =>
     .filter(isAtWork)
     .map((task) => ({ job, task }))
 
-/** A job that loses its triggers, as when a service begins to wait for it, is removed and created again. */
+/**
+ * The runs of jobs with triggers that the steps replace. A job that loses its triggers, as when a service begins to
+ * wait for it, is removed and created again.
+ */
 export const replacedRuns = (reader: Reader, steps: ReadonlyArray<Step>): ReadonlyArray<Migration> =>
   servicesWith(steps, "replace")
     .flatMap((name) => reader.find("services", "name", name))
     .flatMap((job) => (hasTriggers(job.Spec) ? runsOf(reader, job) : []))
 
-/** A migration may need any service of its stack. Another job only delays its own next run. */
+/**
+ * Whether a running job delays a service. A migration may need any service of its stack. Another job only delays its
+ * own next run.
+ */
 const delays = ({ job }: Migration, name: string): boolean => isRunOnce(job.Spec) || job.Spec.Name === name
 
-/** A new spec can be held back, but a removal cannot, so a release that has one is not committed yet. */
+/**
+ * Refuses to remove a service while a migration runs. A new spec can be held back, but a removal cannot, so a release
+ * that has one is not committed yet.
+ */
 export function removalRefusals(steps: ReadonlyArray<Step>, running: ReadonlyArray<Migration>): ReadonlyArray<Refusal> {
   const removals = steps.filter(({ Kind, Action }) => Kind === "service" && ["remove", "replace"].includes(Action))
   const awaited = running.find((migration) => removals.some(({ Name }) => delays(migration, Name)))
@@ -72,8 +84,8 @@ export const hasNewRun = (reader: Reader, job: Service): boolean =>
   job.JobStatus !== undefined && !reader.find("tasks", "service", job.ID).some((task) => isOfIteration(task, job))
 
 /**
- * Completes a job's new run without a container. With tasks that say so, every manager and client takes the job for
- * done, whatever its version.
+ * Completes a job's new run without a container. It creates complete tasks, so that every manager and client treats the
+ * job as done, whatever its version.
  */
 export function skipRun(context: NewTaskContext, job: Service, Message = skippedMessage): void {
   const { tx } = context

@@ -8,8 +8,8 @@ import { hasRegistered } from "../cluster-format.ts"
 import type { Step } from "./steps.ts"
 
 /**
- * Names the nodes that are too old for the images of a rollback. It is no refusal: such a node runs the image if it
- * still has it, or if its engine has the classic image store, and the leader knows neither.
+ * Names the nodes that are too old for the images of a rollback. This is only a warning: such a node runs the image if
+ * it still has it, or if its engine has the classic image store, and the leader knows neither.
  */
 export function olderNodeWarnings(reader: Reader, steps: ReadonlyArray<Step>): ReadonlyArray<string> {
   const older = [...reader.all("nodes")].filter(

@@ -1,4 +1,4 @@
-// No spec tells a slow script from a server that is never restarted. What the service did last time does.
+// No spec distinguishes a slow script from a server that is never restarted. What the service did last time does.
 
 import { type Millis, minutes } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
@@ -11,7 +11,7 @@ import { lifeOf } from "../../../scheduler/condition/slot.ts"
 import { newestOf } from "../../../scheduler/tasks.ts"
 import { releasesOf } from "./records.ts"
 
-/** What runs for longer counts as a server, unless the release has a timeout of its own. */
+/** A service that runs for longer than this counts as a server, unless the release has a timeout of its own. */
 export const oneShot_ms_max = minutes(10)
 
 export function mayBeOneShot({ Spec, JobStatus }: Pick<Service, "Spec" | "JobStatus">): boolean {
@@ -19,7 +19,10 @@ export function mayBeOneShot({ Spec, JobStatus }: Pick<Service, "Spec" | "JobSta
   return Condition !== "any" && !JobStatus && !Spec.EndpointSpec?.Ports?.length
 }
 
-/** A server can exit with 0 too, so a last run that took longer than this deploy would wait is no reason to wait. */
+/**
+ * Whether tasks ran for so long that they were a server. A server can exit with 0 too, so a last run that took longer
+ * than this deploy would wait is no reason to wait.
+ */
 function hasServed(tasks: ReadonlyArray<Task>, timeout_ms: Millis): boolean {
   const last = newestOf(tasks)
   if (last && lifeOf(last) > Math.max(oneShot_ms_max, timeout_ms)) return true

@@ -29,17 +29,17 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
   if (mustBeUndone(record, { failures }))
     return setOutcome(tx, record, { ...outcomeWith("failed", broken), Undo: { State: "pending" } })
 
-  // The services behind a rollback's job go on if it fails, so the rollback is not over yet.
+  // The services behind a rollback's job continue if it fails, so the rollback is not over yet.
   if (undecided.length > 0 && broken.length > 0 && broken.every(({ Name }) => isRunByRollback(tx, Name))) return record
 
-  // One that waits for a broken service will never get its turn. A check does, or fails.
+  // A service that waits for a broken one will never get its turn. A check does, or fails.
   const mayStillFail = undecided.filter(({ Name }) => UndoFor.includes(Name))
   const isHeld = ({ Name, Kind }: Undecided): boolean =>
     Kind !== "check" && Boolean(tx.find("services", "name", Name)[0]?.Hold)
   if (broken.length > 0 && mayStillFail.every(isHeld)) return setOutcome(tx, record, outcomeWith("failed", broken))
   if (undecided.length === 0 && Outcome) return setOutcome(tx, record, outcomeWith("superseded", failures))
 
-  // All that it has changed works, so a crash from now on is a late one.
+  // Everything that the release has changed works, so a crash from now on is a late one.
   const isPastUndoing = UndoFor.length > 0 && mayStillFail.length === 0
   return isPastUndoing ? tx.update("releases", { ...record, Trial: unguarded }) : record
 }
@@ -75,7 +75,10 @@ const unfinishedService = (Name: string): ServiceFailure => ({
   Reason: "the next release came before it was seen working",
 })
 
-/** A release is no better than the one before it in the services that both have alike. */
+/**
+ * The services that the next release has to prove. A release is no better than the one before it in the services that
+ * both have alike.
+ */
 function unprovenAfter(last: ReleaseRecord | undefined, changed: ReadonlyArray<string>): ReadonlyArray<string> {
   const inherited = last === undefined || isGood(last) ? [] : trialOf(last).Unproven
   const failed = last?.Release.Outcome?.Failures?.map(({ Name }) => Name) ?? []
@@ -89,7 +92,7 @@ export function guardedServices(reader: Reader, stack: string): ReadonlyArray<st
   return State === "deploying" || Undo?.State === "pending" ? (last?.Trial?.UndoFor ?? []) : []
 }
 
-/** That of the commands, for clients that name none. */
+/** The timeout of Drydock's commands, for clients that name none. */
 const defaultTimeout_ms = minutes(10)
 
 export function limitsOf(tx: Transaction, options: ReleaseOptions): Pick<Trial, "Deadline" | "FailsFast"> {
@@ -112,7 +115,7 @@ export function* nextTrial(tx: Transaction, stack: string, changed: ReadonlyArra
   return { Unproven, ...(Ignored.length > 0 && { Ignored }), ...(Stranded.length > 0 && { Stranded }) }
 }
 
-/** A deploy that changes nothing gives a failed release another try. */
+/** Gives a failed release another try, for a deploy that changes nothing. */
 export function reopenLastRelease(tx: Transaction, stack: string, options: ReleaseOptions): void {
   const record = releasesOf(tx, stack).at(-1)
   const outcome = record?.Release.Outcome

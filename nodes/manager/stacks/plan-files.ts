@@ -31,7 +31,7 @@ export interface FilePlan {
   readonly obsolete: ReadonlyArray<Step>
   /** The wanted services, with the names of the versions that they are to use. */
   readonly services: ReadonlyArray<ServiceSpec>
-  /** What the plan creates has its name in place of an ID. */
+  /** The IDs of secrets and configs. What the plan creates has its name in place of an ID. */
   readonly ids: ReferenceIds
 }
 
@@ -76,7 +76,10 @@ export function* planFiles(
 
 const hasContent = ({ Data, Digest }: WantedFile): boolean => Data !== undefined || Digest !== undefined
 
-/** Undefined if that cannot be told: a client sees no secret's data, and at most its label. */
+/**
+ * Whether an existing object has a file's content. Undefined if that is unknown: a client sees no secret's data, and at
+ * most its label.
+ */
 function hasSameContent({ Spec }: Secret, file: WantedFile): boolean | undefined {
   if (Spec.Data !== undefined) return file.Digest ? contentDigest(Spec) === file.Digest : Spec.Data === file.Data
   const digest = Spec.Labels?.[contentLabel]

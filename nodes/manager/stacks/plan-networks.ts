@@ -44,13 +44,16 @@ export function planNetworks(wanted: WantedStack, state: ClusterState, remarks: 
   })
 }
 
-/** Only the IPv4 subnets of overlays have to be distinct. */
+/** A network's subnets that must not overlap others. Only the IPv4 subnets of overlays have to be distinct. */
 function subnetsOf({ Driver, IPAM }: NetworkCreate | ApiNetwork): ReadonlyArray<Cidr> {
   if ((Driver || "overlay") !== "overlay") return []
   return (IPAM?.Config ?? []).flatMap(({ Subnet = "" }) => (Subnet.includes(":") ? [] : (parseCidr(Subnet) ?? [])))
 }
 
-/** Managers accept such a network, but it never gets its addresses, and no task could start on it. */
+/**
+ * The refusal of a network with overlapping subnets. Managers accept such a network, but it never gets its addresses,
+ * and no task could start on it.
+ */
 function overlapRefusal(
   network: NetworkCreate,
   present: ReadonlyArray<ApiNetwork>,
@@ -80,14 +83,17 @@ function noteDifferences(wanted: NetworkCreate, present: ApiNetwork, remarks: Re
     ...(isEncrypted(wanted) && present.Options?.encrypted === undefined ? ["encrypted"] : []),
   ]
   const keys = differingKeys(wanted, present)
-  // To go on without a restriction would leave open what the file says is closed.
+  // To continue without a restriction would leave open what the file says is closed.
   if (lacking.length > 0)
     remarks.Refusals.push({ Message: `network ${wanted.Name} exists, and is not ${lacking.join(" or ")}. ${advice}` })
   else if (keys.length > 0)
     remarks.Unapplied.push(`network ${wanted.Name} differs from the file in ${keys.join(", ")}. ${advice}`)
 }
 
-/** By their names in a compose file. What the cluster has chosen, such as a subnet, is no difference. */
+/**
+ * The settings in which a network differs from the file, by their names in a compose file. What the cluster has chosen,
+ * such as a subnet, is not a difference.
+ */
 function differingKeys(wanted: NetworkCreate, present: ApiNetwork): ReadonlyArray<string> {
   // Driver, options and subnets are shown only once the network is allocated.
   const isPending = !present.Driver

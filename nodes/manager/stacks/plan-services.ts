@@ -75,21 +75,27 @@ export function* planServices(
   return steps
 }
 
-/** Pauses the schedule of a job that the file has lost. */
+/** The step that pauses the schedule of a job that is no longer in the file. */
 export function retirement({ ID, Spec: present }: PresentService): ServiceStep {
   const Spec = { ...present, Labels: { ...present.Labels, [retiredLabel]: "true" } }
   return { Action: "update", Kind: "service", Name: Spec.Name, ID, Spec, Changes: diffSpecs(present, Spec, (id) => id) }
 }
 
-/** Checking and comparing a spec, in the units of WorkMeter. */
+/** The work of checking and comparing a spec, in the units of WorkMeter. */
 export const specWork = 50
 
-/** A service becomes a job when others begin to wait for it to complete or it becomes a script that checks, and the other way round. */
+/**
+ * Whether a service changes between being a job and not being one. It becomes a job when others begin to wait for it to
+ * complete, or when it becomes a script check.
+ */
 const changesRole = (present: ServiceSpec, wanted: ServiceSpec): boolean =>
   hasTriggers(present) !== hasTriggers(wanted) ||
   (modeOf(present) !== modeOf(wanted) && [present, wanted].some((spec) => isRunOnce(spec) || isCheck(spec)))
 
-/** An engine reads the driver and options of a volume only when it creates it. */
+/**
+ * Notes about changed volume options that take no effect. An engine reads the driver and options of a volume only when
+ * it creates it.
+ */
 function keptVolumeOptions(present: ServiceSpec, wanted: ServiceSpec): ReadonlyArray<string> {
   return namedVolumesOf(wanted).flatMap(({ Source, VolumeOptions }) => {
     const before = namedVolumesOf(present).find((mount) => mount.Source === Source)
@@ -98,7 +104,7 @@ function keptVolumeOptions(present: ServiceSpec, wanted: ServiceSpec): ReadonlyA
   })
 }
 
-/** What Docker's managers refuse as well as ours. */
+/** The errors that Docker's managers would return for a step, as well as ours. */
 function stepError(step: ServiceStep, stored: ServiceSpec, named: PresentService | undefined): ApiError | undefined {
   const invalid = conversionError(step.Spec) ?? serviceSpecError(stored)
   if (invalid || named === undefined) return invalid
@@ -106,7 +112,7 @@ function stepError(step: ServiceStep, stored: ServiceSpec, named: PresentService
   return step.Action === "update" && modeOf(named.Spec) !== modeOf(stored) ? modeChange : undefined
 }
 
-/** A stack has no --force. The count stays, because a change of it would restart the tasks. */
+/** Keeps the present `ForceUpdate` count, because a change of it would restart the tasks. A stack has no --force. */
 export const withForcedUpdates = (wanted: ServiceSpec, { TaskTemplate }: ServiceSpec): ServiceSpec => ({
   ...wanted,
   TaskTemplate: { ...wanted.TaskTemplate, ForceUpdate: TaskTemplate.ForceUpdate ?? 0 },
@@ -114,7 +120,10 @@ export const withForcedUpdates = (wanted: ServiceSpec, { TaskTemplate }: Service
 
 const withoutDigest = (image: string): string => taggedImage(image.replace(/@.*$/, ""))
 
-/** As in docker, this also keeps an image that was set with `service update`. */
+/**
+ * Keeps a service's image while the file names the same one. As in docker, this also keeps an image that was set with
+ * `service update`.
+ */
 function withKeptImage(wanted: ServiceSpec, present: ServiceSpec, remarks: Remarks): ServiceSpec {
   const { ContainerSpec, Placement } = wanted.TaskTemplate
   const Image = present.TaskTemplate.ContainerSpec?.Image
@@ -131,7 +140,10 @@ function withKeptImage(wanted: ServiceSpec, present: ServiceSpec, remarks: Remar
   return { ...wanted, TaskTemplate: { ...wanted.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image }, ...placed } }
 }
 
-/** In an atomic deploy only the ports at its end count, so services can hand ports to each other. */
+/**
+ * The refusals for conflicting ports. In an atomic deploy only the ports at its end count, so services can hand ports
+ * to each other.
+ */
 export function* portRefusals(
   steps: ReadonlyArray<ServiceStep>,
   staying: ReadonlyArray<PresentService>,

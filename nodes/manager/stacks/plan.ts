@@ -61,7 +61,10 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
   return { Steps: Steps.some(changesStack) ? [...Steps, ...files.obsolete] : Steps, ...remarks, Findings }
 }
 
-/** Adds every external object that is missing, with its command, to Docker's refusals. Those stop at a service's first. */
+/**
+ * Adds every external object that is missing, with its command, to Docker's refusals. Those name only the first missing
+ * object of a service.
+ */
 function listMissingExternals(wanted: WantedStack, state: ClusterState, remarks: Remarks): void {
   const { Services: services, ExternalNetworks: externalNetworks, Secrets: secrets, Configs: configs } = wanted
   const exists = ({ kind, name }: External): boolean =>
@@ -131,7 +134,10 @@ function checkServers(
   }
 }
 
-/** Each would wait for the other. The files cannot show it if only one of the two is deployed now. */
+/**
+ * Refuses a service that depends on a check, because each would wait for the other. The files cannot show that if only
+ * one of the two is deployed now.
+ */
 function refuseWaitsForChecks({ Services }: WantedStack, staying: ReadonlyArray<ServiceSpec>, remarks: Remarks): void {
   const specs = new Map([...staying, ...Services].map((spec) => [spec.Name, spec]))
   const checks = new Set([...specs.values()].filter(isCheck).map(({ Name }) => Name))

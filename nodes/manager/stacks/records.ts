@@ -19,7 +19,10 @@ export function releasesOf(reader: Reader, stack: string): ReadonlyArray<Release
   return records.map((record) => (record === records.at(-1) ? record : withoutStaleOutcome(record)))
 }
 
-/** A leader with Drydock 0.5.0 replaces a release without closing it, and only says whether it has failed. */
+/**
+ * Drops an outcome that is out of date. A leader with Drydock 0.5.0 replaces a release without closing it, and only
+ * records whether it has failed.
+ */
 function withoutStaleOutcome(record: ReleaseRecord): ReleaseRecord {
   const { Outcome, ...Release } = record.Release
   const isOpen = Outcome?.State === "deploying" || Outcome?.Undo?.State === "pending"
@@ -90,7 +93,10 @@ export function recordRelease(
   })
 }
 
-/** However often a broken release is tried, these stay: what may still run, and two good ones, since one may fail later. */
+/**
+ * The releases that stay however often a broken one is tried: the one that may still run, and two good ones, since one
+ * may fail later.
+ */
 function neededReleases(records: ReadonlyArray<ReleaseRecord>): ReadonlyArray<ReleaseRecord | undefined> {
   const good = records.findLast(isGood)
   const spare = records.findLast((record) => isGood(record) && !isEqualSpec(record.Services, good?.Services))
@@ -111,7 +117,10 @@ function inDependencyOrder(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Ser
   return ordered
 }
 
-/** Specs can hold passwords, so releases do not outlive the last service of their stack. */
+/**
+ * Deletes the releases of a stack that has no services. Specs can hold passwords, so releases do not outlive the last
+ * service of their stack.
+ */
 export function forgetEmptyStack(tx: Transaction, stack: string | undefined): void {
   if (stack === undefined || tx.find("services", "stack", stack).length > 0) return
   for (const { ID } of tx.find("releases", "stack", stack)) tx.delete("releases", ID)
@@ -125,7 +134,7 @@ export const unscaled = (spec: ServiceSpec): ServiceSpec => ({ ...spec, Mode: {}
 export const isSameButForScale = (a: ServiceSpec, b: ServiceSpec): boolean =>
   a === b || isSameSpec(unscaled(a), unscaled(b))
 
-/** Whether they differ at most in what replaces no task, such as labels and replicas. */
+/** Whether two specs differ at most in what replaces no task, such as labels and replicas. */
 export const haveSameTasks = (a: ServiceSpec, b: ServiceSpec): boolean =>
   isEqualSpec(a, b) || !diffSpecs(a, b, (id) => id).some(({ restarts }) => restarts)
 

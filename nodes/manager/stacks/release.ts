@@ -165,7 +165,7 @@ function* commit(
   return { ...plan, Warnings: [...plan.Warnings, ...Warnings], Refusals }
 }
 
-/** Leaves out what depends on the manager that took the request, and on when it was sent. */
+/** The digest of a request, without what depends on the manager that took it, and on when it was sent. */
 const digestOf = ({ by: _by, localNetworks: _local, timeout: _timeout, ...request }: ReleaseRequest): string =>
   createHash("sha256").update(JSON.stringify(request)).digest("hex")
 
@@ -200,7 +200,7 @@ function* planFor(
     return { ...plan, Warnings, ...(Checkout && { Checkout }) }
   }
 
-  // A rollback that waits for a migration is repeated to stop that.
+  // A rollback that waits for a migration may be repeated in order to stop that migration.
   const last = releasesOf(tx, stack).at(-1)?.Release
   const to = request.to ?? (request.stopMigrations && last?.Outcome?.State !== "good" ? last?.Restores : undefined)
   // A named release is looked up first, because one more record may push it out.
@@ -250,7 +250,10 @@ function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArr
   }
 }
 
-/** Two files may deploy different services of one stack at the same time. A rollback concerns them all. */
+/**
+ * The refusal of a request that conflicts with a release that its client has not seen. Two files may deploy different
+ * services of one stack at the same time. A rollback concerns them all.
+ */
 function conflicts(
   { op }: ReleaseRequest,
   plan: ReleasePlan,

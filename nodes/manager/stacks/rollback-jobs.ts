@@ -1,6 +1,6 @@
 // Whether a rollback runs a job again. A job that copies a release's assets has to run, and one that dumps a database
-// must not. Both fill a volume for others, so only the label tells them apart for certain. A job without
-// it runs only after its output was copied: see scheduler/data/rollback-copies.ts.
+// must not. Both fill a volume for others, so only the label distinguishes them for certain. A job without it runs only
+// after its output was copied: see scheduler/data/rollback-copies.ts.
 
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { sourcesLabel } from "../../../core/model/in-place.ts"
@@ -26,21 +26,27 @@ export interface JobFacts {
 export interface RollbackFacts extends JobFacts {
   /** The stack's services in the release that is being left. */
   readonly left: ReadonlyArray<ServiceSpec>
-  /** Those of its kept releases, the newest first. */
+  /** The services of the stack's kept releases, newest first. */
   readonly released: ReadonlyArray<ServiceSpec>
 }
 
 export type JobRun = "skipped" | "runs by its label" | "runs for its output"
 
-/** The release being left comes first, so that a label that was added since protects the data. */
+/**
+ * The `drydock.rollback` choice for a job. The release being left comes first, so that a label that was added since
+ * protects the data.
+ */
 export const choiceFor = (restored: ServiceSpec, left: ReadonlyArray<ServiceSpec>): RollbackChoice | undefined =>
   rollbackChoiceOf(left.find(({ Name }) => Name === restored.Name)) ?? rollbackChoiceOf(restored)
 
-/** The label of such a service may be meant only for these jobs, which inherit it. */
+/**
+ * Whether a service has `pre_start` jobs. The label of such a service may be meant only for these jobs, which inherit
+ * it.
+ */
 export const hasInitJobs = (spec: ServiceSpec): boolean =>
   dependenciesOf(spec).some(({ Service }) => Service.startsWith(`${spec.Name}-pre-start-`))
 
-/** Decides for a job that a rollback changes. `job` is its restored spec. */
+/** Decides whether a job that a rollback changes runs again. `job` is its restored spec. */
 export function runInRollback(job: ServiceSpec, { services, isWritten, left, released }: RollbackFacts): JobRun {
   const present = left.find(({ Name }) => Name === job.Name)
   // A rollback does not bring back the files of a checkout.

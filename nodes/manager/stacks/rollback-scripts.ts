@@ -1,4 +1,5 @@
-// A script is a service that finishes, but is no job. Any change starts it again, unless a rollback finds the label "skip".
+// A script is a service that finishes, but is not a job. Any change starts it again, unless a rollback finds the label
+// "skip".
 
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
@@ -18,14 +19,17 @@ import type { ReleaseContext } from "./take-step.ts"
 export function* completedScripts(tx: Transaction, stack: string): Work<ReadonlySet<string>> {
   const names = new Set(releasesOf(tx, stack).at(-1)?.Trial?.OneShots)
   for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
-    // It may be a server that has begun to exit at once, and whose label is only for its jobs.
+    // This may be a server that has begun to exit at once, and whose label is only for its jobs.
     if (hasInitJobs(service.Spec)) continue
     if ((yield* conditionIn(tx, service, tx.wallTime)).state === "completed") names.add(service.Spec.Name)
   }
   return names
 }
 
-/** Skips those of the `completed` scripts that ask for it, and says so. `left`: the stack's specs before the steps. */
+/**
+ * Skips those of the `completed` scripts that ask for it, and returns the sentences that say so. `left` has the stack's
+ * specs before the steps.
+ */
 export function skipScripts(
   context: ReleaseContext,
   steps: ReadonlyArray<Step>,
@@ -42,7 +46,10 @@ export function skipScripts(
   return scripts.map(({ Spec }) => describeRun(Spec.Name, "skipped"))
 }
 
-/** A slot whose last task has the present spec and is complete gets no other. */
+/**
+ * Fills a script's slots with complete tasks. A slot whose last task has the present spec and is complete gets no
+ * other.
+ */
 function fillSlots(context: ReleaseContext, script: Service): void {
   const { tx } = context
   const { ID, Spec, SpecVersion, Deploy } = script
@@ -58,7 +65,7 @@ function fillSlots(context: ReleaseContext, script: Service): void {
   }
 }
 
-/** Those in use, and as many more as its replicas need. */
+/** The slots that a service uses, and as many more as its replicas need. */
 function slotNumbersOf(tx: Transaction, { ID, Spec }: Service): ReadonlyArray<number> {
   const kept = tx.find("tasks", "service", ID).filter(({ DesiredState }) => DesiredState !== "remove")
   const slots = new Set(kept.flatMap(({ Slot }) => Slot ?? []))

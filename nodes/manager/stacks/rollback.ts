@@ -43,8 +43,8 @@ export function* rollbackTarget(
 }
 
 /**
- * A scaling or a `compose stop` is a release too. A rollback that undoes only that leaves a bad version running, so it
- * names the good release with the version before.
+ * Warns of a rollback that changes no version, and names the good release with the version before. A scaling or a
+ * `compose stop` is a release too, and a rollback that undoes only that leaves a bad version running.
  */
 export function* sameVersionWarnings(reader: Reader, target: ReleaseRecord): Work<ReadonlyArray<string>> {
   const { Stack, Release } = target
@@ -101,7 +101,7 @@ export function wantedBy(reader: Reader, { Stack, Services, Networks }: ReleaseR
   }
 }
 
-/** Says which secrets and configs of a release somebody has removed. */
+/** Warnings about the secrets and configs of a release that somebody has removed. */
 export function removedFiles(reader: Reader, { Services, Release }: ReleaseRecord): ReadonlyArray<string> {
   const removed = Services.flatMap(referencesOf).filter(({ kind, id }) => !reader.get(`${kind}s`, id))
   const sentences = removed.map(({ kind, name }) => {

@@ -26,7 +26,7 @@ function* jobFacts(reader: Reader, own: ReadonlyArray<Service>): Work<JobFacts> 
 
 /**
  * Starts or skips each new run of a job in a rollback, and returns the sentences that say which. Call it after all
- * steps, because the other services' mounts decide too. `left`: the stack's specs before the steps.
+ * steps, because the other services' mounts decide too. `left` has the stack's specs before the steps.
  */
 export function* settleJobs(
   context: ReleaseContext,
@@ -68,7 +68,7 @@ export function copiesOfRollback(reader: Reader, stack: string): ReadonlyArray<R
   return copies.filter(({ KeptWith }) => KeptWith.Release === number)
 }
 
-/** What a rollback would do with the stack's jobs as they are now. `earlier`: the notes from before a deploy. */
+/** What a rollback would do with the stack's jobs as they are now. `earlier` has the notes from before a deploy. */
 export function* rollbackNotes(
   reader: Reader,
   stack: string,

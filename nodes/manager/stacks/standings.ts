@@ -33,16 +33,16 @@ import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
 /** A service that does not work yet. */
 export interface Undecided extends Required<ReleaseWait> {
-  /** Something has gone wrong with it, for which no lost node is to blame. */
+  /** Whether something has gone wrong with it, for which no lost node is to blame. */
   readonly isUnwell: boolean
 }
 
 /** A service as its judge has just seen it. */
 export interface Seen {
-  /** The release's. */
+  /** The service's spec in the release. */
   readonly spec: ServiceSpec
   readonly service: Service
-  /** The release has to show that it works. */
+  /** Whether the release has to show that the service works. */
   readonly isUnproven: boolean
   readonly judge: Judge<Task>
   readonly outcome: Judgement | undefined
@@ -53,11 +53,11 @@ export interface Situation {
   readonly record: ReleaseRecord
   readonly look: Look
   readonly deadline: Instant | undefined
-  /** A script that still runs by then counts as a server. */
+  /** A script that still runs at this time counts as a server. */
   readonly finishBy: Instant
   /** The services that wait for a lost node now, bystanders included. */
   readonly withoutNode: ReadonlyArray<Seen>
-  /** A service that counts is down, and has no verdict yet. */
+  /** Whether a service that counts is down, and has no verdict yet. */
   readonly isOneAboutToFail: boolean
 }
 
@@ -95,14 +95,17 @@ export function departureFrom(spec: ServiceSpec, service: Service | undefined): 
   return isScaledAway || isStopped(service.Spec) ? changedByHand(Name) : undefined
 }
 
-/** A release may break a server that it has not changed, unless that was unwell already. */
+/**
+ * Whether a service does not count for the release. A release may break a server that it has not changed, unless that
+ * server was unhealthy already.
+ */
 export function isBystander(record: ReleaseRecord, { spec, service, judge, isUnproven }: Seen): boolean {
   if (isUnproven) return false
   const wasUnwell = trialOf(record).Ignored?.includes(spec.Name) ?? false
   return service.JobStatus !== undefined || wasUnwell || !hasCrashedSince(judge, record)
 }
 
-/** For a service that counts. */
+/** The standing of a service that counts. */
 export function standingOf(seen: Seen, situation: Situation): Waiting | Decided {
   if (mayLackNode(seen, situation)) return waitForNode(seen, situation)
   if (isHeld(seen, situation)) return waitForVerdict("held", seen, situation)
@@ -113,20 +116,25 @@ export function standingOf(seen: Seen, situation: Situation): Waiting | Decided 
   return takeVerdict(seen, outcome, situation)
 }
 
-/** The lost node is its own, or that of a service which it may need. */
+/** Whether a service may be degraded only because a node is lost: its own, or that of a service which it may need. */
 function mayLackNode(seen: Seen, { record, withoutNode }: Situation): boolean {
   if (seen.judge.condition?.state !== "degraded") return false
   return withoutNode.includes(seen) || (withoutNode.length > 0 && hasCrashedSince(seen.judge, record))
 }
 
-/** It gets no verdict, not even at the timeout. The checks wait for it only if the loss is news to the release. */
+/**
+ * The standing of a service that may lack a node. It gets no verdict, not even at the timeout. The checks wait for it
+ * only if the loss is new since the release began.
+ */
 function waitForNode(seen: Seen, { record, withoutNode }: Situation): Waiting {
   const isKnownLoss = withoutNode.every((other) => wasStranded(record, other))
   const wait = { ...describeWait(seen), isUnwell: false }
   return { type: "lacks a node", wait, delaysChecks: !isKnownLoss && delaysChecks(record, seen) }
 }
 
-/** Its verdict is put off, because it would be paused first, and be blamed in place of the service that is down. */
+/**
+ * Whether a service's verdict is put off. It would be paused first, and be blamed in place of the service that is down.
+ */
 const isHeld = ({ service }: Seen, { isOneAboutToFail }: Situation): boolean =>
   isOneAboutToFail && service.Hold !== undefined
 
@@ -150,7 +158,10 @@ function waitForExit(seen: Seen, { record, finishBy, look }: Situation): Waiting
   }
 }
 
-/** A service that works proves nothing if it no longer has the release's spec, and some kinds of services may fail. */
+/**
+ * Turns a service's verdict into its standing. A service that works proves nothing if it no longer has the release's
+ * spec, and some kinds of services may fail.
+ */
 function takeVerdict(
   { spec, service, isUnproven }: Seen,
   { verdict, reason }: Judgement,
@@ -178,7 +189,10 @@ function describeWait({ spec, service, judge }: Seen): Undecided {
 const waitsForMigration = ({ Hold }: Service): boolean =>
   Hold?.For.some(({ Condition }) => Condition === "earlier_run_stopped") ?? false
 
-/** The checks do not wait for what was already amiss or at work when the release came. */
+/**
+ * Whether the checks have to wait for a service. They do not wait for one that was already stranded or at work when the
+ * release came.
+ */
 const delaysChecks = (record: ReleaseRecord, seen: Seen): boolean =>
   !wasStranded(record, seen) && !isEarlierRun(record, seen.service)
 

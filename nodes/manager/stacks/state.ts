@@ -16,20 +16,20 @@ export interface PresentService {
 
 /** What the planner knows of a cluster. A manager reads it from its store, and a client from the Engine API. */
 export interface ClusterState {
-  /** Of all stacks, and of none. */
+  /** The services of all stacks, and those without a stack. */
   readonly services: ReadonlyArray<PresentService>
-  /** IDs of the stack's services that get no further by themselves: the update is paused, or the job has failed. */
+  /** IDs of the stack's services that make no progress by themselves: the update is paused, or the job has failed. */
   readonly stuck: ReadonlySet<string>
   /** The swarm's networks. */
   readonly networks: ReadonlyArray<ApiNetwork>
   /** Names of the networks of the engine that takes the request. */
   readonly localNetworks: ReadonlyArray<string>
-  /** A client does not get the data of secrets. */
+  /** The secrets and configs. A client does not get the data of secrets. */
   readonly files: Readonly<Record<FileKind, ReadonlyArray<Secret>>>
   /** The specs of the stack's kept releases. */
   readonly released: ReadonlyArray<ServiceSpec>
   readonly data: DataFacts
-  /** A client leaves second servers to the nodes. */
+  /** What is needed to find second servers. A client lacks it, and leaves those to the nodes. */
   readonly disks?: Disks
   /** Whether all steps are committed together. Otherwise each must be valid at its turn. */
   readonly isAtomic: boolean

@@ -29,7 +29,7 @@ export type Step =
   | FileStep
   | ServiceStep
 
-/** What the parts of the planner have to say besides their steps. */
+/** What the parts of the planner report besides their steps. */
 export interface Remarks {
   readonly Unapplied: Array<string>
   readonly Warnings: Array<string>

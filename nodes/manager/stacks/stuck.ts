@@ -11,9 +11,9 @@ import { updateSettingsOf } from "../../../scheduler/orchestrator/update/config.
 import { isPaused } from "../../../scheduler/orchestrator/update/status.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 
-/** Whether a service gets no further by itself, and a deploy of the same spec should try it again. */
+/** Whether a service makes no progress by itself, and a deploy of the same spec should try it again. */
 export function isStuck(tx: Transaction, service: Service): boolean {
-  // A service that waits goes on when its dependencies do, and a check is started by its release.
+  // A service that waits continues when its dependencies do, and a check is started by its release.
   if (service.Hold || isCheck(service.Spec) || hasTriggers(service.Spec)) return false
   if (service.JobStatus) return hasJobFailed(tx, service)
   if (isPaused(service)) return hasRecovered(tx, service)
@@ -23,8 +23,8 @@ export function isStuck(tx: Transaction, service: Service): boolean {
 }
 
 /**
- * Whether every slot that the update has reached is well. A resumed update goes on with the next slot, so each retry of
- * a broken release would otherwise stop one more healthy task.
+ * Whether every slot that the update has reached is healthy. A resumed update continues with the next slot, so each
+ * retry of a broken release would otherwise stop one more healthy task.
  */
 function hasRecovered(tx: Transaction, service: Service): boolean {
   const { monitor } = updateSettingsOf(service)

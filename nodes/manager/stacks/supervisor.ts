@@ -35,7 +35,7 @@ interface Watch {
   readonly examiner: Examiner
 }
 
-/** A client that waits asks several times a second. */
+/** How long a waiting client may be silent before it is forgotten. It asks several times a second. */
 const waiterSilence_ms_max = seconds(30)
 
 /**
@@ -44,11 +44,11 @@ const waiterSilence_ms_max = seconds(30)
  */
 export class ReleaseSupervisor {
   readonly #timers = new Timers()
-  /** By stack, for those whose last release is not good. The others cost nothing until a task fails. */
+  /** The watches of the stacks whose last release is not good, by stack. The others cost nothing until a task fails. */
   readonly #watches = new Map<string, Watch>()
   /** The stacks that have changed since their last look. */
   readonly #changed = new Set<string>()
-  /** By release and client. */
+  /** The examiners of waiting clients, by release and client. */
   readonly #waiters = new Map<string, { readonly examiner: Examiner; readonly askedAt: Instant }>()
   readonly #confirmations: Confirmations
   /** The stacks that wait for a node's confirmation, and how many answers this supervisor has seen. */
@@ -69,8 +69,8 @@ export class ReleaseSupervisor {
   }
 
   /**
-   * For a client that waits. It gets a copy of the release's examiner, so that waiting changes no outcome. It keeps the
-   * last one when the release has ended, because some of its services may be undecided then.
+   * The examiner for a client that waits. It gets a copy of the release's examiner, so that waiting changes no outcome.
+   * It keeps the last one when the release has ended, because some of its services may be undecided then.
    */
   examinerFor(record: ReleaseRecord, waiter: number, now: Instant): Examiner {
     this.#forgetWaiters(now)
@@ -102,7 +102,7 @@ export class ReleaseSupervisor {
     }
   }
 
-  /** Call it at the end of a cycle. */
+  /** Notes which stacks a cycle has changed. Call it at the end of the cycle. */
   *observe(tx: Transaction, now: Instant): Work<void> {
     this.#forgetWaiters(now)
     const stacks = new Set<string | undefined>()
@@ -145,7 +145,7 @@ export class ReleaseSupervisor {
     if (at < (this.#timers.at(stack) ?? Number.POSITIVE_INFINITY)) this.#timers.set(stack, at)
   }
 
-  /** Returns when to look again if nothing is written. */
+  /** Looks at a stack's releases. Returns when to look again if nothing is written. */
   *#look(context: ControlContext, stack: string, now: Instant): Work<Instant | undefined> {
     const { tx } = context
     const subject = subjectOf(stack)
@@ -192,7 +192,7 @@ const subjectOf = (Name: string): AssertionSubject => ({ Kind: "stack", Name })
 
 const versionOf = ({ ID, UpdatedAt }: ReleaseRecord): string => `${ID} ${UpdatedAt}`
 
-/** Once a release is undone, `service rollback` must not bring a part of it back. */
+/** Forgets the previous specs once a release is undone, so that `service rollback` cannot bring a part of it back. */
 function forgetUndoneSpecs(context: ControlContext, { Release, Services }: ReleaseRecord): void {
   if (Release.Undoes === undefined || Release.Outcome?.State !== "good") return
   for (const spec of Services.filter(({ Name }) => Release.Updated.includes(Name))) {

@@ -35,7 +35,7 @@ function putFile(context: ReleaseContext, step: FileStep): Answer<unknown> {
   const { Digest, ...spec } = step.Spec
   if (step.Action !== "create")
     return updateData(context, table, step.ID, context.tx.get(table, step.ID)?.Version.Index ?? 0, spec)
-  // Large files are uploaded only after a preview has passed. Any content does for that preview.
+  // Large files are uploaded only after a preview has passed. Any content will do for that preview.
   return createData(context, table, Digest && context.isPreview ? { ...spec, Data: "AA==" } : spec)
 }
 

@@ -19,7 +19,10 @@ export function isOnTrial(reader: Reader, service: Service, task: Task): boolean
   return isJudged || isUnderWay(service)
 }
 
-/** True also if its trial is over without a verdict against it, as after a manual change or another service's failure. */
+/**
+ * Whether a task's version has worked. Also true if its trial is over without a verdict against it, as after a manual
+ * change or another service's failure.
+ */
 export function hasVersionWorked(reader: Reader, service: Service, task: Task): boolean {
   const { Name } = service.Spec
   // A restart makes no new version.

@@ -32,7 +32,10 @@ export function* undoTarget(reader: Reader, failed: ReleaseRecord): Work<Result.
   return Result.fail(`the last good release would also ${effect}. To return to it: ${command}`)
 }
 
-/** The releases `between` are not good, but parts of them may have served for long. */
+/**
+ * What else a return to `target` would change, beyond undoing the failed release. The releases `between` are not good,
+ * but parts of them may have served for long.
+ */
 function* furtherEffect(
   reader: Reader,
   target: ReleaseRecord,
@@ -47,7 +50,7 @@ function* furtherEffect(
   const [wanted, had] = [byName(target.Services), byName(before.Services)]
   const { Skipped = [], UndoFor = [] } = trialOf(failed)
 
-  // What only the failed release has added goes with it.
+  // What only the failed release has added is removed with it.
   const declares = (spec: ServiceSpec, path: string): boolean => hasMounted(reader, spec, path)
   const facts = { ...(yield* dataFactsOf(reader, failed.Stack)), declares: { before: declares, after: declares } }
   const taken = takenData(before.Services, wantedBy(reader, target).Services, facts).find(

@@ -9,9 +9,9 @@ import type { Judge, JudgedTask, Judgement, Look } from "./judge.ts"
 /** A service of a release, as it is now. */
 export interface Subject<Task> {
   readonly service: SeenService & { readonly ID: string }
-  /** Those that have its present spec. */
+  /** The tasks that have its present spec. */
   readonly tasks: ReadonlyArray<Task>
-  /** It still has the spec that the release gave it. */
+  /** Whether it still has the spec that the release gave it. */
   readonly isAsReleased: boolean
 }
 
@@ -21,14 +21,14 @@ interface Judged {
   readonly outcome: Judgement | undefined
 }
 
-/** The release, if its stored outcome counts. It does not once the leader has gone on to another deploy. */
+/** The release, if its stored outcome counts. It does not once the leader has moved on to another deploy. */
 export function supervisedRelease({ Releases, IsSupervised }: StackHistory, number: number): ShownRelease | undefined {
   const release = Releases.find((kept) => kept.Number === number)
   if (release?.Outcome?.Undo?.State === "committed") return release
   return IsSupervised && release?.Outcome && release === Releases.at(-1) ? release : undefined
 }
 
-/** `release`: from `supervisedRelease`. */
+/** The verdict on each of the `subjects`. `release` comes from `supervisedRelease`. */
 export function* verdictsOn<Task extends JudgedTask>(
   subjects: ReadonlyArray<Subject<Task>>,
   release: ShownRelease | undefined,
@@ -56,7 +56,10 @@ export function* verdictsOn<Task extends JudgedTask>(
 
 const replaced: Judgement = { verdict: "superseded", reason: "another command has changed it" }
 
-/** The managers go on trying a service that the deploy has given up, so its dependents would wait for ever. */
+/**
+ * The services that the deploy has given up, and those that wait for them. The managers keep trying such a service, so
+ * its dependents would wait for ever.
+ */
 function givenUpAmong(all: ReadonlyArray<Judged>): ReadonlySet<string> {
   const names = new Set(all.filter(({ judge }) => judge.hasGivenUp).map(({ service }) => service.Spec.Name))
   for (const name of names)

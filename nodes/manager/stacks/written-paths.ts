@@ -5,10 +5,13 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { dataOfPath } from "../../../scheduler/volumes/project-files/mounts.ts"
 
-/** All versions of a path's files have one repository. */
+/** The repository of a mount's files. All versions of a path's files have the same one. */
 const repositoryOf = (mount: Mount): string | undefined => filesImageOf(mount)?.split(":")[0]
 
-/** An earlier spec may mount a private copy of a path. That would hide the files that were written to it since. */
+/**
+ * Makes an earlier spec mount the shared copies of written paths. It may mount a private copy of a path, which would
+ * hide the files that were written to the path since.
+ */
 export function withWrittenPaths(reader: Reader, spec: ServiceSpec): ServiceSpec {
   const [present] = reader.find("services", "name", spec.Name)
   const shared = present?.Spec.TaskTemplate.ContainerSpec?.Mounts?.filter(sharedPathOf) ?? []

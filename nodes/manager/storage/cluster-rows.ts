@@ -5,7 +5,7 @@ import { type TableName, type Tables, tableNames } from "../../../core/store/tab
 import type { Database } from "../../../raft/storage/sqlite.ts"
 import { type Cell, columnsOf } from "./schema.ts"
 
-/** An object as it is after the changes; undefined: deleted. */
+/** An object as it is after the changes; undefined if it was deleted. */
 export interface RowChange {
   readonly table: TableName
   readonly id: string
@@ -26,14 +26,14 @@ export class ClusterRows {
   readonly #open: boolean
   readonly #statements: ReadonlyMap<TableName, Statements>
 
-  /** `open`: store whole objects as JSON, not only the columns of schema.ts. */
+  /** With `open`, whole objects are stored as JSON, not only the columns of schema.ts. */
   constructor(database: Database, { open }: { readonly open: boolean }) {
     this.#database = database
     this.#open = open
     this.#statements = new Map(tableNames.map((table) => [table, statementsOf(database, table, open)]))
   }
 
-  /** At most one change for each object. */
+  /** Writes changes, of which there is at most one for each object. */
   write(changes: Iterable<RowChange>): void {
     // A task's name is looked up in its spec, which therefore comes first.
     const inOrder = [...changes].sort((a, b) => order(a.table) - order(b.table))

@@ -20,18 +20,18 @@ export interface ManagerStorageOptions {
 
 const cache_KiB = 2_000
 
-/** Portions of a snapshot whose rows are written in one transaction. */
+/** The number of a snapshot's portions whose rows are written in one transaction. */
 const portionsPerWrite = 4
 
 /** Changes of entries that are written together, in one transaction. */
 interface Batch {
-  /** Of its last entry. */
+  /** The index of its last entry. */
   index: Index
   /** The latest change of each object. */
   readonly rows: Map<string, RowChange>
 }
 
-/** A batch takes no further entries once it has so many rows. */
+/** A batch takes no further entries once it has this many rows. */
 const rowsPerBatch = 250
 
 /**
@@ -43,9 +43,12 @@ export class ManagerStorage {
   readonly #log: SqliteLogStorage
   readonly #rows: ClusterRows
   readonly #vacuum: Vacuum
-  /** Whether it is a copy of the file that this manager used last: it may have forgotten what it acknowledged since. */
+  /**
+   * Whether the database is a copy of the file that this manager used last. It may then have forgotten what it
+   * acknowledged since.
+   */
   readonly isCopy: boolean
-  /** Applied and not written yet, the oldest first. */
+  /** The changes that are applied and not written yet, oldest first. */
   #pending: Array<Batch> = []
   /** The index of the last entry in the rows and `#pending`. */
   #applied: Index
@@ -81,7 +84,9 @@ export class ManagerStorage {
     return this.#log.applied
   }
 
-  /** An entry was applied (the manager's output `applied`). Entries that the rows had before a restart are ignored. */
+  /**
+   * Notes an applied entry (the manager's output `applied`). Entries that the rows had before a restart are ignored.
+   */
   note(index: Index, changes: ReadonlyArray<RowChange>): void {
     if (index <= this.#applied) return
     this.#applied = index
@@ -97,7 +102,7 @@ export class ManagerStorage {
     return this.#renewal !== undefined || this.#pending.length > 0
   }
 
-  /** Writes a part of a snapshot ahead of its save. Returns whether to go on. */
+  /** Writes a part of a snapshot ahead of its save. Returns whether more is left. */
   prepare(data: Uint8Array): boolean {
     return this.#log.prepare(data)
   }
@@ -120,7 +125,10 @@ export class ManagerStorage {
     this.#pending = []
   }
 
-  /** Writes a portion of the rows that replace those from before another manager's snapshot. Returns whether to go on. */
+  /**
+   * Writes a portion of the rows that replace those from before another manager's snapshot. Returns whether more is
+   * left.
+   */
   renew(): boolean {
     if (this.#renewal === undefined) return false
     const { reader: renewal, index } = this.#renewal

@@ -45,12 +45,15 @@ export function columnsOf<T extends TableName>(table: T): ReadonlyArray<Column<T
 
 type Column<T extends TableName> = readonly [column: string, of: (object: Tables[T]) => Cell]
 
-/** Computed once, because they are needed for every row. */
+/** The columns of each table. They are computed once, because they are needed for every row. */
 const columnLists: { readonly [T in TableName]?: Array<Column<T>> } = Object.fromEntries(
   Object.entries(shown).map(([table, columns]) => [table, Object.entries(columns)]),
 )
 
-/** `version` is the index of the entry that last wrote the object. `json` is the whole object; null where the storage is sealed. */
+/**
+ * The SQL that creates a table. `version` is the index of the entry that last wrote the object. `json` is the whole
+ * object, or null where the storage is sealed.
+ */
 function definitionOf(table: TableName): string {
   const more = columnsOf(table).map(([column]) => `, ${column} ${counts.has(column) ? "INTEGER" : "TEXT"}`)
   return `CREATE TABLE ${table} (

@@ -1,7 +1,7 @@
 import { reportUnless } from "../../../core/unexpected.ts"
 import type { Database, Statement } from "../../../raft/storage/sqlite.ts"
 
-/** Less free space is not worth a rewrite: the log soon grows into it again. */
+/** Less free space than this is not worth a rewrite, because the log soon grows into it again. */
 const free_bytes_min = 8 * 1024 * 1024
 
 /** The most data that a running manager rewrites. Its saves wait meanwhile. */
@@ -36,7 +36,7 @@ export class Vacuum {
       // The file shrinks only at a checkpoint.
       this.#database.pragma("wal_checkpoint(PASSIVE)")
     } catch (error) {
-      // As on a full disk. The database is unchanged, and the next start tries again.
+      // This happens on a full disk, for example. The database is unchanged, and the next start tries again.
       reportUnless("cannot shrink the database", error)
       this.#hasFailed = true
     }

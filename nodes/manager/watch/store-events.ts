@@ -91,7 +91,10 @@ function serviceChange(before: Service | undefined, after: Service | undefined):
   return lines
 }
 
-/** A task passes through five states within a second. Only its placement, its start and its end are reported. */
+/**
+ * Whether a task's state is reported. A task passes through five states within a second, so only its placement, its
+ * start and its end are.
+ */
 const isTold = (state: TaskState): boolean =>
   state === "pending" || state === "assigned" || state === "running" || isTerminal(state)
 

@@ -54,7 +54,10 @@ export function swarmMessagesOf(at: Instant, changes: ReadonlyArray<Applied>): R
 const actionOf = (before: unknown, after: unknown): string =>
   before === undefined ? "create" : after === undefined ? "remove" : "update"
 
-/** A change of the spec and one of the update's state are two messages, even if one entry has both. */
+/**
+ * The attributes of a service's update messages. A change of the spec and one of the update's state are two messages,
+ * even if one entry has both.
+ */
 function serviceUpdates(before: Service, after: Service): ReadonlyArray<Attributes> {
   const updates: Array<Attributes> = []
   if (JSON.stringify(before.Spec) !== JSON.stringify(after.Spec)) {
@@ -72,7 +75,7 @@ function serviceUpdates(before: Service, after: Service): ReadonlyArray<Attribut
 const replicas = ({ Spec }: Service): string | undefined => Spec.Mode?.Replicated?.Replicas?.toString()
 const image = ({ Spec }: Service): string | undefined => Spec.TaskTemplate.ContainerSpec?.Image
 
-/** Undefined when nothing changed that the API shows. */
+/** The attributes of a node's update message. Undefined if nothing changed that the API shows. */
 function nodeUpdate(before: Node, after: Node): Attributes | undefined {
   const attributes = {
     ...difference("state", before.Status.State, after.Status.State),
