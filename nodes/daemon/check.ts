@@ -110,7 +110,8 @@ function engineState(info: Readonly<Record<string, unknown>>): ReadonlyArray<Hos
   if (info.BridgeNfIptables === false) {
     found.push(warning("bridged traffic bypasses the firewall", "modprobe br_netfilter"))
   }
-  // "iptables", "nftables+firewalld": engines before API 1.49 do not say, and know iptables alone.
+  // The driver is "iptables" or "nftables+firewalld", for example. Engines before API 1.49 report none, and only
+  // support iptables.
   const { Driver } = objectAt(info, "FirewallBackend")
   const program = String(Driver).startsWith("nftables") ? "nft" : "iptables"
   if (!["/usr/sbin", "/sbin", "/usr/bin", "/bin"].some((folder) => existsSync(`${folder}/${program}`))) {
@@ -143,8 +144,8 @@ function checkDataDir(path: string): ReadonlyArray<HostCheck> {
 }
 
 /**
- * Whether the engine sees what this process mounts, as it must the files of secrets. It is asked for a container of an image that cannot exist: it looks
- * at the mounts first.
+ * Checks that the engine sees what this process mounts, which it must for the files of secrets. The engine is asked to
+ * create a container from an image that cannot exist, and checks the mounts first.
  */
 export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<HostCheck>> = Effect.fnUntraced(
   function* ({ engine, dataDir }) {
@@ -288,7 +289,7 @@ const checkFirewalld: Effect.Effect<ReadonlyArray<HostCheck>> = Effect.gen(funct
   ),
 )
 
-/** Certificates have dates: a clock that was never set makes every one of them invalid. */
+/** The earliest plausible time. A clock that was never set makes every certificate invalid. */
 const earliestClock = Date.parse("2026-01-01T00:00:00Z")
 
 function checkClock(): ReadonlyArray<HostCheck> {

@@ -31,24 +31,27 @@ export interface DaemonConfig {
   readonly tls?: TlsFiles
   /** Allows tcp without TLS beyond the loopback. */
   readonly insecure: boolean
-  /** Names by which clients may call the API beside addresses and localhost. */
+  /** Host names by which clients may call the API, besides addresses and localhost. */
   readonly hostNames: ReadonlyArray<string>
   readonly engine: EngineChoice
   /** Where a manager listens for the other nodes, unless `swarm init` or `swarm join` say otherwise. */
   readonly listenAddr: HostPort
-  /** Under which address others reach this node; undefined: that of the only network there is. */
+  /** The address at which other nodes reach this one. If undefined, it is the host's address on its only network. */
   readonly advertiseAddr?: string
-  /** Where published ports of services are listened for: an address of this host, or all of them. */
+  /** The address at which the published ports of services listen: one address of this host, or all of them. */
   readonly publishAddr: string
   /** A shell command for alerts. */
   readonly onProblem?: string
-  /** It opens no ports of the routing mesh. Those of other nodes still reach its tasks. */
+  /** If set, the node opens no ports of the routing mesh. The ports of other nodes still reach its tasks. */
   readonly opensNoPorts?: true
-  /** How frames between hosts get to this one: VXLAN, or the links between nodes. */
+  /** How frames from other hosts reach this one: through VXLAN, or through the links between nodes. */
   readonly dataPath: DataPath
-  /** Whom containers ask for names that the cluster does not know; undefined: whom the engine's configuration or the host names. */
+  /**
+   * The name servers for names that the cluster does not know. If undefined, those of the engine's configuration or of
+   * the host are used.
+   */
   readonly nameServers?: ReadonlyArray<string>
-  /** What the node is called in the swarm; undefined: as the host is. */
+  /** The node's name in the swarm. If undefined, it is the host's name. */
   readonly nodeName?: string
   /** The access to the host that tasks may have here. */
   readonly allowed?: ReadonlyArray<Allowance>

@@ -73,18 +73,21 @@ export interface DaemonOptions {
   readonly rebuildProgram?: URL
   readonly config: DaemonConfig
   readonly log: Log
-  /** Something is broken that must not be gone on with: the process is to end, and to be started again. */
+  /** Called after an error from which the daemon cannot continue. The process must exit and be restarted. */
   readonly failed: (error: unknown) => void
 }
 
 export interface Daemon extends LiveNode {
-  /** Where the API listens, as DOCKER_HOST has it. */
+  /** The addresses at which the API listens, in the form of DOCKER_HOST. */
   readonly hosts: ReadonlyArray<string>
-  /** Tells the leader that the daemon stops and the containers do not. Waits for so many milliseconds at most. */
+  /** Notifies the leader that the daemon is stopping while the containers keep running. Waits at most `timeout_ms`. */
   readonly announceStop: (timeout_ms: number) => Effect.Effect<void>
   /** Withdraws the tasks from traffic, because the host shuts down. */
   readonly withdraw: (timeout_ms: number) => Effect.Effect<void>
-  /** If this node leads, another one is to lead first: for as long as that may take, in milliseconds. The node is out of action then. */
+  /**
+   * If this node leads, hands the leadership to another one, and waits at most `timeout_ms` for that. The node is out
+   * of action afterwards.
+   */
   readonly transferLeadership: (timeout_ms: number) => Effect.Effect<void>
 }
 
@@ -128,7 +131,7 @@ export const startDaemon: (
 
     // 1. Open the engine, and the networks and published ports that go with it.
     const taskSocket = config.engine.type === "docker" ? prepareTaskSocket(config.dataDir) : undefined
-    // Workers do not tell where they listen: where this node does, as a rule.
+    // Workers do not report their port. It is usually the same as this node's.
     const peerPort = () => parseHostPort(live?.node.identity?.listenAddr ?? "", 0)?.port || Number(defaultPort)
     let peers: PeerFindings = { excluded: [], silent: [] }
     const runner = yield* openEngine({
@@ -241,7 +244,7 @@ export const startDaemon: (
         chunks,
         runner,
         ingress,
-        // A node that has just joined notes its interface at once.
+        // A node that has just joined records its interface at once.
         onSession: () => fork(Effect.andThen(Effect.yieldNow, addresses.check)),
       }),
       ...(runner.networksApplied && { networksApplied: runner.networksApplied }),
@@ -323,12 +326,12 @@ export const startDaemon: (
   },
 )
 
-/** The daemon also starts without its engine, and keeps asking. */
+/** Contacts the engine. If it is down, the daemon starts anyway and keeps trying. */
 const greetEngine: (engine: EngineState, runner: EngineRunner, log: Log) => Effect.Effect<void, never, Scope.Scope> =
   Effect.fnUntraced(function* (engine, { address }, log) {
     if (!(yield* engine.refresh)) {
       log.warn("the engine does not answer", { socket: address.socketPath })
-      // Until its API version is known, an older engine refuses what the daemon asks it.
+      // Until its API version is known, an older engine refuses the daemon's requests.
       yield* Effect.forkScoped(Effect.repeat(Effect.delay(engine.refresh, 250), { until: (answers) => answers }))
     }
     yield* Effect.forkScoped(
@@ -336,7 +339,7 @@ const greetEngine: (engine: EngineState, runner: EngineRunner, log: Log) => Effe
     )
   })
 
-/** What the engine says of its host. If the host's address has changed since it joined, a label has the new one. */
+/** The engine's description of its host. If the host's address has changed since it joined, a label has the new one. */
 const describeHost = (runner: EngineRunner, identityOf: () => LiveNode["node"]["identity"]): EngineRunner["describe"] =>
   Effect.gen(function* () {
     const described = yield* runner.describe

@@ -28,7 +28,7 @@ interface Parts {
   readonly chunks: ChunkFolder
   readonly runner: EngineRunner
   readonly ingress: NodeIngress
-  /** The agent has opened a session with the leader. */
+  /** Called when the agent has opened a session with the leader. */
   readonly onSession: () => void
 }
 

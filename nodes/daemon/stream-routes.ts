@@ -24,7 +24,7 @@ interface Takers {
 }
 
 export function routeStreams({ streams, isManager, nodes, runner, doctor, ingress }: Takers): Route {
-  /** The leader may have relayed such a stream, so the peer need not be its sender. */
+  /** Gives a route the stream's sender, which need not be the peer, because the leader may have relayed the stream. */
   const withSender =
     (take: (sender: string, header: StreamHeader, stream: Duplex) => unknown): Route =>
     (peer, header, stream) => {

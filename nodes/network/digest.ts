@@ -5,7 +5,7 @@ import type { NetworkRecord } from "./record.ts"
 /** A digest of all records of a network, in any order. Two ends that have the same need not send them. */
 export const digestOf = (records: Iterable<NetworkRecord>): string => complete(computeDigest(records))
 
-/** The same in portions. */
+/** Computes the digest of `digestOf` in portions. */
 export function* computeDigest(records: Iterable<NetworkRecord>): Work<string> {
   const lines: Array<string> = []
   yield* scan(records, (record) => lines.push(JSON.stringify(record)))

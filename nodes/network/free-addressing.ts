@@ -4,24 +4,27 @@ import { overlap, parseCidr } from "../../core/ip.ts"
 export interface AddressUsage {
   readonly tcpPorts: ReadonlyArray<number>
   readonly udpPorts: ReadonlyArray<number>
-  /** Of routes and of the engine's networks, in CIDR form. */
+  /** The subnets of routes and of the engine's networks, in CIDR form. */
   readonly subnets: ReadonlyArray<string>
 }
 
 /** Ports and addresses of a swarm. */
 export interface Addressing {
-  /** TCP, of managers. */
+  /** The managers' TCP port. */
   readonly port: number
-  /** UDP, of VXLAN. Its IDs count for each port by themselves, so they cannot meet those of another swarm. */
+  /** VXLAN's UDP port. Each port has its own VXLAN IDs, so they cannot collide with those of another swarm. */
   readonly dataPathPort: number
-  /** Undefined: none of the candidates is free. */
+  /** The address pool. Undefined if none of the candidates is free. */
   readonly pool: string | undefined
 }
 
-/** From the top of 10.0.0.0/8, which Swarm hands out from the bottom. */
+/** The candidates for the pool, from the top of 10.0.0.0/8, which Swarm hands out from the bottom. */
 const pools = [...Array.from({ length: 31 }, (_, i) => `10.${248 - 4 * i}.0.0/14`), "172.28.0.0/14"]
 
-/** Addressing for a swarm beside that of the engines: never Swarm's defaults, which a node may begin to use at any time. */
+/**
+ * Finds ports and a pool for a swarm that runs beside the engines' own. They are never Swarm's defaults, which a node
+ * may begin to use at any time.
+ */
 export function freeAddressing(hosts: ReadonlyArray<AddressUsage>): Addressing {
   const tcp = new Set(hosts.flatMap(({ tcpPorts }) => tcpPorts))
   const udp = new Set(hosts.flatMap(({ udpPorts }) => udpPorts))

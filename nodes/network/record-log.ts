@@ -13,10 +13,10 @@ const slack_records = 2_000
 export class RecordLog {
   static readonly empty = new RecordLog([], 0, 0)
 
-  /** All but the peers and the endpoints of tasks, which are many and change often. */
+  /** All records except the peers and the endpoints of tasks, which are many and change often. */
   readonly outline: Records
   readonly #next = new WeakMap<RecordChanges, RecordLog>()
-  /** Until it is folded. */
+  /** The previous log and the changes since. Undefined once the log is folded. */
   #step: { readonly earlier: RecordLog; readonly changes: RecordChanges } | undefined
   #records: Records = []
   #folded: number
@@ -29,7 +29,7 @@ export class RecordLog {
     this.#unfolded = unfolded
   }
 
-  /** `changes`: of this network alone. */
+  /** Returns the log after these changes, which must all belong to this network. */
   after(changes: RecordChanges): RecordLog {
     if (changes.leave.length > 0 && this !== RecordLog.empty) return RecordLog.empty.after(changes)
     const known = this.#next.get(changes)

@@ -5,7 +5,7 @@ import { byGatewayOrder } from "./gateway-order.ts"
 import type { AttachedNetwork, Endpoint, NetworkRecord, Peer, RecordChanges, ServiceRecord } from "./record.ts"
 import { isSameRecord, keyOf, mayGetConnections } from "./record.ts"
 
-/** A record that became another; undefined: there was none, or is none any more. */
+/** A change of a record. `before` is undefined if it is new, and `after` if it was removed. */
 export interface AppliedRecord {
   readonly before: NetworkRecord | undefined
   readonly after: NetworkRecord | undefined
@@ -13,16 +13,16 @@ export interface AppliedRecord {
 
 export interface Resolution {
   readonly addresses: ReadonlyArray<string>
-  /** The asker's own address is first, and has to stay there. */
+  /** Set if the asker's own address is first, and has to stay there. */
   readonly isOrdered?: true
-  /** The name does not exist until its service has a task. Nobody outside the cluster is to be asked for it. */
+  /** Set if the name does not exist until its service has a task. No server outside the cluster may be asked for it. */
   readonly isMissing?: true
 }
 
 /** The task that looks up a name. */
 export interface Asker {
   readonly taskId: string
-  /** Its own or its image's. Only the task's node knows. */
+  /** Whether it or its image has a health check. Only the task's node knows that. */
   readonly hasHealthCheck?: boolean | undefined
 }
 
@@ -33,9 +33,9 @@ interface Members {
   network: AttachedNetwork["network"] | undefined
   readonly peers: Map<string, Peer>
   readonly services: Map<string, ServiceRecord>
-  /** By service, then by task. */
+  /** The endpoints by service, then by task. */
   readonly endpoints: Map<string, Map<string, Endpoint>>
-  /** Answers of `activeEndpoints` that still hold, by service. */
+  /** The cached results of `activeEndpoints`, by service. */
   readonly active: Map<string, ReadonlyArray<Endpoint>>
 }
 
@@ -60,7 +60,7 @@ export class NetworkView {
   /** Applies changes, or with `complete` replaces all records. Returns what has changed. */
   apply({ leave, drop, put }: RecordChanges, complete = false): ReadonlyArray<AppliedRecord> {
     this.revision++
-    // By key, what takes the place of each record that is concerned.
+    // The new record for each affected key, or undefined if it is removed.
     const news = new Map<string, NetworkRecord | undefined>()
     for (const key of drop) news.set(key, undefined)
     if (complete || leave.length > 0) {
@@ -84,8 +84,8 @@ export class NetworkView {
   }
 
   /**
-   * These nodes do not answer this one, and all others do: new connections avoid them as long as a service has tasks elsewhere. Returns the
-   * endpoints that this changes something for.
+   * Sets the nodes that do not respond to this one. New connections avoid them as long as a service has tasks
+   * elsewhere. Returns the affected endpoints.
    */
   setUnreachable(nodes: ReadonlyArray<string>): ReadonlyArray<AppliedRecord> {
     const before = this.#unreachable
@@ -162,7 +162,7 @@ export class NetworkView {
     return isOpen && this.endpoints(id).some((endpoint) => endpoint.nodeId === nodeId)
   }
 
-  /** The IDs of a node's containers that are no tasks. */
+  /** The IDs of a node's standalone containers. */
   attachedOn(nodeId: string): ReadonlyArray<string> {
     const containers = [...this.#networks.values()].flatMap(({ endpoints }) => [...(endpoints.get("")?.values() ?? [])])
     return containers.filter((one) => one.nodeId === nodeId).map(({ taskId }) => taskId)
@@ -195,23 +195,24 @@ export class NetworkView {
     return endpoints.filter(({ isAwaited }) => isAwaited).map(({ taskId }) => taskId)
   }
 
-  /** A task's place on a network. */
+  /** A task's endpoint on a network. */
   endpointOf(id: string, taskId: string): Endpoint | undefined {
     const record = this.#records.get(`endpoint ${id} ${taskId}`)
     return record?.kind === "endpoint" ? record : undefined
   }
 
   /**
-   * The addresses that a name has for a container on these networks, the first network that knows it deciding; undefined when none does.
-   * Names are a service's or its alias, `tasks.NAME` for the tasks behind it, or a container's; `NAME.NETWORK` asks one network. An empty
-   * answer is that of a project's service without tasks. `asker`: the ID of the task that asks.
+   * The addresses of a name, for a container on these networks. The first network that knows the name decides, and the
+   * result is undefined if none does. A name is a service's or its alias, `tasks.NAME` for the tasks behind it, or a
+   * container's. `NAME.NETWORK` asks one network. The result is empty for a project's service without tasks. `asker` is
+   * the ID of the task that asks.
    */
   resolve(networkIds: ReadonlyArray<string>, asked: string, asker = ""): ReadonlyArray<string> | undefined {
     const found = this.resolution(networkIds, asked, { taskId: asker })
     return found?.isMissing ? undefined : found?.addresses
   }
 
-  /** The same, with all that a name server needs. */
+  /** Like `resolve`, with everything that a name server needs. */
   resolution(networkIds: ReadonlyArray<string>, asked: string, asker: Asker): Resolution | undefined {
     const name = asked.toLowerCase().replace(/\.$/, "")
     const found = this.#firstAnswer(networkIds, name, asker)
@@ -249,7 +250,7 @@ export class NetworkView {
     return undefined
   }
 
-  /** The name behind an address, as a container on these networks may ask it: NAME.NETWORK. */
+  /** The name of an address, as NAME.NETWORK, for a container on these networks. */
   nameOf(networkIds: ReadonlyArray<string>, address: string): string | undefined {
     for (const id of networkIds) {
       const [name] = this.#find(id, "at", address)[0]?.names ?? []
@@ -318,7 +319,10 @@ export class NetworkView {
     return present.length > 0 ? present : all.filter(({ nodeId }) => !this.#unreachable.has(nodeId))
   }
 
-  /** Docker names a service from when its first task is healthy until its last one has exited, or its node is lost. */
+  /**
+   * Whether a service has a task that makes its name resolve. In Docker the name exists from when its first task is
+   * healthy until its last one has exited, or its node is lost.
+   */
   #hasBackend(id: string, serviceId: string): boolean {
     const endpoints = [...(this.#networks.get(id)?.endpoints.get(serviceId)?.values() ?? [])]
     return endpoints.some(
@@ -326,7 +330,10 @@ export class NetworkView {
     )
   }
 
-  /** Without the task's predecessor or successor. None until it is healthy, or its health check could reach them. */
+  /**
+   * The other replicas of a task's service, without its predecessor or successor. There are none until the task is
+   * healthy, because its health check could otherwise reach them.
+   */
   #otherReplicas(own: Endpoint): ReadonlyArray<Endpoint> {
     if (!own.isActive && !own.lost) return []
     return this.activeEndpoints(own.networkId, own.serviceId).filter((other) => slotOf(other) !== slotOf(own))
@@ -383,14 +390,20 @@ export class NetworkView {
 const isService = (member: Member): member is ServiceRecord => member.kind === "service"
 const isEndpoint = (member: Member): member is Endpoint => member.kind === "endpoint"
 
-/** A leader of 0.10.0 marks a project's service only with the other two fields. */
+/**
+ * Whether a service's names exist even without tasks. A leader of 0.10.0 marks a project's service only with the other
+ * two fields.
+ */
 const keepsNames = (service: ServiceRecord): boolean =>
   service.keepsNames ?? service.resolvesToSelf ?? service.opensNetwork !== undefined
 
-/** A task's name is SERVICE.SLOT.ID, with the node in place of the slot if the service is global. */
+/**
+ * A task's name without its ID. The name is SERVICE.SLOT.ID, with the node in place of the slot if the service is
+ * global.
+ */
 const slotOf = ({ names: [name = ""] }: Endpoint): string => name.slice(0, name.lastIndexOf("."))
 
-/** IPv4 first. */
+/** The addresses of these endpoints, IPv4 first. */
 export const addressesOf = (endpoints: ReadonlyArray<Endpoint>): ReadonlyArray<string> => [
   ...endpoints.map(({ address }) => address),
   ...endpoints.flatMap(({ address6 }) => address6 ?? []),
@@ -402,7 +415,7 @@ function indexOf(records: ReadonlyMap<string, NetworkRecord>): KeyIndex<string> 
   return index
 }
 
-/** Under what a record is looked up. */
+/** The index keys under which a record is found. */
 function placesOf(record: NetworkRecord): ReadonlyArray<string> {
   if (record.kind === "network" || record.kind === "peer") return []
   const { networkId } = record

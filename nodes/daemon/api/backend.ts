@@ -32,17 +32,17 @@ export interface DaemonBackendOptions {
   readonly nodes: NodeAccess
   readonly describe: () => NodeDescription
   readonly now: () => number
-  /** What is still to be done on this machine once its node has left the swarm. */
+  /** The clean-up on this machine after its node has left the swarm. */
   readonly onLeave: Effect.Effect<void>
   readonly warn: (message: string) => void
-  /** Told what the node throws. */
+  /** Called with any error that the node throws. */
   readonly failed: (error: unknown) => void
 }
 
-/** The gateway behind the daemon's API: this node, and through it the swarm. */
+/** The gateway behind the daemon's API. It leads to this node, and through it to the swarm. */
 export function daemonBackend(options: DaemonBackendOptions): Gateway {
   const { node, events, config } = options
-  // A node that forces a new cluster stays where the others know it.
+  // A node that forces a new cluster keeps the port at which the others know it.
   const ownPort = () => node.identity && parseHostPort(node.identity.listenAddr, swarmPort)?.port
   const addressing = Effect.suspend(() =>
     node.identity || config.engine.type !== "docker" ? Effect.succeed(undefined) : addressingBeside(config.engine),
@@ -50,13 +50,14 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
   const swarm = swarmBackend(Effect.succeed(node), options.failed)
   return {
     request: (request) => ask(node, request),
-    // Requests know their answers only as bodies to be sent on.
+    // The type of a response is only known as a body to send on.
     list: (request) =>
       Effect.map(ask(node, request, { streams: true }), (list) => listResponse(list as Listing<unknown>)),
     largeJson: objectResponse,
     local: () => localView(options),
     localNetworks: (targets) => {
-      // Asking the engine costs more than the rest of a service's creation. A name may be that of one of its networks.
+      // Asking the engine costs more than the rest of creating a service, so it is only asked if a name may be one of
+      // its networks.
       const store = node.manager?.store
       if (targets.every((target) => store?.get("networks", target))) return Effect.succeed([])
       return Effect.map(options.engine.refreshNetworks, () => options.engine.info.networks)
@@ -127,13 +128,13 @@ function localView({ node, engine, describe, now }: DaemonBackendOptions): Local
 
 const swarmPort = 2377
 
-/** Another port in place of the default. */
+/** Replaces the default port in the configuration with another one. */
 const withPort = (config: DaemonConfig, port: number | undefined): DaemonConfig =>
   port !== undefined && config.listenAddr.port === swarmPort
     ? { ...config, listenAddr: { ...config.listenAddr, port } }
     : config
 
-/** What is free, where the client has no wish. */
+/** Adds a free data path port and address pool to a request that does not specify them. */
 const withDataPath = (request: InitRequest, free: Partial<Addressing>): InitRequest => ({
   ...request,
   ...(free.dataPathPort && !request.dataPathPort && { dataPathPort: free.dataPathPort }),
@@ -141,7 +142,7 @@ const withDataPath = (request: InitRequest, free: Partial<Addressing>): InitRequ
     !request.defaultAddrPool?.length && { defaultAddrPool: [free.pool], subnetSize: request.subnetSize || 24 }),
 })
 
-/** What clients say when their user said nothing. */
+/** The address that clients send when their user has given none. */
 const clientDefault = "0.0.0.0:2377"
 
 interface NodeAddresses {
@@ -149,7 +150,7 @@ interface NodeAddresses {
   readonly advertiseAddr: string
 }
 
-/** A request to init or join with the daemon's own addresses where the client names none. */
+/** Adds the daemon's own addresses to a request to init or join, where the client has given none. */
 function withDefaultAddresses<A extends NodeAddresses>(config: DaemonConfig, request: A): Effect.Effect<A, ApiError> {
   const listenAddr =
     request.listenAddr === "" || request.listenAddr === clientDefault
@@ -157,7 +158,7 @@ function withDefaultAddresses<A extends NodeAddresses>(config: DaemonConfig, req
       : request.listenAddr
   const isWildcard = /^(0\.0\.0\.0|\[?::\]?)(:\d+)?$/.test(listenAddr)
   const { advertiseAddr: own = "" } = config
-  // Who asks to listen at one address of this host leaves nobody behind its others.
+  // A node that is asked to listen at one address of this host cannot be reached at its other addresses.
   const isDeaf = listenAddr === request.listenAddr && !isWildcard && isOnHost(parseHostPort(own, 0)?.host ?? own)
   const advertiseAddr = request.advertiseAddr === "" && !isDeaf ? own : request.advertiseAddr
   const system = systemAddress()

@@ -5,7 +5,9 @@ import { type Route, route } from "../../api/http/route.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import type { NetworkDoctor } from "../network/network-doctor.ts"
 
-/** GET /drydock/networks/ID/doctor: what all nodes on a network see of it, and what is wrong. Managers answer. */
+/**
+ * GET /drydock/networks/ID/doctor: what all nodes on a network see of it, and what is wrong. Only managers serve it.
+ */
 export const doctorRoutes = (node: SwarmNode, doctor: NetworkDoctor): ReadonlyArray<Route> => [
   route("GET", "/drydock/networks/:id/doctor", (call) => {
     const id = call.param("id")

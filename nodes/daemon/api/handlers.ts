@@ -24,22 +24,25 @@ export type TaskExecHandler = (request: IncomingMessage, socket: Duplex, head: B
 
 export interface ApiHandlerOptions {
   readonly engine: UnixAddress
-  /** Answers what is the daemon's own: the cluster's objects, and what the engine and the cluster have in common. */
+  /**
+   * Handles the requests that the daemon serves itself: the cluster's objects, and what the engine and the cluster have
+   * in common.
+   */
   readonly own: RequestListener
-  /** The routes of `own`. Whatever is below the first segment of one of them is not the engine's. */
+  /** The routes of `own`. No path with the same first segment as one of them goes to the engine. */
   readonly routes: ReadonlyArray<Pick<Route, "path">>
-  /** What it also answers, from what the engine says. */
+  /** Whether `own` also handles this request, using the engine's response. */
   readonly isMerged?: (method: string, url: string) => boolean
   /** Further names by which clients may call this server in their Host header. */
   readonly hosts: ReadonlyArray<string>
-  /** Of a simulated engine: they are not for everybody who reaches a port. */
+  /** The host folders of a simulated engine, which not every client that reaches a port may use. */
   readonly hostFolders?: HostFolders | undefined
-  /** What is changed on its way to the engine, and how. */
+  /** Which requests are changed on their way to the engine, and how. */
   readonly changed?: { readonly when: (method: string, url: string) => boolean; readonly change: Change }
   readonly attached?: AttachedClients
   /** Takes the connections of `drydock exec` in a task. */
   readonly taskExec?: TaskExecHandler | undefined
-  /** Told when a request has been answered (101 and 0, cut off, included). */
+  /** Called when a request has ended. The status is 101 for an upgrade, and 0 if the connection was cut off. */
   readonly answered?: (request: IncomingMessage, status: number, ms: number) => void
 }
 
@@ -49,7 +52,7 @@ export interface ApiHandlerOptions {
  */
 export interface Trust {
   readonly anyHost: boolean
-  /** Its clients are tasks. A dashboard among them passes on the headers of its own page. */
+  /** Whether its clients are tasks. A dashboard among them passes on the headers of its own page. */
   readonly isForTasks: boolean
 }
 
@@ -113,7 +116,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
   return {
     request,
     checkContinue: (trust) => (incoming, response) => {
-      // The engine says itself when it wants to see a body.
+      // The engine itself decides when to ask for the body.
       const { method = "" } = incoming
       const url = plainTarget(incoming.url ?? "/") ?? "/"
       if (isOwn(url) || options.changed?.when(method, url)) response.writeContinue()
@@ -138,7 +141,10 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
   }
 }
 
-/** Looking up images is the engine's, which has the passwords; of networks only these are answered here, not connecting and disconnecting. */
+/**
+ * Whether a path goes to the engine although it is under one of the daemon's routes: image look-ups, because the engine
+ * has the passwords, and connecting to and disconnecting from networks.
+ */
 const isEngines = (path: string): boolean =>
   path.startsWith("/distribution/") || (path.startsWith("/networks/") && !/^\/networks\/[^/]+$/.test(path))
 
@@ -161,7 +167,10 @@ const upgraded = /^\/(containers\/[^/]+\/attach(\/ws)?|exec\/[^/]+\/start|sessio
 
 const hijacked = /^\/(containers\/[^/]+\/attach|exec\/[^/]+\/start)$/
 
-/** A body of unknown length may well be what the client types: that is passed on as it comes. */
+/**
+ * Whether a request takes over its connection. A body of unknown length may be what the client types, so such a request
+ * is forwarded as a stream instead.
+ */
 function isHijack(request: IncomingMessage): boolean {
   if (request.method !== "POST" || request.headers["transfer-encoding"] !== undefined) return false
   return hijacked.test(pathOf(request.url ?? "/"))

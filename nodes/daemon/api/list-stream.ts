@@ -4,7 +4,7 @@ import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
 import type { Listing } from "../../manager/controlapi/listing.ts"
 
-/** A portion of a response ends after so many characters or so much time, whichever comes first. */
+/** A portion of a response ends after this many characters or this much time, whichever comes first. */
 const portion_characters = 256 * 1024
 const portion_ms = 4
 
@@ -26,7 +26,7 @@ export function* listPieces(list: Listing<unknown>): Pieces {
   yield separator === "[" ? "[]" : "]"
 }
 
-/** The members that are arrays come item by item. */
+/** The pieces of an object. Members that are arrays are yielded item by item. */
 export function* objectPieces(object: object): Pieces {
   let separator = "{"
   for (const [name, value] of Object.entries(object)) {
@@ -52,7 +52,7 @@ export class JsonPortions {
     return this.#isDone
   }
 
-  /** It may be empty. */
+  /** Returns the next portion, which may be empty. */
   next(): string {
     const until = performance.now() + portion_ms
     let text = ""
@@ -98,5 +98,5 @@ function respond(pieces: Pieces): HttpServerResponse.HttpServerResponse {
 
 export const listResponse = (list: Listing<unknown>): HttpServerResponse.HttpServerResponse => respond(listPieces(list))
 
-/** For an object with long lists, which must not change while it is sent. */
+/** The response for an object with long lists. The object must not change while it is sent. */
 export const objectResponse = (object: object): HttpServerResponse.HttpServerResponse => respond(objectPieces(object))

@@ -25,7 +25,7 @@ export interface ApiTls {
 
 export class ListenError extends Schema.TaggedError<ListenError>()("ListenError", {
   message: Schema.String,
-  /** Another process listens there. */
+  /** Whether another process listens at the address. */
   isTaken: Schema.optionalKey(Schema.Boolean),
 }) {}
 
@@ -122,7 +122,7 @@ function reasonOf(host: ApiHost, error: NodeJS.ErrnoException): string {
   return `cannot listen on ${where}: ${error.message}`
 }
 
-/** From here on connections are refused, and those that are open are cut, hijacked ones too. A unix socket's file goes with its server. */
+/** Stops listening and cuts all open connections, including hijacked ones. Also removes the file of a unix socket. */
 const close = (server: Server, host: ApiHost, open: ReadonlySet<Socket>): Effect.Effect<void> =>
   Effect.sync(() => {
     server.close()
@@ -130,7 +130,7 @@ const close = (server: Server, host: ApiHost, open: ReadonlySet<Socket>): Effect
     if (host.type === "unix" && existsSync(host.path)) unlinkSync(host.path)
   })
 
-/** Removes the socket file of a dead daemon. A file on which somebody still answers is left alone. */
+/** Removes the socket file of a dead daemon. A socket on which a process still listens is left alone. */
 export const removeStale = (path: string): Effect.Effect<void, ListenError> =>
   Effect.callback((resume) => {
     const found = statSync(path, { throwIfNoEntry: false })
@@ -166,7 +166,7 @@ const restrictAccess = (path: string): Effect.Effect<void, ListenError> =>
     catch: (error) => new ListenError({ message: `cannot set the permissions of ${path}: ${String(error)}` }),
   })
 
-/** Docker may be installed after the daemon has started. */
+/** Waits for the group docker and gives it the socket, because Docker may be installed after the daemon has started. */
 const awaitDockerGroup = Effect.fnUntraced(function* (path: string) {
   while (dockerGroup() === undefined) yield* Effect.sleep("2 seconds")
   yield* restrictAccess(path).pipe(orReport("cannot give the socket to the group docker"))

@@ -5,11 +5,11 @@ import type { Node } from "../../../core/model/node.ts"
 const answer_ms = 1_000
 
 /**
- * Which managers answer this one. Normally the leader knows that, and writes it to the store. Without a quorum there
- * is no leader and the store is frozen, but every manager keeps asking the others for votes.
+ * Tracks which managers respond to this one. Normally the leader knows that, and writes it to the store. Without a
+ * quorum there is no leader and the store is frozen, but every manager keeps asking the others for votes.
  */
 export class ManagerContact {
-  /** By node ID: when the oldest request without an answer was sent. */
+  /** When the oldest unanswered request was sent, by node ID. */
   readonly #waitingSince = new Map<string, Instant>()
 
   sent(to: string, type: string, now: Instant): void {
@@ -26,7 +26,7 @@ export class ManagerContact {
       if (node.ManagerStatus === undefined) return node
       const isSilent = now - (this.#waitingSince.get(node.ID) ?? now) > answer_ms
       if (isSilent) return { ...node, ManagerStatus: { ...node.ManagerStatus, Reachability: "unreachable" } }
-      // The store may still say "down" of a manager that has come back: nobody can correct it now.
+      // The store may still list a manager that has come back as unreachable, and nobody can correct that now.
       const isOutdated = node.ManagerStatus.Reachability === "unreachable" && !this.#waitingSince.has(node.ID)
       return isOutdated ? { ...node, ManagerStatus: { ...node.ManagerStatus, Reachability: "unknown" } } : node
     })

@@ -15,10 +15,10 @@ import type { EngineRunner } from "../engine/engine-runner.ts"
 import { addressUsage, engineInfo } from "../engine/swarm-mode.ts"
 import type { NodeIngress } from "../platform/ingress.ts"
 
-/** The answer to GET /drydock/host. */
+/** The response to GET /drydock/host. */
 export interface HostReport extends AddressUsage {
   readonly nodeName: string
-  /** The engine's ID as a node of its own swarm; "" outside of one. */
+  /** The engine's node ID in its own swarm mode, or "" if it is in no swarm. */
   readonly swarmNodeId: string
   readonly freeMemory_bytes: number
   /** The address of --listen-addr. */
@@ -26,7 +26,7 @@ export interface HostReport extends AddressUsage {
   readonly canManage: boolean
   /** Why tasks would not run here as they do in Swarm. */
   readonly problems: ReadonlyArray<string>
-  /** As it would register. Earlier releases do not send it. */
+  /** The description with which the node would register. Earlier releases do not send it. */
   readonly description?: NodeDescription
 }
 
@@ -39,8 +39,8 @@ interface MigrationRouteOptions {
 }
 
 /**
- * What `drydock migrate` needs of a host. PUT /drydock/handovers replaces all of them, and answers once the kernel has them.
- * Their rules precede the engine's, and affect only new connections.
+ * The routes that `drydock migrate` needs on a host. PUT /drydock/handovers replaces all port handovers, and responds
+ * once the kernel has them. Their rules precede the engine's, and affect only new connections.
  */
 export const migrationRoutes = ({
   config,

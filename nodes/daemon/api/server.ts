@@ -30,14 +30,14 @@ import { AttachedClients } from "./proxy/attached-clients.ts"
 export interface ApiServerOptions {
   readonly gateway: Gateway
   readonly engine: EngineState
-  /** More routes. */
+  /** Additional routes. */
   readonly routes?: ReadonlyArray<Route>
   /** Attaches standalone containers to the cluster's networks. Absent if the engine cannot. */
   readonly attach?: Pick<AttachOptions, "known" | "hold" | "attach" | "reattach">
-  /** Of a simulated engine. */
+  /** The host folders of a simulated engine. */
   readonly hostFolders?: HostFolders | undefined
   readonly listenOn: ReadonlyArray<ApiHost>
-  /** One more socket, which is not among the returned addresses. */
+  /** An additional socket for tasks, which is not among the returned addresses. */
   readonly taskSocket?: string | undefined
   readonly tls?: ApiTls
   /** Further names by which clients may call in their Host header. */

@@ -22,12 +22,12 @@ import { withoutCredentials } from "../../protocol/without-credentials.ts"
 import type { HostClock } from "../driver/host-clock.ts"
 import { ManagerContact } from "./manager-contact.ts"
 
-/** How many events an answer tells; a client that looks often enough misses none. */
+/** The maximum number of events in a response. A client that polls often enough misses none. */
 const events_max = 200
-/** So long after somebody has asked for messages, they are noted. */
+/** How long Raft messages are recorded after a client has asked for them. */
 const noted_ms = 60_000
 
-/** Objects that the diagnosis reads before heartbeats and requests get their turn. */
+/** The number of objects that the diagnosis reads before heartbeats and requests get their turn. */
 const itemsPerPortion = 2_000
 
 /** The status of a real swarm from a manager's view: its store, and its own Raft member. */
@@ -37,22 +37,22 @@ export class LiveStatus {
   readonly #node: () => SwarmNode | undefined
   #events: Array<StatusEvent> = []
   #index = 0
-  /** Of the last election among the events. */
+  /** The term of the last election among the events. */
   #term = 0
-  /** Between nodes' IDs. */
+  /** The recorded Raft messages, with node IDs as senders and recipients. */
   readonly #said = new Said()
-  /** Until when messages are noted. Undefined while nobody asks for them. */
+  /** Until when messages are recorded. Undefined while nobody asks for them. */
   #saidUntil: Instant | undefined
   readonly #contact = new ManagerContact()
 
-  /** `name`: this host's. */
+  /** `name` is the name of this host. */
   constructor(name: string, clock: Pick<HostClock, "now" | "wall">, node: () => SwarmNode | undefined) {
     this.#name = name
     this.#clock = clock
     this.#node = node
   }
 
-  /** What has arrived for this node's manager. */
+  /** Records a message that has arrived for this node's manager. */
   hear(from: string, envelope: Envelope): void {
     if (envelope.kind !== "raft") return
     this.#contact.received(from)
@@ -69,7 +69,7 @@ export class LiveStatus {
     const store = this.#node()?.manager?.store
     const host = (id: string) => store?.get("nodes", id)?.Description.Hostname || id
     if (output.type === "role" && output.role === "leader") this.#addElection(at, this.#name, output.term)
-    // A manager that starts anew applies entries again that it has told of already.
+    // A restarted manager applies entries again whose events it has already reported.
     if (output.type !== "applied" || output.index <= this.#index || !store) return
     this.#index = output.index
     // A follower learns of an election from the record that its winner writes.
@@ -138,14 +138,20 @@ function writtenAt(changes: ReadonlyArray<Applied>): Instant | undefined {
   return written && fromRfc3339(written.UpdatedAt)
 }
 
-/** A manager that reports its disk is running, although it may answer none of Raft's messages. */
+/**
+ * Adds a disk report to a manager's view. A manager that reports its disk is running, even if it responds to no Raft
+ * messages.
+ */
 function withDisk(view: ManagerView, disk: DiskReport | undefined): ManagerView {
   if (disk === undefined) return view
   const role = view.partial && view.role === "stopped" ? "follower" : view.role
   return { ...view, running: true, role, disk, ...(disk.State === "full" && { fault: "disk full" }) }
 }
 
-/** This manager as it knows itself; of the others, what their nodes and, if it leads, their confirmations say. */
+/**
+ * The views of all managers. This one's is complete. The others' come from their nodes and, if this one leads, from
+ * their acknowledgements.
+ */
 function managerViews(
   manager: Manager,
   nodes: ReadonlyArray<Node>,

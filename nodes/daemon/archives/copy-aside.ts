@@ -5,10 +5,13 @@ import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"
 import { copyError } from "../copier/programs.ts"
 import type { CopyAside, EngineCopier } from "./copy-by-engine.ts"
 
-/** As for `volume export`. As a rule nothing is paused, because the other services only read. */
+/** The longest pause, as for `volume export`. Usually nothing is paused, because the other services only read. */
 const pause_ms_max = 30_000
 
-/** An export that goes straight into a new volume, which has no files until it has all of them. */
+/**
+ * Makes a rollback's copy of a volume: an export that goes straight into a new volume, which stays empty until the copy
+ * is complete.
+ */
 export async function copyAside(
   engine: EngineVolumes,
   archives: VolumeArchives,

@@ -58,7 +58,7 @@ export class EngineCopier {
     }
   }
 
-  /** Returns whether the container existed. The volumes that its image declares go with it. */
+  /** Removes a container with the volumes that its image declares. Returns whether it existed. */
   async #remove(container: string): Promise<boolean> {
     try {
       await this.#call({ method: "DELETE", path: `/containers/${container}`, query: { v: true } })

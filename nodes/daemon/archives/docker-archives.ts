@@ -18,7 +18,7 @@ export type WithScratch = (act: (folder: string) => Promise<void>) => Promise<vo
 /** How often an engine that did not respond is asked again to unpause. */
 const unpause_ms = 5_000
 
-/** What an upload leaves free for the node's containers, and how often it checks. */
+/** The space that an upload leaves free for the node's containers, and after how many bytes it checks again. */
 const reserve_bytes = 64 * 2 ** 20
 const spaceCheck_bytes = 8 * 2 ** 20
 
@@ -70,7 +70,10 @@ export class DockerArchives implements VolumeArchives {
     })
   }
 
-  /** The archive of `tar -c *` has no entry for the root, to which the service must still be able to write. */
+  /**
+   * Creates the root folder with the owner and mode of the replaced volume's. An archive from `tar -c *` has no entry
+   * for the root, and the service must still be able to write to it.
+   */
   async #makeRoot(root: string, replaced: string): Promise<void> {
     const present = plainFolder(await this.#engine.find(replaced))
     const stats = present === undefined ? undefined : fs.statSync(present, { throwIfNoEntry: false })
@@ -79,7 +82,7 @@ export class DockerArchives implements VolumeArchives {
     fs.chmodSync(root, stats?.mode ?? 0o755)
   }
 
-  /** Without writers no copy is needed, as long as nothing has changed at the end. */
+  /** Exports a volume without writers. It needs no copy, provided that nothing has changed by the end. */
   async #exportIdle(request: ExportRequest, data: string, sink: ExportSink): Promise<void> {
     let size = 0
     function* measured(): Generator<Entry> {

@@ -38,7 +38,7 @@ export async function installImport(engine: Engine, command: Import): Promise<bo
 
 async function replaceFiles(engine: Engine, { name, id, labels }: Import, source: string): Promise<void> {
   const data = await engine.create(name, labels)
-  // This mark says that the old files have left, so any that are there are the new ones.
+  // This mark records that the old files have been moved out, so any files that are there are the new ones.
   const cleared = { id: `${id}-cleared`, generation: 0 }
 
   if (!hasIdentity(readMark(data), cleared.id)) {

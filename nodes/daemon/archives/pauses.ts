@@ -11,8 +11,8 @@ const decodeContainers = Schema.decodeUnknownSync(
 const request_ms = 30_000
 
 /**
- * Pauses the containers that write to a volume. Each has an empty file in a folder for as long, so that the next daemon
- * unpauses what a killed one has left. Containers that a user has paused stay so.
+ * Pauses the containers that write to a volume. Each paused container has an empty file in a folder, so that the next
+ * daemon can unpause it if this one is killed. Containers that a user has paused stay paused.
  */
 export class Pauses {
   readonly #address: UnixAddress
@@ -23,7 +23,7 @@ export class Pauses {
     this.#folder = join(dataDir, "paused")
   }
 
-  /** Tasks or not, paused or not. */
+  /** The containers that mount a volume for writing, whether or not they are tasks or paused. */
   async writers(volume: string): Promise<ReadonlyArray<{ readonly Id: string; readonly State: string }>> {
     const query = { filters: { volume: [volume] } }
     const { body } = await send(this.#address, {

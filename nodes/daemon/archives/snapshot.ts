@@ -5,14 +5,14 @@ import { CopierProcess } from "../copier/copier-process.ts"
 import type { Pauses } from "./pauses.ts"
 
 export interface SnapshotOptions extends ExportRequest {
-  /** The volume's files, and the incoming folder for their copy. */
+  /** The folder with the volume's files, and the incoming folder for their copy. */
   readonly from: string
   readonly to: string
   readonly pauses: Pauses
   readonly signal: AbortSignal
 }
 
-/** Passes before the pause. */
+/** The maximum number of passes before the pause. */
 const passes_max = 5
 
 /** Another pass could not shorten a pause of this length by much. */
@@ -41,7 +41,9 @@ export async function takeSnapshot(options: SnapshotOptions): Promise<ExportFact
   }
 }
 
-/** Makes passes until they stop getting shorter. Returns the time of the last, which the pause will take too. */
+/**
+ * Makes passes until they stop getting shorter. Returns the duration of the last one, which the pause will take too.
+ */
 async function converge(copier: CopierProcess, options: SnapshotOptions): Promise<number> {
   for (let count = 1, before_ms = Number.POSITIVE_INFINITY; ; count++) {
     const start = performance.now()
@@ -53,7 +55,7 @@ async function converge(copier: CopierProcess, options: SnapshotOptions): Promis
   }
 }
 
-/** Returns the size of all files. */
+/** Runs one pass, and returns the size of all files. */
 function pass(
   copier: CopierProcess,
   { from, to }: SnapshotOptions,

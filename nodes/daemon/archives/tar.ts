@@ -2,7 +2,9 @@ import { disconnected, reporting } from "../../../core/unexpected.ts"
 import { write } from "../copier/channel.ts"
 import { type Exit, jailed } from "../copier/programs.ts"
 
-/** Access control lists and file capabilities are extended attributes too. */
+/**
+ * The options for both packing and unpacking. Extended attributes include access control lists and file capabilities.
+ */
 const options = [
   "--directory=/volume",
   "--file=-",
@@ -39,7 +41,7 @@ export async function packFolder(folder: string, emit: (bytes: Uint8Array) => Pr
   }
 }
 
-/** Whatever the archive names, tar sees nothing of the host that it could change, except for the folder. */
+/** Unpacks an archive into a folder. Whatever paths the archive contains, tar can change nothing else on the host. */
 export async function unpackInto(folder: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
   const args = [
     "--extract",

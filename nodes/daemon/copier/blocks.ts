@@ -8,7 +8,7 @@ export const large_bytes = 4 * 1024 * 1024
 export const block_bytes = 8 * 1024
 export const hash_bytes = 16
 
-/** Blocks that are read at a time, and that one message carries. */
+/** The number of blocks that are read at a time, and that one message carries. */
 export const batch_blocks = 32
 
 const zeros = Buffer.alloc(block_bytes)
@@ -16,7 +16,7 @@ const zerosHash = hash("sha256", zeros, "buffer")
 
 export const blockCount = (size: number): number => Math.ceil(size / block_bytes)
 
-/** Puts the hash of a whole block at its place among a file's hashes. Returns whether another was there. */
+/** Stores the hash of a whole block among a file's hashes. Returns whether it differs from the previous one. */
 export function updateHash(hashes: Buffer, number: number, block: Buffer): boolean {
   const digest = block.equals(zeros) ? zerosHash : hash("sha256", block, "buffer")
   const at = number * hash_bytes
@@ -27,7 +27,10 @@ export function updateHash(hashes: Buffer, number: number, block: Buffer): boole
 
 export const digestOfHashes = (hashes: Buffer): string => createHash("sha256").update(hashes).digest("hex")
 
-/** The blocks of a file from one on. What lies beyond `size` or the file's end is zeros. Each is valid until the next. */
+/**
+ * Yields the blocks of a file, starting at `first`. Bytes beyond `size` or the file's end are zeros. Each buffer is
+ * only valid until the next is yielded.
+ */
 export function* readBlocks(file: number, first: number, size: number): Generator<readonly [number, Buffer]> {
   const buffer = Buffer.allocUnsafe(batch_blocks * block_bytes)
   for (let start = first; start < blockCount(size); start += batch_blocks) {

@@ -9,17 +9,24 @@ const Inode = Schema.String.check(Schema.isPattern(/^\d{1,20}$/))
 const message = <const Type extends string, const Fields extends Schema.Struct.Fields>(type: Type, fields: Fields) =>
   Schema.Struct({ type: Schema.Literal(type), ...fields })
 
-/** What the two ends of a copy say. Each is another host, so all of it is checked. Paths are bytes, as latin1. */
+/**
+ * The messages between the two ends of a copy. They come from another host, so all of them are validated. Paths are
+ * bytes, as latin1.
+ */
 const Message = Schema.Union([
-  /** `needed`: bytes on disk of the whole volume. */
+  /** `needed` is the size of the whole volume on disk, in bytes. */
   message("pass", { isLast: Schema.Boolean, verify: Schema.Boolean, needed: Count, engine: Schema.String }),
-  /** `isComplete`: there is nothing to copy, because the copy is sealed or both nodes have the same engine. */
+  /**
+   * `isComplete` means that there is nothing to copy, because the copy is sealed or both nodes have the same engine.
+   */
   message("ready", {
     isComplete: Schema.Boolean,
     compares: Schema.optionalKey(Schema.Boolean),
     takesAside: Schema.optionalKey(Schema.Boolean),
   }),
-  /** Only to a target that `compares`, between passes. The payload has paths and shapes, each ended by a zero byte. */
+  /**
+   * Only sent to a target that `compares`, between passes. The payload has paths and shapes, each ended by a zero byte.
+   */
   message("compare", {}),
   /** The payload has those of the paths whose copies differ. */
   message("differing", {}),
@@ -27,7 +34,10 @@ const Message = Schema.Union([
   message("changed", {}),
   /** One of the large files, changed or not. */
   message("large", { inode: Inode, path: Schema.String }),
-  /** Asks for a large file's hashes. They come as payloads, and then the blocks that differ go the other way. */
+  /**
+   * Asks for a large file's hashes. The target sends them as payloads, and the source then sends the blocks that
+   * differ.
+   */
   message("file", { inode: Inode, size: Count }),
   message("hashes", {}),
   message("blocks", { numbers: Schema.Array(Count) }),
@@ -35,7 +45,7 @@ const Message = Schema.Union([
   message("digest", { digest: Schema.String }),
   /** All large files are listed and sent. */
   message("large-end", {}),
-  /** `abilities`: what the sender's rsync says of itself on its server's command line. */
+  /** `abilities` is the list of capabilities that the sender's rsync puts on its server's command line. */
   message("rsync", { abilities: Schema.String.check(Schema.isPattern(/^e\d*\.[a-zA-Z]*$/)) }),
   message("rsync-data", {}),
   message("rsync-end", {}),
@@ -44,7 +54,10 @@ const Message = Schema.Union([
   message("pass-end", {}),
   /** The payload is a part of the manifest of a project's path. */
   message("manifest", {}),
-  /** Only to a target that `takesAside`. The payload is a part of the archive of what is set aside beside that path. */
+  /**
+   * Only sent to a target that `takesAside`. The payload is a part of the archive of what is set aside beside that
+   * path.
+   */
   message("aside", {}),
   message("seal", { digest: Schema.String, labels: Schema.Record(Schema.String, Schema.String) }),
   message("sealed", {}),
@@ -57,7 +70,7 @@ export type Received<Type = Message["type"]> = Extract<Message, { readonly type:
 const decode = Schema.decodeUnknownSync(Message)
 
 const head_bytes = 8
-/** Of a message's JSON, and of its payload. */
+/** The size limit of a message's JSON, and of its payload. */
 const part_bytes_max = 1024 * 1024
 
 /** The stream has ended or broken. */
@@ -68,7 +81,9 @@ export class ConnectionLost extends Error {
   }
 }
 
-/** Messages with payloads over a stream: the two lengths, JSON, and bytes. */
+/**
+ * Sends and receives messages with payloads over a stream. Each consists of the two lengths, the JSON and the payload.
+ */
 export class Channel {
   readonly #stream: Duplex
   readonly #chunks: AsyncIterator<Buffer>
@@ -79,7 +94,7 @@ export class Channel {
     this.#chunks = stream[Symbol.asyncIterator]()
   }
 
-  /** Waits while the other end is behind. The payload may be reused as soon as this is called. */
+  /** Sends a message, and waits while the other end is behind. The payload may be reused as soon as this is called. */
   async send(message: Message, payload: Buffer = Buffer.alloc(0)): Promise<void> {
     const json = Buffer.from(JSON.stringify(message))
     const head = Buffer.allocUnsafe(head_bytes)
@@ -88,7 +103,7 @@ export class Channel {
     if (!(await write(this.#stream, Buffer.concat([head, json, payload])))) throw new ConnectionLost()
   }
 
-  /** The next message, which must be of one of these types. The other end's error is thrown. */
+  /** Returns the next message, which must be of one of these types. Throws if the other end has sent an error. */
   async receive<Type extends Message["type"]>(...types: ReadonlyArray<Type>): Promise<Received<Type>> {
     const head = await this.#read(head_bytes)
     const json_bytes = head.readUInt32BE(0)
@@ -130,13 +145,13 @@ export class Channel {
   }
 }
 
-/** Resolves when the stream has taken the bytes; with false if it is closed. */
+/** Writes bytes, and resolves when the stream has taken them. The result is false if it is closed. */
 export const write = (stream: NodeJS.WritableStream, bytes: Uint8Array): Promise<boolean> =>
   new Promise((resolve) => stream.write(bytes, (error) => resolve(!error)))
 
 const packed_bytes = 256 * 1024
 
-/** Texts as payloads of a bounded size, each text ended by a zero byte. */
+/** Packs texts into payloads of a bounded size. Each text ends with a zero byte. */
 export function* packTexts(texts: Iterable<string>): Generator<Buffer> {
   let packed = ""
   for (const text of texts) {

@@ -45,7 +45,7 @@ export class CopierProcess {
     this.#child.send(request, () => undefined)
   }
 
-  /** Resolves when the process has exited. It replies no more. */
+  /** Kills the process, and resolves when it has exited. No more replies arrive. */
   stop(): Promise<void> {
     this.#onReply = undefined
     this.#child.kill("SIGKILL")

@@ -23,7 +23,7 @@ function unlessVanished<A>(act: () => A): A | undefined {
   }
 }
 
-/** A Docker engine's folder `volumes`. Owners are those that containers see. */
+/** The files in a Docker engine's folder `volumes`. Owners are given as containers see them. */
 export class DiskFiles implements VolumeFiles {
   readonly root: string
   /** The host's IDs of a container's root. With userns-remap, the engine's folder is named after them. */
@@ -54,7 +54,7 @@ export class DiskFiles implements VolumeFiles {
     return this.inFolder(path, (folder) => fs.readdirSync(folder, "latin1")) ?? []
   }
 
-  /** Undefined if the path is no folder. */
+  /** Calls `act` with a handle on a folder. Returns undefined if the path is not a folder. */
   inFolder<A>(path: string, act: (folder: string) => A): A | undefined {
     return unlessVanished(() => this.#opened(path, (handle, type) => (type === "folder" ? act(handle) : undefined)))
   }
@@ -116,12 +116,12 @@ export class DiskFiles implements VolumeFiles {
     if (!isDurable) throw new Error(`${shown(path)} is not on disk yet`)
   }
 
-  /** The flush for which work has paused. */
+  /** The flush that the current work is waiting for. */
   get flushing(): Promise<void> | undefined {
     return this.#flushing
   }
 
-  /** Only for files beside a volume's data, which no container can reach. */
+  /** Replaces a file. Only use it for files beside a volume's data, which no container can reach. */
   replace(draft: string, path: string, former: string): void {
     replaceFile(join(this.root, draft), join(this.root, path), join(this.root, former))
   }
@@ -135,7 +135,10 @@ export class DiskFiles implements VolumeFiles {
     return Date.now()
   }
 
-  /** `handle` leads to the entry that has this type, even if a container replaces it with a link meanwhile. */
+  /**
+   * Opens an entry and calls `act`. `handle` keeps referring to that entry, even if a container replaces it with a link
+   * meanwhile.
+   */
   #opened<A>(path: string, act: (handle: string, type: FileFacts["type"], place: Buffer) => A): A {
     return atPath(this.root, path, (place) => {
       const entry = fs.openSync(place, O_PATH | fs.constants.O_NOFOLLOW)

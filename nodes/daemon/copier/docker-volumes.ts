@@ -34,7 +34,7 @@ import { isEmptyFolder } from "./tree.ts"
 
 export interface DockerVolumesOptions {
   readonly address: UnixAddress
-  /** The daemon's own. It tells its copies from those of other daemons on the same engine. */
+  /** The daemon's data folder. It distinguishes this daemon's copies from those of other daemons on the same engine. */
   readonly dataDir: string
   readonly streams: CopyStreams
   readonly warn: (message: string) => void
@@ -65,15 +65,15 @@ export class DockerVolumes implements DaemonVolumes {
   readonly archives: DockerArchives
   readonly #options: DockerVolumesOptions
   readonly #engine: EngineVolumes
-  /** By the volume's name. */
+  /** The transfers in progress, by the volume's name. */
   readonly #transfers = new Map<string, Transfer>()
   /** The names of the incoming folders that exports and uploads are using. */
   readonly #scratch = new Set<string>()
   /** The installations in progress, by the volume's name. */
   readonly #installs = new Map<string, Promise<unknown>>()
-  /** All that touches the incoming folders happens one after the other. */
+  /** Runs everything that touches the incoming folders one after the other. */
   #queue: Promise<unknown> = Promise.resolve()
-  /** So do the copies for rollbacks: several tasks of a job ask for the same one. */
+  /** Runs the copies for rollbacks one after the other, because several tasks of a job ask for the same one. */
   #copies: Promise<unknown> = Promise.resolve()
   #watch: AbortController | undefined
   #onRemoved: Emit | undefined
@@ -130,7 +130,7 @@ export class DockerVolumes implements DaemonVolumes {
     })
   }
 
-  /** Ends all copiers. Their folders stay, for the next daemon to go on with. */
+  /** Ends all copiers. Their folders stay, so that the next daemon can continue with them. */
   async close(): Promise<void> {
     this.#watch?.abort()
     this.#disk?.close()
@@ -191,7 +191,10 @@ export class DockerVolumes implements DaemonVolumes {
     })
   }
 
-  /** A volume has no mark and perhaps no files between two flushes of an installation, so inspections wait for its end. */
+  /**
+   * Tracks an installation, so that inspections wait for its end. Between two of its flushes, the volume has no mark
+   * and perhaps no files.
+   */
   #installing<A>(name: string, installation: Promise<A>): Promise<A> {
     this.#installs.set(name, Promise.allSettled([installation]))
     return installation.finally(() => this.#installs.delete(name))
@@ -268,7 +271,10 @@ export class DockerVolumes implements DaemonVolumes {
     }
   }
 
-  /** An engine that starts takes every folder among its volumes for one. */
+  /**
+   * Removes an empty incoming folder that is among the volumes, because an engine that starts treats every folder there
+   * as a volume.
+   */
   #removeIfUnused(folder: string): void {
     const isAmongVolumes = basename(dirname(folder)) === "volumes"
     if (isAmongVolumes && fs.existsSync(folder) && isEmptyFolder(folder)) fs.rmdirSync(folder)
@@ -343,7 +349,10 @@ export class DockerVolumes implements DaemonVolumes {
   }
 }
 
-/** This is on disk before the leader can change the home, so managers that miss the move do not trust the old copy. */
+/**
+ * Marks the source's copy as left. The mark is on disk before the leader can change the home, so managers that miss the
+ * move do not trust the old copy.
+ */
 async function markAsLeft(data: string, { name, mark }: Command<"pass">, stamps: string | undefined): Promise<void> {
   if (mark === undefined) return
   const own = readMark(data)

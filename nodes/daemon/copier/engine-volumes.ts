@@ -38,7 +38,10 @@ const bootIdFile = "/proc/sys/kernel/random/boot_id"
 const request_ms = 30_000
 const reconnect_ms = 1_000
 
-/** The engine labels with which a node says whether it can copy volumes, and from whom. `info`: the engine's GET /info. */
+/**
+ * The engine labels with which a node reports whether it can copy volumes, and from which nodes. `info` is the engine's
+ * GET /info.
+ */
 export function volumeLabels(info: unknown): Readonly<Record<string, string>> {
   const { DockerRootDir = "", SecurityOptions } = objectAt(info)
   const error = copyError(String(DockerRootDir))
@@ -53,17 +56,20 @@ export function volumeLabels(info: unknown): Readonly<Record<string, string>> {
 export const plainFolder = (volume: typeof Volume.Type | undefined): string | undefined =>
   volume?.Driver === "local" && Object.keys(volume.Options ?? {}).length === 0 ? volume.Mountpoint : undefined
 
-/** What copies need of a Docker engine's API. */
+/** The calls to a Docker engine's API that copies need. */
 export class EngineVolumes {
   readonly #address: UnixAddress
-  /** An engine in a virtual machine has other folders than this daemon. */
+  /** Whether the engine sees the same files as this daemon. One in a virtual machine does not. */
   #sharesFiles = false
 
   constructor(address: UnixAddress) {
     this.#address = address
   }
 
-  /** `id` is the same only for daemons that share the engine. The engine's own ID is not enough: cloned hosts have it too. */
+  /**
+   * Returns the engine's identity and data root. `id` is the same only for daemons that share the engine. The engine's
+   * own ID is not enough: cloned hosts have it too.
+   */
   async identify(): Promise<{ readonly id: string; readonly dataRoot: string }> {
     const { ID, DockerRootDir } = decodeInfo(await this.#call({ path: "/info" }))
     const boot = existsSync(bootIdFile) ? readFileSync(bootIdFile, "utf8") : ""
@@ -75,7 +81,7 @@ export class EngineVolumes {
     return found === undefined ? undefined : decodeVolume(found)
   }
 
-  /** Returns the folder of its data. A volume that exists stays as it is. */
+  /** Creates a volume and returns the folder of its data. A volume that exists stays as it is. */
   async create(Name: string, Labels: Readonly<Record<string, string>>): Promise<string> {
     return decodeVolume(await this.#call({ method: "POST", path: "/volumes/create", body: { Name, Labels } }))
       .Mountpoint
@@ -90,7 +96,7 @@ export class EngineVolumes {
     })
   }
 
-  /** A volume that does not exist is no error. */
+  /** Removes a volume. It is no error if it does not exist. */
   async remove(name: string): Promise<void> {
     await this.#call({ method: "DELETE", path: `/volumes/${encodeURIComponent(name)}`, query: { force: 1 } })
   }
@@ -154,7 +160,9 @@ export class EngineVolumes {
     return { find: (path, query) => this.#find(path, query), realPath }
   }
 
-  /** Reports the volumes that are removed, until `signal` ends it. Those removed while the engine is away are missed. */
+  /**
+   * Reports the volumes that are removed, until `signal` ends it. Those removed while the engine is down are missed.
+   */
   async watchRemovals(signal: AbortSignal, onRemoved: (name: string) => void): Promise<void> {
     const query = { filters: { type: ["volume"], event: ["destroy"] } }
     while (!signal.aborted) {
@@ -163,7 +171,7 @@ export class EngineVolumes {
         for await (const line of createInterface({ input: input.on("error", () => undefined) }))
           onRemoved(String(objectAt(objectAt(JSON.parse(line)), "Actor").ID))
       } catch (error) {
-        // The agent reports an engine that is away.
+        // The agent reports an engine that is down.
         reportUnless("cannot follow the engine's volume events", error, ...disconnected, "ENOENT")
       }
       await pause(reconnect_ms, undefined, { ref: false })

@@ -1,4 +1,4 @@
-// What tells a host folder from its copies. Nothing is written into the folder.
+// Reads the facts that distinguish a host folder from its copies. Nothing is written into the folder.
 
 import { readFile, realpath, stat } from "node:fs/promises"
 import { isWithin } from "../../../core/model/data/databases.ts"
@@ -6,13 +6,16 @@ import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { isNetworkFileSystem } from "../../../core/model/data/network-data.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
-/** By the type of the file system. Of any other, such as most of FUSE's, nothing is known. */
+/** The kinds of storage, by the type of the file system. Other types, such as most of FUSE's, count as unknown. */
 const storages = [
   ["local", /^(ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|jfs|reiserfs|nilfs2|overlay|ntfs3?|vfat|exfat|fuseblk)$/],
   ["memory", /^(tmpfs|ramfs)$/],
 ] as const
 
-/** `mounts`: the text of /proc/self/mounts, in which a later mount covers an earlier one. */
+/**
+ * The kind of storage that a path is on. `mounts` is the text of /proc/self/mounts, in which a later mount covers an
+ * earlier one.
+ */
 export function storageOf(realPath: string, mounts: string): FolderFacts["Storage"] {
   const rows = mounts.split("\n").map((line) => {
     const [, point = "", type = ""] = line.split(" ")
@@ -25,7 +28,10 @@ export function storageOf(realPath: string, mounts: string): FolderFacts["Storag
   return isNetworkFileSystem(type) ? "network" : storages.find(([, types]) => types.test(type))?.[0]
 }
 
-/** Only for a folder that has just responded. Unlike `statfs`, these calls then need no NFS server. */
+/**
+ * Reads a folder's facts. Only call it for a folder that has just responded: unlike `statfs`, these calls then need no
+ * NFS server.
+ */
 export async function readFolderFacts(path: string): Promise<FolderFacts | undefined> {
   try {
     const RealPath = await realpath(path)

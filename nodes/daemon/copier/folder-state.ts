@@ -20,7 +20,10 @@ function bounded<A>(read: (path: string) => Promise<A>, fallback: A): (path: str
   }
 }
 
-/** Undefined if it has none, or is cut short. `ls` also fails when a file is renamed under it, and goes on. */
+/**
+ * A program's output. Undefined if it is empty or cut short. The exit code is ignored, because `ls` also fails when a
+ * file is renamed while it runs, and then continues.
+ */
 const outputOf = (program: string, ...args: ReadonlyArray<string>): Promise<string | undefined> =>
   new Promise((resolve) =>
     execFile(program, args, optionsNow(), (error, output) => resolve((!error?.killed && output) || undefined)),
@@ -29,7 +32,7 @@ const outputOf = (program: string, ...args: ReadonlyArray<string>): Promise<stri
 const optionsNow = () =>
   ({ env: { ...process.env, LC_ALL: "C" }, timeout: look_ms_max, killSignal: "SIGKILL", maxBuffer: 2 ** 25 }) as const
 
-/** The path must be absolute. */
+/** Reads the state and facts of a folder. The path must be absolute. */
 export const readFolder = bounded<FoundFolder>(
   async (path) => {
     const state = await findFirstFile(path)
@@ -40,7 +43,7 @@ export const readFolder = bounded<FoundFolder>(
 
 export const readRealPath = bounded(async (path) => (await outputOf("readlink", "-f", path))?.slice(0, -1), undefined)
 
-/** Changes while files are being copied into the folder. */
+/** A digest of a folder's listing. It changes while files are being copied into the folder. */
 export const readListing = bounded(async (path) => {
   const listing = await outputOf("ls", "-AlnR", `${path}/`)
   return listing && createHash("sha256").update(listing).digest("hex")

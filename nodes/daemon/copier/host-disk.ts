@@ -13,7 +13,9 @@ import { flush } from "./programs.ts"
 /** How long work may keep the daemon from its other duties. */
 const turn_ms = 5
 
-/** The kernel reports no writes to mapped memory, and limits its watches. So whole copies are also compared this often. */
+/**
+ * How often whole copies are compared, because the kernel reports no writes to mapped memory, and limits its watches.
+ */
 const check_ms = 60_000
 
 interface Watch {
@@ -82,7 +84,10 @@ export class HostDisk implements VolumeDisk {
     else if (this.files.stat(volume) === undefined) this.unwatch(volume)
   }
 
-  /** A change is judged at once, so that it is reported before the exit of the container that made it. */
+  /**
+   * Watches the folders of a copy. A change is evaluated at once, so that it is reported before the exit of the
+   * container that made it.
+   */
   *#watchFolders(volume: string, watch: Watch): Work<void> {
     const { files } = this
     let finder = new WriteFinder(files, volume)

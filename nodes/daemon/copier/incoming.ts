@@ -6,13 +6,13 @@ import { manifestFile } from "../../engine/project-files/manifest.ts"
 import { flushFolder } from "../files/flush.ts"
 import { writeAndFlush } from "../files/private-file.ts"
 
-/** Says that a copy is complete and on disk. */
+/** A record that a copy is complete and on disk. */
 const Seal = Schema.Struct({
-  /** Of the move's attempt. */
+  /** The ID of the move's attempt. */
   id: Schema.String,
   digest: Schema.String,
   labels: Schema.Record(Schema.String, Schema.String),
-  /** Source and target have the same engine, so nothing was copied. */
+  /** Whether source and target have the same engine, so that nothing was copied. */
   isShared: Schema.Boolean,
 })
 export type Seal = typeof Seal.Type
@@ -22,11 +22,14 @@ const decodeSeal = Schema.decodeUnknownOption(Schema.fromJsonString(Seal))
 /** The folder of a copy that does not bear its volume's name yet. It is outside the engine's volumes, where `volume prune` would take it. */
 export class IncomingFolder {
   readonly path: string
-  /** What becomes the volume's data. */
+  /** The folder that becomes the volume's data. */
   readonly data: string
-  /** Large files until the last pass, by their inode at the source, so that one which is renamed is not sent again. */
+  /**
+   * The folder that holds large files until the last pass. They are named by their inode at the source, so that a
+   * renamed file is not sent again.
+   */
   readonly blocks: string
-  /** Only the copy of a project's path has this file. */
+  /** The manifest. Only the copy of a project's path has one. */
   readonly manifest: string
   /** The archive of what is set aside beside such a copy. */
   readonly aside: string
@@ -53,7 +56,7 @@ export class IncomingFolder {
     await flushFolder(this.path)
   }
 
-  /** The copy is about to change. */
+  /** Removes the seal, because the copy is about to change. */
   unseal(): void {
     fs.mkdirSync(this.blocks, { recursive: true, mode: 0o700 })
     fs.rmSync(this.#seal, { force: true })

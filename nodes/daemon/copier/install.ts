@@ -59,7 +59,10 @@ async function replace(engine: Engine, copy: IncomingFolder, data: string, comma
   await flushFolder(copy.path)
 }
 
-/** An unchanged ancestor is deleted with the incoming folder, when the move is over. Anything else becomes a volume. */
+/**
+ * Returns the folder to move the volume's old files to. An unchanged ancestor goes into the incoming folder, which is
+ * deleted when the move is over. Anything else becomes a volume.
+ */
 async function placeForOldFiles(engine: Engine, copy: IncomingFolder, data: string, command: Install): Promise<string> {
   const digest = ancestorDigest(readMark(data), command.mark)
   const isAncestor = digest !== undefined && (await isUnchanged(data, digest))

@@ -11,7 +11,7 @@ const hashesPerMessage_bytes = 512 * 1024
 /** The target's large files. It remembers their hashes, 0.2 % of their size, so that it need not read them in every pass. */
 export class LargeFiles {
   readonly #folder: IncomingFolder
-  /** By inode. */
+  /** The size and hashes of each file, by inode. */
   readonly #known = new Map<string, { readonly size: number; readonly hashes: Buffer }>()
   /** The large files of the present pass, by path. */
   #listed = new Map<string, string>()
@@ -25,7 +25,10 @@ export class LargeFiles {
     if (rereads) this.#known.clear()
   }
 
-  /** A file that is new here starts from what a kept copy, or an earlier attempt, has at its path. */
+  /**
+   * Records a large file of this pass. A new one starts from the file that a kept copy, or an earlier attempt, has at
+   * its path.
+   */
   list({ inode, path }: Received<"large">): void {
     this.#listed.set(path, inode)
     if (fs.existsSync(this.#pathOf(inode))) return

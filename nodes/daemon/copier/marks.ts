@@ -17,12 +17,15 @@ const markFormat = 1
 const MarkFile = Schema.Struct({ format: Schema.Literal(markFormat), mark: ReportedMark })
 const decodeFile = Schema.decodeUnknownOption(Schema.fromJsonString(MarkFile))
 
-/** One sector that is overwritten in place: a power cut does not tear it, and a full disk can still be evacuated. */
+/**
+ * The size of a mark's file: one sector, which is overwritten in place. A power cut does not tear it, and a full disk
+ * can still be evacuated.
+ */
 const file_bytes = 512
 
 const markPath = (data: string): string => join(dirname(data), "drydock.json")
 
-/** A file that cannot be understood proves nothing, so it counts as none. */
+/** Reads a copy's mark. A file that cannot be parsed proves nothing, so it counts as no mark. */
 export function readMark(data: string): FoundMark {
   try {
     fs.accessSync(dirname(data), fs.constants.W_OK)
@@ -38,7 +41,10 @@ export function readMark(data: string): FoundMark {
 /** The flushes of marks that can be read already. */
 const flushing = new Set<Promise<void>>()
 
-/** The mark changes at once, so that nothing comes between reading and writing it. It is durable when the promise resolves. */
+/**
+ * Writes a mark. The file changes synchronously, so that nothing happens between reading and writing it. It is durable
+ * when the promise resolves.
+ */
 export async function writeMark(data: string, mark: CopyMark): Promise<void> {
   const text = `${JSON.stringify({ format: markFormat, mark }).padEnd(file_bytes - 1)}\n`
   const flag = fs.existsSync(markPath(data)) ? "r+" : "w"

@@ -1,4 +1,4 @@
-/** Another attempt of the move would fail in the same way. */
+/** An error with which another attempt of the move would fail too. */
 export class PermanentError extends Error {
   override readonly name = "PermanentError"
 }

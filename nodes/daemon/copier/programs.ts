@@ -2,7 +2,10 @@ import { type ChildProcess, execFile, type StdioOptions, spawn } from "node:chil
 import { existsSync } from "node:fs"
 import { delimiter, join } from "node:path"
 
-/** rsync, and what util-linux and coreutils have for its jail, for flushing and for seeding a copy. */
+/**
+ * The programs that copies need: rsync, and those of util-linux and coreutils for its jail, for flushing and for
+ * seeding a copy.
+ */
 const needed = ["rsync", "unshare", "setpriv", "mount", "chroot", "sync", "touch", "cp"]
 
 const findProgram = (name: string): string | undefined =>
@@ -19,7 +22,7 @@ export function copyError(dataRoot: string): string | undefined {
   return existsSync(join(dataRoot, "volumes")) ? undefined : `the daemon cannot see the engine's folder ${dataRoot}`
 }
 
-/** Fails with what the program has written to stderr. */
+/** Runs a program. If it fails, the error is the first line of its stderr. */
 export const run = (program: string, ...args: ReadonlyArray<string>): Promise<void> =>
   new Promise((resolve, reject) => {
     // It must not go on writing to a copy after its copier was killed.
@@ -56,7 +59,7 @@ mount -o "bind,$access,nosuid,nodev,noexec" "$folder" volume
 if [ "$binary" = rsync ]; then umask 0; else umask 022; fi
 exec chroot . env -i PATH=/usr/bin:/bin LC_ALL=C setpriv --no-new-privs --inh-caps=-all --bounding-set="$capabilities" "/$binary" "$@"`
 
-/** What it takes to read any file, and to recreate owners, modes and file capabilities. */
+/** The capabilities needed to read any file, and to recreate owners, modes and file capabilities. */
 const capabilities = { ro: "-all,+dac_override", rw: "-all,+dac_override,+chown,+fowner,+fsetid,+setfcap" } as const
 
 export interface Exit {

@@ -5,7 +5,7 @@ import type { PassOptions, PassResult, SenderOptions } from "./sender.ts"
 /** The descriptor on which a copier's process has its stream to the other node. */
 export const streamDescriptor = 3
 
-/** From the daemon to a copier's process. */
+/** A request from the daemon to a copier's process. */
 export type CopierRequest =
   | { readonly type: "receive"; readonly options: ReceiverOptions }
   /** `options` are the same in every pass. */
@@ -17,5 +17,5 @@ export type CopierReply =
   | { readonly type: "progress"; readonly progress: PassProgress }
   | ({ readonly type: "passed" } & PassResult)
   | { readonly type: "sealed"; readonly digest: string }
-  /** The last reply. `isLost`: the other node has gone away, or the process has. */
+  /** The last reply. `isLost` means that the other node has gone away, or the process has. */
   | { readonly type: "failed"; readonly error: string; readonly isLost: boolean; readonly isPermanent?: boolean }

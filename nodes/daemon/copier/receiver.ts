@@ -9,21 +9,21 @@ import { flush, run } from "./programs.ts"
 import { receiveWithRsync } from "./rsync.ts"
 import { allocatedBytes, atPath, digestOfShapes, errorCode, findEntry, hasVanished, listTree, remove } from "./tree.ts"
 
-/** All of it comes from this node's own order, and nothing from the source. */
+/** The receiver's settings. All of them come from this node's own order, and none from the source. */
 export interface ReceiverOptions {
   /** The copy's own folder. */
   readonly folder: string
-  /** Of the move's attempt. */
+  /** The ID of the move's attempt. */
   readonly id: string
   /** Identifies this host's engine. */
   readonly engine: string
   /** The data of a kept copy to start from. It is only read, so that it is still there if the move fails. */
   readonly seed?: string
-  /** The copy need not survive a power cut. */
+  /** Whether the copy need not survive a power cut. */
   readonly isTemporary?: boolean
 }
 
-/** What a copy leaves free, so that the target's own containers can go on. */
+/** The space that a copy leaves free, so that the target's own containers can keep running. */
 const reserve_bytes = 16 * 1024 * 1024
 
 /** A time that no file has at the source, in seconds. rsync then compares the content. */
@@ -67,7 +67,7 @@ export class Receiver {
     }
   }
 
-  /** Returns the digest after the last pass. */
+  /** Receives one pass. Returns the digest if it was the last. */
   async #pass(pass: Received<"pass">): Promise<string | undefined> {
     const channel = this.#channel
     const { id, engine } = this.#options
@@ -100,7 +100,10 @@ export class Receiver {
     }
   }
 
-  /** The volume may grow and the disk may fill, so the space is checked in every pass that costs no downtime. */
+  /**
+   * Prepares the folder for a pass. The volume may grow and the disk may fill, so the space is checked in every pass
+   * that costs no downtime.
+   */
   async #prepare({ needed, isLast }: Received<"pass">): Promise<void> {
     if (this.#isPrepared && isLast) return
     this.#isPrepared = true
@@ -114,7 +117,7 @@ export class Receiver {
       )
     if (fs.existsSync(data)) return
     const { seed } = this.#options
-    // Without a seed more is sent, and that is all.
+    // Without a seed, the only harm is that more is sent.
     if (seed !== undefined)
       await run("cp", "-a", "--reflink=auto", "-T", seed, data).catch((error: unknown) => {
         reportUnless("cannot start from the kept copy of a volume", error)
@@ -161,7 +164,10 @@ export class Receiver {
     return digest
   }
 
-  /** rsync skips a file with the same size and time, and a program may have restored both. */
+  /**
+   * Changes the times of these files, so that rsync compares them. It skips a file with the same size and time, and a
+   * program may have restored both.
+   */
   #spoil(paths: Buffer): void {
     for (const path of unpackTexts(paths)) {
       try {

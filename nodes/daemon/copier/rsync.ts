@@ -5,7 +5,7 @@ import { type Channel, write } from "./channel.ts"
 import { PermanentError } from "./permanent-error.ts"
 import { type Exit, jailed } from "./programs.ts"
 
-/** Both ends use their own copy of these: the target takes no option from the source. */
+/** The options of rsync. Both ends compute their own, so the target takes no option from the source. */
 const optionsFor = (isLast: boolean): ReadonlyArray<string> => [
   "-rlptgoHAX",
   "--specials",
@@ -26,10 +26,13 @@ const partial = 23
 const vanished = 24
 const attempts_max = 3
 
-/** A program that has exited explains itself with its exit code. */
+/** Reports an error of a pipe unless rsync has exited, in which case its exit code explains it. */
 const unlessExited = reporting("the pipe to rsync has failed", ...disconnected)
 
-/** Brings the target's small files, folders and metadata in line with the source. `onSent`: so many more bytes. */
+/**
+ * Brings the target's small files, folders and metadata in line with the source. `onSent` is called with the size of
+ * each piece that is sent.
+ */
 export async function sendWithRsync(
   channel: Channel,
   folder: string,
@@ -41,7 +44,8 @@ export async function sendWithRsync(
     const failed = exits.filter(({ code }) => code !== 0 && (isLast || code !== vanished))
     if (failed.length === 0) return
     if (!isLast && attempt < attempts_max && failed.every(({ code }) => code === partial)) continue
-    // The target's words come first: of a full disk, the source may know only that the connection closed.
+    // The target's message comes first, because if its disk is full, the source may only know that the connection
+    // closed.
     const said = exits.map((exit) => exit.said).find((text) => text !== "")
     const reason = said?.split("\n")[0] ?? `rsync exited with code ${failed[0]?.code}`
     // Nothing writes during the last pass, so a file that fails then will fail again.
@@ -49,7 +53,7 @@ export async function sendWithRsync(
   }
 }
 
-/** Returns how the target's rsync has exited, and how this one has. */
+/** Runs the source's rsync. Returns how the target's rsync has exited, and how this one has. */
 async function runClient(
   channel: Channel,
   folder: string,
@@ -71,7 +75,7 @@ async function runClient(
   }
 }
 
-/** The target's end. Returns once rsync has exited, so that nothing else changes the folder. */
+/** Runs the target's rsync. Returns once rsync has exited, so that nothing else changes the folder. */
 export async function receiveWithRsync(
   channel: Channel,
   folder: string,
@@ -116,7 +120,7 @@ async function relay(
   await Promise.all([send(), receive()])
 }
 
-/** Leaves all after the line in the stream. Empty if it ends before. */
+/** Reads one line, and leaves the rest in the stream. The result is empty if the stream ends first. */
 function readLine(stream: Readable): Promise<string> {
   return new Promise((resolve) => {
     let line = ""

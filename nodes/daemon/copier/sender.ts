@@ -40,13 +40,13 @@ export interface SenderOptions {
 
 export interface PassOptions {
   readonly isLast: boolean
-  /** Trust nothing that earlier passes have found. */
+  /** Whether to distrust everything that earlier passes have found. */
   readonly verify: boolean
 }
 
 export interface PassResult {
   readonly progress: PassProgress
-  /** After the last pass. */
+  /** The digest of the copy. Only the last pass has one. */
   readonly digest?: string
   /** The digest of the source's stamps, if this last pass has brought the target in line with it. */
   readonly stamps?: string
@@ -55,7 +55,10 @@ export interface PassResult {
 /** A file that changed this shortly before a listing could change again without getting another ctime. */
 const settle_ns = 2_000_000_000n
 
-/** Only on ext4 is it proven that a write to a flushed, mapped page changes the ctime. Elsewhere every file counts as changed. */
+/**
+ * The type of the ext4 file system. Only there is it proven that a write to a flushed, mapped page changes the ctime.
+ * Elsewhere every file counts as changed.
+ */
 const ext4 = 0xef53
 
 const sum = (entries: ReadonlyArray<Entry>): number => entries.reduce((bytes, { size }) => bytes + size, 0)
@@ -67,7 +70,7 @@ export class Sender {
   readonly #options: SenderOptions
   /** The stamps of the entries that the target has as they were in the last pass, by path. */
   #clean: ReadonlyMap<string, string> = new Map()
-  /** A target of 0.4.0 cannot compare single files. */
+  /** Whether the target can compare single files. Release 0.4.0 cannot. */
   #canCompare = false
 
   constructor(channel: Channel, options: SenderOptions) {
@@ -127,8 +130,9 @@ export class Sender {
   }
 
   /**
-   * rsync reads small files by path. If their folder was renamed and back meanwhile, it has read other files, although
-   * their own stamps are the same. A rename changes the stamps of both the folder and its parent.
+   * Finds the files that may have changed since the last pass. rsync reads small files by path. If their folder was
+   * renamed and back meanwhile, it has read other files, although their own stamps are the same. A rename changes the
+   * stamps of both the folder and its parent.
    */
   #changedFiles(entries: ReadonlyArray<Entry>): ReadonlyArray<Entry> {
     const changed = new Set<string>()
@@ -159,7 +163,7 @@ export class Sender {
     }
   }
 
-  /** Returns the inodes of the large files that were gone when their turn came. */
+  /** Sends the changed files. Returns the inodes of the large files that were gone when their turn came. */
   async #sendFiles(
     files: ReadonlyArray<Entry>,
     changed: ReadonlyArray<Entry>,
@@ -207,7 +211,7 @@ export class Sender {
     if (digest !== digestOfHashes(hashes)) throw new Error(`the copy of ${shown(path)} differs`)
   }
 
-  /** The source has not changed since the pass began, and the target's listing is the same. */
+  /** Checks that the source has not changed since the pass began, and that the target's listing is the same. */
   async #verify(entries: ReadonlyArray<Entry>): Promise<void> {
     const now = listTree(this.#options.folder)
     const isSame = (entry: Entry, i: number): boolean => {
@@ -223,7 +227,7 @@ export class Sender {
   }
 }
 
-/** "1700000000.123456789", as `touch` takes it. */
+/** Formats a time for `touch`, as in "1700000000.123456789". */
 function inSeconds(ns: bigint): string {
   const digits = String(ns < 0n ? -ns : ns).padStart(10, "0")
   return `${ns < 0n ? "-" : ""}${digits.slice(0, -9)}.${digits.slice(-9)}`

@@ -15,7 +15,10 @@ export const copyType = "volume-copy"
 export interface DaemonVolumes {
   readonly execute: VolumeHost
   readonly archives: VolumeArchives
-  /** The node `from` has opened a stream for a copy. It is destroyed unless an order names that node and that move. */
+  /**
+   * Takes a stream that the node `from` has opened for a copy. The stream is destroyed unless an order names that node
+   * and that move.
+   */
   readonly take: (from: string, header: StreamHeader, stream: Duplex) => void
 }
 
@@ -29,7 +32,10 @@ export interface CopyStreams {
 const link_ms = 3_000
 const poll_ms = 50
 
-/** `port`: where workers listen. They do not report it, so it is taken to be where this node does. */
+/**
+ * Opens the streams for copies. `port` is where workers listen. They do not report it, so it is assumed to be the same
+ * as this node's.
+ */
 export function copyStreams(
   own: () => NodeStreamOptions & { readonly links: Pick<NodeLinks, "linkTo"> },
   port: () => number,

@@ -11,21 +11,24 @@ import { PermanentError } from "./permanent-error.ts"
  */
 
 const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW } = fs.constants
-/** Opens a name without opening what it is, which might be a FIFO or a device. Node has no constant for it. */
+/**
+ * The flag that opens a name without opening the file itself, which might be a FIFO or a device. Node has no constant
+ * for it.
+ */
 export const O_PATH = 0o10000000
 
 export interface Entry {
   readonly path: string
   readonly isFile: boolean
-  /** A socket or a FIFO. */
+  /** Whether it is a socket or a FIFO. */
   readonly isSpecial: boolean
   readonly size: number
-  /** Bytes on disk, which a sparse file has fewer of. */
+  /** The bytes on disk. For a sparse file they are fewer than its size. */
   readonly allocated: number
   readonly inode: string
   readonly mtime_ns: bigint
   readonly ctime_ns: bigint
-  /** All that must be equal in a copy, but for the content, extended attributes and hard links. */
+  /** Everything that must be equal in a copy, except for the content, extended attributes and hard links. */
   readonly shape: string
 }
 
@@ -77,7 +80,7 @@ function* walkFolder(where: Buffer | string, prefix: string): Generator<Entry> {
   }
 }
 
-/** Also true if the folder does not exist. */
+/** Whether a folder is empty or does not exist. */
 export function isEmptyFolder(path: string): boolean {
   if (!fs.existsSync(path)) return true
   const folder = fs.opendirSync(path)
@@ -106,13 +109,13 @@ function entryOf(path: string, stats: BigIntStats, linkTarget: string): Entry {
   }
 }
 
-/** Changes whenever a file does. No program can set a ctime. */
+/** A text that changes whenever a file does. No program can set a ctime. */
 export const stampOf = ({ inode, ctime_ns }: Entry): string => `${inode} ${ctime_ns}`
 
-/** So many entries are read before the daemon's other work gets its turn. */
+/** This many entries are read before the daemon's other work gets its turn. */
 const entriesPerTurn = 500
 
-/** Changes whenever anything in a tree does. The order of the entries does not matter. */
+/** A digest that changes whenever anything in a tree does. The order of the entries does not matter. */
 export async function digestOfStamps(entries: Iterable<Entry>): Promise<string> {
   let digest = 0n
   let count = 0
@@ -131,7 +134,7 @@ export const isUnchanged = (root: string, digest: string): Promise<boolean> =>
     (error: unknown) => reportUnless("cannot check a volume for changes", error, "ENOENT") ?? false,
   )
 
-/** Equal for a tree and its copy. A hard link counts as the first path of its file. */
+/** A digest that is equal for a tree and its copy. A hard link counts as the first path of its file. */
 export function digestOfShapes(entries: ReadonlyArray<Entry>): string {
   const hash = createHash("sha256")
   const firstPaths = new Map<string, string>()
@@ -149,8 +152,8 @@ export function allocatedBytes(entries: ReadonlyArray<Entry>): number {
 }
 
 /**
- * Calls `act` with the place of a path, whose last name must not be followed either. `makesFolders`: whatever is in the
- * place of a folder on the way is replaced by one.
+ * Calls `act` with the place of a path. `act` must not follow the last name either. With `makesFolders`, anything on
+ * the way that is not a folder is replaced by one.
  */
 export function atPath<A>(root: string, path: string, act: (place: Buffer) => A, makesFolders = false): A {
   const names = path.split("/")
@@ -200,7 +203,10 @@ export function openListed(root: string, { path, inode }: Entry): number | undef
   }
 }
 
-/** Other characters would lose their high bits, and could become a slash or a dot. */
+/**
+ * Whether a name consists only of bytes. Other characters would lose their high bits, and could become a slash or a
+ * dot.
+ */
 const isBytes = (name: string): boolean => Buffer.from(name, "latin1").toString("latin1") === name
 
 /** The entry at a path; undefined if there is none. */

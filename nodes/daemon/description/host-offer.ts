@@ -14,26 +14,29 @@ import type { NodeDescription } from "../../../core/model/node.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { listAt, objectAt } from "../../api/http/json.ts"
 
-/** Managers refuse a node with a label of more than 4,096 characters. */
+/** The length limit of a label. Managers refuse a node with a label of more than 4,096 characters. */
 const labelLength_max = 4_000
 
-/** Deep enough for /dev/bus/usb/001/002. */
+/** How many levels of /dev are searched: enough for /dev/bus/usb/001/002. */
 const depth_max = 4
 
-/** Files of processes and sessions, and second names for all devices. */
+/** The paths in /dev that are skipped: files of processes and sessions, and second names for all devices. */
 const noDevices = /^\/dev\/(block|char|core|cpu|fd|hugepages|log|mqueue|pts|shm|std(in|out|err)|vcs[au]?\d*)$/
 
-/** The bridges and links of containers come and go. */
+/** The names of containers' bridges and links, which come and go. */
 const containerInterface = /^(br-|veth|dd-|docker_gwbridge)/
 
-/** A description with what the daemon allows. Only its flag decides that, whatever labels the engine has. */
+/**
+ * Adds the host access that the daemon allows to a description. Only the daemon's flag decides that, whatever labels
+ * the engine has.
+ */
 export function withAllowances(description: NodeDescription, allowed: ReadonlyArray<Allowance>): NodeDescription {
   const { [offerLabels.allowed]: _, ...others } = description.Engine.Labels ?? {}
   const Labels = { ...labelsFor({ features: offeredFeatures }), ...others, ...labelsFor({ allowed }) }
   return { ...description, Engine: { ...description.Engine, Labels } }
 }
 
-/** An engine's labels with the runtimes, devices and addresses of its host. `info`: the engine's GET /info. */
+/** An engine's labels with the runtimes, devices and addresses of its host. `info` is the engine's GET /info. */
 export function withHostOffer(
   labels: Readonly<Record<string, string>>,
   info: unknown,
@@ -74,7 +77,7 @@ function entriesOf(folder: string): ReadonlyArray<Dirent> {
 
 function isDevice(path: string, entry: Dirent): boolean {
   try {
-    // In a container, devices are files that others are mounted on.
+    // In a container, a device is mounted on an ordinary file.
     const file = entry.isCharacterDevice() || entry.isBlockDevice() ? entry : statSync(path)
     return file.isCharacterDevice() || file.isBlockDevice()
   } catch (error) {
@@ -89,7 +92,7 @@ function withFoldedFolders(devices: ReadonlyArray<string>): ReadonlyArray<string
   const lengths = new Map<string, number>()
   for (const path of devices.filter((device) => device.startsWith("/") && !device.endsWith("/*")))
     lengths.set(dirname(path), (lengths.get(dirname(path)) ?? 0) + path.length)
-  // /dev itself comes last: folding it says nothing about any device.
+  // /dev itself comes last: once it is folded, nothing is known about any device.
   const weight = ([folder, length]: readonly [string, number]): number => (folder === "/dev" ? 0 : length)
   const [folder] = [...lengths].sort((a, b) => weight(b) - weight(a))[0] ?? []
   if (folder === undefined) return devices

@@ -7,7 +7,10 @@ import type { EngineRunner } from "../engine/engine-runner.ts"
 import { withAllowances } from "./host-offer.ts"
 import { describeSystem } from "./system-description.ts"
 
-/** How often the host is described, until its engine answers and afterwards. A swarm learns of a change within 20 s. */
+/**
+ * How often the host is described, before its engine has responded and afterwards. A swarm learns of a change within 20
+ * s.
+ */
 const unknown_ms = 1_000
 const known_ms = 10_000
 
@@ -15,7 +18,7 @@ export interface DescriptionOptions {
   readonly describe: EngineRunner["describe"]
   readonly nodeName: string
   readonly allowed: ReadonlyArray<Allowance>
-  /** Engine labels that describe the daemon, and so hold without an engine too. */
+  /** Engine labels that describe the daemon, so they apply even without an engine. */
   readonly labels: Readonly<Record<string, string>> | undefined
   readonly changed: () => void
 }
@@ -44,6 +47,6 @@ export const keepDescription: (
     refresh,
   )
   yield* Effect.forkScoped(Effect.forever(again))
-  // Also without an engine: a node that stops allowing something loses the tasks that need it.
+  // This applies even without an engine, because a node that stops allowing something loses the tasks that need it.
   return () => known ?? withOwn(describeSystem(nodeName))
 })

@@ -1,6 +1,6 @@
 import type { Instant } from "../../../core/instant.ts"
 
-/** Longer timeouts than this go off at once (Node's limit); the alarm looks again then. */
+/** The longest timeout that Node supports. A longer one would fire at once, so the alarm waits in steps. */
 const timeout_ms_max = 2 ** 31 - 1
 
 /** A timer that fires once, at the time set last and never early, however inexact Node's timers are. */

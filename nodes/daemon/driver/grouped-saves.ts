@@ -22,14 +22,14 @@ export class GroupedSaves<Save> {
     this.#flush = flush
   }
 
-  /** Exactly one of the two is called, never at once; none after stop(). */
+  /** Queues a save. Exactly one of the two callbacks is called, never synchronously. After stop(), neither is. */
   save(save: Save, durable: () => void, failed: (error: unknown) => void): void {
     if (this.#stopped) return
     this.#waiting.push({ save, durable, failed })
     this.#schedule()
   }
 
-  /** The process is going: what is not durable is lost. */
+  /** Stops saving, because the process is ending. What is not durable yet is lost. */
   stop(): void {
     this.#stopped = true
     this.#waiting = []

@@ -1,7 +1,10 @@
 import type { ClockState } from "../../../core/clock.ts"
 import type { Instant, Millis } from "../../../core/instant.ts"
 
-/** Smaller differences between the two clocks are noise from reading one after the other. */
+/**
+ * The smallest difference between the two clocks that counts as a step. Smaller ones are noise from reading one after
+ * the other.
+ */
 const step_ms_min = 250
 
 /** How often the clocks are read when nothing else reads them. */
@@ -11,7 +14,10 @@ const watch_ms = 1_000
 const pause_ms_min = 2_500
 
 export type ClockEvent =
-  /** The wall clock was set, or the host was suspended: the monotonic clock stands still then. Negative: set back. */
+  /**
+   * The wall clock was set, or the host was suspended: the monotonic clock stands still then. A negative `ms` means
+   * that it was set back.
+   */
   | { readonly type: "step"; readonly ms: Millis }
   /** The process did not run: it was stopped by a signal, its virtual machine was paused, or it was too busy. */
   | { readonly type: "pause"; readonly ms: Millis }
@@ -24,7 +30,10 @@ export class HostClock {
   readonly #origin: Millis
   #last: Instant
   #state: ClockState = { wallOffset: 0, paused_ms: 0 }
-  /** Not reported yet. Undefined while nobody watches: a gap between readings means nothing then. */
+  /**
+   * The events that are not reported yet. Undefined while nobody watches, because a gap between readings means nothing
+   * then.
+   */
   #events: Array<ClockEvent> | undefined
 
   constructor(wall: () => Millis = () => Date.now(), monotonic: () => Millis = () => performance.now()) {
@@ -61,7 +70,7 @@ export class HostClock {
   /** The wall clock's time. It can go back. */
   readonly wall = (): Instant => this.now() + this.#state.wallOffset
 
-  /** As of the last reading of `now`. */
+  /** The clock's state at the last reading of `now`. */
   readonly state = (): ClockState => this.#state
 
   /** Reports steps and pauses within a second. Returns a function that stops watching. */

@@ -41,47 +41,50 @@ import { callEngine } from "./engine-client.ts"
 
 /** The engine of this node, real or simulated. */
 export interface EngineRunner {
-  /** Where its API is. */
+  /** The address of its API. */
   readonly address: UnixAddress
   readonly isSimulated?: true
-  /** What a simulated one has of this host's folders. */
+  /** The folders of this host that a simulated engine has. */
   readonly hostFolders?: HostFolders
-  /** What this node's agent asks of it; answers come through `event`. */
+  /** Sends it a command of this node's agent. The responses arrive through `event`. */
   readonly command: (nodeId: string, number: number, command: EngineCommand) => void
   readonly volumes: DaemonVolumes
-  /** What it says of its host. */
+  /** The engine's description of its host. */
   readonly describe: Effect.Effect<NodeDescription, ApiError>
-  /** What the containers of a simulated one use. Absent: the host's own use counts. */
+  /** What the containers of a simulated engine use. If absent, the host's own usage counts. */
   readonly usage?: () => NodeUsage
   /** Where this host reaches the container of one of its tasks; undefined while it does not run. */
   readonly addressOf: (taskId: string) => TaskAddress | undefined
   /**
-   * The engine's network that stands for one of the cluster, for a container that somebody makes by hand; it stays until it is released. Absent:
-   * an engine whose containers have no networks.
+   * Returns a lease on the engine's network that represents a network of the cluster, for a standalone container. The
+   * network stays until the lease is released. Absent if the engine's containers have no networks.
    */
   readonly holdNetwork?: (network: Network) => Effect.Effect<NetworkLease, ApiError>
   /**
-   * The same, with an address that the cluster gives. Undefined: the cluster's networks end at this host, or it has none
-   * of that name. Absent: an engine that never has.
+   * Like `holdNetwork`, but with an address from the cluster. Returns undefined if the cluster's networks do not span
+   * hosts, or none has this name. Absent if the engine never supports that.
    */
   readonly attach?: (asked: Omit<AttachmentRequest, "id">) => Effect.Effect<NetworkLease | undefined, ApiError>
   /** Gives a standalone container its addresses before it starts. Call the result after the start. */
   readonly reattach?: (container: string) => Effect.Effect<() => void, ApiError>
-  /** The managers refuse places on networks that were asked for. */
+  /** Called when the managers refuse attachments to networks. */
   readonly refused?: (refused: ReadonlyArray<RefusedAttachment>) => void
-  /** What changed in the networks that this node is on. Absent: an engine whose containers have no networks. */
+  /** Applies changes in the networks that this node is on. Absent if the engine's containers have no networks. */
   readonly networks?: (changes: RecordChanges, complete: boolean) => void
-  /** Calls back once this host's networks are as they were told. */
+  /** Calls back once all changes are applied to this host's networks. */
   readonly networksApplied?: (done: () => void) => void
-  /** The published ports that this host's kernel may forward. */
+  /** Sets the published ports that this host's kernel may forward. */
   readonly forward?: (routes: ReadonlyArray<IngressRoute>) => Promise<void>
-  /** Undefined while there are no networks. */
+  /** Returns the examiner of this host's networks. Undefined while there are no networks. */
   readonly examiner?: () => NetworkExaminer | undefined
   /** What this host lacks for networks that span hosts. */
   readonly missing?: string
-  /** A node opened a stream of frames. */
+  /** Takes a stream of frames that another node has opened. */
   readonly takeFrames?: FrameTunnel["take"]
-  /** The node has left the swarm: takes such containers off the cluster's networks, and removes those from the host. */
+  /**
+   * Disconnects standalone containers from the cluster's networks, and removes those networks from the host. It runs
+   * when the node has left the swarm.
+   */
   readonly leaveNetworks?: Effect.Effect<void>
 }
 
@@ -96,17 +99,17 @@ export interface EngineRunnerOptions {
   /** The address that ports are published on. */
   readonly publishAddr: string
   readonly dataPath: DataPath
-  /** Whom containers ask for names of the outside; none: whom the host asks. */
+  /** The name servers for names outside the cluster. If there are none, the host's are used. */
   readonly nameServers: ReadonlyArray<string>
   readonly underlay: () => Underlay
-  /** A stream for frames to another node. */
+  /** Opens a stream for frames to another node. */
   readonly openFrames: FrameTunnelOptions["open"]
   readonly copyStreams: CopyStreams
   readonly clock: HostClock
   readonly nodeName: string
   readonly log: Log
   readonly event: (event: EngineEvent) => void
-  /** All containers that are no tasks and belong on the cluster's networks. */
+  /** Called with all standalone containers that belong on the cluster's networks. */
   readonly attachments: (requests: ReadonlyArray<AttachmentRequest>) => void
   readonly unreachable: ProbeListener
 }
@@ -118,21 +121,27 @@ export const openEngine: OpenEngine = (options) => {
   return choice.type === "simulated" ? options.openSimulated(options) : dockerRunner(options, choice)
 }
 
-/** GET /info makes the engine start several programs. With this, every other description asks it: every 20 s, as in Swarm. */
+/**
+ * How long GET /info is cached, because it makes the engine start several programs. Every second description then asks
+ * the engine: every 20 s, as in Swarm.
+ */
 const engineFacts_ms = 15_000
 
-/** Keeps a label short. */
+/** The maximum number of networks in a label, which keeps it short. */
 const namedNetworks_max = 30
 
 const labelOfNetworks = (ids: ReadonlyArray<string>): string => ids.toSorted().slice(0, namedNetworks_max).join(" ")
 
-/** An engine may lack this route, or an authorization plugin may forbid it. */
+/**
+ * Lists the engine's managed plugins. The list is empty if the engine lacks this route, or an authorization plugin
+ * forbids it.
+ */
 const managedPlugins = (address: UnixAddress): Effect.Effect<unknown, ApiError> =>
   Effect.catch(callEngine(address, { path: "/plugins" }), (error) =>
     error.status === 503 ? Effect.fail(error) : Effect.succeed([]),
   )
 
-/** A real engine. What is seen of it is what belongs to this node, and a node that joins anew is another one. */
+/** Opens a real engine. The runner only sees what belongs to this node, and a host that joins again is a new node. */
 const dockerRunner: (
   options: EngineRunnerOptions,
   address: UnixAddress,

@@ -11,22 +11,22 @@ import { callEngine, engineResponse, engineUnreachable } from "./engine-client.t
 /** What is cached about the engine, for responses that must not wait for it. */
 export interface EngineInfo {
   readonly version: string
-  /** The API level that is offered: the lower of the engine's and the highest that is known here. */
+  /** The API version that the daemon offers: the lower of the engine's and the highest that Drydock supports. */
   readonly apiVersion: string
-  /** "2": it builds with BuildKit unless told otherwise. Undefined: it does not say. */
+  /** "2" if the engine builds with BuildKit by default. Undefined if it does not report that. */
   readonly builderVersion: string | undefined
   readonly networks: ReadonlyArray<LocalNetwork>
 }
 
-/** How long the engine may take to say how it is. */
+/** How long the engine may take to respond to a ping. */
 const timeout_ms = 1_000
-/** How long it may take with what it is asked, as long as nothing speaks against it. */
+/** How long the engine may take for a request, unless it is known to be down. */
 const upTimeout_ms = 20_000
 
 /** The engine behind the daemon, with its last known version and networks. */
 export class EngineState {
   readonly address: UnixAddress
-  /** Why it does not answer, where this node's agent has found that out; undefined while it does. */
+  /** Why the engine does not respond, if this node's agent has found that out. Undefined while it responds. */
   error: string | undefined
   info: EngineInfo = { version: "", apiVersion, builderVersion: undefined, networks: [] }
 
@@ -38,7 +38,9 @@ export class EngineState {
     return this.error === undefined ? upTimeout_ms : timeout_ms
   }
 
-  /** What the engine says, or `without(why)` where it cannot be reached or says nothing for long. */
+  /**
+   * Sends a request to the engine. Falls back on `without` if the engine cannot be reached or does not respond in time.
+   */
   ask<A>(
     request: ApiRequest,
     answered: (body: unknown) => A,
@@ -56,7 +58,7 @@ export class EngineState {
     )
   }
 
-  /** Whether the engine answers; what it says in passing is remembered. */
+  /** Pings the engine, and returns whether it responds. The versions in its response are remembered. */
   readonly refresh: Effect.Effect<boolean> = Effect.suspend(() =>
     engineResponse(this.address, { path: "/_ping" }),
   ).pipe(
@@ -78,7 +80,7 @@ export class EngineState {
     }),
   )
 
-  /** Looks at the engine's own networks: services may name them, and must not name others. */
+  /** Refreshes the list of the engine's own networks. Services may name some of them, and must not name others. */
   readonly refreshNetworks: Effect.Effect<void> = Effect.suspend(() =>
     Effect.timeout(callEngine(this.address, { path: "/networks" }), this.#timeout_ms),
   ).pipe(
@@ -94,7 +96,9 @@ export class EngineState {
   )
 }
 
-/** What stands for a network of the swarm has that one's name, and is not what services must not name. */
+/**
+ * Whether a network is the engine's own. A bridge for a swarm network has that network's name, which services may use.
+ */
 const isOwn = (network: object): boolean => isLocal(objectAt(network))
 
 const local = (network: object): LocalNetwork => {

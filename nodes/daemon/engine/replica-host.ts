@@ -6,7 +6,7 @@ import type { UnixAddress } from "../../engine/client/client.ts"
 import { callEngine } from "./engine-client.ts"
 import type { EngineRunner } from "./engine-runner.ts"
 
-/** Empty if the container is missing, or the engine is down. */
+/** Inspects a container. The result is empty if the container is missing, or the engine is down. */
 export const inspectIfPresent = (engine: UnixAddress, name: string): Effect.Effect<Json> =>
   callEngine(engine, { path: `/containers/${name}/json` }).pipe(
     orReport("cannot inspect a container", 404, 503),

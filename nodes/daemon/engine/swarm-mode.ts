@@ -12,7 +12,7 @@ import { callEngine } from "./engine-client.ts"
 export const swarmModeWarning =
   "the engine's own swarm mode is active: its services are not listed here. 'drydock migrate' moves them to Drydock"
 
-/** The engine's /info; empty where it does not answer. */
+/** The engine's /info; empty if it does not respond. */
 export const engineInfo = (engine: UnixAddress): Effect.Effect<unknown> => askEngine(engine, "/info")
 
 const askEngine = (engine: UnixAddress, path: string): Effect.Effect<unknown> =>
@@ -21,7 +21,7 @@ const askEngine = (engine: UnixAddress, path: string): Effect.Effect<unknown> =>
     Effect.map((answer) => answer ?? {}),
   )
 
-/** Ports and a pool beside the engine's own swarm; undefined if it has none. */
+/** Ports and an address pool that do not collide with the engine's own swarm. Undefined if it has none. */
 export const addressingBeside = (engine: UnixAddress): Effect.Effect<Addressing | undefined> =>
   Effect.flatMap(engineInfo(engine), (info) =>
     isInSwarmMode(info)
@@ -56,7 +56,7 @@ function kernelTable(name: string): ReadonlyArray<ReadonlyArray<string>> {
     const [, ...rows] = readFileSync(`/proc/net/${name}`, "utf8").trim().split("\n")
     return rows.map((row) => row.trim().split(/\s+/))
   } catch (error) {
-    // A kernel without IPv6, or no Linux.
+    // The kernel lacks IPv6, or is not Linux.
     reportUnless("cannot list the host's sockets", error, ...unreadable)
     return []
   }

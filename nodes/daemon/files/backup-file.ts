@@ -10,13 +10,13 @@ import { Encrypter } from "age-encryption"
 
 export interface Passphrase {
   readonly text: string
-  /** A random key needs no slow hashing to resist guessing. */
+  /** Whether it is a random key, which needs no slow hashing to resist guessing. */
   readonly isRandom: boolean
 }
 
 export type Bytes = AsyncIterable<Uint8Array>
 
-/** An error of the source reaches whoever reads the result. */
+/** Pipes bytes through a transform. An error of the source reaches the reader of the result. */
 export const through = (source: Bytes, transform: Transform): Bytes =>
   pipeline(Readable.from(source, { objectMode: false }), transform, () => {})
 
@@ -30,7 +30,10 @@ export async function* packBackup(backup: Bytes, passphrase: Passphrase | undefi
   yield* await encrypter.encrypt(webStream(compressed))
 }
 
-/** The web page's type check reads this file too, and there the global class has the DOM's type. */
+/**
+ * Converts chunks to a web stream. The cast is needed because the web page's type check reads this file too, and there
+ * the global class has the DOM's type.
+ */
 export function webStream(chunks: AsyncIterable<Uint8Array>): globalThis.ReadableStream<Uint8Array> {
   return ReadableStream.from(chunks) as globalThis.ReadableStream<Uint8Array>
 }

@@ -14,8 +14,8 @@ import { readPrivateFile, writePrivateFile } from "./private-file.ts"
 export class DataDirError extends Schema.TaggedError<DataDirError>()("DataDirError", { message: Schema.String }) {}
 
 /**
- * Format of the whole folder, in `version.json`. It grows with that of any file in it, so that an earlier release
- * refuses the folder before it has touched anything.
+ * Format of the whole folder, in `version.json`. It increases with the format of any file in it, so that an earlier
+ * release refuses the folder before it has touched anything.
  */
 const format = 1
 const Version = Schema.Struct({ format: Schema.Number, release: Schema.String })
@@ -59,7 +59,10 @@ export const holdDataDir: (path: string) => Effect.Effect<void, DataDirError, Sc
 const refused = (path: string, reason: string): DataDirError =>
   new DataDirError({ message: `cannot use the data directory ${path}: ${reason}` })
 
-/** Notes which release uses the folder from now on. Written each time, so that a folder in which nothing can be written is refused at once. */
+/**
+ * Records which release uses the folder from now on. The file is written at every start, so that a folder that is not
+ * writable is refused at once.
+ */
 function claim(folder: string): void {
   const path = join(folder, "version.json")
   const before = readPrivateFile(
@@ -106,7 +109,7 @@ export function prepareTaskSocket(dataDir: string): string | undefined {
   const path = resolve(dataDir, "api", "docker.sock")
   if (Buffer.byteLength(path) > socketPathBytes_max) return undefined
   makeFolder(dirname(path))
-  // Tasks run as any user. The socket's own mode says who may use it.
+  // Tasks run as any user. The socket's own mode decides who may use it.
   chmodSync(dirname(path), 0o711)
   return path
 }

@@ -4,8 +4,8 @@ import { promisify } from "node:util"
 import type { Millis } from "../../../core/instant.ts"
 
 /**
- * A flush occupies one of the four threads that Node also uses to read files, resolve names and sign certificates. One
- * stays free for those, however slow the disk is.
+ * The maximum number of flushes at a time. A flush occupies one of the four threads that Node also uses to read files,
+ * resolve names and sign certificates. One stays free for those, however slow the disk is.
  */
 const running_max = 3
 

@@ -63,12 +63,15 @@ export async function writeAndFlush(path: string, content: Content, flag: string
   }
 }
 
-/** What a kind of JSON file holds today, and how earlier releases wrote it. */
+/** The current format of a kind of JSON file, and how to read what earlier releases wrote. */
 export interface FileFormat<S> {
-  /** The number in its member `format`. A change that the release before cannot read takes the next one. */
+  /** The number in the file's member `format`. It increases with any change that the previous release cannot read. */
   readonly format: number
   readonly schema: S
-  /** What brings the content of a format to that of the next one. What it does not understand it returns as it is. */
+  /**
+   * For each format, a function that converts content to the next one. It returns content that it does not understand
+   * unchanged.
+   */
   readonly migrations?: Readonly<Record<number, (content: object) => object>>
 }
 

@@ -4,16 +4,16 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 /** Readings are a second apart. A longer gap means that the process has stood still. */
 const gap_ms_max = 1_500
 
-/** The host lacks CPU if the daemon has been kept waiting for half of this time. */
+/** The host lacks CPU if the daemon has been kept waiting for half of a window of this length. */
 const window_ms = 30_000
 
-/** One long pause, such as a suspended laptop's, is no lack of CPU. */
+/** The most that one wait counts for. One long pause, such as a suspended laptop's, is no lack of CPU. */
 const wait_ms_max = 5_000
 
 /** Counters since the process began. */
 export interface CpuTimes {
   readonly used_ms: Millis
-  /** For each thread, how long it was ready to run, and had no core. */
+  /** For each thread, how long it was ready to run but had no core. */
   readonly waited_ms: ReadonlyMap<string, Millis>
 }
 
@@ -32,7 +32,7 @@ export class CpuHealth {
     this.#last = { at: now(), times: readTimes() }
   }
 
-  /** All the time in which the daemon has stood still, as of the last reading. That includes its own long steps. */
+  /** The total time for which the daemon has stood still, as of the last reading. That includes its own long steps. */
   get stalled_ms(): Millis {
     return this.#stalled_ms
   }
@@ -41,7 +41,7 @@ export class CpuHealth {
     return this.#isLacking
   }
 
-  /** Call it at least once a second. */
+  /** Takes a reading. Call it at least once a second. */
   read(): void {
     const before = this.#last
     const at = this.#now()
@@ -70,7 +70,10 @@ function processTimes(): CpuTimes {
   return { used_ms: (user + system) / 1_000, waited_ms: waitsOfThreads() }
 }
 
-/** Empty without Linux's statistics, or if a thread has just ended. Then only long gaps count. */
+/**
+ * How long each thread has waited for a core. Empty without Linux's statistics, or if a thread has just ended. Then
+ * only long gaps count.
+ */
 function waitsOfThreads(): ReadonlyMap<string, Millis> {
   const waitOf = (thread: string): Millis =>
     Number(readFileSync(`/proc/self/task/${thread}/schedstat`, "latin1").split(" ")[1] ?? 0) / 1e6

@@ -3,16 +3,19 @@ import { type DiskReport, slowFlush_ms } from "../../../core/model/node.ts"
 import { StorageError } from "../../../raft/storage/sqlite.ts"
 import type { CpuHealth } from "./cpu-health.ts"
 
-/** A single flush of this length is reported, also before it has ended. */
+/** A single flush of this length is reported, even before it has ended. */
 const stalled_ms = 2_000
 
-/** A write with a checkpoint takes up to so many flushes. */
+/** A write with a checkpoint takes up to this many flushes. */
 const write_flushes = 4
 
-/** A disk that nothing was written to for so long is probed. An unwell one is probed sooner, to notice its recovery. */
+/** A disk is probed after this long without a write. One with a problem is probed sooner, to notice its recovery. */
 const probe_ms = { well: 30_000, unwell: 5_000 }
 
-/** Who writes. One may fail while the others succeed: a database stays closed to writes after a failed flush. */
+/**
+ * The parts that write to the disk. One may fail while the others succeed: a database stays closed to writes after a
+ * failed flush.
+ */
 export type Writer = "database" | "identity" | "probe"
 
 /** A write that has not ended: when it began, and for how long the process had stood still until then. */
@@ -21,13 +24,15 @@ interface Pending {
   readonly stalled_ms: Millis
 }
 
-/** Judges the disk of the data directory by the writes to it. A write during which the process stood still says nothing. */
+/**
+ * Judges the disk of the data directory by the writes to it. Writes during which the process stood still are ignored.
+ */
 export class DiskHealth {
   readonly #now: () => Instant
   readonly #cpu: Pick<CpuHealth, "read" | "stalled_ms">
   readonly #failures = new Map<Writer, "full" | "failing">()
   readonly #pending = new Map<Writer, Pending>()
-  /** The last two flushes. A single slow one may have included a checkpoint, or a large snapshot. */
+  /** The durations of the last two flushes. A single slow one may have included a checkpoint, or a large snapshot. */
   #flushes_ms: readonly [Millis, Millis] = [0, 0]
   #lastFlushAt: Instant
   #probedAt: Instant
@@ -41,7 +46,7 @@ export class DiskHealth {
     this.#probedAt = now()
   }
 
-  /** `flush` resolves with the milliseconds that it took, or rejects with the disk's error. */
+  /** Observes a write. `flush` resolves with the milliseconds that it took, or rejects with the disk's error. */
   watch(writer: Writer, flush: Promise<Millis>): void {
     const pending = { since: this.#now(), stalled_ms: this.#cpu.stalled_ms }
     this.#pending.set(writer, pending)
@@ -61,7 +66,7 @@ export class DiskHealth {
     )
   }
 
-  /** The writer has stopped, so its last write says nothing about the disk any more. */
+  /** Forgets a writer that has stopped, because its last write says nothing about the disk any more. */
   forget(writer: Writer): void {
     this.#pending.delete(writer)
     this.#failures.delete(writer)
@@ -87,7 +92,7 @@ export class DiskHealth {
     return pending_ms >= Math.max(stalled_ms, write_flushes * ended_ms) ? pending_ms : ended_ms
   }
 
-  /** Undefined while the disk is well. */
+  /** The disk's problem. Undefined while it has none. */
   report(): DiskReport | undefined {
     const failures = [...this.#failures.values()]
     if (failures.length > 0) return { State: failures.includes("full") ? "full" : "failing" }
@@ -103,7 +108,10 @@ export class DiskHealth {
     return { State: "slow", FlushMillis: this.#reported_ms }
   }
 
-  /** A disk can also hang on a busy host. Then the process has run long enough, and the write still had not ended. */
+  /**
+   * Whether the process, not the disk, is to blame for a slow write. A disk can also hang on a busy host: then the
+   * process has run long enough, and the write still had not ended.
+   */
   #wasStalled({ stalled_ms: before_ms }: Pending, span_ms: Millis): boolean {
     const ran_ms = span_ms - (this.#cpu.stalled_ms - before_ms)
     return ran_ms <= span_ms / 2 && ran_ms < stalled_ms

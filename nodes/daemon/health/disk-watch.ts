@@ -11,7 +11,7 @@ export interface DiskWatchOptions {
   readonly dataDir: string
   readonly nodeName: string
   readonly log: Log
-  /** Undefined: the disk is well again. */
+  /** Called when the disk's state changes, with undefined if it has recovered. */
   readonly changed: (disk: DiskReport | undefined) => void
 }
 
@@ -24,7 +24,7 @@ export class DiskWatch {
     this.#options = options
   }
 
-  /** Call it once a second. */
+  /** Checks the disk. Call it once a second. */
   check(): void {
     const { health, dataDir, nodeName, log, changed } = this.#options
     if (health.isProbeDue) health.watch("probe", probe(join(dataDir, "disk-probe")))
@@ -37,7 +37,10 @@ export class DiskWatch {
   }
 }
 
-/** Writes and flushes a block. The file is new each time, so that it needs free space, and it has no name by then. */
+/**
+ * Writes and flushes a block. The file is new each time, so that it needs free space, and it is unlinked before the
+ * write.
+ */
 async function probe(path: string): Promise<Millis> {
   const file = await open(path, "w", 0o600)
   try {

@@ -5,11 +5,17 @@ import { reporting, unreadable } from "../../../core/unexpected.ts"
 const spareShare = 0.1
 const spare_bytes_max = 5 * 2 ** 30
 
-/** `wasLow`: it then needs some more, so that a disk at the limit is not reported again and again. */
+/**
+ * Whether a disk is nearly full. If it `wasLow`, it needs some more space to recover, so that a disk at the limit is
+ * not reported again and again.
+ */
 export const isNearlyFull = (free_bytes: number, total_bytes: number, wasLow: boolean): boolean =>
   free_bytes < Math.min(total_bytes * spareShare, spare_bytes_max) * (wasLow ? 1.2 : 1)
 
-/** The first of these folders whose disk is nearly full. `before`: the last answer. An engine's folder may be out of sight. */
+/**
+ * The first of these folders whose disk is nearly full. `before` is the previous result. The daemon may not be able to
+ * see an engine's folder.
+ */
 export const findLowSpace = (
   folders: ReadonlyArray<string>,
   before: string | undefined,

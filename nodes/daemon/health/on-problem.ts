@@ -13,17 +13,20 @@ import type { Log } from "../logging/log.ts"
 
 const timeout_s = 30
 
-/** The node with a log may not answer, and an alert without the line is better than a late one. */
+/**
+ * How long to wait for a line of a log. Its node may not respond, and an alert without the line is better than a late
+ * one.
+ */
 const quote_ms_max = 5_000
 
-/** Chat services refuse longer messages. */
+/** The length limit of the details. Chat services refuse longer messages. */
 const details_max = 3_000
 
 interface Options {
-  /** The host's owner has written it. Nothing from the cluster ever becomes a part of it. */
+  /** The shell command, written by the host's owner. Nothing from the cluster ever becomes a part of it. */
   readonly command: string
   readonly nodeName: string
-  /** It fails on a worker. */
+  /** Reads the cluster's status. It fails on a worker. */
   readonly status: Effect.Effect<ClusterStatus, ApiError>
   /** Reads a log without its secrets. */
   readonly quote?: (wanted: WantedLog) => Effect.Effect<Quote, ApiError>
@@ -60,14 +63,17 @@ export const reportProblems: (options: Options) => Effect.Effect<never> = Effect
   while (true) {
     yield* Effect.sleep(alertLook_ms)
     const problems = yield* look
-    // Not knowing of a problem does not end it.
+    // A problem is not resolved just because the status cannot be read.
     if (problems === undefined) continue
     alerts.see(problems, options.isLeader())
     for (const alert of alerts.take(yield* now)) yield* Effect.forkChild(deliver(alert))
   }
 })
 
-/** Nodes hide secrets in what programs print, but an engine's error can still quote a variable. */
+/**
+ * Removes secrets from a problem. Nodes hide secrets in what programs print, but an engine's error can still quote a
+ * variable.
+ */
 function redacted(problem: Problem, { services }: ClusterStatus): Problem {
   const own = services.filter(({ Spec }) => problem.Services.includes(Spec.Name))
   const specs = own.flatMap(({ Spec, PreviousSpec }) => (PreviousSpec ? [Spec, PreviousSpec] : [Spec]))
@@ -76,7 +82,10 @@ function redacted(problem: Problem, { services }: ClusterStatus): Problem {
   return { ...problem, Cause: hide(problem.Cause), Evidence: problem.Evidence.map(hide), Advice: hide(problem.Advice) }
 }
 
-/** What `drydock why` prints below the cause. Only this has lines of logs, so a command has to ask for them. */
+/**
+ * What `drydock why` prints below the cause. Only these details contain lines of logs, so a command has to ask for
+ * them.
+ */
 const readDetails: (options: Options, problem: Problem) => Effect.Effect<string> = Effect.fnUntraced(function* (
   { quote },
   problem,
@@ -92,7 +101,7 @@ const readDetails: (options: Options, problem: Problem) => Effect.Effect<string>
   return shortened(lines.map(shownLine).join("\n"), details_max)
 })
 
-/** Succeeds with the reason if it fails. */
+/** Runs the command. If that fails, the result is the reason. */
 const runCommand = ({ command, nodeName }: Options, alert: Alert, details: string): Effect.Effect<string | undefined> =>
   Effect.callback((resume) => {
     const { state, problem } = alert

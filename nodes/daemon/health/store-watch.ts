@@ -2,20 +2,23 @@ import { limits } from "../../../core/limits.ts"
 import { storeWarnings } from "../../manager/store-quota.ts"
 import type { Log } from "../logging/log.ts"
 
-/** How far the store must shrink below the size of a warning before that is given again: tasks come and go all the time. */
+/**
+ * How far the store must shrink below the threshold before the warning is given again, because tasks come and go all
+ * the time.
+ */
 const slack_bytes = limits.storeBytes / 20
 
 /** Logs that the cluster's store fills up, that it is full, and that it has room again. */
 export class StoreWatch {
   readonly #log: Log
-  /** How many bytes the store had when something was logged last; 0: it has room. */
+  /** The store's size at the last warning, or 0 if it has room. */
   #warnedAt = 0
 
   constructor(log: Log) {
     this.#log = log
   }
 
-  /** `bytes`: the store's size now. */
+  /** `bytes` is the store's current size. */
   observe(bytes: number): void {
     const isNews = this.#warnedAt === 0 || (this.#warnedAt < limits.storeBytes && bytes >= limits.storeBytes)
     const warnings = storeWarnings(bytes)

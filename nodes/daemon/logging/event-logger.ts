@@ -47,7 +47,7 @@ export class EventLogger {
     }
   }
 
-  /** A large snapshot comes twice: it is written ahead of its save. */
+  /** Logs a snapshot once. A large one is seen twice, because it is written ahead of its save. */
   #savesSnapshot({ index, data }: { readonly index: number; readonly data: Uint8Array }): void {
     if (index !== this.#snapshotIndex) this.#log.info("saves a snapshot", { index, bytes: data.length })
     this.#snapshotIndex = index

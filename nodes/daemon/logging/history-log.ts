@@ -5,7 +5,10 @@ import { showRecord } from "../../manager/history/records.ts"
 import { sentence } from "../../protocol/history.ts"
 import type { Log } from "./log.ts"
 
-/** Logs the deploys and the causes of an entry, for the leader. Nodes and elections have log lines of their own. */
+/**
+ * Logs the deploys and the causes in an entry. Only the leader calls it. Nodes and elections have log lines of their
+ * own.
+ */
 export function logHistory(log: Log, store: Reader, changes: ReadonlyArray<Applied>): void {
   for (const { table, after: record } of changes) {
     if (table !== "history" || record === undefined) continue

@@ -21,12 +21,12 @@ export interface Log {
 }
 
 export interface LogOptions {
-  /** Lower levels are not written. */
+  /** The lowest level that is written. */
   readonly level: LogLevel
   readonly format: LogFormat
   readonly write: (line: string) => void
   readonly now: () => Instant
-  /** Each line starts with its syslog priority, which journald removes and `journalctl -p` filters by. */
+  /** Whether each line starts with its syslog priority, which journald removes and `journalctl -p` filters by. */
   readonly hasPriorities?: boolean
 }
 

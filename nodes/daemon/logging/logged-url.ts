@@ -1,2 +1,2 @@
-/** A request's address for the log, without what builds and images are given: that may be a secret. */
+/** A request's URL for the log, without the build arguments, changes and labels, which may contain secrets. */
 export const loggedUrl = (url = ""): string => url.replace(/([?&](?:buildargs|changes|labels)=)[^&]*/g, "$1...")

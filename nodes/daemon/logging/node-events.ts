@@ -4,7 +4,9 @@ import type { Applied } from "../../../core/store/change.ts"
 import { isStopped } from "../../manager/dispatcher/node-records.ts"
 import type { Log } from "./log.ts"
 
-/** Logs what an entry means for nodes, and for the tasks of nodes that went down or came back. For the leader. */
+/**
+ * Logs what an entry means for nodes, and for the tasks of nodes that went down or came back. Only the leader calls it.
+ */
 export function logNodeEvents(log: Log, changes: ReadonlyArray<Applied>): void {
   const down = new Map<string, string>()
   for (const { table, before, after } of changes) {

@@ -12,7 +12,7 @@ import { problemsOf, subjectOf } from "../../../scheduler/condition/node-problem
 import { withoutData } from "../../../scheduler/volumes/left-data.ts"
 import type { Problem } from "../../protocol/problem.ts"
 
-/** Objects that a scrape reads before heartbeats and requests get their turn. */
+/** The number of objects that a scrape reads before heartbeats and requests get their turn. */
 export const objectsPerTurn = 2_000
 
 const nodeStates = ["ready", "down", "disconnected", "unknown"] as const
@@ -45,15 +45,15 @@ const hasFailed = (task: Task | undefined): boolean =>
 /** Metrics of the cluster's services and nodes. */
 export class ClusterMetrics {
   readonly #startedAt: number
-  /** By service ID. */
+  /** The number of failed tasks, by service ID. */
   readonly #failures = new Map<string, number>()
 
-  /** `startedAt`: by the wall clock. */
+  /** `startedAt` is a time of the wall clock. */
   constructor(startedAt: number) {
     this.#startedAt = startedAt
   }
 
-  /** Only the leader counts failures, so that the sum over all managers has each of them once. */
+  /** Counts failed tasks. Only the leader does, so that the sum over all managers includes each of them once. */
   observe(changes: ReadonlyArray<Applied>, isLeader: boolean): void {
     for (const { table, id, before, after } of changes) {
       if (table === "services" && after === undefined) this.#failures.delete(id)
@@ -64,11 +64,11 @@ export class ClusterMetrics {
     }
   }
 
-  /** Only the leader reports states: a follower that is cut off would report old ones. */
+  /** Renders the metrics. Only the leader reports states, because a follower that is cut off would report old ones. */
   async render(store: Reader, isLeader: boolean): Promise<string> {
     const help = "Tasks that failed or were rejected while this manager was the leader"
     const failures = new Family("drydock_service_task_failures_total", "counter", help)
-    // Also the zeros: Prometheus sees no increase in a counter's first sample.
+    // Zeros are included, because Prometheus sees no increase in a counter's first sample.
     await inPortions(store.all("services"), ({ ID, Spec }) =>
       failures.add({ service: Spec.Name }, this.#failures.get(ID) ?? 0),
     )
@@ -77,7 +77,10 @@ export class ClusterMetrics {
   }
 }
 
-/** What `drydock why` lists. A problem's ID may contain that of a task, which would make a new series for each. */
+/**
+ * Renders the problems that `drydock why` lists. Their IDs are left out, because one may contain a task's ID, which
+ * would make a new series for each task.
+ */
 export function renderProblems(problems: ReadonlyArray<Problem>): string {
   const series = new Map<string, { readonly labels: Readonly<Record<string, string>>; readonly count: number }>()
   for (const { Level, Kind, Subject } of problems) {
@@ -159,7 +162,10 @@ async function renderVolumes(store: Reader): Promise<string> {
   return left.text
 }
 
-/** The store may change between portions. Its tables keep their order, so no object is visited twice. */
+/**
+ * Visits objects in portions. The store may change between portions. Its tables keep their order, so no object is
+ * visited twice.
+ */
 async function inPortions<A>(objects: Iterable<A>, visit: (object: A) => void): Promise<void> {
   let count = 0
   for (const object of objects) {

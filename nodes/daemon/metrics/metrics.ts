@@ -14,19 +14,19 @@ export interface Sample {
 
 /** The daemon's metrics. Some are read on each scrape; API requests are counted as they are answered. */
 export class Metrics {
-  /** Of this daemon alone: several may live in one process. */
+  /** This daemon's own registry, because several daemons may run in one process. */
   readonly #registry: Context.Service.Shape<typeof Metric.MetricRegistry> = new Map()
   readonly #context = Context.make(Metric.MetricRegistry, this.#registry)
-  /** By method and status. */
+  /** The request counters, by method and status. */
   readonly #requests = new Map<string, typeof requests>()
   readonly #sources: Array<() => ReadonlyArray<Sample>> = []
 
-  /** Adds what is read anew for each reader. */
+  /** Adds a source of samples, which is read on each scrape. */
   read(source: () => ReadonlyArray<Sample>): void {
     this.#sources.push(source)
   }
 
-  /** A request of the API was answered. Methods are the client's own words, so only the usual ones are kept apart. */
+  /** Counts an API request. The client chooses the method freely, so only the usual ones get a label of their own. */
   answered(method: string, status: number, ms: number): void {
     const labels = { method: usualMethods.has(method) ? method : "other", code: String(status) }
     const key = `${labels.method} ${status}`
@@ -36,7 +36,7 @@ export class Metrics {
     requestSeconds.updateUnsafe(ms / 1_000, this.#context)
   }
 
-  /** Prometheus' text format. */
+  /** Renders all metrics in Prometheus' text format. */
   render(): string {
     const counted = this.#run(format())
     const read = Effect.forEach(

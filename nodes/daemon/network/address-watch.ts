@@ -80,7 +80,10 @@ export class AddressWatch {
   })
 }
 
-/** Other nodes learn a manager's new address only from a manager that they can still reach. */
+/**
+ * The advice for a manager whose address has changed. Other nodes learn the new address only from a manager that they
+ * can still reach.
+ */
 const managerRemedy = (isAlone: boolean, before: string, { advertiseAddr }: OwnAddresses): string =>
   isAlone
     ? `workers cannot find their only manager: restore ${before}, or let them leave and join at ${advertiseAddr}`

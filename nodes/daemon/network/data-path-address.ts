@@ -8,8 +8,8 @@ import type { Identity } from "../../node/identity.ts"
 import { parseHostPort } from "../config.ts"
 
 /**
- * The address to which other hosts send this one's frames, if the host no longer has the one that it joined with: that
- * from which it reaches the managers. A host behind NAT has never had it, and keeps it.
+ * The new address for this host's frames, if it no longer has the one that it joined with. It is the address from which
+ * the host reaches the managers. A host behind NAT never had its address on an interface, and keeps it.
  */
 export const findMovedAddress = (identity: Identity): Effect.Effect<string | undefined> => {
   const { addr, dataPathAddr = addr, natAddr } = identity
@@ -17,13 +17,13 @@ export const findMovedAddress = (identity: Identity): Effect.Effect<string | und
   return addressTowardsManagers(identity)
 }
 
-/** Undefined unless the host is behind NAT. */
+/** The host's outside and inside addresses. Undefined unless it is behind NAT. */
 export function findNat({ addr, dataPathAddr = addr, natAddr, seenOn }: Identity): Nat | undefined {
   // A node that joined before 0.7.0 has no `natAddr`, but has never seen its address on an interface.
   const mayBeTranslated = dataPathAddr === natAddr || seenOn === undefined
   if (!mayBeTranslated || isOnHost(dataPathAddr)) return undefined
 
-  // The router that translates is on the way to the outside: the widest route, which is the default one as a rule.
+  // The translating router is on the way to the outside, so take the widest route, which is usually the default one.
   const prefixOf = ({ subnet }: HostRoute): number => Number(subnet.split("/")[1])
   const [route] = readRoutes()
     .filter(({ gateway }) => gateway !== undefined)
@@ -44,7 +44,7 @@ export const isOnHost = (address: string): boolean =>
   address.startsWith("127.") ||
   Object.values(networkInterfaces()).some((addresses) => addresses?.some((one) => one.address === address))
 
-/** The address that packets to another host carry; nothing is sent. */
+/** The source address of packets to another host. Nothing is sent. */
 const sourceAddress = (host: string): Effect.Effect<string | undefined> =>
   Effect.callback((resume) => {
     const socket = createSocket(isIP(host) === 6 ? "udp6" : "udp4")

@@ -11,7 +11,7 @@ export type Interfaces = Readonly<
   Record<string, ReadonlyArray<{ address: string; family: string; internal: boolean }> | undefined>
 >
 
-/** Made for containers, by engines or this daemon: nobody else reaches this host there. */
+/** Whether an engine or this daemon made an interface for containers. No other host reaches this one there. */
 const isOfContainers = (name: string): boolean => /^(docker|br-|veth|d[dinv]-)/.test(name)
 
 /** The address to advertise when the host has only one candidate. Rules and errors are swarmkit's. */

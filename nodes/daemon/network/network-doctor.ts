@@ -7,12 +7,12 @@ import { diagnose, type ExaminedNode, type NetworkReport } from "../../network/d
 import type { NetworkExaminer } from "../../network/doctor/examiner.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
 
-/** What the opener of a stream asks of the node at its other end: to send probes, or to report what arrived. */
+/** The header of a stream that asks the node at its other end to send probes, or to report what arrived. */
 export const doctorHeader = { type: "doctor" } as const
 
 /**
- * Whether a node may ask about a network: managers do for whoever examines it, and the nodes on it do among themselves. Others learn nothing of
- * its addresses, and have no packets sent.
+ * Whether a node may ask about a network. Managers ask on behalf of a client, and the nodes on the network ask each
+ * other. Other nodes learn nothing of its addresses, and cannot have packets sent.
  */
 export const mayExamine = (
   nodeId: string,
@@ -23,7 +23,7 @@ export const mayExamine = (
 
 export interface NetworkDoctorOptions {
   readonly nodeId: () => string
-  /** Undefined: this node's networks end at its host, for the reason given. */
+  /** Returns undefined if this node's networks do not span hosts. `missing` gives the reason. */
   readonly examiner: () =>
     | Pick<NetworkExaminer, "networks" | "ping" | "silentPeers" | "probe" | "probePorts" | "report">
     | undefined
@@ -32,33 +32,35 @@ export interface NetworkDoctorOptions {
   readonly warn: (message: string) => void
 }
 
-/** What GET /drydock/networks/ID/doctor answers. */
+/** The response to GET /drydock/networks/ID/doctor. */
 export interface NetworkExamination {
   readonly nodes: ReadonlyArray<ExaminedNode>
   readonly findings: ReadonlyArray<string>
 }
 
 const answer_ms = 5_000
-/** Until probes have arrived. */
+/** How long to wait for probes to arrive. */
 const travel_ms = 1_000
 const atOnce_max = 8
 const watch_ms = 60_000
-/** Of the watch; examinations have others. */
+/** The round number of the periodic check. Examinations use other numbers. */
 const watchRound = 0
 
-/** Examines networks across nodes, for whoever asks, and by itself whether packets of other nodes arrive here. */
+/**
+ * Examines networks across nodes on request. It also checks periodically whether packets of other nodes arrive here.
+ */
 export class NetworkDoctor {
   readonly #options: NetworkDoctorOptions
   #round = watchRound
   #busy = 0
-  /** Nodes of which nothing arrives. */
+  /** The nodes from which nothing arrives. */
   #unheard = new Map<string, "new" | "told">()
 
   constructor(options: NetworkDoctorOptions) {
     this.#options = options
   }
 
-  /** All nodes on a network send probes to each other, then say what they got. */
+  /** Examines a network: all nodes on it send probes to each other, then report what they received. */
   examine(networkId: string, nodes: ReadonlyArray<Omit<ExaminedNode, "report">>): Effect.Effect<NetworkExamination> {
     this.#round = (this.#round % 255) + 1
     const question = { networkId, round: this.#round }
@@ -76,7 +78,7 @@ export class NetworkDoctor {
     })
   }
 
-  /** Another node asks. */
+  /** Answers a request from another node. */
   take(header: StreamHeader, stream: Duplex): void {
     stream.on("error", () => undefined)
     const { networkId, round, act } = header
@@ -97,7 +99,10 @@ export class NetworkDoctor {
     return Effect.forever(Effect.andThen(Effect.sleep(watch_ms), this.check))
   }
 
-  /** Says once when nothing arrives from a node that is there. What was not there the last time has time to begin. */
+  /**
+   * Warns once when nothing arrives from a node that is up. A node that is new since the last check gets time to start
+   * sending.
+   */
   get check(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const examiner = this.#options.examiner()
@@ -105,7 +110,7 @@ export class NetworkDoctor {
       const unheard = new Map<string, { readonly networkId: string; readonly address: string; readonly port: number }>()
       for (const networkId of examiner?.networks ?? []) {
         yield* examiner?.ping(networkId, watchRound) ?? Effect.void
-        // A report starts programs, and most often the failure detector has heard everybody.
+        // A report starts programs, and most often the failure detector has heard from every node.
         if (examiner?.silentPeers(networkId).every((nodeId) => heard.has(nodeId))) continue
         const { device, peers } = yield* this.#answer({ networkId, round: watchRound, act: "report" })
         if (device === undefined) continue
@@ -128,7 +133,7 @@ export class NetworkDoctor {
     }).pipe(orReport("cannot check the paths to other nodes"))
   }
 
-  /** Whether a node answers, and means to send here. */
+  /** Whether a node responds, and has this one among its peers. */
   #isThere(nodeId: string, networkId: string): Effect.Effect<boolean> {
     return Effect.map(this.#ask(nodeId, { networkId, round: watchRound, act: "report" }), (report) => {
       const own = this.#options.nodeId()

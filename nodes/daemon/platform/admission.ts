@@ -39,7 +39,7 @@ export const admitThrough =
       }
     })
 
-/** Who signs in the place of this node, while the swarm's settings name somebody for the root that signs now. */
+/** The external signer that signs instead of this node, if the swarm's settings name one for the current root. */
 function elsewhere(node: SwarmNode): Pick<RootCA, "externalSigner"> {
   const { externalUrls: urls = [], root } = node.authority() ?? {}
   const material = node.identity && credentialsOf(node.identity)
@@ -56,7 +56,10 @@ export const ask = (
     node.control.request(request, (answer) => resume(fromAnswer(answer)), { streams })
   })
 
-/** What answers these two requests is an Admission; requests know answers only as bodies to be sent on. */
+/**
+ * Checks that the response to a join or a renewal is an Admission. The type of a response is only known as a body to
+ * send on.
+ */
 const admission = (answer: unknown): Effect.Effect<Admission, ApiError> =>
   isAdmission(answer) ? Effect.succeed(answer) : Effect.fail(apiError(500, "no admission"))
 

@@ -34,7 +34,7 @@ export type CertificateReply =
 export interface AuthorityOptions {
   readonly now: () => number
   readonly asking: CertificateClient
-  /** Runs what takes time, for as long as the node lives. */
+  /** Runs slow work in the background, for as long as the node lives. */
   readonly run: (effect: Effect.Effect<void>) => void
 }
 
@@ -113,16 +113,19 @@ const signOwnCertificate: (
 
 interface Signing {
   readonly root: RootCa
-  /** The present root while `root` is about to take its place. */
+  /** The current root, while `root` is about to replace it. */
   readonly previous?: RootCa
-  /** Nanoseconds. */
+  /** How long the certificate is valid, in nanoseconds. */
   readonly expiry: number
   readonly csr: string
   readonly admission: Pick<Admission, "nodeId" | "role" | "clusterId" | "raftId">
   readonly now: number
 }
 
-/** A certificate for who was admitted. What can go wrong here (a root that is none) is a defect: roots are checked when they are taken. */
+/**
+ * Signs a certificate for an admitted node. A failure here (an invalid root) is a defect, because roots are checked
+ * when they are accepted.
+ */
 const sign = ({ root, previous, expiry, csr, admission, now }: Signing): Effect.Effect<string> => {
   const { nodeId, role, clusterId, raftId } = admission
   const wire = wireRoot(root, previous)
@@ -157,7 +160,10 @@ const tokensFor = ({ CACert }: RootCa): JoinTokens => ({
 
 const freshSecrets = (root: RootCa): Secrets => ({ tokens: tokensFor(root), unlockKey: newUnlockKey() })
 
-/** Conditions and errors are those of swarmkit's manager/controlapi/ca_rotation.go. */
+/**
+ * Creates the secrets for a change of the swarm's settings. Conditions and errors are those of swarmkit's
+ * manager/controlapi/ca_rotation.go.
+ */
 const secretsFor = (
   { cluster, config, rotate, own, identity }: SecretsRequest,
   now: number,
@@ -196,7 +202,7 @@ const outcomeOf = (asked: CertificateReply, before: NodeCredentials | undefined)
     return Result.succeed({ admission: asked.admission, certificate })
   })
 
-/** What the hosts know of a certificate. */
+/** Describes a certificate in the form that the node uses. */
 const certificateFor = (material: NodeCredentials): Effect.Effect<Certificate> =>
   Effect.gen(function* () {
     const { certificate, trust } = material

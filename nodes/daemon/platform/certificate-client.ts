@@ -6,11 +6,11 @@ import { type JoinResult, join, renew } from "../../transport/join/join.ts"
 import type { Log } from "../logging/log.ts"
 import type { CertificateClient, CertificateReply } from "./certificate-authority.ts"
 
-/** Asks managers over their node port. */
+/** Requests certificates from managers over their node port. */
 export const certificateClient = (log: Log): CertificateClient => ({
   join: ({ remote, ...wanted }) => answered(log, join({ addresses: [remote], ...wanted })),
   renew: ({ managers, nodeId, lostMember }: Identity, credentials) => {
-    // Others first: this very node may be a manager no longer.
+    // Ask the others first, because this node may no longer be a manager.
     const inOrder = [...managers].sort((a, b) => Number(a.nodeId === nodeId) - Number(b.nodeId === nodeId))
     return answered(log, renew({ addresses: inOrder.map(({ addr }) => addr), credentials, lostMember }))
   },

@@ -31,7 +31,9 @@ export function isMajorityReplaced({ store, leaderId }: Manager, successors: Rea
   return leaderId !== undefined && replaced.length > members.length / 2
 }
 
-/** Writes a file for `swarm restore`, and returns its path. With autolock, the unlock key is its passphrase. */
+/**
+ * Saves the state in a file for `swarm restore`, and returns its path. With autolock, the unlock key is its passphrase.
+ */
 export async function saveDiscardedState(
   store: ClusterStore,
   dataDir: string,
@@ -59,7 +61,10 @@ export async function saveDiscardedState(
   return path
 }
 
-/** Null if this manager has no sound copy of the chunk. Throws if the folder has no room for another. */
+/**
+ * Reads a chunk for the saved state. Returns null if this manager has no intact copy of it. Throws if the folder has no
+ * room for another copy.
+ */
 async function readToCopy(chunks: ChunkFolder, hash: string, folder: string): Promise<Uint8Array | null> {
   const readSound = async (): Promise<Uint8Array> => {
     const packed = await chunks.read(hash)
@@ -73,7 +78,10 @@ async function readToCopy(chunks: ChunkFolder, hash: string, folder: string): Pr
   return packed
 }
 
-/** A host that leaves should keep no secrets. But the file may be their only copy, so the operator decides. */
+/**
+ * The error for leaving while a discarded state is on disk. A host that leaves should keep no secrets, but the file may
+ * be their only copy, so the operator decides.
+ */
 export function discardedStateError(dataDir: string): ApiError | undefined {
   const names = readdirSync(dataDir).filter((name) => /^discarded-.*\.backup/.test(name))
   if (names.length === 0) return undefined

@@ -9,7 +9,7 @@ import { flushFolder } from "../files/flush.ts"
 import { PrivateFileError, readPrivateFile, savePrivateFile } from "../files/private-file.ts"
 import { IdentityRecord } from "./identity-record.ts"
 
-/** What is sealed in the box, and for whom. */
+/** The context that the encrypted box is bound to. */
 const context = "drydock node identity"
 
 const format = 1
@@ -20,7 +20,7 @@ const File = Schema.Union([
 ])
 
 const advice = "Restore it from a copy, or remove the data directory and join the swarm again"
-/** Between two attempts to write what the disk refused. */
+/** The delay before a failed write is tried again. */
 const retry_ms = 1_000
 
 /**
@@ -35,15 +35,15 @@ export class IdentityFile implements IdentityStorage {
   #next: { readonly text: string | undefined } | undefined
   /** The callbacks of saves. They are called once the latest content is durable. */
   #saved: Array<() => void> = []
-  /** Those of whenIdle(), which also learn of a refusal: a client waits for them. */
+  /** The callbacks of whenIdle(). They are also called if the write fails, because a client waits for them. */
   #idle: Array<(isDurable: boolean) => void> = []
   #writing: Promise<void> | undefined
   #isClosed = false
   #retry: NodeJS.Timeout | undefined
 
   /**
-   * `refused`: the disk did not take it. It is tried again, and what depends on it waits. `flushing`: a write begins, and
-   * resolves with the milliseconds that a flush took.
+   * `refused` is called when a write fails. The write is tried again, and what depends on it waits. `flushing` is
+   * called when a write begins, with a promise of the milliseconds that a flush took.
    */
   constructor(path: string, refused: (error: unknown) => void, flushing: (flush: Promise<number>) => void = () => {}) {
     this.#flushing = flushing
@@ -79,7 +79,7 @@ export class IdentityFile implements IdentityStorage {
     const opened = open(parsed, Buffer.from(file.box, "base64"), context)
     if (opened === undefined) return undefined
     const identity: unknown = JSON.parse(Buffer.from(opened).toString("utf8"))
-    // A box is as it was made, or does not open: what is not understood is of another version.
+    // A box that opens is undamaged, so content that does not fit the schema comes from another release.
     if (!isIdentity(identity))
       throw new PrivateFileError({
         message: `${this.#path} was written by a release other than Drydock ${drydockVersion}. ${advice}`,
@@ -114,7 +114,7 @@ export class IdentityFile implements IdentityStorage {
     this.#writing ??= this.#writeLatest()
   }
 
-  /** One write at a time, so that an earlier content never replaces a later one. */
+  /** Writes the latest content. There is one write at a time, so that an earlier content never replaces a later one. */
   async #writeLatest(): Promise<void> {
     for (let next = this.#next; next !== undefined; next = this.#next) {
       const isWritten = await this.#tryWrite(next.text)

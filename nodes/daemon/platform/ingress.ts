@@ -16,7 +16,7 @@ import type { Log } from "../logging/log.ts"
 import { type NodeStreamOptions, openToNode, relayStream } from "./node-streams.ts"
 
 export interface LiveIngressOptions extends NodeStreamOptions {
-  /** Where published ports are listened for. */
+  /** The address at which published ports listen. */
   readonly host: string
   readonly opensNoPorts?: true | undefined
   readonly log: Log
@@ -29,7 +29,7 @@ export interface LiveIngressOptions extends NodeStreamOptions {
 /** The routing mesh of one node: its published ports, and the streams of other nodes' ports. */
 export interface LiveIngress {
   readonly set: (routes: ReadonlyArray<IngressRoute>) => void
-  /** A peer opened a stream: for a container here, or for another node, to which it is passed on. */
+  /** Takes a stream that a peer has opened, either for a container here or to be passed on to another node. */
   readonly take: (header: StreamHeader, stream: Duplex) => void
   readonly ports: Ingress["ports"]
   readonly handOver: Ingress["handOver"]
@@ -61,7 +61,7 @@ export const makeLiveIngress: (options: LiveIngressOptions) => Effect.Effect<Liv
       },
       take: (header, stream) => {
         const { to } = header
-        // Nobody reaches by way of this node what the cluster does not publish.
+        // Only ports that the cluster publishes may be reached through this node.
         const isPublished = isTunnelHeader(header) && published.some((group) => leadsTo(group, header))
         if (!isPublished || typeof to !== "string") stream.destroy()
         else if (to === nodeId) server.take(header, stream)
@@ -75,7 +75,10 @@ function leadsTo(group: RouteGroup, { taskId, port }: TunnelHeader): boolean {
   return target !== undefined && group.some(({ shift = 0 }) => target.port + shift === port)
 }
 
-/** A quarter of the limit stays for links, storage, clients and the ports of other services. */
+/**
+ * The number of file descriptors that a port range may use. A quarter of the limit stays for links, storage, clients
+ * and the ports of other services.
+ */
 function spareDescriptors(): number {
   const limit = /^Max open files +(\d+)/m.exec(readOrEmpty("/proc/self/limits"))?.[1]
   return limit === undefined ? Number.POSITIVE_INFINITY : Math.floor(0.75 * Number(limit))
@@ -117,7 +120,7 @@ export class NodeIngress {
     return this.#current?.ingress.ports() ?? []
   }
 
-  /** The host belongs to no swarm any more. */
+  /** Closes the ingress, because the host no longer belongs to a swarm. */
   end(): void {
     const current = this.#current
     this.#current = undefined

@@ -25,7 +25,7 @@ export interface NodeLinksOptions {
   readonly log: Log
   readonly received: (from: Peer, envelope: Envelope) => void
   readonly up: (nodeId: string) => void
-  /** `timedOut`: the node did not close the connection, and may only be slow. */
+  /** `timedOut` means that the node did not close the connection, and may only be slow. */
   readonly down: (nodeId: string, timedOut: boolean) => void
   readonly cloneRefused: (nodeId: string, address: string) => void
   readonly refusedAsClone: () => void
@@ -38,11 +38,11 @@ export interface NodeLinksOptions {
   /** The root certificate whose digest is in join tokens; undefined while this node knows none. */
   readonly rootCertificate: () => string | undefined
   readonly admit: AdmissionDecider
-  /** The host belongs to no swarm any more. */
+  /** Called when the host no longer belongs to a swarm. */
   readonly closed: () => void
 }
 
-/** What this node has open at present: its links as who it is, and its port if it is a manager or was one. */
+/** What this node has open at present: its links, and its port if it is or was a manager. */
 interface Open {
   readonly scope: Scope.Closeable
   readonly clusterId: string
@@ -50,10 +50,10 @@ interface Open {
   port?: { readonly scope: Scope.Closeable; readonly address: string; wire?: TransportServer }
 }
 
-/** Messages that wait while the links are being opened. */
+/** The maximum number of messages that wait while the links are being opened. */
 const queued_max = 64
 
-/** How long to wait before listening is tried again, and how often one is told. */
+/** How long to wait before listening is tried again. */
 const retry_ms = 1_000
 
 /**
@@ -63,13 +63,13 @@ const retry_ms = 1_000
 export class NodeLinks implements Links {
   readonly #options: NodeLinksOptions
   readonly #addresses = new Map<string, string>()
-  /** What was last said of a node, so that it is said once. */
+  /** The last warning about each node, so that it is logged only once. */
   readonly #told = new Map<string, string>()
   #standbys: ReadonlyArray<string> = []
   #self = ""
   #current: { readonly identity: Identity; readonly material: NodeCredentials } | undefined
   #acceptsPeers = false
-  /** Said before the links were open: what hosts say first when they start. */
+  /** The messages that were sent before the links were open, as a host's first messages are. */
   #queued: Array<readonly [nodeId: string, envelope: Envelope]> = []
   #open: Open | undefined
   /** Openings and closings happen one after the other. */
@@ -88,7 +88,8 @@ export class NodeLinks implements Links {
   }
 
   /**
-   * Has a link to a node made that may be no manager, as this one may be; such nodes then listen too. What the agent knows of addresses counts more.
+   * Opens a link to a node, even if neither end is a manager. This node then starts to listen too. An address that the
+   * agent knows takes precedence over `addr`.
    */
   linkTo(nodeId: string, addr: string): void {
     if (!this.#acceptsPeers && this.#current) {
@@ -127,7 +128,7 @@ export class NodeLinks implements Links {
     this.#inTurn(() => this.#end())
   }
 
-  /** Everything is closed once this is done. */
+  /** Closes everything, and resolves when that is done. */
   async shutDown(): Promise<void> {
     this.#close()
     await this.#lastChange
@@ -164,7 +165,7 @@ export class NodeLinks implements Links {
     return this.#open?.links?.peers() ?? []
   }
 
-  /** Nodes were removed from the swarm: their links are cut. */
+  /** Cuts the links of nodes that were removed from the swarm. */
   cutRemoved(): void {
     this.#open?.links?.cutRemoved()
   }
@@ -184,7 +185,7 @@ export class NodeLinks implements Links {
     const open = this.#open ?? { scope: Scope.makeUnsafe(), clusterId: identity.clusterId }
     this.#open = open
     if (open.links) {
-      // Peers dial again as soon as their links are closed, and are to find the new certificate.
+      // Peers dial again as soon as their links are closed, and must find the new certificate.
       open.port?.wire?.use(material)
       await Effect.runPromise(open.links.use(material))
     } else {
@@ -252,7 +253,7 @@ export class NodeLinks implements Links {
     })
   }
 
-  /** A port that is taken is waited for: its former owner may be about to go. */
+  /** Listens for other nodes. If the port is taken, it keeps trying, because the former owner may be about to exit. */
   async #listen(open: Open, identity: Identity, credentials: NodeCredentials): Promise<void> {
     const { links } = open
     const where = parseHostPort(identity.listenAddr, 2377)

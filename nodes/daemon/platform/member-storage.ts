@@ -17,7 +17,7 @@ export interface LiveMemberOptions extends DatabaseEvents {
   readonly copied: () => void
   /** Called when the database is closed or deleted, so that its failures no longer count. */
   readonly closed: () => void
-  /** The database cannot be opened, or an invariant is violated: the process must exit. */
+  /** Called when the database cannot be opened, or an invariant is violated. The process must then exit. */
   readonly failed: (error: unknown) => void
 }
 
@@ -73,7 +73,7 @@ export class LiveMemberStorage implements MemberStorage {
     this.#turns.then(done).catch(this.#options.failed)
   }
 
-  /** What is not durable may be lost, as in a crash. Resolves when the files are closed. */
+  /** Closes the database. What is not durable may be lost, as in a crash. Resolves when the files are closed. */
   close(): Promise<void> {
     this.#loading?.abort()
     this.#database?.stop()

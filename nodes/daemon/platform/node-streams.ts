@@ -8,7 +8,7 @@ import type { NodeLinks } from "./links.ts"
 export interface NodeStreamOptions {
   readonly nodeId: string
   readonly links: Pick<NodeLinks, "openStream" | "peers">
-  /** The manager that this node's agent obeys: it has a link to every node. */
+  /** The manager that this node's agent is connected to. It has a link to every node. */
   readonly leader: () => string | undefined
 }
 
@@ -26,7 +26,10 @@ export function openToNode({ nodeId, links, leader }: NodeStreamOptions, to: str
 const check_ms_min = 1_000
 const check_ms_max = 60_000
 
-/** The same for much data, which should not pass through the leader: a stream that does ends once there is a link. */
+/**
+ * Like `openToNode`, but for large amounts of data, which should not pass through the leader. A stream that does is
+ * ended as soon as there is a direct link.
+ */
 export function openDirectly(
   options: NodeStreamOptions & { readonly links: Pick<NodeLinks, "linkTo"> },
   to: string,
@@ -48,7 +51,10 @@ export function openDirectly(
   return stream
 }
 
-/** Passes a stream on, once: what comes here for another node came because this node has a link to it. */
+/**
+ * Passes a stream on over a direct link, and never relays it twice: it came here because this node has a link to its
+ * target.
+ */
 export function relayStream(links: NodeStreamOptions["links"], header: StreamHeader, to: string, stream: Duplex): void {
   stream.on("error", () => undefined)
   const onward = links.peers().some(({ id }) => id === to) ? links.openStream(to, header) : undefined
@@ -57,8 +63,8 @@ export function relayStream(links: NodeStreamOptions["links"], header: StreamHea
 }
 
 /**
- * Who opened a stream to this node: the peer, as its certificate says, or the node for which the leader passes it on. A
- * stream for another node is passed on.
+ * Returns the node that opened a stream to this one: the peer, as its certificate shows, or the node for which the
+ * leader relays it. A stream for another node is passed on.
  */
 export function senderOf(
   { nodeId, links, leader }: NodeStreamOptions,

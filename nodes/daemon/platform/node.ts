@@ -40,7 +40,7 @@ export interface LiveNodeOptions {
   readonly electionTimeout_ms: number | undefined
   readonly clock: HostClock
   readonly log: Log
-  /** The host's own address; "" when nobody can tell. */
+  /** The host's own address, or "" if it is unknown. */
   readonly address: string
   readonly describe: () => NodeDescription
   readonly engine: (nodeId: string, number: number, command: EngineCommand) => void
@@ -48,14 +48,14 @@ export interface LiveNodeOptions {
   readonly shipping: Platform["shipping"]
   readonly chunks: ChunkFolder
   readonly stream: (from: Peer, header: StreamHeader, stream: Duplex) => void
-  /** The host belongs to no swarm any more. */
+  /** Called when the host no longer belongs to a swarm. */
   readonly onLeave: () => void
   readonly observeManager: (output: ManagerOutput) => void
   readonly observeManagerStart: (raft: RaftStatus) => void
   readonly observeMessage?: Platform["observeMessage"]
   readonly observeAgent: (output: AgentOutput) => void
   readonly networksApplied?: Platform["networksApplied"]
-  /** The node cannot go on: its disk refuses, or an invariant is broken. */
+  /** Called when the node cannot continue, because its disk has failed or an invariant is broken. */
   readonly failed: (error: unknown) => void
 }
 
@@ -115,7 +115,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
           advice: "if other managers kept running, delete manager.db* and restart this one",
         }),
     })
-    /** What breaks a host ends the process: it must not go on with what it has. */
+    /** Runs code of the node. An exception ends the process, because it must not continue with a broken state. */
     const guarded = <A>(act: () => A): A | undefined => {
       try {
         return act()
@@ -181,7 +181,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       }),
     )
     guarded(() => node.start())
-    // Until its database is loaded, a manager would tell clients that it is none.
+    // Until its database is loaded, a manager would tell clients that it is not a manager.
     yield* Effect.callback<void>((resume) => node.runtime.storage.whenLoaded(() => resume(Effect.void)))
     return { node, links, member, disk, cpu }
   })

@@ -40,7 +40,9 @@ async function* dataOf(frames: AsyncIterable<ExecFrame>): AsyncGenerator<Uint8Ar
   for await (const frame of frames) if ("data" in frame) yield frame.data
 }
 
-/** A stream that is destroyed may never call back for the write that it was doing. */
+/**
+ * Sends a frame. It also watches for "close", because a destroyed stream may never call back for a write in progress.
+ */
 function send(stream: Duplex, frame: ExecFrame): Promise<void> {
   return new Promise((resolve, reject) => {
     const onClose = (): void => reject(new ConnectionLost())
@@ -61,7 +63,7 @@ export function loopback(): readonly [Duplex, Duplex] {
   return [near, far]
 }
 
-/** The node's end. Never rejects. */
+/** Serves the node's end of an export or import. Never rejects. */
 export async function serveArchive(
   archives: VolumeArchives,
   request: ArchiveRequest,
@@ -105,7 +107,7 @@ export function receiveExport(stream: Duplex, node: string): Effect.Effect<Expor
   return Effect.onError(Effect.tryPromise({ try: begin, catch: failureOf(node) }), () => close)
 }
 
-/** The caller destroys the stream. */
+/** Starts the upload of an archive to a node. The caller destroys the stream. */
 export function uploadTo(stream: Duplex, node: string): ArchiveUpload {
   // The node's only frame is its outcome. It stops reading when it fails, as on a full disk.
   const outcome = framesOf(stream).next()

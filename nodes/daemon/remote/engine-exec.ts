@@ -19,7 +19,7 @@ import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol
 import { engineUnreachable } from "../engine/engine-client.ts"
 import { connectToContainer } from "./task-port.ts"
 
-/** An engine may close a command's output shortly before it records the exit code. */
+/** How often the exit code is looked for. An engine may close a command's output shortly before it records the code. */
 const exitChecks_max = 40
 const exitCheck_ms = 50
 
@@ -139,7 +139,10 @@ class ExecSession {
       })
   }
 
-  /** `path`: that of the exec or the container whose streams the socket carries. False if the client has left. */
+  /**
+   * Starts the session. `path` is that of the exec or the container whose streams the socket carries. Returns false if
+   * the client has left.
+   */
   #begin(path: string, socket: Duplex, readsInput: boolean): boolean {
     socket.on("error", () => undefined)
     if (this.#client.destroyed) {

@@ -22,7 +22,7 @@ export const describeImage = (engine: UnixAddress, name: string, data?: string):
     return readNodeImage(get, name, isData)
   })
 
-/** A tag that the engine has is left as it is, because a database may run on it. */
+/** Pulls an image unless the engine has it. An existing tag is left as it is, because a database may run on it. */
 export function pullAhead(engine: UnixAddress, image: string, auth?: string): Effect.Effect<null, ApiError> {
   const docker = new DockerClient(engine)
   return docker.callOnce({ path: `/images/${image}/json` }).pipe(

@@ -14,7 +14,7 @@ export const listProcesses = (engine: UnixAddress, containerId: string): Effect.
     ),
   )
 
-/** The other containers of a host are not the managers' business. */
+/** Kills a task's container. Managers may not kill the other containers of a host. */
 export const killTask = Effect.fnUntraced(function* (engine: UnixAddress, containerId: string) {
   const { Config } = objectAt(yield* callEngine(engine, { path: `/containers/${containerId}/json` }))
   if (!objectAt(objectAt(Config).Labels)[taskIdLabel])

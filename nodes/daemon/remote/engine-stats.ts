@@ -8,7 +8,7 @@ import type { ContainerUsage, MeasuredTasks } from "../../protocol/usage.ts"
 import { isMeasured } from "../../protocol/usage.ts"
 import { callEngine } from "../engine/engine-client.ts"
 
-/** Each request takes the engine one to two seconds, nearly all of it waiting. */
+/** The maximum number of requests at a time. Each takes the engine one to two seconds, nearly all of it waiting. */
 const atOnce_max = 128
 
 /** Measures the running tasks of this node. */
@@ -34,7 +34,9 @@ export const measureTasks: (
   return measured.filter(isStats).map(containerUsage)
 })
 
-/** An engine answers with less for a container that is removed while it measures. */
+/**
+ * Whether a response has complete statistics. It does not if the container was removed while the engine measured it.
+ */
 function isStats(body: unknown): body is Stats {
   const { id, name, cpu_stats } = objectAt(body)
   return typeof id === "string" && id !== "" && typeof name === "string" && cpu_stats !== undefined

@@ -23,7 +23,7 @@ export const inspectVolume = (host: VolumeHost, name: string): Effect.Effect<Ins
     }),
   )
 
-/** With `force`, a missing volume is no error. One that a container uses is still refused. */
+/** Removes a volume. Because of `force`, a missing volume is no error. One that a container uses is still refused. */
 export const removeVolume = (engine: UnixAddress, name: string): Effect.Effect<null, ApiError> =>
   Effect.as(
     callEngine(engine, { method: "DELETE", path: `/volumes/${encodeURIComponent(name)}`, query: { force: 1 } }),

@@ -11,9 +11,9 @@ interface CpuSample {
   readonly cpus: number
 }
 
-/** Ticks are 10 ms, so a shorter interval would be mostly rounding. */
+/** The shortest interval of a measurement. Ticks are 10 ms, so a shorter one would be mostly rounding. */
 const interval_ms_min = 250
-/** An average over a longer time says little about the present. */
+/** The longest interval of a measurement. An average over a longer time says little about the present. */
 const interval_ms_max = 30_000
 
 /** Measures what the whole host uses, tasks or not. It reads two files when it is asked, and does nothing in between. */
@@ -25,7 +25,7 @@ export class HostUsage {
     this.#read = read
   }
 
-  /** CPU use is the average since the last call. Without /proc, both values are absent. */
+  /** Measures the host. CPU use is the average since the last call. Without /proc, both values are absent. */
   readonly measure: Effect.Effect<NodeUsage> = Effect.gen({ self: this }, function* () {
     const isRecent = this.#last !== undefined && performance.now() - this.#last.at_ms <= interval_ms_max
     const before = isRecent && this.#last ? this.#last : this.#sample()
@@ -51,7 +51,7 @@ export class HostUsage {
   }
 }
 
-/** As `free` counts it: caches that the kernel can drop are not in use. */
+/** The memory in use, as `free` counts it: without caches that the kernel can drop. */
 function usedMemory(meminfo: string): number | undefined {
   const kibibytes = (name: string): number => Number(new RegExp(`^${name}: +(\\d+) kB`, "m").exec(meminfo)?.[1])
   const used = kibibytes("MemTotal") - kibibytes("MemAvailable")

@@ -40,7 +40,9 @@ import {
 } from "./requests.ts"
 import { UsageCollector } from "./usage-collector.ts"
 
-/** Finds a client that is gone, and keeps firewalls from dropping an idle session. */
+/**
+ * The interval of TCP keep-alives. They detect a client that is gone, and keep firewalls from dropping an idle session.
+ */
 const keepAlive_ms = 30_000
 
 const laterRequests: Partial<Record<NodeRequest["op"], "moved-replicas" | "pull-ahead">> = {
@@ -153,7 +155,7 @@ export class LinkedNodes implements NodeAccess {
     }
   }
 
-  /** Returns what serves the client once it has its response. */
+  /** Connects a client to a task's node. Returns a function that serves the client once it has its response. */
   #connect({ nodeId, taskId, containerId }: TaskPlace, client: Duplex): Effect.Effect<() => void, ApiError> {
     const request = { op: "exec", taskId, containerId, by: this.#options.streams().nodeId } as const
     if (this.#isSelf(nodeId)) return Effect.succeed(() => this.server.exec(request, client))
@@ -182,7 +184,10 @@ export class LinkedNodes implements NodeAccess {
     return Effect.flatMap(this.#open(nodeId, request), ({ stream, name }) => readAnswer(stream, name, format))
   }
 
-  /** Uses the link to the node if there is one. Otherwise the leader relays: it has a link to every node. */
+  /**
+   * Opens a stream for a request, over the link to the node if there is one. Otherwise the leader relays it, because it
+   * has a link to every node.
+   */
   #open(
     nodeId: string,
     request: NodeRequest,
@@ -204,7 +209,10 @@ export class LinkedNodes implements NodeAccess {
     return awaitLink(request, attempt)
   }
 
-  /** Returns the node's name. An earlier release would close the stream without a reason. */
+  /**
+   * Checks that a node's release supports a request, and returns the node's name. An earlier release would close the
+   * stream without a reason.
+   */
   #checkRelease(nodeId: string, { op }: NodeRequest): Effect.Effect<string, ApiError> {
     const node = this.#options.node()?.manager?.store.get("nodes", nodeId)
     if (node === undefined) return Effect.fail(notFound("node", nodeId))
@@ -226,7 +234,7 @@ function notOpened(name: string, stream: Duplex | undefined): ApiError {
   return error instanceof StreamLimitError ? apiError(503, `node ${name}: ${error.message}`) : notAnswering(name)
 }
 
-/** Why a node is too old to serve or relay requests. */
+/** The error for a node whose release is too old to serve or relay requests. */
 export function releaseError(
   node: Pick<Node, "ID" | "Description">,
   feature: "remote-tasks" | "moved-replicas" | "pull-ahead",

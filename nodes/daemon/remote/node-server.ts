@@ -47,7 +47,7 @@ export class NodeServer {
     this.usage = usage ? Effect.sync(usage) : new HostUsage().measure
   }
 
-  /** A peer opened a stream with a request, for this node or to be passed on. */
+  /** Takes a stream with a request that a peer has opened, either for this node or to be passed on. */
   take(peer: Peer, header: StreamHeader, stream: Duplex): void {
     const { nodeId } = this.#options.streams()
     const { to, relayed } = header
@@ -62,7 +62,7 @@ export class NodeServer {
   }
 
   exec({ taskId, containerId, by }: Extract<NodeRequest, { op: "exec" }>, stream: Duplex): void {
-    // Without the command: its arguments may hold secrets.
+    // The command is not logged, because its arguments may hold secrets.
     this.#options.log.info("exec in a task", { task: taskId, manager: by })
     void serveExecSession(this.#options.runner, { taskId, containerId }, stream)
   }
@@ -85,7 +85,7 @@ export class NodeServer {
     )
   }
 
-  /** It goes on if the manager gives up, so that a restart does not end after its stop. */
+  /** Starts a moved replica. This continues if the manager gives up, so that a restart does not end after its stop. */
   startReplica(request: ContainerStart): Effect.Effect<null, ApiError> {
     const { runner, node } = this.#options
     const host = replicaHost(runner.address, node()?.agent?.followReplica, runner.holdNetwork)
@@ -131,7 +131,7 @@ export class NodeServer {
     else sendAnswer(stream, measureTasks(this.#options.runner.address, request))
   }
 
-  /** A manager's certificate is not enough, because it stays valid after a demotion. */
+  /** Whether a peer is a manager. Its certificate is not enough, because it stays valid after a demotion. */
   #isManager(peer: Peer): boolean {
     const node = this.#options.node()
     if (node === undefined || peer.role !== "manager") return false

@@ -20,7 +20,7 @@ const ExpectedCopy = Schema.Struct({
 })
 
 const NodeRequest = Schema.Union([
-  /** The stream then carries an exec session. `by`: the manager whose client asked, for the log. */
+  /** The stream then carries an exec session. `by` is the manager whose client asked, for the log. */
   Schema.Struct({ op: Schema.Literal("exec"), taskId: Id, containerId: Schema.optional(Id), by: Id }),
   Schema.Struct({
     op: Schema.Literal("task-stats"),
@@ -49,9 +49,9 @@ const NodeRequest = Schema.Union([
     pause_ms_max: Schema.Finite,
   }),
   Schema.Struct({ op: Schema.Literal("stage-volume"), name: Schema.String }),
-  /** To the leader. It is the only request that a worker may send. */
+  /** Sent to the leader. It is the only request that a worker may send. */
   Schema.Struct({ op: Schema.Literal("volume-home"), name: Schema.String }),
-  /** To the leader, which measures the nodes for all managers. */
+  /** Sent to the leader, which measures the nodes for all managers. */
   Schema.Struct({ op: Schema.Literal("cluster-usage") }),
 ])
 
@@ -175,14 +175,17 @@ export const killAnswer = {
   statuses: [403, 404, 409],
 }
 
-/** Deleting millions of files takes minutes, and so can a container's grace period. */
+/**
+ * The format of a response without a value. Its timeout is long, because deleting millions of files takes minutes, and
+ * so can a container's grace period.
+ */
 export const doneAnswer = {
   decode: Schema.decodeUnknownResult(Schema.Null),
   bytes_max: 2 ** 16,
   timeout_ms: 600_000,
 }
 
-/** The client decides how long it waits. */
+/** A pull has no timeout here. The client decides how long it waits. */
 export const pullAnswer = { ...doneAnswer, timeout_ms: Number.POSITIVE_INFINITY }
 
 /** Sends the result as JSON, `{ value }` or `{ error }`. The work stops if the manager gives up. */

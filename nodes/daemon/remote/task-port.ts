@@ -9,8 +9,8 @@ import { addressOf } from "../../engine/docker/summary.ts"
 const timeout_ms = 10_000
 
 /**
- * Connects to a TCP port of a container. Root does that from inside, which also reaches a server on the container's
- * loopback or on an internal network. Anybody else can only use the container's address.
+ * Connects to a TCP port of a container. As root, it connects from inside the container, which also reaches a server on
+ * the container's loopback or on an internal network. Anybody else can only use the container's address.
  */
 export async function connectToContainer(container: ContainerInspect, port: number): Promise<Socket> {
   const { Id, State, NetworkSettings } = container

@@ -5,11 +5,11 @@ import { type ClusterUsage, type NodeUsage, notMeasuredYet } from "../../protoco
 export interface UsageCollectorOptions {
   readonly nodeIds: () => ReadonlyArray<string>
   readonly askNode: (nodeId: string) => Effect.Effect<NodeUsage, ApiError>
-  /** Fetches the leader's values. Undefined: this manager has to ask the nodes itself. */
+  /** Fetches the leader's values. Undefined if this manager has to ask the nodes itself. */
   readonly askLeader: () => Effect.Effect<ClusterUsage, ApiError> | undefined
   /** Runs a round in the background. */
   readonly fork: (round: Effect.Effect<void>) => void
-  /** Monotonic. */
+  /** The monotonic time. */
   readonly now: () => number
 }
 
@@ -69,7 +69,10 @@ export class UsageCollector {
     })
   }
 
-  /** Batches start on time whether or not earlier ones are answered: a slow node delays no other. */
+  /**
+   * Asks all nodes, in batches. A batch starts on time whether or not earlier ones are answered, so a slow node delays
+   * no other.
+   */
   #askAll(nodeIds: ReadonlyArray<string>): Effect.Effect<void> {
     const ask = (id: string, index: number) =>
       Effect.suspend(() => this.#options.askNode(id)).pipe(

@@ -10,9 +10,12 @@ import * as sealing from "../../transport/autolock/sealing.ts"
 import { flushFile, flushFolder } from "../files/flush.ts"
 import { readPrivateFile } from "../files/private-file.ts"
 
-/** The folder has a format of its own, because it may be on another disk or come from a backup. Without the file, it is 1. */
+/**
+ * The format of a folder without a version file. The folder has a format of its own, because it may be on another disk
+ * or come from a backup.
+ */
 const plainFormat = 1
-/** Chunks may be encrypted. A folder gets this format with the first such chunk. */
+/** The format in which chunks may be encrypted. A folder gets it with its first encrypted chunk. */
 const format = 2
 const versionFile = "version.json"
 
@@ -40,7 +43,7 @@ export class ChunkFolder {
   readonly #temporary = `partial-${randomUUID()}`
   #writes = 0
   readonly #keys: ChunkKeys
-  /** As in the version file. 0: not read or written yet. */
+  /** The format in the version file, or 0 if that has not been read or written yet. */
   #format = 0
   #mayHavePlainChunks = true
   #mayHaveForeignChunks = true
@@ -59,7 +62,10 @@ export class ChunkFolder {
     return this.#list()
   }
 
-  /** The folder may have outlived its node's key. Nothing could read such chunks, and an upload would skip them. */
+  /**
+   * Removes the chunks that another key has encrypted, as the folder may have outlived its node's key. Nothing could
+   * read them, and an upload would skip them.
+   */
   async #removeForeign(key: Uint8Array): Promise<void> {
     const hashes = checkChunkFormat(this.#path) === format ? await this.#list() : []
     for (const hash of hashes) {
@@ -153,7 +159,7 @@ export class ChunkFolder {
     return rm(join(this.#path, name), { force: true })
   }
 
-  /** The folder itself stays, because it may be a link or a mount. */
+  /** Removes all chunks. The folder itself stays, because it may be a link or a mount. */
   wipe(): Promise<void> {
     return this.#betweenWrites(async () => {
       for (const hash of await this.#list()) await this.remove(hash)

@@ -6,7 +6,7 @@ import { reporting } from "../../../core/unexpected.ts"
 import { accepted, connection, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { type StreamFailure, streamError } from "../../engine/client/stream-error.ts"
 
-/** Each image that is compared costs a request. */
+/** How many images are compared at most. Each costs a request. */
 const relatives_max = 3
 const strangers_max = 30
 
@@ -58,7 +58,7 @@ export async function removeUnused(engine: UnixAddress, image: string): Promise<
     const users = await send(engine, { path: "/containers/json", query: { all: true, filters: { ancestor: [image] } } })
     if ((users.body as ReadonlyArray<unknown>).length > 0) return false
 
-    // It has a parent only where the classic builder has made it, and that may be an image of the user's.
+    // It only has a parent if the classic builder made it, and that parent may be one of the user's images.
     await send(engine, { method: "DELETE", path: `/images/${image}`, query: { noprune: true } })
     return true
   } catch (error) {
@@ -85,7 +85,10 @@ export class EngineLoad {
     this.#loaded.then(() => end(new Error("the engine stopped reading the image")), end)
   }
 
-  /** Resolves once the socket is done with the bytes. If the write fails, the response or its absence says why. */
+  /**
+   * Writes a piece of the archive, and resolves once the socket is done with the bytes. If the write fails, the
+   * response or its absence says why.
+   */
   write(bytes: Uint8Array): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#failWrite = reject
@@ -117,7 +120,10 @@ export class EngineLoad {
   }
 }
 
-/** A failed load has status 200. Containerd's store even prints "Loaded image", and then its error as ordinary output. */
+/**
+ * Finds the error in the output of a load. A failed load has status 200. Containerd's store even prints "Loaded image",
+ * and then its error as ordinary output.
+ */
 function loadError(output: string): string | undefined {
   for (const line of output.split("\n").filter((part) => part.trim() !== "")) {
     const message: StreamFailure & { readonly stream?: string } = line.startsWith("{")

@@ -17,7 +17,7 @@ export interface LiveShippingOptions {
   readonly folder: ChunkFolder
   readonly engine: UnixAddress
   readonly log: Pick<Log, "warn">
-  /** Gets what a callback throws. */
+  /** Called with any error that a callback throws. */
   readonly failed: (error: unknown) => void
 }
 

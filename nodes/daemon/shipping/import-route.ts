@@ -17,7 +17,7 @@ export interface ImportRouteOptions {
   readonly program: URL | undefined
 }
 
-/** The request becomes an argument of the process. */
+/** The length limit of a request, which becomes an argument of the process. */
 const request_chars_max = 8_192
 
 const Request = struct("ImportRequest", {

@@ -12,7 +12,10 @@ const schema = Schema.Struct({
   restoredAt: Schema.optional(Schema.Number),
 })
 
-/** `images.json`. Losing it only leaves old images in the engine, so no error of it stops the node. */
+/**
+ * Stores the list of shipped images in `images.json`. Losing it only leaves old images in the engine, so no error here
+ * stops the node.
+ */
 export function ownImagesFile(dataDir: string): OwnImagesStorage {
   const path = join(dataDir, "images.json")
   return {

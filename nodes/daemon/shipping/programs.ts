@@ -6,7 +6,7 @@ import * as Semaphore from "effect/Semaphore"
 import * as Stream from "effect/Stream"
 import { progressLine, streamed } from "../../api/http/reply.ts"
 
-/** Further requests wait for their turn. */
+/** The maximum number of processes. Further requests wait for their turn. */
 const processes_max = 2
 /** A cancelled import has this long to remove its temporary tag. */
 const cleanUp_ms = 10_000
@@ -28,7 +28,7 @@ export function programResponder(): (start: () => ChildProcess) => HttpServerRes
   }
 }
 
-/** Ends when the process has. An interruption cancels it. */
+/** Runs a process until it exits. An interruption cancels it. */
 const run = (start: () => ChildProcess, write: (bytes: Uint8Array) => void) =>
   Effect.callback<void>((resume) => {
     const child = start()

@@ -7,16 +7,19 @@ import type { StorageThread } from "./thread.ts"
 /** Delay before applied changes are written to the object tables, if no save has written them. */
 const settle_ms_min = 1_000
 
-/** That takes a flush, for which the next save has to wait. So on a slow disk, the delay is as long as so many flushes. */
+/**
+ * That takes a flush, for which the next save has to wait. So on a slow disk, the delay is as long as this many
+ * flushes.
+ */
 const settle_flushes = 10
 
-/** More changes go to the thread at once, so that copying them never takes long. */
+/** With more changes than this, they go to the thread at once, so that copying them never takes long. */
 const noted_max = 250
 
 export interface DatabaseEvents {
-  /** A save goes to the disk. `flush` resolves with the milliseconds that it took there. */
+  /** Called when a save goes to the disk. `flush` resolves with the milliseconds that it took there. */
   readonly flushing: (flush: Promise<number>) => void
-  /** A write has failed. Errors other than StorageError are violated invariants. */
+  /** Called when a write has failed. Errors other than StorageError are violated invariants. */
   readonly refused: (error: unknown) => void
 }
 
@@ -52,7 +55,7 @@ export class OpenDatabase {
     else this.#settling ??= setTimeout(() => this.#writeRows(), settle_ms).unref()
   }
 
-  /** Saves in progress are not answered. */
+  /** Stops saving. Saves in progress are not confirmed. */
   stop(): void {
     this.saves.stop()
     this.#takeNotes()
@@ -73,7 +76,10 @@ export class OpenDatabase {
     if (hasRowsLeft) this.#writeRows()
   }
 
-  /** The rows are only for inspection. If the disk is failing, the next save reports that to Raft. */
+  /**
+   * Writes the applied changes to the rows, which are only for inspection. If the disk is failing, the next save
+   * reports that to Raft.
+   */
   #writeRows(): void {
     this.#thread.call("rows", { notes: this.#takeNotes() }).catch(this.#events.refused)
   }

@@ -12,7 +12,10 @@ export interface Note {
 /** What the daemon asks of its storage thread. */
 export interface Requests {
   readonly open: { readonly path: string; readonly key: Uint8Array }
-  /** `prepared`: the position of a save whose snapshot comes without its data, because the thread has them from `prepare`. */
+  /**
+   * `prepared` is the position of a save whose snapshot comes without its data, because the thread has them from
+   * `prepare`.
+   */
   readonly save: { readonly notes: ReadonlyArray<Note>; readonly saves: ReadonlyArray<Save>; readonly prepared: number }
   /** Writes a snapshot ahead of its save, in parts between which other saves pass. */
   readonly prepare: { readonly data: Uint8Array }
@@ -38,7 +41,7 @@ export type Reply =
   | { readonly id: number; readonly result: Results[Operation] }
   | { readonly id: number; readonly failure: Failure }
 
-/** An error loses its class on the way to another thread. */
+/** An error in a form that can be sent to another thread, where it would otherwise lose its class. */
 export type Failure =
   | { readonly type: "storage"; readonly fault: StorageFault; readonly path: string; readonly detail: string }
   | { readonly type: "newer"; readonly facts: NewerDataError["facts"] }

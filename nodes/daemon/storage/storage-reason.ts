@@ -1,6 +1,6 @@
 import type { StorageError } from "../../../raft/storage/sqlite.ts"
 
-/** Why a manager cannot use its database, and what its operator does about it. */
+/** Why a manager cannot use its database, and what its operator can do about it. */
 export function storageReason({ fault, path, detail, message }: StorageError): string {
   const others =
     `If the swarm has other managers, move ${path}* elsewhere and start the daemon again: ` +

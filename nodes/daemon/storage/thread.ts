@@ -19,7 +19,7 @@ export class StorageThread {
   readonly #callers = new Map<number, Caller>()
   #lastId = 0
 
-  /** `crashed`: the thread has ended with an error, and answers no more calls. */
+  /** `crashed` is called if the thread ends with an error. It then answers no more calls. */
   constructor(program: URL, crashed: (error: unknown) => void) {
     this.#worker = new Worker(program, { resourceLimits: { maxYoungGenerationSizeMb: youngGeneration_MB } })
     this.#exited = new Promise((resolve) => this.#worker.once("exit", () => resolve()))
@@ -32,7 +32,7 @@ export class StorageThread {
     })
   }
 
-  /** Calls start in their order. */
+  /** Calls the thread. Calls start in the order in which they are made. */
   call<Op extends Operation>(op: Op, request: Requests[Op]): Promise<Results[Op]> {
     return new Promise((resolve, reject) => {
       const id = ++this.#lastId

@@ -10,7 +10,7 @@ export interface NetworkReport {
   readonly peers: ReadonlyArray<PeerReport>
   /** Whether its name server answers on the network; absent while no container of the network is there. */
   readonly hasNames?: boolean
-  /** The engine's rule for outside access is missing; absent before 0.5.0. */
+  /** Whether the engine's rule for outside access is missing; absent before 0.5.0. */
   readonly lacksNat?: boolean
   /** Other routes of its host into the network's subnet, as interface names. */
   readonly conflicts: ReadonlyArray<string>
@@ -23,7 +23,7 @@ export interface NetworkReport {
    * Absent before 0.10.0.
    */
   readonly losesFullPacketsTo?: ReadonlyArray<string>
-  /** The same for the nodes whose tasks get no small ones either. Absent before 0.12.0. */
+  /** Like `losesFullPacketsTo`, for the nodes whose tasks get no small packets either. Absent before 0.12.0. */
   readonly losesAllPacketsTo?: ReadonlyArray<string>
 }
 
@@ -31,14 +31,14 @@ export interface PeerReport {
   readonly nodeId: string
   readonly dataPathAddr: string
   readonly isTunnelled: boolean
-  /** The largest packet that arrived from it; 0: none. */
+  /** The size of the largest packet that arrived from the peer, or 0 if none did. */
   readonly received_bytes: number
 }
 
 export interface ExaminedNode {
   readonly nodeId: string
   readonly name: string
-  /** Undefined: it did not answer. */
+  /** Undefined if the node did not respond. */
   readonly report?: NetworkReport
 }
 
@@ -102,7 +102,7 @@ function hiddenNodes(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> 
   ]
 }
 
-/** Addresses that several hosts have. */
+/** Reports addresses that are in use more than once. */
 function twice(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
   const places = new Map<string, Array<string>>()
   for (const { name, report } of nodes)
@@ -144,7 +144,7 @@ function remedy(pairs: ReadonlyArray<Pair>): string {
 
 const pairs_max = 4
 
-/** Packets that are lost for their size. */
+/** Reports packets that are lost because of their size. */
 function cut(pairs: ReadonlyArray<Pair>): ReadonlyArray<string> {
   const small = pairs.filter(({ peer, mtu }) => peer.received_bytes > 0 && peer.received_bytes < mtu)
   if (small.length === 0) return []
@@ -156,7 +156,7 @@ function cut(pairs: ReadonlyArray<Pair>): ReadonlyArray<string> {
   ]
 }
 
-/** Full packets that are lost between a published port and a task. */
+/** Reports full packets that are lost between a published port and a task. */
 function cutPorts(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
   return nodes.flatMap(({ name, report }) => {
     const lost = nodes.filter(({ nodeId }) => report?.losesFullPacketsTo?.includes(nodeId)).map((node) => node.name)
@@ -165,7 +165,7 @@ function cutPorts(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
   })
 }
 
-/** Hosts that reach each other, but do not forward to their tasks. */
+/** Reports hosts that reach each other, but do not forward to their tasks. */
 function blockedPorts(nodes: ReadonlyArray<ExaminedNode>, pairs: ReadonlyArray<Pair>): ReadonlyArray<string> {
   return nodes.flatMap((target) => {
     const isExplained = (other: ExaminedNode): boolean =>

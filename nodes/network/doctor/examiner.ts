@@ -53,11 +53,14 @@ export class NetworkExaminer {
   /** Whether a node is on a network that this one is on. */
   readonly isOn = (networkId: string, nodeId: string): boolean => this.#view.peer(networkId, nodeId) !== undefined
 
-  /** The nodes on a network that VXLAN is to reach, and that do not answer the failure detector. */
+  /** The nodes on a network that should be reachable through VXLAN, but do not respond to the failure detector. */
   readonly silentPeers = (networkId: string): ReadonlyArray<string> =>
     this.#directPeers(networkId).flatMap(({ nodeId }) => (this.#driver.answers(nodeId) ? [] : [nodeId]))
 
-  /** Sends one small probe to each host that VXLAN is to reach. It starts no program, so an idle node can afford it. */
+  /**
+   * Sends one small probe to each host that should be reachable through VXLAN. It starts no program, so an idle node
+   * can afford it.
+   */
   readonly ping = (networkId: string, round: number): Effect.Effect<void> =>
     Effect.promise(async () => {
       const own = this.#view.peer(networkId, this.#nodeId)
@@ -143,7 +146,7 @@ export class NetworkExaminer {
     return withoutPrefix(this.#view.peer(networkId, nodeId)?.address ?? "")
   }
 
-  /** Undefined while there is none. */
+  /** The network's VXLAN device. Undefined while there is none. */
   #device(networkId: string): Effect.Effect<Device | undefined> {
     const name = this.#deviceName(networkId)
     return hostCommand("ip", ["-d", "-j", "link", "show", "dev", name]).pipe(
@@ -175,7 +178,7 @@ export class NetworkExaminer {
   }
 }
 
-/** Errors are ignored: a probe that was not sent is missing from its receiver's report. */
+/** Sends probes to hosts. Errors are ignored: a probe that was not sent is missing from its receiver's report. */
 const sendAll = (
   local: string,
   port: number,

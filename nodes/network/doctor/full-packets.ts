@@ -1,10 +1,10 @@
 import { createSocket } from "node:dgram"
 import { Prober, taskProbePort } from "../driver/prober.ts"
 
-/** What fills a visitor's packet of 1,500 bytes. */
+/** The UDP payload that fills a client's packet of 1,500 bytes. */
 const full_bytes = 1_472
 const small_bytes = 1
-/** A kernel may refuse only one datagram a second. */
+/** How long to wait for a refusal. A kernel may refuse only one datagram a second. */
 const wait_ms = 1_100
 
 /**

@@ -1,11 +1,11 @@
 /**
- * Probes are VXLAN frames that no container sees: they go to an address that bridges keep to themselves. The receiving
+ * Probes are VXLAN frames that no container sees: they go to an address that bridges do not forward. The receiving
  * kernel learns their source address, and with it how large a packet arrived from whom.
  */
 export interface Probe {
   /** Distinguishes this run's probes from earlier ones, which kernels remember for minutes. 0 to 255. */
   readonly round: number
-  /** Of the packet within, the unit of an MTU. */
+  /** The size of the inner packet, which is what an MTU limits. */
   readonly size: number
   /** The sender's own IPv4 address on the network. */
   readonly address: string
@@ -13,15 +13,15 @@ export interface Probe {
 
 export const smallestProbe = 100
 
-/** Smaller probes find an MTU that works. */
+/** The sizes of the smaller probes, which find an MTU that works. */
 const sizes = [1_400, 1_350, 1_300, 1_200, smallestProbe]
 
 export const probeSizes = (mtu: number): ReadonlyArray<number> => [mtu, ...sizes.filter((size) => size < mtu)]
 
-/** A local one of its own kind. */
+/** The first byte of a probe's source MAC address. It is a locally administered one, which only probes use. */
 const firstByte = 0xd6
 const linkLocal = Buffer.from("0180c200000e", "hex")
-/** For local experiments (IEEE 802). */
+/** The EtherType for local experiments (IEEE 802). */
 const etherType = 0x88b5
 
 export function encodeProbe(vni: number, { round, size, address }: Probe): Buffer {
@@ -42,5 +42,5 @@ export function largestProbe(macs: ReadonlyArray<string>, round: number, address
   return Math.max(0, ...own.map(([, , high = 0, low = 0]) => high * 256 + low))
 }
 
-/** Two bytes are enough within one subnet. */
+/** The last two bytes of an address, which are enough within one subnet. */
 const hostPart = (address: string): ReadonlyArray<number> => address.split(".").slice(2).map(Number)

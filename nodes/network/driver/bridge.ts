@@ -5,7 +5,10 @@ import { mtuOf } from "./data-path.ts"
 import type { Bridge, NetworkDriverOptions } from "./driver.ts"
 import { ownPeer } from "./wanted-host.ts"
 
-/** What this host's bridge of a network is to be; undefined while the node is not on it, or cannot reach others. */
+/**
+ * The settings that this host's bridge of a network should have. Undefined while the node is not on the network, or
+ * cannot reach other nodes.
+ */
 export function describeBridge(
   view: NetworkView,
   networkId: string,

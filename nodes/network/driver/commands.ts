@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { reportUnless } from "../../../core/unexpected.ts"
 import { runProgram } from "../host/shells.ts"
 
-/** A command of the host's network tools that failed, with what it said. */
+/** A command of the host's network tools that failed, with its error message. */
 export class HostNetworkError extends Data.TaggedError("HostNetworkError")<{
   readonly command: string
   readonly message: string
@@ -33,7 +33,10 @@ export const hostCommand = (
     return Effect.sync(stop)
   })
 
-/** A container that has exited meanwhile has no namespace, and needs nothing. nft says "No such file" for other reasons. */
+/**
+ * Ignores the error for a container that has exited meanwhile: it has no namespace, and needs nothing. nft also prints
+ * "No such file" for other reasons.
+ */
 export const unlessExited = (error: HostNetworkError): Effect.Effect<void, HostNetworkError> =>
   /\/proc\/\d+\/.*No such (file|process)/.test(error.message) ? Effect.void : Effect.fail(error)
 
@@ -41,13 +44,16 @@ export const unlessExited = (error: HostNetworkError): Effect.Effect<void, HostN
 export const applyRules = (rules: string, pid?: number): Effect.Effect<void, HostNetworkError> =>
   hostCommand("nft", ["-f", "-"], { input: rules, ...(pid !== undefined && { pid }) }).pipe(Effect.asVoid)
 
-/** For each process, sixteen at a time; prints those for which it failed. */
+/** A script that applies the rules for each process, sixteen at a time, and prints those for which it failed. */
 const inEach = `rules=$(cat); for pid; do
   { printf '%s\\n' "$rules" | nsenter "--net=/proc/$pid/ns/net" nft -f - || echo "$pid"; } 2>/dev/null &
   n=$((n + 1)); [ $((n % 16)) -gt 0 ] || wait
 done; wait`
 
-/** The same rules in the network namespaces of many processes. Succeeds with the processes for which they failed. */
+/**
+ * Applies the same rules in the network namespaces of many processes. Succeeds with the processes for which they
+ * failed.
+ */
 export const applyRulesIn = (rules: string, pids: ReadonlyArray<number>): Effect.Effect<ReadonlySet<number>> =>
   hostCommand("sh", ["-c", inEach, "sh", ...pids.map(String)], { input: rules }).pipe(
     Effect.map((failed) => new Set(failed.split("\n").filter(Boolean).map(Number))),

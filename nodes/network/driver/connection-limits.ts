@@ -5,12 +5,12 @@ import { dividedSourcePorts } from "./source-ports.ts"
 
 export interface ConnectionLimitsOptions {
   readonly warn: (message: string) => void
-  /** The text of a file of the kernel; "" if there is none. */
+  /** Reads a file of the kernel. Returns "" if it does not exist. */
   readonly read?: (path: string) => string
 }
 
 const tableSizeFile = "/proc/sys/net/netfilter/nf_conntrack_max"
-/** What the kernel gives a host with more than 1 GB of memory. */
+/** The size that the kernel gives the table on a host with more than 1 GB of memory. */
 const tableSize_min = 65_536
 
 /** A warning if the kernel can track only few connections. It keeps a closed one for two minutes. */
@@ -44,7 +44,10 @@ export class ConnectionLimits {
     this.#read = read
   }
 
-  /** `pids`: of the containers behind published ports. `isDivided`: whether this node has only a range of source ports. */
+  /**
+   * Checks the limits. `pids` are those of the containers behind published ports. `isDivided` is whether this node has
+   * only a range of source ports.
+   */
   check(now: number, pids: ReadonlyArray<number>, isDivided: boolean): void {
     const count = Number(this.#read("/proc/sys/net/netfilter/nf_conntrack_count"))
     const max = Number(this.#read(tableSizeFile))
@@ -74,7 +77,7 @@ export class ConnectionLimits {
   }
 }
 
-/** The file has a line of names, then hexadecimal numbers for each processor. */
+/** Parses the kernel's conntrack statistics: a line of names, then hexadecimal numbers for each processor. */
 export function parseStatistics(text: string): { readonly entries: number; readonly failures: number } {
   const [names = [], ...rows] = text
     .trim()

@@ -23,7 +23,7 @@ const namesOf = (containerId: string): string => `names for container ${containe
 
 /**
  * Redirects containers' DNS queries to the cluster's name server, which outlives the engine. A container for which the
- * engine has names of its own asks that first, except while it is away.
+ * engine has names of its own asks the engine first, except while that is down.
  */
 export class ContainerNames {
   isEngineAway = false
@@ -36,7 +36,7 @@ export class ContainerNames {
     this.#options = options
   }
 
-  /** Gives these containers, all of this host's, the rules that they lack. */
+  /** Gives containers the rules that they lack. `containers` has all of this host's. */
   update(containers: ReadonlyMap<string, AttachedContainer>): Effect.Effect<void> {
     const { warnings, isRunning } = this.#options
     const update = (container: AttachedContainer): Effect.Effect<void> => {
@@ -51,12 +51,18 @@ export class ContainerNames {
     )
   }
 
-  /** Undefined if it lacks its rules, or never had the choice. */
+  /**
+   * Whether a container asks the cluster instead of its engine. Undefined if it lacks its rules, or never had the
+   * choice.
+   */
   asksCluster(container: AttachedContainer): boolean | undefined {
     return container.clusterServers.length > 0 ? this.#asksCluster.get(container) : undefined
   }
 
-  /** A container that is no task may run on without the cluster's networks. It then asks its engine alone. */
+  /**
+   * Removes the redirection from a standalone container, which may keep running without the cluster's networks. It then
+   * asks only its engine.
+   */
   restore({ id, pid, taskId }: AttachedContainer): Effect.Effect<void> {
     this.#options.warnings.succeeded(namesOf(id))
     return taskId === "" ? restoreNames(pid) : Effect.void
@@ -71,7 +77,7 @@ export class ContainerNames {
     const asksCluster = clusterServers.length > 0 && (!needsEngine || this.isEngineAway)
     if (first === undefined || this.#asksCluster.get(container) === asksCluster) return Effect.void
     this.#asksCluster.set(container, asksCluster)
-    // It may have been created to ask where an earlier release answered.
+    // It may have been created with the address at which an earlier release's name server listened.
     const others = clusterServers.filter((asked) => !places.some(({ server }) => server === asked))
     if (asksCluster) return askClusterFirst(pid, others, first.server)
     // It was connected to the cluster's networks after it was created.

@@ -2,13 +2,13 @@ import * as Effect from "effect/Effect"
 import { macOf } from "../../../core/ip.ts"
 import { type HostNetworkError, hostCommand } from "./commands.ts"
 
-/** A container's place on a network, as its engine made it. */
+/** A container's interface on a network, as its engine made it. */
 export interface ContainerPlace {
   readonly address: string
   readonly mac: string | undefined
-  /** Its way out, if it leads through this network. */
+  /** The gateway of its default route, if that leads through this network. */
   readonly gateway: string | undefined
-  /** The node's address on the network, which is to be that way. */
+  /** The node's address on the network, which should be that gateway. */
   readonly node: string
 }
 

@@ -7,10 +7,10 @@ import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 
 /** How the frames of a network get to other hosts. */
 export interface DataPath {
-  /** From which address and port. */
+  /** The address and port that frames are sent from. */
   readonly local: string
   readonly port: number
-  /** To which address, by node ID. */
+  /** The address that frames are sent to, by node ID. */
   readonly hosts: ReadonlyMap<string, string>
 }
 
@@ -35,8 +35,8 @@ export const directPeers = (
     : peers.filter((peer) => !peer.isTunnelled && peer.dataPathAddr !== own.dataPathAddr)
 
 /**
- * The data path of a network: VXLAN from host to host, or through the nodes' own links for a network that is to be
- * encrypted, and to and from nodes that VXLAN does not reach.
+ * The data path of a network: VXLAN from host to host, or through the nodes' own links for a network that is encrypted,
+ * and to and from nodes that VXLAN does not reach.
  */
 export function dataPathOf(
   tunnel: FrameTunnel,
@@ -70,7 +70,10 @@ export function dataPathOf(
 
 const usualMtu = 1_500 - vxlanOverhead_bytes
 
-/** As large as a datagram can be: frames cost a tunnel by their number, and no host between the two sees them. */
+/**
+ * The MTU of an encrypted network, as large as a datagram can be. A tunnel's cost depends on the number of frames, and
+ * no host on the way sees them.
+ */
 const encryptedMtu = 65_000 - vxlanOverhead_bytes
 
 /** The MTU inside a network's containers. */

@@ -12,28 +12,28 @@ import type { Underlay } from "./underlay.ts"
 
 export interface NetworkDriverOptions {
   readonly nodeId: string
-  /** For frames that VXLAN is not to carry. */
+  /** Carries the frames that must not or cannot go through VXLAN. */
   readonly tunnel: FrameTunnel
   /** The address that ports are published on. */
   readonly publishAddr: string
-  /** How the host itself finds names. */
+  /** How the host itself resolves names. */
   readonly resolver: () => HostResolver
-  /** Whom containers ask for outside names; none: whom the host asks. */
+  /** The name servers for names outside the cluster. If there are none, the host's are used. */
   readonly nameServers: ReadonlyArray<string>
-  /** The daemon's, by which it finds its name server again. */
+  /** The daemon's data folder, by which it finds its name server again. */
   readonly dataDir: string
   readonly features: HostFeatures
   /** What the node knows of the other nodes, besides those on its networks. */
   readonly underlay: () => Underlay
   readonly warn: (message: string) => void
-  /** Where the networks are made; this host's own unless said otherwise. */
+  /** The kernel in which the networks are made. By default it is this host's. */
   readonly kernel?: HostKernel
   readonly unreachable?: ProbeListener
 }
 
 /**
- * Called every second with the nodes that fail their probes. For `silent`, see FailureDetector.silent. `answering`: the
- * nodes that are down, and pass them.
+ * Called every second with the nodes that fail their probes. For `silent`, see FailureDetector.silent. `answering` are
+ * the nodes that are down, but pass their probes.
  */
 export type ProbeListener = (
   nodes: ReadonlyArray<string>,
@@ -44,23 +44,26 @@ export type ProbeListener = (
 export interface Bridge {
   /** In CIDR form. */
   readonly subnet: string
-  /** The same of its IPv6 subnet, if it has one. */
+  /** The subnet and the node's address for IPv6, if the network has that. */
   readonly ipv6?: { readonly subnet: string; readonly address: string }
   /** The node's own address in the network. */
   readonly address: string
-  /** How its containers find names: where they ask, and the host's resolver options. */
+  /** How its containers resolve names: the server that they ask, and the host's resolver options. */
   readonly names: { readonly server: string; readonly hostOptions: ReadonlyArray<string> }
   readonly mtu: number
 }
 
 /**
- * Makes this host's bridges parts of the cluster's networks: VXLAN devices between hosts, virtual IPs in the containers, a name server
- * on each network. It is made from what the node believes, so every call may be repeated. All of it stays when the scope
- * ends: containers run on without their daemon.
+ * Makes this host's bridges parts of the cluster's networks: VXLAN devices between hosts, virtual IPs in the
+ * containers, a name server on each network. All of that is derived from the node's view, so every call may be
+ * repeated. It stays when the scope ends, because containers keep running without their daemon.
  */
 export interface NetworkDriver {
   readonly view: NetworkView
-  /** What this host's bridge of a network is to be; undefined while the node is not on it, or cannot reach others. */
+  /**
+   * The settings that this host's bridge of a network should have. Undefined while the node is not on the network, or
+   * cannot reach other nodes.
+   */
   readonly bridge: (networkId: string) => Bridge | undefined
   /** Applies the managers' records. With `complete`, they replace all earlier ones. */
   readonly apply: (changes: RecordChanges, complete?: boolean) => void
@@ -71,18 +74,27 @@ export interface NetworkDriver {
   /** Joins the bridge of a network on this host to those of the other hosts. */
   readonly connect: (networkId: string, bridge: string) => Effect.Effect<void, HostNetworkError>
   readonly disconnect: (networkId: string) => Effect.Effect<void>
-  /** Removes bridges but these. An engine that has lost its data leaves them behind, with routes into their subnets. */
+  /**
+   * Removes all bridges except these. An engine that has lost its data leaves its bridges behind, with routes into
+   * their subnets.
+   */
   readonly keepBridges: (known: ReadonlySet<string>) => Effect.Effect<void>
-  /** The node has left the swarm: removes what was made on this host, also by earlier processes. */
+  /**
+   * Removes everything that was made on this host, including by earlier processes. It runs when the node has left the
+   * swarm.
+   */
   readonly leave: Effect.Effect<void>
   readonly created: (container: CreatedContainer) => void
   /** Completes once the first lookups and connections of a created container will work. Usually they do already. */
   readonly beforeStart: (containerId: string) => Effect.Effect<void, HostNetworkError>
   readonly started: (container: AttachedContainer) => Effect.Effect<void>
-  /** The engine has connected a task's container to the network of this name, as for `docker network connect`. */
+  /**
+   * Called when the engine has connected a task's container to the network of this name, as for
+   * `docker network connect`.
+   */
   readonly joined: (containerId: string, network: string) => void
   readonly stopped: (containerId: string) => void
-  /** While the engine is away, all containers ask the cluster for names. */
+  /** Sets whether the engine is down. While it is, all containers ask the cluster for names. */
   readonly setEngineAway: (isAway: boolean) => void
   /** The IDs of the networks on which this host's containers cannot reach the outside, or resolve no names. */
   readonly faults: () => {
@@ -93,8 +105,8 @@ export interface NetworkDriver {
   }
   /** Whether a node answers the failure detector. */
   readonly answers: (nodeId: string) => boolean
-  /** With the addresses of the nodes on this one's networks. */
+  /** The underlay, including the addresses of the nodes on this one's networks. */
   readonly underlay: () => Underlay
-  /** Of those that run, on all networks. */
+  /** The addresses of the running containers, on all networks. */
   readonly containerAddresses: () => ReadonlyArray<string>
 }

@@ -9,18 +9,21 @@ export interface Probe {
 }
 
 const interval_ms = 1_000
-/** Consecutive missed probes after which a node is excluded. */
+/** The number of consecutive missed probes after which a node is excluded. */
 const misses_max = 2
-/** Consecutive missed probes after which a node is reported as silent. A new network takes a few seconds to work. */
+/**
+ * The number of consecutive missed probes after which a node is reported as silent. A new network takes a few seconds
+ * to work.
+ */
 const silentMisses_min = 10
-/** Nodes to probe in one interval. If there are more, they take turns. */
+/** The maximum number of nodes to probe in one interval. If there are more, they take turns. */
 const nodes_max = 100
 /** How many intervals an address is remembered after it was last probed. */
 const memory_rounds = 600
 
 /**
- * Which nodes do not answer. A node is lost only if it is silent on all networks, because one network may be broken on
- * a healthy host. An address that has never answered proves nothing: a firewall may forbid the probe.
+ * Finds the nodes that do not answer. A node is lost only if it is silent on all networks, because one network may be
+ * broken on a healthy host. An address that has never answered proves nothing: a firewall may forbid the probe.
  */
 export class FailureDetector {
   /** For each address that has answered once: how often in a row it has not, and the round of its last probe. */
@@ -78,7 +81,7 @@ export class FailureDetector {
     return (peers.get(nodeId) ?? []).some((address) => this.#misses({ nodeId, address }) === 0)
   }
 
-  /** A node's addresses take turns, until one misses: then all are probed. */
+  /** The probes for one node. Its addresses take turns until one misses a probe, and then all are probed. */
   #probes(nodeId: string, addresses: ReadonlyArray<string>): ReadonlyArray<Probe> {
     const visit = this.#visits.get(nodeId) ?? 0
     this.#visits.set(nodeId, visit + 1)

@@ -16,10 +16,16 @@ import { isStaleForVirtualIp, PublishedUdpPorts, parseUdpFlows, type UdpFlow } f
 
 export const flowsTable = "drydock-flows"
 
-/** The kernel's file of connections needs no program, but reading it takes quadratic time. */
+/**
+ * The most entries for which the kernel's file is read. The kernel's file of connections needs no program, but reading
+ * it takes quadratic time.
+ */
 const fileEntries_max = 2_000
 
-/** An answer that the daemon was still forwarding may create an entry again. */
+/**
+ * The delay before a second clean-up, because a response that the daemon was still forwarding may create an entry
+ * again.
+ */
 const again_ms = 1_000
 
 /**
@@ -43,7 +49,7 @@ export class FlowMover {
     return !this.#features.hasConntrack && this.#features.hasZones
   }
 
-  /** The host's table of zones; "" if it needs none. */
+  /** The rules of the host's table of zones, or "" if it needs none. */
   get hostRules(): string {
     const byZone = new Map<number, Array<number>>()
     for (const [port, zone] of this.#portZones) {
@@ -57,7 +63,7 @@ export class FlowMover {
     return zones.length === 0 ? "" : zoneRules(zones)
   }
 
-  /** Takes the host's published ports. Returns what to do once the kernel forwards them. */
+  /** Sets the host's published ports. Returns an effect to run once the kernel forwards them. */
   setRoutes(routes: ReadonlyArray<IngressRoute>): Effect.Effect<void> {
     const changed = this.#ports.set(routes)
     const zone = newZone()
@@ -68,7 +74,10 @@ export class FlowMover {
     return clean.pipe(Effect.andThen(Effect.sleep(again_ms)), Effect.andThen(clean))
   }
 
-  /** Flows to these virtual IPs, by network, may lead nowhere. The containers have their new rules already. */
+  /**
+   * Moves the flows to these virtual IPs, given by network, which may lead nowhere now. The containers already have
+   * their new rules.
+   */
   moveInContainers(
     containers: ReadonlyArray<AttachedContainer>,
     virtualIps: ReadonlyMap<string, ReadonlySet<string>>,
@@ -94,7 +103,10 @@ export class FlowMover {
     })
   }
 
-  /** A resolver that keeps its socket, as nginx does, would go on asking whoever got its first query. */
+  /**
+   * Moves a container's DNS flows to its new name server. A resolver that keeps its socket, as nginx does, would
+   * otherwise keep asking the server that got its first query.
+   */
   moveLookups({ pid }: AttachedContainer, asksCluster: boolean): Effect.Effect<void> {
     if (!this.#features.hasConntrack) return Effect.void
     const isStale = ({ destination, port, receiver }: UdpFlow): boolean =>
@@ -120,7 +132,7 @@ export class FlowMover {
 
 const newZone = (): number => randomInt(1, 65_536)
 
-/** Only the original direction is in the zone, so that replies need no rule. */
+/** The rules that put flows into zones. Only the original direction is in the zone, so that replies need no rule. */
 const zoneRules = (zones: ReadonlyArray<readonly [match: string, zone: number]>): string =>
   [
     `table ip ${flowsTable} {}`,
@@ -135,7 +147,7 @@ const zoneRules = (zones: ReadonlyArray<readonly [match: string, zone: number]>)
     "}",
   ].join("\n")
 
-/** Clients on the loopback are always the daemon's. */
+/** The host's addresses, without the loopback, because the daemon itself always serves the clients there. */
 function ownAddresses(): ReadonlySet<string> {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
   return new Set(all.map(({ address }) => address).filter((address) => !address.startsWith("127.")))
@@ -161,7 +173,7 @@ const listFlows = (pid: number): Effect.Effect<ReadonlyArray<UdpFlow>> =>
 const toReceiver = ({ destination, port, receiver }: UdpFlow): string =>
   `--orig-dst ${destination} --orig-port-dst ${port} --reply-src ${receiver}`
 
-/** `conntrack` fails if the entries have expired meanwhile. */
+/** Deletes conntrack entries. `conntrack` fails if the entries have expired meanwhile. */
 const deleteFlows = (filters: ReadonlyArray<string>, pid?: number): Effect.Effect<void> =>
   Effect.forEach(
     new Set(filters),

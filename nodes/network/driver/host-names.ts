@@ -24,11 +24,11 @@ export class HostNames {
   readonly service: NameService
   readonly #view: NetworkView
   readonly #options: NetworkDriverOptions
-  /** Those that have their rules, by ID. */
+  /** The containers that have their rules, by ID. */
   readonly #containers = new Map<string, AttachedContainer>()
-  /** Those of tasks that do not have them yet, by ID. */
+  /** The containers of tasks that do not have their rules yet, by ID. */
   readonly #created = new Map<string, CreatedContainer>()
-  /** Virtual IPs that containers have no rules for yet, and when they do. */
+  /** The virtual IPs that containers have no rules for yet, each with a promise that resolves when they do. */
   readonly #pending = new Map<string, Promise<void>>()
 
   constructor(view: NetworkView, options: NetworkDriverOptions) {
@@ -37,7 +37,10 @@ export class HostNames {
     this.service = new NameService({ dataDir: options.dataDir, warn: options.warn, snapshot: () => this.#snapshot() })
   }
 
-  /** `ruled`: when containers have the rules for these changes. Until then the names of new virtual IPs wait. */
+  /**
+   * Passes changes on. `ruled` resolves when containers have the rules for them. Until then, lookups of new virtual IPs
+   * wait.
+   */
   apply(changes: RecordChanges, complete: boolean, applied: ReadonlyArray<AppliedRecord>, ruled: Promise<void>): void {
     const fresh = applied.flatMap(({ before, after }) => {
       if (after?.kind !== "service" || after.virtualIp === undefined) return []
@@ -75,7 +78,7 @@ export class HostNames {
     return this.#created.get(containerId)?.taskId
   }
 
-  /** A container has the rules of its virtual IPs. */
+  /** Called when a container has the rules of its virtual IPs. */
   started(container: AttachedContainer): void {
     this.#created.delete(container.id)
     this.#containers.set(container.id, container)

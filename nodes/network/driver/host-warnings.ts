@@ -3,15 +3,15 @@ import type { HostState } from "../host/state.ts"
 import { describeCollision, findCollision } from "./underlay.ts"
 import { type HostUses, localOverlays } from "./wanted-host.ts"
 
-/** How much of what was restored is logged. */
+/** The maximum number of restored settings that are logged. */
 const restored_max = 5
-/** What has failed is tried again every few seconds. */
+/** After this long, a failure counts as lasting. What has failed is tried again every few seconds. */
 const lasting_ms = 8_000
 
-/** The driver's warnings. What is tried or checked again and again is logged when it begins. */
+/** The driver's warnings. A problem that is found again and again is only logged when it begins. */
 export class HostWarnings {
   readonly #warn: (message: string) => void
-  /** What fails, why, and since when by `performance.now()`. */
+  /** The current failures, each with its message and its start by `performance.now()`. */
   readonly #failures = new Map<string, { readonly message: string; readonly since: number }>()
   #collisions: ReadonlySet<string> = new Set()
 
@@ -30,7 +30,10 @@ export class HostWarnings {
     return failure && now - failure.since >= lasting_ms ? `${what}: ${failure.message}` : undefined
   }
 
-  /** `stillMatters`: asked after a failure, because what it was for may be gone by then. */
+  /**
+   * Runs an effect, and logs a new failure. `stillMatters` is asked after a failure, because what the effect was for
+   * may be gone by then.
+   */
   attempt(
     what: string,
     effect: Effect.Effect<unknown, { readonly message: string }>,

@@ -18,7 +18,7 @@ import { tableName } from "./virtual-ips.ts"
 
 export interface IngressNetworkOptions {
   readonly view: NetworkView
-  /** This node on a network; undefined while it is not on it. */
+  /** Returns this node's record on a network, or undefined while it is not on it. */
   readonly own: (networkId: string) => Peer | undefined
   /** The address that ports are published on. */
   readonly host: string
@@ -39,9 +39,11 @@ export interface PublishedContainer {
  * published ports to it, so containers see the client's address.
  */
 export interface IngressNetwork {
-  /** What this host is to be like to forward these ports and no others; without published ports there is no such network. */
+  /**
+   * The state that this host needs to forward exactly these ports. Without published ports there is no ingress network.
+   */
   readonly parts: (routes: ReadonlyArray<IngressRoute>, have: HostState, nat?: Nat) => WantedHost
-  /** Gives a container its place on the network, if its task has one. */
+  /** Connects a container to the network, if its task has an address there. */
   readonly attach: (container: PublishedContainer) => Effect.Effect<void, HostNetworkError>
   readonly isAttached: (container: PublishedContainer) => boolean
   /** Whether this node has only a range of the source ports, because the tasks of some node have no zones. */
@@ -50,22 +52,28 @@ export interface IngressNetwork {
 
 export const ingressBridge = "dd-ingress"
 const bridge = ingressBridge
-/** Its VXLAN device. */
+/** The VXLAN device of the ingress network. */
 export const ingressDevice = deviceName("ingress")
 
-/** Where a node answers on the bridge: the host may use the ingress network's own addresses for something else. */
+/**
+ * The link-local address at which a node answers on the bridge. The host may use the ingress network's own addresses
+ * for something else.
+ */
 export const linkLocal = (address: string): string => `fe80::${address}`
 
 const mark = `0x${ingressMark.toString(16)}`
 
-/** The ingress network's addresses have a route for what is sent to published ports alone, and, where all else fails, for where answers come from. */
+/**
+ * The routing rules for the ingress network's addresses. The first only applies to packets for published ports. The
+ * second is a last resort, for the addresses that responses come from.
+ */
 const hostRules = new Set([`pref 30000 fwmark ${mark} lookup ${ingressMark}`, `pref 40000 lookup ${ingressMark}`])
 
-/** Packets come from addresses to which this interface has no route. */
+/** The setting of the reverse path filter. Packets come from addresses to which this interface has no route. */
 const reversePath = `net/ipv4/conf/${bridge}/rp_filter`
 const looseReversePath = "2"
 
-/** The engine switches it on when it begins. */
+/** The setting for IP forwarding. The engine turns it on when it starts. */
 const forwarding = "net/ipv4/ip_forward"
 
 /** The kernel settings that the network needs. */
@@ -169,7 +177,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
           `neigh replace ${node} lladdr ${macOf(node)} dev ${ingressInterface} nud permanent`,
           `route replace ${via(node)} table ${markOf(node)}`,
         ]),
-        // For a container without a way out, which could not answer otherwise.
+        // A container without a default route could not respond otherwise.
         `route replace ${via(here.address)} metric 4000000000`,
       ],
       pid,
@@ -198,5 +206,5 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
 const batch = (lines: ReadonlyArray<string>, pid?: number): Effect.Effect<string, HostNetworkError> =>
   hostCommand("ip", ["-force", "-batch", "-"], { input: lines.join("\n"), ...(pid !== undefined && { pid }) })
 
-/** The host's end of a container's interface; fits an interface's 15 characters. */
+/** The name of the host's end of a container's interface. It fits into an interface name's 15 characters. */
 const deviceOf = (containerId: string): string => `di-${containerId.slice(0, 12)}`

@@ -1,12 +1,12 @@
 import { nodeProbePort } from "./prober.ts"
 
-/** For IPv4 and IPv6. */
+/** The table of these rules, for both IPv4 and IPv6. */
 export const isolationTable = "inet drydock-isolation"
 
 /**
- * The nftables rules that keep containers away from the host, which has an address on every bridge. `internal`: the
- * bridges of internal networks. `ingress`: that of the ingress network, which their tasks may be on too.
- * `closedPort`: the VXLAN port of a node that uses only the tunnel. The kernel listens on it at every address.
+ * The nftables rules that keep containers away from the host, which has an address on every bridge. `internal` are the
+ * bridges of internal networks. `ingress` is that of the ingress network, which their tasks may be on too. `closedPort`
+ * is the VXLAN port of a node that uses only the tunnel. The kernel listens on it at every address.
  */
 export function isolationRules(
   internal: ReadonlyArray<string>,

@@ -9,16 +9,19 @@ import { outdatedMacs } from "./learnt-macs.ts"
 
 const prefix = "dv-"
 
-/** Of a network's VXLAN device; fits an interface's 15 characters. */
+/** The name of a network's VXLAN device. It fits into an interface name's 15 characters. */
 export const deviceName = (networkId: string): string => `${prefix}${networkId.slice(0, 12)}`
 
-/** Of the engine's bridge of a network. The same for all nodes of an engine, so that they cannot make the network twice at once. */
+/**
+ * The name of the engine's bridge of a network. It is the same for all nodes that share an engine, so that they cannot
+ * create the network twice at once.
+ */
 export const bridgeName = (networkId: string): string => `dd-${networkId.slice(0, 12)}`
 
 export interface Overlay {
   readonly view: NetworkView
   readonly network: Network
-  /** This node on the network. */
+  /** This node's record on the network. */
   readonly own: Peer
   readonly path: DataPath
   /** The network's bridge on this host. */
@@ -27,7 +30,7 @@ export interface Overlay {
   readonly have: HostState
 }
 
-/** The VXLAN device that makes a bridge one with those of other hosts. */
+/** The VXLAN device that joins a bridge to those of other hosts. */
 export function vxlanDevice({ view, network, own, path, bridge, device, have }: Overlay): WantedDevice {
   const { local, port, hosts } = path
   return {
@@ -56,8 +59,9 @@ export const overlayDevices = (overlay: Overlay): WantedHost["devices"] => {
 export const isEngineBridge = (name: string): boolean => /^dd-[a-z0-9]{12}$/.test(name)
 
 /**
- * What was left of networks that the node is not on: no bridge keeps an address there, and none is joined to those of other hosts. The engine keeps a
- * bridge as long as stopped containers are on it, and gives it its former address whenever it begins.
+ * Cleans up after networks that the node is not on: their bridges lose their addresses, and their VXLAN devices are
+ * removed. The engine keeps a bridge as long as stopped containers are on it, and gives it its former address whenever
+ * it starts.
  */
 export function leftovers(have: HostState, isOn: (device: string) => boolean): WantedHost["devices"] {
   const names = [...have.devices.keys()]

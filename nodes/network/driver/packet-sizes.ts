@@ -15,7 +15,7 @@ import { mtuOf } from "./data-path.ts"
 const narrowestLink = 1_280
 const safeMtu = narrowestLink - vxlanOverhead_bytes
 const ethernetMtu = 1_500
-/** Of IPv4 and TCP. */
+/** The size of the IPv4 and TCP headers. */
 const headers_bytes = 40
 
 /** The largest TCP packet that a host forwards over VXLAN. A user who has asked for jumbo frames knows the links. */

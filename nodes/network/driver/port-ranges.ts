@@ -1,9 +1,9 @@
 import type { IngressRoute, IngressTarget } from "../ingress/routes.ts"
 
 /*
- * A rule for each of thousands of ports takes `nft` seconds to write, and each new connection would pass them all. So
- * many ports with the same targets share their rules. Those are in a table of their own, which a change of an ordinary
- * service leaves alone.
+ * A rule for each of thousands of ports takes `nft` seconds to write, and each new connection would pass them all. So a
+ * large group of ports with the same targets shares its rules. Those are in a table of their own, which a change of an
+ * ordinary service leaves alone.
  */
 
 export const rangesTable = "drydock-ranges"
@@ -23,13 +23,13 @@ export function portSet(ports: ReadonlyArray<number>): string {
 export class PortSets {
   readonly declarations: Array<string> = []
 
-  /** What matches the published ports of these routes. */
+  /** Declares a set with the published ports of these routes, and returns its name. */
   published(routes: ReadonlyArray<IngressRoute>): string {
     const elements = portSet(routes.map(({ publishedPort }) => publishedPort))
     return this.#declare("set", "inet_service; flags interval", elements)
   }
 
-  /** The end of a `dnat` statement that leads each of them to its own port of a target. */
+  /** The end of a `dnat` statement that maps each published port of these routes to its own port of a target. */
   translation(routes: ReadonlyArray<IngressRoute>, port: IngressTarget["port"]): string {
     if (routes.every(({ publishedPort, shift = 0 }) => port + shift === publishedPort)) return ""
     const pairs = routes.map(({ publishedPort, shift = 0 }) => `${publishedPort} : ${port + shift}`)

@@ -8,12 +8,14 @@ import { bridgeName } from "./overlay.ts"
 import { nodeProbePort, Prober, taskProbePort } from "./prober.ts"
 import { ownPeer } from "./wanted-host.ts"
 
-/** Tasks to probe on one node and network. One alone may just have exited, or have a firewall of its own. */
+/**
+ * The number of tasks to probe on one node and network. One alone may just have exited, or have a firewall of its own.
+ */
 const tasks_max = 3
 
 export interface ProbedPeers {
   readonly addresses: PeerAddresses
-  /** For each of those addresses. */
+  /** The prober for each of those addresses. */
   readonly probers: ReadonlyMap<string, Prober>
   /** The IDs of the nodes that are down, and whose tasks get connections only if they answer. */
   readonly lost: ReadonlyArray<string>

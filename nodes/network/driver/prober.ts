@@ -1,9 +1,12 @@
 import { createSocket } from "node:dgram"
 import { connect, isIPv4 } from "node:net"
 
-/** On a node's own address. A refusal counts as a response, so the kernel answers even while the daemon is down. */
+/**
+ * The port that is probed on a node's own address. A refusal counts as a response, so the kernel answers even while the
+ * daemon is down.
+ */
 export const nodeProbePort = 53
-/** On a task's address: the discard port, where no application is disturbed. */
+/** The port that is probed on a task's address: the discard port, where no application is disturbed. */
 export const taskProbePort = 9
 
 const timeout_ms = 1_000
@@ -21,7 +24,7 @@ export interface ProbeTarget {
  * Packets to its tasks are bridged like their traffic, so a response from any target is enough.
  */
 export class Prober {
-  /** The target that responded last comes first. */
+  /** The targets, with the one that responded last in front. */
   #targets: ReadonlyArray<ProbeTarget>
   /** Where to test this host's own firewall. The node comes first: on a colliding subnet, only TCP is routed to tasks. */
   readonly #firewallTarget: string | undefined
@@ -31,7 +34,10 @@ export class Prober {
     this.#firewallTarget = targets.find(({ host }) => isIPv4(host))?.host
   }
 
-  /** False if probes were sent and got no response. With `needsProof`, also if they could not be sent. */
+  /**
+   * Probes the node. Returns false if probes were sent and got no response. With `needsProof`, it is also false if they
+   * could not be sent.
+   */
   async mayBeReachable(needsProof = false): Promise<boolean> {
     const targets = this.#targets
     const found = await firstToRespond(targets)
@@ -64,7 +70,9 @@ const firstToRespond = (targets: ReadonlyArray<ProbeTarget>): Promise<ProbeTarge
     }, headStart_ms)
   })
 
-/** TCP only times out when the local firewall drops a packet. UDP reports it. */
+/**
+ * Whether this host's firewall blocks packets to a target. It uses UDP, which reports that, while TCP only times out.
+ */
 const isDeniedLocally = ({ host, port }: ProbeTarget): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = createSocket("udp4")

@@ -10,10 +10,13 @@ export interface PublishedPorts {
   /** The ingress network's bridge on this host. */
   readonly bridge: string
   readonly subnet: string
-  /** The address that ports are published on; "::" and "0.0.0.0": all of this host's. */
+  /** The address that ports are published on. "::" and "0.0.0.0" mean all of this host's. */
   readonly host: string
   readonly routes: ReadonlyArray<IngressRoute>
-  /** The range of source ports for connections that this host forwards (source-ports.ts). Undefined: clients keep theirs. */
+  /**
+   * The range of source ports for connections that this host forwards (source-ports.ts). If undefined, clients keep
+   * theirs.
+   */
   readonly sourcePorts: string | undefined
   /** The IDs of the nodes that VXLAN leads to, and the largest packets for their tasks and for all others. */
   readonly sizes: { readonly vxlanNodes: ReadonlySet<string>; readonly vxlanMtu: number; readonly mtu: number }
@@ -37,7 +40,7 @@ export function publishedPortTables(ports: PublishedPorts): ReadonlyMap<string, 
 /** Ports that share their rules. */
 interface Selection {
   readonly route: IngressRoute
-  /** A number or a set. */
+  /** A port number, or the name of a set. */
   readonly ports: string
   /** What follows the address in `dnat`, for a target with this port. */
   readonly translation: (port: number) => string
@@ -61,7 +64,7 @@ function portRules(host: string, all: ReadonlyArray<Selection>) {
   }
 }
 
-/** "" if no range needs a rule. */
+/** The rules of the table of ranges, or "" if no range needs any. */
 function rangeRules(host: string, ranges: ReadonlyArray<RouteGroup>): string {
   const sets = new PortSets()
   const selections = ranges
@@ -169,8 +172,8 @@ export const markOf = (address: string): number =>
   address.split(".").reduce((number, part) => number * 256 + Number(part), 0)
 
 /**
- * The nftables rules of a container on the ingress network: replies return through the node that forwarded the request, because only that node can
- * reverse its NAT. `local`: the address from which the container answers the outside.
+ * The nftables rules of a container on the ingress network: replies return through the node that forwarded the request,
+ * because only that node can reverse its NAT. `local` is the address from which the container answers the outside.
  */
 export function ingressContainerRules(address: string, local: string, nodes: ReadonlyArray<string>): string {
   const marks = nodes.map((node) => `${macOf(node)} : ${markOf(node)}`).join(", ")

@@ -11,7 +11,7 @@ const earlierTable = "drydock-earlier"
 
 export const dividedSourcePorts = 4_032
 
-/** The range of the n-th node, as long as any node's tasks have no zones. There are sixteen. */
+/** The source ports of the n-th node, used as long as any node's tasks have no zones. There are sixteen ranges. */
 export function sourcePortRange(node: number): string {
   const first = 1_024 + (node % 16) * dividedSourcePorts
   return `${first}-${first + dividedSourcePorts - 1}`
@@ -24,8 +24,9 @@ export function zoneRules(device: string, nodes: ReadonlyArray<string>): string 
 }
 
 /**
- * For a container that 0.3.0 has attached. Its open connections are in no zone, and would be reset if they moved to
- * one. They are known by their node's range. These rules are written once, because the ranges shift when nodes join.
+ * The rules for a container that 0.3.0 has attached. Its open connections are in no zone, and would be reset if they
+ * moved to one. They are known by their node's range. These rules are written once, because the ranges shift when nodes
+ * join.
  */
 export const earlierConnectionRules = (device: string, nodes: ReadonlyArray<string>): string =>
   rawTable(

@@ -30,7 +30,7 @@ export interface StandbyNetwork {
   readonly targets: ReadonlyMap<string, ReadonlyArray<string>>
 }
 
-/** `own`: this node on a network. */
+/** Describes a network for the standby table. `own` is this node's record on it. */
 export function standbyNetwork(view: NetworkView, own: Peer | undefined): StandbyNetwork | undefined {
   const network = own && view.network(own.networkId)
   const subnet = network?.Allocation?.IPAM.Config?.[0]?.Subnet
@@ -83,7 +83,7 @@ export function standbyChanges(
   return isKept ? changes : [`table ${standbyTable} {}`, `delete table ${standbyTable}`, ...frame, ...changes]
 }
 
-/** The table without its services. */
+/** The commands that create the table, without its services. */
 function frameOf(networks: ReadonlyArray<StandbyNetwork>): ReadonlyArray<string> {
   if (networks.length === 0) return []
   const chain = (

@@ -32,7 +32,7 @@ export class Standby {
     return this.#lock.withPermit(Effect.retry(this.#write, { times: 1 }))
   }
 
-  /** The same after another program may have removed it. */
+  /** Like `update`, but also restores the table if another program has removed it. */
   get repair(): Effect.Effect<void, HostNetworkError> {
     if (!this.#written?.length) return this.update
     const look = this.#kernel.change({ program: "nft", lines: [`list chain ${standbyTable} refuse`] })
@@ -46,7 +46,7 @@ export class Standby {
     })
   }
 
-  /** Whether the table would send each connection of this task to a right place. It may lack the newest replicas. */
+  /** Whether the table would send each connection of this task to a valid target. It may lack the newest replicas. */
   balancesFor(taskId: string): boolean {
     return this.#placesOf(taskId).every(({ network, address }) => {
       const written = this.#written?.find(({ id, node }) => id === network.id && node === network.node)

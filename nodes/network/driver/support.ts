@@ -8,12 +8,15 @@ import { zoneRules } from "./source-ports.ts"
 
 const programs = ["ip", "bridge", "nft", "nsenter", "unshare"] as const
 
-/** Why this host cannot join its networks to those of others: what is missing, and what to do about it. Undefined: it can. */
+/**
+ * Why this host cannot join its networks to those of others: what is missing, and what to do about it. Undefined if it
+ * can.
+ */
 export function missingForOverlay(): { readonly missing: string; readonly fix: string } | undefined {
   if (process.getuid?.() !== 0) return { missing: "root's rights", fix: "run the daemon as root" }
   const absent = programs.filter((program) => !isInstalled(program))
   if (absent.length > 0) return { missing: absent.join(", "), fix: "install iproute2, nftables and util-linux" }
-  // What the daemon will ask of the kernel, in a network namespace that ends with the command.
+  // Try what the daemon will ask of the kernel, in a network namespace that ends with the command.
   const sizes = { vxlanNodes: new Set([""]), vxlanMtu: 1_230, mtu: 1_450 }
   const ports = { bridge: "none", subnet: "10.0.0.0/24", host: "::", sourcePorts: "1024-2047", sizes }
   const targets = [{ nodeId: "", taskId: "", port: 80, address: "10.0.0.2" }]
@@ -35,9 +38,9 @@ export function missingForOverlay(): { readonly missing: string; readonly fix: s
   }
 }
 
-/** What a host may lack without losing its networks. */
+/** The optional features of a host. Its networks work without them. */
 export interface HostFeatures {
-  /** The program that removes entries of the kernel's connection tracking. */
+  /** Whether `conntrack` is installed, the program that removes entries of the kernel's connection tracking. */
   readonly hasConntrack: boolean
   /** Whether the kernel's connection tracking has zones. */
   readonly hasZones: boolean

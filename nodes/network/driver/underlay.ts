@@ -8,20 +8,21 @@ import { taskProbePort } from "./prober.ts"
 
 /*
  * A bridge gives its host a route to the whole subnet of its overlay, which hides whatever else has addresses there.
- * The underlay table has the routes that the host would use without the bridge, and rules say what takes them.
+ * The underlay table has the routes that the host would use without the bridge, and rules decide which packets take
+ * them.
  */
 
 export const underlayTable = 0xdd02
-/** Routes probes of tasks to the bridge of a colliding subnet. */
+/** The table that routes probes of tasks to the bridge of a colliding subnet. */
 export const probeTable = 0xdd03
 
-/** After the rules of VPNs and of the ingress network, and before the main table. */
+/** The priority of the rules: after those of VPNs and of the ingress network, and before the main table. */
 const preference = "pref 32000"
 const probePreference = "pref 31999"
 
 /** How the nodes of the cluster reach each other. */
 export interface Underlay {
-  /** Of the nodes that this one knows. */
+  /** The addresses of the nodes that this one knows. */
   readonly nodeAddresses: ReadonlyArray<string>
   /** The TCP port at which this node accepts new nodes, if it is a manager. */
   readonly joinPort?: number
@@ -137,7 +138,10 @@ const prefixLength = (subnet: string): number => Number(subnet.split("/")[1])
 const addressesIn = (subnet: string, addresses: ReadonlyArray<string>): ReadonlyArray<string> =>
   addresses.filter((address) => overlaps(subnet, address)).sort()
 
-/** Each change of the host compares every overlay with every node and route, and parsing takes longer than that. */
+/**
+ * A cache of parsed subnets. Each change of the host compares every overlay with every node and route, and parsing
+ * takes longer than comparing.
+ */
 const parsed = new Map<string, Subnet | undefined>()
 const parsed_max = 20_000
 

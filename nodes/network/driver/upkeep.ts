@@ -19,23 +19,25 @@ export interface KeptHost {
 }
 
 const tick_ms = 3_000
-/** Changes come in bursts. */
+/** How long to wait for further changes, because they come in bursts. */
 const gather_ms = 100
 /** The kernel also reports the driver's own changes. While tasks start, a repair waits for a pause, but not for ever. */
 const quiet_ms = 700
 const postpone_ms_max = 2_000
 /** The least time between two repairs, each of which starts some fifteen programs. */
 const rest_ms = 1_000
-/** A monitor does not say when it has subscribed, so the host is also polled for this long after its start. */
+/** A monitor does not report when it has subscribed, so the host is also polled for this long after its start. */
 const subscribe_ms = 10_000
-/** In case a change has gone unnoticed. */
+/** How often the host is checked anyway, in case a change has gone unnoticed. */
 const recheck_ms = 600_000
 
-/** Repairs a host when its kernel reports a change. Where it cannot report them, every three seconds. */
+/**
+ * Repairs a host when its kernel reports a change. If the kernel cannot report changes, it does so every three seconds.
+ */
 export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never, never, Scope.Scope> =
   Effect.fnUntraced(function* (host, { watch }) {
     const changed = Latch.makeUnsafe(false)
-    /** A MAC address that is learnt at the wrong host loses traffic. */
+    /** Whether the repair must not wait. A MAC address that is learnt at the wrong host loses traffic. */
     let isUrgent = false
     const onEvent = (event: HostEvent): void => {
       if (isUrgent || !host.isAffectedBy(event)) return
@@ -74,7 +76,7 @@ export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never
     }
   })
 
-/** The kernel announces no changes of iptables-legacy. */
+/** Whether iptables-legacy is in use. The kernel does not announce its changes. */
 function hasLegacyIptables(): boolean {
   try {
     return readFileSync("/proc/net/ip_tables_names", "utf8").includes("filter")

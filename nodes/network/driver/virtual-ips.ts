@@ -23,7 +23,10 @@ export const virtualIpRules = (view: NetworkView, networkIds: ReadonlyArray<stri
     ...networkIds.flatMap((id) => view.services(id).flatMap(({ virtualIp }) => rulesOf(view, id, virtualIp))),
   ].join("\n")
 
-/** What to change in such rules once these virtual IPs, by network, have other endpoints or another service. */
+/**
+ * The commands that update a container's rules once these virtual IPs, given by network, have other endpoints or
+ * another service.
+ */
 export const virtualIpChanges = (
   view: NetworkView,
   networkIds: ReadonlyArray<string>,
@@ -36,7 +39,7 @@ function rulesOf(view: NetworkView, networkId: string, virtualIp: string | undef
   const chain = `ip ${tableName} to-${virtualIp.replaceAll(".", "-")}`
   const forward = `ip ${tableName} services { ${virtualIp} : jump ${chain.split(" ")[2]} }`
   const refuse = `ip ${tableName} refused { ${virtualIp} }`
-  // What is not there can only be deleted once it is added.
+  // Deleting something that does not exist is an error, so each is added first.
   const cleared = [
     `add chain ${chain}`,
     `flush chain ${chain}`,

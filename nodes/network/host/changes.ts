@@ -1,23 +1,23 @@
 import { passageChanges } from "./firewall.ts"
 import { type Device, type HostState, type WantedDevice, type WantedHost, withFamily } from "./state.ts"
 
-/** What one program of the host is to do: lines of a batch, or a ruleset. */
+/** The input for one program of the host: the lines of a batch, or a ruleset. */
 export interface HostChange {
   readonly program: "ip" | "bridge" | "nft" | "iptables" | "sysctl"
   readonly lines: ReadonlyArray<string>
-  /** What it is to remove may be gone by itself. */
+  /** Whether it may fail, because what it removes may already be gone. */
   readonly mayFail?: true
 }
 
-/** VXLAN's address for whom it does not know. */
+/** The MAC address that VXLAN uses for all unknown destinations. */
 export const unknownMac = "00:00:00:00:00:00"
 
 /** The dummy address of RFC 7600. The kernel accepts no packets from an interface without an address. */
 export const unnumbered = "192.0.0.8/32"
 
 /**
- * What makes the host what it should be, whatever it is like, in the order in which it is to be done; nothing where it is so already.
- * `hasRules`: whether a table still has the rules that it is to have.
+ * The changes that bring a host from any state to the wanted one, in the order in which they must be made. Empty if
+ * nothing differs. `hasRules` returns whether a table still has its wanted rules.
  */
 export function changesTo(
   have: HostState,
@@ -32,7 +32,7 @@ export function changesTo(
   const removed = [...guards, ...tables].filter(isGone).map(([name]) => `delete table ${withFamily(name)}`)
   const rulesOf = (some: typeof tables) => some.filter((one) => !isGone(one)).map(([, rules]) => rules)
   const devices = [...want.devices].flatMap(([name, device]) => deviceChanges(name, have.devices.get(name), device))
-  // With its MAC address an interface forgets all neighbours.
+  // An interface forgets all neighbours when its MAC address changes.
   const isForgotten = (neighbour: string): boolean =>
     devices.some(({ ip }) =>
       ip.some(
@@ -41,7 +41,7 @@ export function changesTo(
       ),
     )
   const neighbours = new Set([...have.neighbours].filter((one) => !isForgotten(one)))
-  // With its last address an interface loses its routes.
+  // An interface loses its routes when its last address is removed.
   const readdressed = devices.flatMap(({ ip }) =>
     ip.flatMap((line) => /^address del \S+( dev \S+)/.exec(line)?.[1] ?? []),
   )
@@ -52,7 +52,7 @@ export function changesTo(
     {
       program: "ip",
       lines: [
-        // What hangs on a device goes before it, and comes after it.
+        // What depends on a device is removed before it, and added after it.
         ...without("rule", have.rules, want.rules),
         ...without("route", have.routes, want.routes),
         ...without("neigh", have.neighbours, want.neighbours),
@@ -76,14 +76,17 @@ type Texts = ReadonlySet<string>
 const without = (object: string, have: Texts, want: Texts | undefined): ReadonlyArray<string> =>
   want === undefined ? [] : [...have].filter((one) => !want.has(one)).map((one) => `${object} del ${one}`)
 
-/** systemd-networkd removes all foreign routes and rules, except those marked `protocol kernel`. */
+/**
+ * The commands that add what is missing. systemd-networkd removes all foreign routes and rules, except those marked
+ * `protocol kernel`.
+ */
 const having = (command: string, have: Texts, want: Texts | undefined, how: string): ReadonlyArray<string> =>
   [...(want ?? [])].filter((one) => !have.has(one)).map((one) => `${command} ${one} ${how}`)
 
 interface DeviceChanges {
   readonly ip: ReadonlyArray<string>
   readonly bridge: ReadonlyArray<string>
-  /** What VXLAN has learnt. */
+  /** The commands that remove what VXLAN has learnt. */
   readonly forget: ReadonlyArray<string>
 }
 
@@ -93,10 +96,10 @@ function deviceChanges(name: string, found: Device | undefined, want: WantedDevi
   if (want === "gone") return { ...none, ip: found ? [`link del ${name}`] : [] }
   const isOther = found !== undefined && want.type !== undefined && found.type !== want.type
   const have = isOther ? undefined : found
-  // The engine's own, which it has not made yet, or has removed.
+  // This is one of the engine's devices, which it has not made yet, or has removed.
   if (have === undefined && want.type === undefined) return none
   const ip = isOther ? [`link del ${name}`] : []
-  // Without IPv6 addresses that the kernel chooses: all of them are to be known.
+  // The kernel must not choose IPv6 addresses, because all addresses have to be known.
   if (have === undefined) ip.push(`link add ${name} type ${want.type}`, `link set ${name} addrgenmode none`)
   const settings = [
     want.mac !== undefined && have?.mac !== want.mac && `address ${want.mac}`,
@@ -114,7 +117,10 @@ function deviceChanges(name: string, found: Device | undefined, want: WantedDevi
   }
 }
 
-/** With its first address of a subnet an interface may lose the others of it: the last one goes first, and those that stay are given again. */
+/**
+ * The commands that change an interface's addresses. Removing the first address of a subnet may remove the others too,
+ * so they are removed in reverse order, and those that stay are added again.
+ */
 function addressChanges(
   device: string,
   have: ReadonlySet<string>,

@@ -8,7 +8,10 @@ import { bridgeName } from "../driver/overlay.ts"
 export const missingNatAdvice =
   "may not reach the outside: Docker's NAT rule is missing, as after 'nft flush ruleset' or a restart of nftables. Restart Docker on that host"
 
-/** The engine uses one of these three backends. Reading the legacy one would load it, unless it is in use. */
+/**
+ * A script that lists the NAT rules. The engine uses one of these three backends. Reading the legacy one would load it,
+ * unless it is in use.
+ */
 const listNatRules = `{
   iptables -w -t nat -S POSTROUTING
   grep -q nat /proc/net/ip_tables_names && iptables-legacy -w -t nat -S POSTROUTING

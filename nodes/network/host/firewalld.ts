@@ -6,7 +6,10 @@ import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
 /** The engine creates this zone for its own bridges. */
 export const dockerZone = "docker"
 
-/** `firewall-cmd` is slow to start, and may reach the firewalld of another network namespace. So this looks for its rules. */
+/**
+ * A script that looks for firewalld's rules. It does not ask `firewall-cmd`, which is slow to start, and may reach the
+ * firewalld of another network namespace.
+ */
 const findRules = `command -v firewall-cmd >/dev/null &&
   { nft list tables; iptables -w -S FORWARD; } 2>/dev/null | grep -E 'inet firewalld$|FORWARD_(IN_)?ZONES' || true`
 
@@ -15,7 +18,7 @@ export const hasFirewalld: Effect.Effect<boolean, HostNetworkError> = Effect.map
   (found) => found !== "",
 )
 
-/** Undefined if the interface is in no zone. */
+/** The zone of an interface. Undefined if it is in none. */
 export const zoneOf = (device: string, ...flags: ReadonlyArray<string>) =>
   hostCommand("firewall-cmd", [...flags, `--get-zone-of-interface=${device}`]).pipe(
     Effect.map((zone): string | undefined => zone.trim()),
@@ -23,7 +26,7 @@ export const zoneOf = (device: string, ...flags: ReadonlyArray<string>) =>
   )
 
 const retry_ms = 10_000
-/** In case a reload has gone unnoticed. */
+/** How often the zone is checked anyway, in case a reload has gone unnoticed. */
 const recheck_ms = 600_000
 
 /**
@@ -34,7 +37,7 @@ export class FirewalldZone {
   readonly #bridge: string
   readonly #warn: (message: string) => void
   readonly #lock = Semaphore.makeUnsafe(1)
-  /** By `performance.now()`. */
+  /** When the next check is due, by `performance.now()`. */
   #dueAt = 0
   #lastError: string | undefined
 
@@ -47,7 +50,7 @@ export class FirewalldZone {
     return performance.now() >= this.#dueAt
   }
 
-  /** firewalld has changed its rules. */
+  /** Called when firewalld has changed its rules. */
   changed(): void {
     this.#dueAt = 0
   }

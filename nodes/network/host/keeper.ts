@@ -17,16 +17,16 @@ export class HostKeeper {
   readonly #options: KeeperOptions
   /** The rules that each table was given, and how the host shows them. */
   #tables = new Map<string, { readonly rules: string; readonly shown: string }>()
-  /** What the host was made to be. */
+  /** The wanted state that was last applied. */
   #kept: WantedHost | undefined
-  /** What the host is like, unless other programs have changed it. Undefined: it has to be read. */
+  /** The host's state, unless other programs have changed it. Undefined if it has to be read. */
   #expected: HostState | undefined
 
   constructor(options: KeeperOptions) {
     this.#options = options
   }
 
-  /** Reads the host, and makes it what it should be, which may depend on what is there. Succeeds with its new state. */
+  /** Reads the host's state, and applies the wanted one, which may depend on it. Succeeds with the new state. */
   readonly keep = (wanted: Wanted): Effect.Effect<HostState, HostNetworkError> =>
     Effect.gen({ self: this }, function* () {
       const { kernel, restored } = this.#options
@@ -40,7 +40,10 @@ export class HostKeeper {
       return state
     })
 
-  /** The same without reading the host, if its state is known. What other programs have changed is left to `keep`. */
+  /**
+   * Like `keep`, but without reading the host if its state is known. What other programs have changed is left to
+   * `keep`.
+   */
   readonly update = (wanted: Wanted): Effect.Effect<HostState, HostNetworkError> =>
     Effect.gen({ self: this }, function* () {
       const have = this.#expected
@@ -111,11 +114,17 @@ const attempt = (wanted: Wanted, have: HostState): Effect.Effect<WantedHost, Hos
     catch: (error) => new HostNetworkError({ command: "", message: String(error) }),
   })
 
-/** The engine writes to the firewall too, and a device takes its ports, routes and settings with it. */
+/**
+ * Whether the result of a change has to be read. The engine writes to the firewall too, and deleting a device also
+ * deletes its ports, routes and settings.
+ */
 const isUnpredictable = ({ program, lines }: HostChange): boolean =>
   program === "iptables" || lines.some((line) => line.startsWith("link del "))
 
-/** What a device learns is no one's doing, and the MAC addresses of its own bridges the engine's. */
+/**
+ * Leaves out what changes without outside interference: what a device has learnt, and the MAC addresses of the engine's
+ * bridges, which the engine sets.
+ */
 const withoutLearnt = ({ devices, ...rest }: WantedHost): WantedHost => ({
   ...rest,
   devices: new Map(

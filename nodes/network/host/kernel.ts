@@ -9,34 +9,39 @@ import { parseRoutes, routesFile, routesFile_bytes_max } from "./routes.ts"
 import { type Device, type HostState, withFamily } from "./state.ts"
 import { type HostEvent, watchKernel } from "./watch.ts"
 
-/** Where a host's devices and rules are: its kernel. */
+/** A host's kernel, which holds its devices and rules. */
 export interface HostKernel {
   readonly read: Effect.Effect<HostState, HostNetworkError>
   readonly tables: Effect.Effect<HostState["tables"], HostNetworkError>
   readonly change: (change: HostChange) => Effect.Effect<void, HostNetworkError>
   /** The index of a device that is up, found without starting a program. A recreated device has another. */
   readonly indexOf: (device: string) => number | undefined
-  /** Reports changes as they happen. Succeeds when it cannot any more. Absent: this kernel has to be polled. */
+  /**
+   * Reports changes as they happen, and succeeds when it no longer can. If it is absent, the kernel has to be polled.
+   */
   readonly watch?: (onEvent: (event: HostEvent) => void) => Effect.Effect<void>
 }
 
 export interface KernelOptions {
   /** The ingress network's bridge. */
   readonly ingress: string
-  /** The numbers of the routing tables that are looked after. */
+  /** The numbers of the routing tables that are managed. */
   readonly routingTables: ReadonlyArray<number>
-  /** The nftables tables that are looked after. */
+  /** The nftables tables that are managed. */
   readonly tables: ReadonlyArray<string>
-  /** Kernel settings that are, by path below /proc/sys. */
+  /** The kernel settings that are managed, by path below /proc/sys. */
   readonly settings: ReadonlyArray<string>
-  /** A process in another network namespace than this one's. */
+  /** A process whose network namespace is used instead of this one's. */
   readonly pid?: number
 }
 
-/** ASCII's record separator: nothing that is shown has it. */
+/** ASCII's record separator, which occurs in no output. */
 const separator = "\u001e"
 
-/** Sets of nftables change by themselves: what they hold is not shown. */
+/**
+ * The commands that read the host's state. The contents of nftables sets are not listed, because they change by
+ * themselves.
+ */
 const questions = ({ ingress, routingTables, tables, settings }: KernelOptions): ReadonlyArray<string> => [
   "ip -d -j address show type bridge",
   "ip -d -j link show type vxlan",
@@ -51,11 +56,11 @@ const questions = ({ ingress, routingTables, tables, settings }: KernelOptions):
   ...settings.map((path) => `cat /proc/sys/${path}`),
 ]
 
-/** Most hosts lack most of the tables, and `nft` is slow to start. */
+/** The command that lists a table if it exists. Most hosts lack most of the tables, and `nft` is slow to start. */
 const listing = (table: string): string =>
   `case "\${tables=$(nft list tables)\n}" in *"table ${withFamily(table)}\n"*) nft -s -t list table ${withFamily(table)};; esac`
 
-/** The real one. A read starts some fifteen programs, from one script. */
+/** The real kernel. A read starts some fifteen programs, from one script. */
 export const hostKernel = (options: KernelOptions): HostKernel => {
   const { pid } = options
   const where = pid === undefined ? {} : { pid }
@@ -94,7 +99,10 @@ export const hostKernel = (options: KernelOptions): HostKernel => {
   }
 }
 
-/** /sys may show another network namespace. Each device that is up has a multicast address, and so a line in this file. */
+/**
+ * The index of a device that is up. It is read from the list of multicast addresses, where each such device has a line,
+ * because /sys may show another network namespace.
+ */
 function deviceIndex(device: string, pid = process.pid): number | undefined {
   try {
     const lines = readFileSync(`/proc/${pid}/net/dev_mcast`, "utf8").split("\n")
@@ -141,7 +149,7 @@ export function stateOf(shown: ReadonlyArray<string>, options: KernelOptions): H
   const { ingress, routingTables, tables, settings } = options
   const answers = [...shown]
   const next = (): string => answers.shift()?.trim() ?? ""
-  /** `ip` has begun its list before it finds that there is none. */
+  /** Parses the next output as a list. `ip` may print the start of a list before it finds that there is none. */
   const list = (): ReadonlyArray<Shown> => {
     const text = next()
     return text.length < 2 ? [] : JSON.parse(text)
@@ -194,7 +202,7 @@ export function stateOf(shown: ReadonlyArray<string>, options: KernelOptions): H
   }
 }
 
-/** All of the driver's rules with a port are for TCP. */
+/** Formats a routing rule. All of the driver's rules with a port are for TCP. */
 function ruleText({ priority, src = "all", fwmark, dst, dstlen = 32, iif, sport, dport, table }: Shown): string {
   const selectors = [
     src !== "all" && `from ${src}`,

@@ -1,9 +1,9 @@
-/** About 60 kB as a netlink message. */
+/** The number of elements in one script, about 60 kB as a netlink message. */
 const elements_max = 2_000
 
 /**
- * The same nftables script as several, in which the large named maps are filled afterwards. In a user namespace, `nft`
- * cannot enlarge its socket's buffer, which has to hold a whole script.
+ * Splits an nftables script into several, in which the large named maps are filled afterwards. In a user namespace,
+ * `nft` cannot enlarge its socket's buffer, which has to hold a whole script.
  */
 export function inPortions(script: string): ReadonlyArray<string> {
   const fillings: Array<string> = []

@@ -14,7 +14,10 @@ export interface HostRoute {
 
 export const routesFile = "/proc/net/route"
 
-/** 4,096 routes. A router with the whole internet's has a million, which would take seconds to read. */
+/**
+ * How much of the file is read: 4,096 routes. A router with a full internet table has a million, which would take
+ * seconds to read.
+ */
 export const routesFile_bytes_max = 4_096 * 128
 
 /** Parses the kernel's file of routes, which has addresses as little-endian hexadecimal numbers. */

@@ -28,9 +28,9 @@ const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`
 
 /** Runs one program at a time. It exits when its input closes, so it does not outlive a daemon that is killed. */
 class Shell {
-  /** In a process group of its own, which includes the running program. */
+  /** The shell, in a process group of its own, which includes the running program. */
   readonly #process = spawn("sh", [], { detached: true })
-  /** Ends both outputs of a program. */
+  /** A text that marks the end of both outputs of a program. */
   readonly #marker = randomUUID()
   readonly #output = { stdout: "", stderr: "" }
   #done: ((result: ProgramResult) => void) | undefined
@@ -73,7 +73,7 @@ class Shell {
     done({ status: Number(stderr.slice(end - 3, end)), stdout: stdout.slice(0, end), stderr: stderr.slice(0, end - 3) })
   }
 
-  /** An idle shell does not keep this process alive. */
+  /** Marks the shell as idle or busy. An idle shell does not keep this process alive. */
   #setIdle(isIdle: boolean): void {
     const pipes = this.#process.stdio?.filter((pipe) => pipe instanceof Socket) ?? []
     for (const handle of [this.#process, ...pipes]) handle[isIdle ? "unref" : "ref"]()

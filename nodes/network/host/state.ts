@@ -2,34 +2,37 @@ import type { HostRoute } from "./routes.ts"
 
 /** A network interface that the driver makes, or the engine's bridge of a network. */
 export interface Device {
-  /** As `ip link add` takes it: what it stays as long as it exists. */
+  /** Its type, as `ip link add` takes it. That cannot change while it exists. */
   readonly type: string
   readonly isUp: boolean
   readonly mtu: number
   readonly mac: string
-  /** The bridge that it is a port of; "": none. */
+  /** The bridge that it is a port of, or "" if there is none. */
   readonly master: string
-  /** The host's own there, with prefix lengths. Not those that the kernel gives to bridges by itself. */
+  /** The host's addresses on it, with prefix lengths, except those that the kernel gives to bridges by itself. */
   readonly addresses: ReadonlySet<string>
-  /** Of a VXLAN device: the hosts that get frames for whom it does not know. */
+  /** For a VXLAN device, the hosts that get frames for unknown destinations. */
   readonly peers: ReadonlySet<string>
-  /** Of a VXLAN device: behind which host a MAC address is, as it has learnt. */
+  /** For a VXLAN device, the host that it has learnt for each MAC address. */
   readonly learnt: ReadonlyMap<string, string>
 }
 
 /** What the driver has made in the network namespace of a host. Texts are as the host's own programs take and print them. */
 export interface HostState {
-  /** It was not read, but follows from an earlier state and the changes since. It lacks the newest containers' interfaces. */
+  /**
+   * Set if the state was not read, but follows from an earlier state and the changes since. It lacks the newest
+   * containers' interfaces.
+   */
   readonly isExpected?: true
   /** By name: bridges, VXLAN devices, and the host's ends of containers' interfaces. */
   readonly devices: ReadonlyMap<string, Device>
   /** Policy routing rules into the driver's tables: "pref 30000 fwmark 0xdd01 lookup 56577". */
   readonly rules: ReadonlySet<string>
-  /** Of those tables: "10.0.0.0/24 dev dd-ingress table 56577". */
+  /** The routes in those tables: "10.0.0.0/24 dev dd-ingress table 56577". */
   readonly routes: ReadonlySet<string>
   /** The host's own routes, which are never changed. */
   readonly hostRoutes: ReadonlyArray<HostRoute>
-  /** Permanent ones on the ingress network: "10.0.0.5 lladdr 02:42:0a:00:00:05". */
+  /** Permanent neighbour entries on the ingress network: "10.0.0.5 lladdr 02:42:0a:00:00:05". */
   readonly neighbours: ReadonlySet<string>
   /** The engine's firewall, as far as it decides about the ingress network: `iptables -S` of FORWARD and DOCKER-USER. */
   readonly firewall: ReadonlyArray<string>
@@ -39,24 +42,27 @@ export interface HostState {
   readonly settings: ReadonlyMap<string, string>
 }
 
-/** A device as it should be. What is not said stays as it is. */
+/** The wanted state of a device. What is not specified stays as it is. */
 export type WantedDevice = Partial<Omit<Device, "learnt" | "isUp">> & {
   /** MAC addresses that it has learnt and that are elsewhere by now. */
   readonly outdated?: ReadonlyArray<string>
 }
 
-/** What a host should be like. What is not named stays as it is; an empty set is one that nothing is to be in. */
+/**
+ * The wanted state of a host. What is not specified stays as it is, while an empty set means that everything is
+ * removed.
+ */
 export interface WantedHost extends Partial<Pick<HostState, "rules" | "routes" | "neighbours" | "settings">> {
-  /** By name; "gone": it is to be removed. */
+  /** The devices by name. "gone" means that one is removed. */
   readonly devices: ReadonlyMap<string, WantedDevice | "gone">
-  /** The bridges between which and the world the engine's firewall is to let packets pass. */
+  /** The bridges whose packets the engine's firewall must let through, in both directions. */
   readonly passable?: ReadonlySet<string>
   /**
    * nftables rules by table; "" removes a table. They are applied last, so that no traffic is redirected before its
    * route exists.
    */
   readonly tables: ReadonlyMap<string, string>
-  /** The same, of tables that guard devices: they come first. */
+  /** Like `tables`, for tables that guard devices. These are applied first. */
   readonly guards?: ReadonlyMap<string, string>
 }
 

@@ -10,7 +10,7 @@ export type HostEvent =
   | { readonly type: "firewalld" }
   /** The routing rule for a container's address was removed, as the driver does after each task. */
   | { readonly type: "unrouted"; readonly address: string }
-  /** A VXLAN device has learnt behind which host a MAC address is. */
+  /** A VXLAN device has learnt which host has a MAC address. */
   | { readonly type: "learnt"; readonly device: string; readonly mac: string; readonly host: string }
 
 const monitors = ["ip -o monitor label link address route rule netconf neigh", "nft monitor"]

@@ -1,6 +1,6 @@
 import { type IngressTarget, shifted } from "./routes.ts"
 
-/** Takes the targets in turn. */
+/** Chooses among the targets in turn. */
 export class Balancer {
   #targets: ReadonlyArray<IngressTarget> = []
   #shift = 0

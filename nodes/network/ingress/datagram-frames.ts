@@ -1,13 +1,13 @@
 const headerSize = 2
 
-/** A datagram on a stream of bytes: its length in two bytes, then itself. */
+/** Frames a datagram for a stream of bytes: its length in two bytes, then its content. */
 export function frame(message: Uint8Array): Buffer {
   const header = Buffer.alloc(headerSize)
   header.writeUInt16BE(message.length)
   return Buffer.concat([header, message])
 }
 
-/** Takes a stream of frames apart again. */
+/** Splits a stream of frames into datagrams again. */
 export class Frames {
   #rest: Buffer = Buffer.alloc(0)
 

@@ -14,8 +14,8 @@ export interface DialledPort {
 }
 
 /**
- * A connection to a container on this host; UDP looks the same, each datagram after its length (`frame`). Destroyed with an error when it
- * cannot be had. `connected` is called once it stands.
+ * Connects to a container on this host. For UDP it is a stream too, with each datagram after its length (`frame`). The
+ * stream is destroyed with an error if the connection fails. `connected` is called once it is established.
  */
 export function dial(protocol: "tcp" | "udp", { host, port, limits }: DialledPort, connected: () => void): Duplex {
   if (typeof host === "function") {

@@ -10,7 +10,8 @@ export const PortHandover = Schema.Struct({
   protocol: Schema.Literals(["tcp", "udp"]),
   port: Port,
   /**
-   * The published port whose tasks get new connections, whichever process listens. Absent: the other owner gets them.
+   * The published port whose tasks get new connections, whichever process listens. If absent, the other owner gets
+   * them.
    */
   to: Schema.optionalKey(Port),
   /** Whether the daemon listens as soon as the other owner releases the port. */

@@ -39,7 +39,7 @@ export const makeIngress = (options: IngressOptions): Effect.Effect<Ingress, nev
     (ports) => Effect.sync(() => ports.close()),
   )
 
-/** Sockets that are opened or closed in one turn of the event loop: about 10 ms. */
+/** The number of sockets that are opened or closed in one turn of the event loop, which takes about 10 ms. */
 const socketsPerTurn = 100
 
 /** Ports that are lost or regained within this time share one change of the kernel's rules. Warnings name only a few. */
@@ -48,7 +48,9 @@ const namedLosses_max = 5
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-/** Begins at once. Several calls take turns, so a short list never waits for a long one. */
+/**
+ * Acts on ports in portions, starting at once. Several calls take turns, so a short list never waits for a long one.
+ */
 async function inTurns(ports: ReadonlyArray<OpenPort>, act: (port: OpenPort) => void): Promise<void> {
   for (let at = 0; at < ports.length; at += socketsPerTurn) {
     if (at > 0) await nextTurn()
@@ -69,7 +71,7 @@ class Ports implements Ingress {
   #surplus = new Set<OpenPort>()
   #published: ReadonlyArray<IngressRoute> = []
   #handovers: ReadonlyMap<number, PortHandover> = new Map()
-  /** Of the ports that begin to wait in the current change. */
+  /** The hold that is shared by the ports that begin to wait in the current change. */
   #hold: Hold | undefined
   #losses: Array<string> = []
   #gathering: NodeJS.Timeout | undefined
@@ -100,7 +102,7 @@ class Ports implements Ingress {
   }
 
   readonly handOver = async (handovers: ReadonlyArray<PortHandover>): Promise<void> => {
-    // A port that has just become free is to be forwarded without a gap when its handover ends.
+    // A port that has just become free must be forwarded without a gap when its handover ends.
     await this.#retry()
     this.#handovers = new Map(handovers.map((handover) => [portId(handover.protocol, handover.port), handover]))
     await this.#apply()
@@ -108,7 +110,7 @@ class Ports implements Ingress {
 
   readonly ports = (): ReadonlyArray<PortStanding> => [...this.#open.values()].map((port) => port.standing)
 
-  /** The kernel keeps forwarding. */
+  /** Closes all ports. The kernel keeps forwarding. */
   close(): void {
     this.#isClosed = true
     clearTimeout(this.#gathering)
@@ -144,7 +146,7 @@ class Ports implements Ingress {
     await inTurns(fresh, this.#listen)
   }
 
-  /** A port that has its place keeps it, so a new range takes nothing from an older one. */
+  /** The ports that exceed the limit. An open port stays open, so a new range takes nothing from an older one. */
   #surplusOf(ports: ReadonlyArray<OpenPort>): Set<OpenPort> {
     const excess = ports.length - this.#limits.rangePorts
     if (excess <= 0) return new Set()

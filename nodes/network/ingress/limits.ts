@@ -1,6 +1,6 @@
-/** Bounds of what one node forwards. Times in milliseconds. */
+/** The limits on what one node forwards. Times are in milliseconds. */
 export interface IngressLimits {
-  /** Connections and UDP flows at the same time, on each published port; more are refused at once. */
+  /** The maximum number of simultaneous connections and UDP flows on each published port. More are refused at once. */
   readonly connections: number
   /** How long reaching one task may take before the next one is tried. */
   readonly dial_ms: number
@@ -14,7 +14,7 @@ export interface IngressLimits {
   readonly datagrams_bytes: number
   /** Pause before a port that something else on the host holds is tried again. */
   readonly retry_ms: number
-  /** Ports of ranges that are open at the same time. Each takes a file descriptor. */
+  /** The maximum number of ports of ranges that are open at the same time. Each takes a file descriptor. */
   readonly rangePorts: number
 }
 

@@ -9,7 +9,7 @@ export interface PortStanding {
   readonly protocol: "tcp" | "udp"
   readonly publishedPort: number
   readonly listening: boolean
-  /** The last attempt to listen failed. */
+  /** Set if the last attempt to listen failed. */
   readonly isTaken?: true
   readonly connections: number
 }
@@ -25,7 +25,7 @@ export interface PortOwner {
   readonly host: string
   readonly warn: (message: string) => void
   readonly hold: () => Hold
-  /** The port cannot be opened. Called once, and not for each retry. */
+  /** Called when a port cannot be opened, once and not for each retry. */
   readonly lost: (port: OpenPort, reason: string) => void
   readonly regained: () => void
 }
@@ -42,7 +42,7 @@ export class OpenPort {
   #listening = false
   #isTaken = false
   #fullAt = Number.NEGATIVE_INFINITY
-  /** Until the port has a task. */
+  /** The time for which clients wait, until the port has a task. */
   #hold: Hold | undefined
 
   constructor(owner: PortOwner, route: IngressRoute) {
@@ -94,7 +94,7 @@ export class OpenPort {
     }
   }
 
-  /** Does nothing if it has a socket. */
+  /** Starts listening, unless it already has a socket. */
   listen(): void {
     if (this.#port) return
     const { protocol, publishedPort } = this.#route

@@ -1,8 +1,11 @@
 /** What listens on a published port, TCP or UDP. */
 export interface PublishedPort {
-  /** Calls one of the two. `failed` may be called later too: then it does not listen any more. */
+  /**
+   * Starts listening, and calls one of the two callbacks. `failed` may also be called later, and then the port no
+   * longer listens.
+   */
   listen(host: string, port: number, listening: () => void, failed: (error: Error) => void): void
-  /** Connections, or clients of a port without connections. */
+  /** The number of connections, or for UDP of clients. */
   readonly count: number
   close(): void
 }

@@ -5,14 +5,14 @@ import type { IngressLimits } from "./limits.ts"
 import type { IngressTarget } from "./routes.ts"
 import { accepted, headerOf, type Tunnel } from "./tunnel.ts"
 
-/** What reaching tasks needs of the node. */
+/** What a node provides for connecting to tasks. */
 export interface TaskDialer {
   readonly nodeId: string
   /** Where this host reaches the container of a task of its own; undefined while it does not run. */
   readonly addressOf: (taskId: string) => TaskAddress | undefined
   readonly tunnel: Tunnel
   readonly limits: IngressLimits
-  /** A client was turned away, because its port has as many as it may. */
+  /** Called when a client is turned away, because its port has reached its limit. */
   readonly full?: () => void
 }
 
@@ -61,7 +61,7 @@ function reachOne(reach: TaskDialer, protocol: "tcp" | "udp", target: IngressTar
   })
 }
 
-/** The first byte says that the other end has reached the container. */
+/** Waits for the first byte, which reports whether the other end has reached the container. */
 function awaitAcceptance(stream: Duplex, settle: (reached: boolean) => void): void {
   const readable = (): void => {
     const first: Buffer | null = stream.read(1)

@@ -11,11 +11,11 @@ export interface IngressRoute {
   readonly shift?: number
   /** The IDs of the tasks that are starting, if there are some and no task is healthy. */
   readonly awaited?: ReadonlyArray<string>
-  /** The port expects a task soon, so clients wait instead of being refused. */
+  /** Whether the port expects a task soon, so clients wait instead of being refused. */
   readonly isOpening?: boolean
 }
 
-/** A port of a task's container. Where on its node the container is reached, only that node knows. */
+/** A port of a task's container. Only the task's node knows how to reach the container there. */
 export interface IngressTarget {
   readonly nodeId: string
   readonly taskId: string
@@ -48,7 +48,10 @@ export function groupRoutes(routes: ReadonlyArray<IngressRoute>): ReadonlyArray<
   return [...byTargets.values()].flat()
 }
 
-/** So many ports are handled in bulk, and after those of other services. Their numbers need not be consecutive. */
+/**
+ * Whether a group has enough ports to be handled in bulk, and after those of other services. Their numbers need not be
+ * consecutive.
+ */
 export const isRange = (group: RouteGroup): boolean => group.length > 32
 
 /** The ports that the cluster publishes through the routing mesh, each with the active endpoints of its service. */
@@ -73,7 +76,10 @@ export function ingressRoutes(view: NetworkView): ReadonlyArray<IngressRoute> {
   return routes
 }
 
-/** For each port of a service: how far a task's target port is from the service's. Undefined: the task has no such port. */
+/**
+ * For each port of a service: how far a task's target port is from the service's. Undefined if the task has no such
+ * port.
+ */
 type Offsets = ReadonlyArray<number | undefined>
 
 interface ServingTask {
@@ -115,7 +121,9 @@ const knownOffsets = new WeakMap<
   { readonly published: ReadonlyArray<PublishedPort>; readonly offsets: Offsets | undefined }
 >()
 
-/** During an update, old tasks listen where their own version of the service says. */
+/**
+ * The offsets of a task's ports. During an update, old tasks listen on the ports of their own version of the service.
+ */
 function offsetsOf({ ports }: Endpoint, published: ReadonlyArray<PublishedPort>): Offsets | undefined {
   if (ports === undefined) return undefined
   const known = knownOffsets.get(ports)

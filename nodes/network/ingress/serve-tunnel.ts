@@ -24,7 +24,10 @@ export class TunnelServer {
     return this.#open.size
   }
 
-  /** A peer opened a stream. False when it is none of ingress, and then it is destroyed, or cannot be served. */
+  /**
+   * Takes a stream that a peer has opened. Returns false if it cannot be served, or if it is no ingress stream, in
+   * which case it is destroyed.
+   */
   take(header: Readonly<Record<string, unknown>>, stream: Duplex): boolean {
     const { addressOf, limits } = this.#end
     stream.on("error", reportConnectionError)

@@ -11,7 +11,7 @@ import type { IngressTarget } from "./routes.ts"
 /** One client's datagrams and the task that they go to. */
 interface Flow {
   readonly client: RemoteInfo
-  /** Those that came before the task was reached. */
+  /** The datagrams that arrived before the task was reached. */
   early: Array<Buffer>
   bytes: number
   stream: Duplex | undefined

@@ -1,13 +1,16 @@
 export interface ClientLimitsOptions {
-  /** For each client. */
+  /** The limit for each client. */
   readonly client_max: number
-  /** For all clients together. */
+  /** The limit for all clients together. */
   readonly total_max: number
-  /** What a client gets all the same when others use up the total. */
+  /** The number that each client is guaranteed, even when others use up the total. */
   readonly share: number
 }
 
-/** How much each client of a server has open at a time: what one has too much of, its neighbours do not lack. */
+/**
+ * Limits how much each client of a server has open at a time, so that one which takes too much does not starve the
+ * others.
+ */
 export class ClientLimits {
   readonly #options: ClientLimitsOptions
   readonly #open = new Map<string, number>()
@@ -17,7 +20,7 @@ export class ClientLimits {
     this.#options = options
   }
 
-  /** Whether the client may open one more. It is to be closed then. */
+  /** Opens one more for a client, unless it is at its limit. If the result is true, `close` must be called later. */
   open(client: string): boolean {
     const { client_max, total_max, share } = this.#options
     const own = this.#open.get(client) ?? 0

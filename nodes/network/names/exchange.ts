@@ -4,10 +4,10 @@ import { connect, isIPv6 } from "node:net"
 import { reportConnectionError } from "../connection-errors.ts"
 import { responseCode } from "./message.ts"
 
-/** A question for name servers outside of the cluster, as it came. */
+/** A query for name servers outside the cluster, as it was received. */
 export interface OutsideQuestion {
   readonly message: Buffer
-  /** The query came over TCP, so the answer may not fit in a datagram. */
+  /** Whether the query came over TCP, so that the answer may not fit in a datagram. */
   readonly isStream: boolean
 }
 
@@ -16,7 +16,7 @@ export interface OutsideServer {
   readonly port: number
 }
 
-/** An answer; or it failed, or refused; or it was silent. */
+/** A server's answer, "failed" if it failed or refused, or "silent" if it did not respond. */
 export type Reply = Buffer | "failed" | "silent"
 
 /** Asks one name server. */
@@ -82,7 +82,7 @@ const status_ms = 2_000
 
 /** Whether a DNS server responds at this address, even with a refusal. */
 export const isNameServer = async (host: string, port = 53): Promise<boolean> => {
-  // A request for its status (RFC 1035, 4.1.1), which has no question. Servers say that they do not know such.
+  // A request for its status (RFC 1035, 4.1.1), which has no question. Servers respond that they do not support it.
   const message = Buffer.alloc(12)
   message.writeUInt16BE(0x1000, 2)
   return Buffer.isBuffer(await exchange({ host, port }, { message, isStream: false }, status_ms))

@@ -10,10 +10,10 @@ export interface HostResolver {
 }
 
 export interface HostResolverOptions {
-  /** In place of what the files say. */
+  /** Name servers to use instead of those in the files. */
   readonly nameServers?: ReadonlyArray<string>
   readonly resolvConf?: string
-  /** What systemd-resolved asks itself. */
+  /** The file with the servers that systemd-resolved itself asks. */
   readonly resolved?: string
   /** The engine's configuration, whose name servers and options come first. */
   readonly engine?: string
@@ -50,7 +50,7 @@ export function hostResolver({
   }
 }
 
-/** resolv.conf(5). */
+/** Parses resolv.conf(5). */
 export function parseResolvConf(text: string): HostResolver {
   const lines = text.split("\n").map((line) => line.trim().split(/\s+/))
   const after = (word: string) => lines.filter(([first]) => first === word).map(([, ...rest]) => rest)

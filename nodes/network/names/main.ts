@@ -27,7 +27,10 @@ serveNames(sockets, answerNames(state))
 let daemon: Socket | undefined
 let ownSocket = ""
 
-/** Another file at the path is a successor's. Inode numbers alone are reused. */
+/**
+ * Identifies the socket's file, because another file at the path belongs to a successor. The inode number is not
+ * enough, as it is reused.
+ */
 function socketIdentity(): string {
   const file = statSync(socketPath, { throwIfNoEntry: false })
   return file ? `${file.ino} ${file.mtimeMs}` : ""
@@ -66,7 +69,7 @@ function accept(socket: Socket): void {
   })
 }
 
-/** The last line of a daemon that was killed may be incomplete. */
+/** Parses a line. The last one from a daemon that was killed may be incomplete. */
 function parseMessage(line: string): NameServerMessage | undefined {
   return jsonOr(line) as NameServerMessage | undefined
 }

@@ -14,7 +14,7 @@ export type ResponseCode = (typeof responseCode)[keyof typeof responseCode]
 
 export interface Query {
   readonly id: number
-  /** Without a dot at its end. */
+  /** The name, without a trailing dot. */
   readonly name: string
   /** "A", "AAAA", "PTR" and so on. */
   readonly type: string
@@ -25,7 +25,7 @@ export interface Query {
   readonly datagram_bytes_max?: number
 }
 
-/** One thing that is known of a name. */
+/** One DNS record of a name. */
 export interface ResourceRecord {
   readonly type: "A" | "AAAA" | "PTR"
   /** An address or a name. */
@@ -45,9 +45,9 @@ const isRecursionDesired = 0x0100
 const isRecursionAvailable = 0x0080
 const opcode = 0x7800
 
-/** What every client takes (RFC 1035, 4.2.1). */
+/** The size that every client accepts (RFC 1035, 4.2.1). */
 const datagram_bytes_min = 512
-/** What name servers usually send at most. */
+/** The largest size that name servers usually send. */
 const datagram_bytes_max = 4096
 /** The length of a message over TCP has two bytes (RFC 1035, 4.2.2). */
 export const message_bytes_max = 65_535
@@ -74,12 +74,12 @@ export function readQuery(message: Buffer): Query | ResponseCode | undefined {
       ...(size !== undefined && { datagram_bytes_max: size }),
     }
   } catch {
-    // The decoder's errors have no names. The client that sent the message is told.
+    // The decoder's errors have no names. The client that sent the message gets an error code.
     return responseCode.formatError
   }
 }
 
-/** Its name, then two bytes each for type and class. */
+/** The offset at which the question ends: after its name, and two bytes each for type and class. */
 function endOfQuestion(message: Buffer): number {
   let at = header_bytes
   for (let length = message.readUInt8(at); length !== 0; length = message.readUInt8(at)) {
@@ -115,7 +115,7 @@ export function writeAnswer(query: Query, { code, records }: Answer, bytes_max: 
   return Buffer.concat([writeHeader(query.id, flags | authority, counts), query.question, ...written, edns])
 }
 
-/** The answer to what could not be read. */
+/** Encodes the answer to a query that could not be parsed. */
 export const writeFailure = (message: Buffer, code: ResponseCode): Buffer =>
   writeHeader(message.readUInt16BE(0), (message.readUInt16BE(2) & (opcode | isRecursionDesired)) | code, [0, 0, 0, 0])
 

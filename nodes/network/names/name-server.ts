@@ -23,7 +23,7 @@ export interface NameSockets {
 
 export interface Asked {
   readonly query: Query
-  /** The query as it came. */
+  /** The query as it was received. */
   readonly message: Buffer
   /** The client's address. */
   readonly from: string
@@ -33,10 +33,10 @@ export interface Asked {
 /** Answers a query, or passes on what another server answered. */
 export type Answerer = (asked: Asked) => Promise<Answer | Buffer>
 
-/** As many as an engine passes on for one container. */
+/** The limits on open queries. A client may have as many as an engine passes on for one container. */
 const questions = { client_max: 1_024, total_max: 4_096, share: 16 }
 const connections = { client_max: 64, total_max: 1_024, share: 4 }
-/** Many may ask at once; the host's net.core.rmem_max may say less. */
+/** The size of the receive buffer, because many clients may ask at once. The host's net.core.rmem_max may limit it. */
 const received_bytes_max = 4 * 1024 ** 2
 const idle_ms = 10_000
 /** Limit of answers that a TCP client has not read. */

@@ -11,7 +11,7 @@ import { connectToServer, type ServerConnection, startServer } from "./server-pr
 export interface NameServiceOptions {
   /** Each data directory has its own server. */
   readonly dataDir: string
-  /** All that a server has to know, for one that was just connected. */
+  /** Returns everything that a newly connected server has to know. */
   readonly snapshot: () => ReadonlyArray<NameServerMessage>
   readonly warn: (message: string) => void
 }
@@ -21,17 +21,17 @@ const unread_bytes_max = 256 * 1024 ** 2
 
 /**
  * The daemon's end of this host's name server: starts or adopts its process, keeps it informed, and connects it to the
- * networks of this host's containers. One effect at a time, except for `start`.
+ * networks of this host's containers. Run only one of its effects at a time, except for `start`.
  */
 export class NameService {
   readonly #options: NameServiceOptions
   #server: ServerConnection | undefined
-  /** Whether it was tried to adopt a server that an earlier process left. */
+  /** Whether the daemon has tried to adopt a server that an earlier process left. */
   #hasLooked = false
   #isClosed = false
   /** Held while the process is adopted, started or stopped. */
   readonly #lifecycle = Semaphore.makeUnsafe(1)
-  /** The networks that the server is on, and those that it is to be on, by ID. */
+  /** The networks that the server is on, and those that it should be on, by ID. */
   #joined = new Map<string, NamedNetwork>()
   #wanted: ReadonlyArray<NamedNetwork> = []
   /** Why a network could not be joined, by ID. */
@@ -41,12 +41,12 @@ export class NameService {
     this.#options = options
   }
 
-  /** Whether containers find no names on some network. */
+  /** Whether containers cannot resolve names on some network. */
   get isBroken(): boolean {
     return this.#wanted.some(({ id }) => !this.#joined.has(id))
   }
 
-  /** The IDs of the networks for which it has also failed at the last attempt. */
+  /** The IDs of the networks that the server is not on, because the last attempt to join them failed. */
   get failedNetworks(): ReadonlyArray<string> {
     return this.#wanted.flatMap(({ id }) => (!this.#joined.has(id) && this.#failures.has(id) ? id : []))
   }
@@ -89,7 +89,7 @@ export class NameService {
     }).pipe(orReport("cannot reconnect the DNS server"))
   }
 
-  /** Stops the server, also one that an earlier process left. */
+  /** Stops the server, including one that an earlier process left. */
   get stop(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       this.#wanted = []

@@ -16,9 +16,9 @@ export class NameState implements NamesHost {
   nodeId = ""
   networks: ReadonlyArray<NamedNetwork> = []
   #resolver = hostResolver()
-  /** By address. */
+  /** The running containers, by address. */
   readonly #containers = new Map<string, AttachedContainer>()
-  /** By ID. */
+  /** The created containers that do not have their rules yet, by ID. */
   readonly #created = new Map<string, CreatedContainer>()
   readonly #pending = new Map<string, Pending>()
 

@@ -13,7 +13,7 @@ import { openSockets } from "./sockets.ts"
  * node's server, and to those of all other nodes when that is gone.
  */
 
-/** On both ends; fits an interface's 15 characters. */
+/** The name of both ends of the server's link to a network. It fits into an interface name's 15 characters. */
 export const nameDevice = (networkId: string): string => `dn-${networkId.slice(0, 12)}`
 
 /** Connects the namespace at a file to a network, in place of whatever is left of an earlier connection. */
@@ -25,7 +25,7 @@ export const joinNetwork: (namespace: string, network: NamedNetwork) => Effect.E
     const peer = `peer name ${device} address ${mac} mtu ${mtu} netns ${namespace}`
     yield* hostCommand("ip", `link add ${device} mtu ${mtu} type veth ${peer}`.split(" "))
     const inside = [
-      // Alike on all nodes, it would be taken for a duplicate.
+      // An automatic IPv6 address would be the same on all nodes, and be taken for a duplicate.
       `link set ${device} addrgenmode none`,
       `link set ${device} up`,
       `address replace ${address} dev ${device}`,
@@ -52,7 +52,9 @@ export const bridgePorts: Effect.Effect<ReadonlyMap<string, string>, HostNetwork
   },
 )
 
-/** Fails where a host cannot have such a namespace. Does all that it takes within one, so nothing is left. */
+/**
+ * Fails if the host cannot have such a namespace. The whole trial takes place inside one, so nothing is left behind.
+ */
 export const tryNameNamespace: Effect.Effect<void, HostNetworkError> = Effect.acquireUseRelease(
   Effect.tryPromise({
     try: openSockets,

@@ -16,8 +16,9 @@ export interface NameServerAddresses {
 }
 
 /**
- * Lets a container ask the cluster's name server that was put on a network after it was made: the engine takes other name
- * servers only before. What the cluster does not know, its name server asks the engine's at the container's own address.
+ * Redirects a container's queries to the cluster's name server. This is for a container that was connected to a network
+ * after it was created, because the engine only accepts other name servers at creation. For names that the cluster does
+ * not know, its name server asks the engine's, at the container's own address.
  */
 export const redirectNames = (
   pid: number,
@@ -38,7 +39,7 @@ export const redirectNames = (
 
 /**
  * Lets a container ask the cluster's name server in place of its engine, which would answer some names by itself.
- * `former`: as for `redirectServers`.
+ * `former` is like `from` in `redirectServers`.
  */
 export const askClusterFirst = (
   pid: number,
@@ -67,7 +68,7 @@ function redirectResolver(
   return Effect.asVoid(hostCommand("sh", ["-c", script], { input: rules, pid }))
 }
 
-/** Leads a container that was made to ask at other addresses to the name server. */
+/** Redirects the queries of a container that was created with other name server addresses to the current one. */
 export const redirectServers = (
   pid: number,
   from: ReadonlyArray<string>,
@@ -86,7 +87,7 @@ const tableRules = (chains: ReadonlyArray<string>): string =>
 const replaceTable = (pid: number, chains: ReadonlyArray<string>): Effect.Effect<void, HostNetworkError> =>
   applyRules(tableRules(chains), pid)
 
-/** Where the engine's resolver listens in a container: another port each time. */
+/** The port on which the engine's resolver listens in a container. It differs each time. */
 const resolverPort = (pid: number, protocol: "udp" | "tcp"): Effect.Effect<number | undefined> =>
   Effect.map(
     Effect.promise(() =>
@@ -101,7 +102,7 @@ const resolverPort = (pid: number, protocol: "udp" | "tcp"): Effect.Effect<numbe
     },
   )
 
-/** The engine answers alone again. */
+/** Removes the redirection, so that only the engine answers again. */
 export const restoreNames = (pid: number): Effect.Effect<void> =>
   applyRules(`table ip ${table} {}\ndelete table ip ${table}`, pid).pipe(
     orReport("cannot restore a container's DNS", /No such (file|process)/),

@@ -17,7 +17,10 @@ export interface ServerConnection extends Greeting {
 /** After this long a server counts as hung, and is replaced. */
 const answer_ms = 20_000
 
-/** Outside the data directory, because the server runs on while that is backed up. */
+/**
+ * The path of the server's socket. It is outside the data directory, because the server keeps running while that is
+ * backed up.
+ */
 export const nameServerSocket = (dataDir: string): string =>
   `/run/drydock/names/${createHash("sha256").update(resolve(dataDir)).digest("hex").slice(0, 16)}.sock`
 
@@ -60,7 +63,10 @@ export function startServer(
 
 const isSystemdUnit = (): boolean => process.env.INVOCATION_ID !== undefined && existsSync("/run/systemd/system")
 
-/** systemd kills all processes of a unit that stops. The name is random because a predecessor may still be exiting. */
+/**
+ * The command that starts the server in a systemd scope of its own, because systemd kills all processes of a unit that
+ * stops. The name is random because a predecessor may still be exiting.
+ */
 const ownScope = (): ReadonlyArray<string> => [
   "systemd-run",
   "--scope",
@@ -75,7 +81,7 @@ const ownScope = (): ReadonlyArray<string> => [
 
 const failure = (message: string): HostNetworkError => new HostNetworkError({ command: "name server", message })
 
-/** Succeeds once the server listens. */
+/** Starts the server's process, and succeeds once it listens. */
 const launch = (dataDir: string, [file = "", ...args]: ReadonlyArray<string>): Effect.Effect<void, HostNetworkError> =>
   Effect.callback<void, HostNetworkError>((resume) => {
     try {

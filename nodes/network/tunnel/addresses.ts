@@ -10,7 +10,7 @@ const own = 1
 /** The kernel's own address. */
 export const tunnelAddress = addressOf("240.221", own)
 
-/** Numbers of peers. */
+/** The range of the peers' numbers. */
 export const firstPeer = own + 1
 export const peers_max = 65_000
 

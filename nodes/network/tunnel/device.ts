@@ -3,23 +3,26 @@ import { socketSubnet, tunnelAddress, tunnelSubnet } from "./addresses.ts"
 
 /** The UDP ports of the tunnel, beside that of the data path. */
 export interface TunnelPorts {
-  /** VXLAN's on this host, for networks that no host may send to in clear. */
+  /** The VXLAN port on this host for encrypted networks, to which no other host may send. */
   readonly encrypted: number
-  /** The daemon's. */
+  /** The port of the daemon's sockets. */
   readonly daemon: number
 }
 
 export const tunnelPorts = (dataPath: number): TunnelPorts => ({ encrypted: dataPath + 1, daemon: dataPath + 2 })
 
-/** A bridge without ports: a way for the kernel to route by, and a dead end. */
+/** A bridge without ports. It gives the kernel a route, which is a dead end. */
 const device = "dd-tunnel"
 export const tunnelTable = "drydock-tunnel"
-/** Frames travel in a stream of bytes: no host between needs to take them whole. */
+/**
+ * The tunnel's MTU. It can be large, because frames travel in a stream of bytes, so no host on the way has to take them
+ * whole.
+ */
 const mtu = 65_000
 
 /**
- * Leads what the kernel sends to peers to the daemon's sockets, and back. Without connection tracking, whose entries
- * would outlive a daemon.
+ * The rules that redirect what the kernel sends to peers to the daemon's sockets, and back. They avoid connection
+ * tracking, whose entries would outlive a daemon.
  */
 function tunnelRules(dataPath: number, { encrypted, daemon }: TunnelPorts): string {
   const toPeers = `ip daddr ${tunnelSubnet} ip daddr != ${tunnelAddress} udp dport { ${dataPath}, ${encrypted} }`
@@ -45,7 +48,7 @@ function tunnelRules(dataPath: number, { encrypted, daemon }: TunnelPorts): stri
   ].join("\n")
 }
 
-/** What a host needs for the tunnel; `dataPath`: undefined where no network uses it. */
+/** What a host needs for the tunnel. `dataPath` is undefined if no network uses it. */
 export const tunnelParts = (dataPath: number | undefined): Pick<WantedHost, "devices" | "guards"> =>
   dataPath === undefined
     ? { devices: new Map([[device, "gone"]]), guards: new Map([[tunnelTable, ""]]) }

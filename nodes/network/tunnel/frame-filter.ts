@@ -6,9 +6,9 @@ export type TunnelledNode = Pick<Peer, "nodeId" | "dataPathAddr">
 export interface TunnelledNetwork {
   readonly networkId: string
   readonly vni: number
-  /** Of its VXLAN device. */
+  /** The port of its VXLAN device. */
   readonly port: number
-  /** Of networks that are not encrypted, the same on all hosts. */
+  /** The VXLAN port of unencrypted networks, which is the same on all hosts. */
   readonly dataPathPort: number
   /** The nodes that its frames go to through the tunnel, and may come from. */
   readonly nodes: ReadonlyArray<TunnelledNode>

@@ -14,7 +14,7 @@ import { PeerTunnel } from "./peer-tunnel.ts"
 export const framesHeader = { type: "frames" } as const
 
 export interface FrameTunnelOptions {
-  /** A stream to a node; destroyed when it cannot be had. */
+  /** Opens a stream to a node. It is destroyed if that fails. */
   readonly open: (node: TunnelledNode) => Duplex
   readonly warn: (message: string) => void
 }
@@ -24,12 +24,12 @@ export interface FrameTunnelOptions {
  * sees a VXLAN peer with an address of its own for each node.
  */
 export interface FrameTunnel {
-  /** Where the network's VXLAN device reaches its nodes, in their order. */
+  /** Adds a network. Returns the addresses at which its VXLAN device reaches its nodes, in their order. */
   readonly join: (network: TunnelledNetwork) => ReadonlyArray<string>
   readonly leave: (networkId: string) => void
   /** What this host needs for the networks that have joined. */
   readonly parts: () => Pick<WantedHost, "devices" | "guards">
-  /** A node opened a stream of frames. */
+  /** Takes a stream of frames that a node has opened. */
   readonly take: (nodeId: string, stream: Duplex) => void
 }
 
@@ -48,7 +48,7 @@ class Tunnel implements FrameTunnel {
   readonly #options: FrameTunnelOptions
   readonly #filter = new FrameFilter()
   readonly #peers = new Map<string, TunnelPeer>()
-  /** As last seen: addresses change. */
+  /** The latest record of each node, because addresses change. */
   readonly #nodes = new Map<string, TunnelledNode>()
   readonly #incoming = new Map<string, Duplex>()
   #dataPathPort = 0
@@ -88,7 +88,7 @@ class Tunnel implements FrameTunnel {
     })
   }
 
-  /** Keeps the device for the next daemon, because containers keep running. */
+  /** Closes the tunnel. The device stays for the next daemon, because containers keep running. */
   close(): void {
     for (const { tunnel } of this.#peers.values()) tunnel.close()
     for (const stream of this.#incoming.values()) stream.destroy()

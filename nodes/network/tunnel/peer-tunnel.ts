@@ -5,7 +5,9 @@ import { tunnelAddress } from "./addresses.ts"
 
 /** Queue limit for each peer. Further frames are dropped, which makes TCP senders slow down. */
 const queue_bytes = 2 * 1024 * 1024
-/** What the kernel may keep while the event loop is busy; it gives no more than net.core.rmem_max. */
+/**
+ * The size of the receive buffer, which fills while the event loop is busy. The kernel limits it to net.core.rmem_max.
+ */
 const received_bytes = 4 * 1024 * 1024
 const reopen_ms = 250
 const lengthSize = 2
@@ -14,20 +16,20 @@ export interface PeerTunnelOptions {
   /** Where the kernel's datagrams for the peer arrive. */
   readonly address: string
   readonly port: number
-  /** A stream to the peer. */
+  /** Opens a stream to the peer. */
   readonly open: () => Duplex
   readonly failed: (error: Error) => void
 }
 
 /**
- * The frames between this host's kernel and one other node: VXLAN datagrams here, a stream of them over the nodes'
- * links.
+ * Carries the frames between this host's kernel and one other node: VXLAN datagrams here, a stream of them over the
+ * nodes' links.
  */
 export class PeerTunnel {
   readonly #options: PeerTunnelOptions
   #socket: Socket | undefined
   #stream: Duplex | undefined
-  /** Of this turn of the event loop: sent as one. */
+  /** The datagrams of this turn of the event loop, which are sent together. */
   #batch: Array<Buffer> = []
   #batch_bytes = 0
   #timers = new Set<NodeJS.Timeout>()
@@ -61,7 +63,7 @@ export class PeerTunnel {
     this.#timers.add(timer)
   }
 
-  /** The process before this one may still have the port. */
+  /** Binds the socket, and retries on failure, because the previous process may still hold the port. */
   #listen(): void {
     const { address, port, failed } = this.#options
     // Node would look up even an address, one turn later.

@@ -19,11 +19,17 @@ import { isExactly, localNetwork } from "./networks.ts"
 export interface AttachOptions {
   readonly engine: UnixAddress
   readonly gateway: Gateway
-  /** The cluster's networks as this node knows them: all of them on a manager, those it is on elsewhere. */
+  /**
+   * The cluster's networks that this node knows: all of them on a manager, and those that it is attached to on a
+   * worker.
+   */
   readonly known: () => ReadonlyArray<Network>
-  /** The engine's network that stands for one of the cluster. */
+  /** Returns a lease on the engine's network that represents a network of the cluster. */
   readonly hold: (network: Network) => Effect.Effect<NetworkLease, ApiError>
-  /** The same, with an address from the cluster; undefined where its networks end at this host, or have no such name. */
+  /**
+   * Like `hold`, but with an address from the cluster. Returns undefined if the cluster's networks do not span hosts,
+   * or none has this name.
+   */
   readonly attach?: (asked: Omit<AttachmentRequest, "id">) => Effect.Effect<NetworkLease | undefined, ApiError>
   /** Gives a container its addresses before it starts. Call the result after the start. */
   readonly reattach?: (container: string) => Effect.Effect<() => void, ApiError>
@@ -31,7 +37,7 @@ export interface AttachOptions {
 
 /** A request to the engine that may name networks of the swarm. */
 export interface NamedRequest {
-  /** With version and query. */
+  /** The URL, with version and query. */
   readonly url: string
   readonly body: unknown
 }
@@ -89,7 +95,7 @@ export const withEngineNames =
     })
   }
 
-/** What a container is to have on a network. */
+/** The names and the address that a container asks for on a network. */
 type Place = Pick<AttachmentRequest, "names" | "laterNames" | "address">
 
 function placeIn(endpoint: Json, containerName: string, hostname?: unknown): Place {
@@ -98,12 +104,12 @@ function placeIn(endpoint: Json, containerName: string, hostname?: unknown): Pla
   const given = new Set([containerName, ...(Array.isArray(Aliases) ? Aliases.map(String) : [])])
   const names = [...given].filter((name) => name !== "")
   const hasOwnHostname = typeof hostname === "string" && hostname !== "" && !given.has(hostname)
-  // Its short ID, its name if the request has none, and its host name.
+  // These are its short ID, its name if the request has none, and its host name.
   const laterNames = 1 + Number(containerName === "") + Number(hasOwnHostname)
   return { names, laterNames, ...(typeof IPv4Address === "string" && IPv4Address !== "" && { address: IPv4Address }) }
 }
 
-/** An endpoint's settings, the cluster's first. */
+/** Merges an endpoint's settings with those from the cluster, which take precedence. */
 function merged(endpoint: unknown, lease: NetworkLease): object {
   const asked = named(objectAt(endpoint), endpointNames)
   const kind = placeIn(asked, "").address === undefined ? "any" : "fixed"
@@ -114,7 +120,7 @@ interface Names {
   readonly [name: string]: Names
 }
 
-/** The members that are looked at here. */
+/** The members of a request that this file reads. */
 const creation: Names = {
   HostConfig: { NetworkMode: {}, Dns: {}, DnsOptions: {} },
   NetworkingConfig: { EndpointsConfig: {} },
@@ -122,7 +128,7 @@ const creation: Names = {
 const connection: Names = { Container: {}, EndpointConfig: {} }
 const endpointNames: Names = { Aliases: {}, IPAMConfig: { IPv4Address: {} }, MacAddress: {}, DriverOpts: {} }
 
-/** The object with these members under their own names: the engine takes them in any case. */
+/** Gives these members of an object their canonical spelling, because the engine accepts them in any letter case. */
 function named(object: Json, names: Names): Json {
   const known = new Map(Object.keys(names).map((name) => [name.toLowerCase(), name]))
   const members = Object.entries(object).map(([key, value]): [string, unknown] => {
@@ -150,7 +156,7 @@ function renamed(body: Json, leases: ReadonlyMap<string, NetworkLease>): Json {
   const networking = objectAt(body, "NetworkingConfig")
   const asked = objectAt(networking, "EndpointsConfig")
   const main = leases.get(String(NetworkMode))
-  // Older clients name the main network in one place alone.
+  // Older clients name the main network only in `NetworkMode`.
   const names = new Set([...Object.keys(asked), ...(main?.endpoint ? [String(NetworkMode)] : [])])
   const endpoints = [...names].map((name): [string, unknown] => {
     const lease = leases.get(name)
@@ -171,7 +177,10 @@ function renamed(body: Json, leases: ReadonlyMap<string, NetworkLease>): Json {
   }
 }
 
-/** Undefined if the name is not that of a cluster network: the engine resolves it. */
+/**
+ * Returns a lease on the cluster network with this name. Undefined if there is none, so that the engine resolves the
+ * name.
+ */
 const leaseOf = (
   options: AttachOptions,
   name: string,
@@ -199,8 +208,8 @@ const notAttachable = (name: string, reason: string): ApiError =>
   apiError(500, `Could not attach to network ${name}: rpc error: code = PermissionDenied desc = ${reason}`)
 
 /**
- * A container that is to be connected to a network it is on already: one that runs is refused. Of one that does not run
- * yet the engine would keep the endpoint's first settings, where Swarm takes the last.
+ * Refuses to connect a running container to a network that it is already on. A container that is not running is
+ * disconnected first, because the engine would keep the endpoint's first settings, while Swarm takes the last.
  */
 const checkNotConnected = Effect.fnUntraced(function* (
   engine: UnixAddress,
@@ -229,7 +238,7 @@ const swarmNetwork = ({ gateway, known }: AttachOptions, name: string): Effect.E
       onSuccess: (network) => ({ id: objectAt(network).Id, status: 200 }),
     })
     if (inspected.status === 404) return undefined
-    // A node that cannot ask the cluster goes by what it knows.
+    // A node that cannot ask the cluster uses the networks that it knows.
     if (inspected.id === undefined) return here()
     for (let waited = 0; waited < lag_ms; waited += 50) {
       const found = known().find(({ ID }) => ID === inspected.id)

@@ -41,14 +41,14 @@ export const containerRoutes = (engine: UnixAddress): ReadonlyArray<Route> => [
 const list = Effect.fnUntraced(function* (engine: UnixAddress, call: Call) {
   const { "is-task": task, network, ...filters } = yield* fromAnswer(call.filters())
   const networks = yield* swarmNetworkIds(engine)
-  // By ID, by name, or by the name that a bridge has where its own was taken.
+  // A network may be given by ID, by name, or by the name that its bridge got because the plain name was taken.
   const inEngine = (name: string) => [
     name,
     ...[...networks].map(([engineId, id]) => (id === name ? engineId : `${name}.${id}`)),
   ]
   const name = filters.name && withTaskNames(filters.name, yield* namedTasks(engine))
   const wanted = { ...filters, ...(name && { name }), ...(network && { network: network.flatMap(inEngine) }) }
-  // To the engine tasks are containers like others, but for their label. The last so many are counted among those that are wanted.
+  // To the engine, tasks differ from other containers only by their label. The limit applies after this filter.
   const isTask = task && (yield* fromAnswer(wordOf({ "is-task": task }, "is-task", false)))
   const limit = yield* fromAnswer(limitOf(call))
   const found = yield* callEngine(engine, {
@@ -128,7 +128,7 @@ function inClusterNames(container: unknown, networks: ReadonlyMap<string, string
     const endpoint = withoutOwnOption(stored)
     const id = networks.get(String(objectAt(endpoint).NetworkID))
     if (id !== undefined) return [ownName(name, id), { ...objectAt(endpoint), NetworkID: id }]
-    // A container that never ran has its networks by name alone.
+    // A container that has never run has only the names of its networks.
     return [[...networks.values()].reduce(ownName, name), endpoint]
   })
   return { ...objectAt(container), NetworkSettings: { ...settings, Networks: Object.fromEntries(named) } }
@@ -140,7 +140,10 @@ function withoutOwnOption(endpoint: unknown): unknown {
   return { ...objectAt(endpoint), DriverOpts: Object.keys(others).length > 0 ? others : null }
 }
 
-/** A bridge has its network's name, followed by its ID where the engine had something else of that name. */
+/**
+ * The name of a bridge's network. The bridge has that name, followed by the network's ID if the name was already taken
+ * in the engine.
+ */
 const ownName = (name: string, id: string): string => (name.endsWith(`.${id}`) ? name.slice(0, -id.length - 1) : name)
 
 const disconnecting = /^\/networks\/([^/?]+)\/disconnect(\?.*)?$/

@@ -13,7 +13,7 @@ export const engineWideRoutes = (engine: UnixAddress, gateway: Gateway): Readonl
   route("POST", "/networks/prune", (call) => pruneNetworks(engine, gateway, call)),
 ]
 
-/** The swarm's networks that nobody uses, then the engine's own: those that stand for one of the swarm's are neither. */
+/** Removes the swarm's unused networks, then the engine's own. Bridges for swarm networks count as neither. */
 const pruneNetworks = Effect.fnUntraced(function* (engine: UnixAddress, gateway: Gateway, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const chosen = yield* fromAnswer(choiceOf(filters, ["label", "label!", "until"], gateway.local().now))

@@ -15,7 +15,7 @@ import type { EngineState } from "../../engine/engine-state.ts"
 
 /**
  * GET /events: the engine's events merged with the swarm's. The stream ends when both have ended, or when the engine's
- * breaks. Where the engine does not answer, the swarm's come alone.
+ * breaks. If the engine does not respond, only the swarm's events are sent.
  */
 export const eventRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/events", (call) =>
@@ -24,7 +24,7 @@ export const eventRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArra
       const parameters = ["since", "until", "filters"].map((key) => [key, call.query(key)])
       const level = yield* ApiLevel
       const { contentType, encode } = eventFormat(gateway, call, level)
-      // Earlier engines say the same at every level.
+      // Earlier engines send the same events in every API version.
       const path = atLeast(engine.info.apiVersion, "1.52") ? `/v${level}/events` : "/events"
       const asked = openEngine(engine.address, {
         path,
@@ -39,10 +39,13 @@ export const eventRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArra
   ),
 ]
 
-/** Lines that wait for a client at most; one that takes them more slowly is cut off. */
+/** The maximum number of lines that wait for a client. A client that reads more slowly is cut off. */
 const lines_max = 10_000
 
-/** The answer's bytes, cut only at ends of lines, so that others may come between. The engine is left when the stream is. */
+/**
+ * The bytes of the engine's response, split only at line ends, so that other lines can be put in between. Ending the
+ * stream closes the connection to the engine.
+ */
 const wholeLines = (answer: IncomingMessage): Stream.Stream<Uint8Array, ApiError> =>
   Stream.callback<Uint8Array, ApiError>(
     (queue) =>

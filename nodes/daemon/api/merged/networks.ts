@@ -38,16 +38,19 @@ export const networkRoutes = (both: EngineAndSwarm): ReadonlyArray<Route> => [
 const list = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const asked = callEngine(engine, { path: "/networks", query: { filters: call.query("filters") } })
-  // Stacks are deployed with a list of their networks, which are the swarm's, and that does not need the engine.
+  // A deploy lists the stack's networks. They belong to the swarm, so it must work without the engine.
   const own = yield* filters.label || filters.scope?.includes("swarm") ? unlessAway(asked) : asked
-  // A host that cannot ask the cluster shows what it has.
+  // A host that cannot ask the cluster lists the networks that it has joined.
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
     Effect.succeed(swarmNetworks(gateway.local().joinedNetworks, filters)),
   )
   return listResponse([...objects(swarm), ...objects(own).filter(isLocal)])
 })
 
-/** An engine's own network by ID or name, else the swarm's, else the engine's by the beginning of its ID. */
+/**
+ * Looks for an engine's network with this ID or name, then for a swarm network, then for an engine's network with this
+ * ID prefix.
+ */
 const inspect = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm, call: Call) {
   const name = call.param("name")
   const scope = call.query("scope") ?? ""
@@ -65,7 +68,7 @@ const inspect = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm
     {
       onSuccess: (network) => Effect.map(withContainers(engine, network), (whole) => json(whole)),
       onFailure: (error) => {
-        // Services may be put on bridge and host, so these can be had as networks of the swarm too.
+        // Services may be attached to bridge and host, so these can also be inspected as networks of the swarm.
         if (local && scope !== "swarm") return Effect.succeed(json(local))
         if (local && serviceNetworks.includes(String(local.Name)))
           return Effect.succeed(json({ ...local, Scope: "swarm" }))
@@ -93,7 +96,7 @@ const create = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm,
       return yield* Effect.fail(noConfiguration(pattern))
     return json(yield* ask(gateway, { op: "network.create", spec: { ...spec, Driver: spec.Driver || "overlay" } }), 201)
   }
-  // One name, one network, whichever of the two it belongs to.
+  // A name is unique among the networks of both the engine and the swarm.
   const inSwarm = yield* swarmNetworkNamed(gateway, spec.Name)
   if (inSwarm) return yield* Effect.fail(nameTaken(spec.Name))
   const created = yield* callEngine(engine, { method: "POST", path: "/networks/create", body: spec })
@@ -103,7 +106,10 @@ const create = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm,
 
 const ownDrivers = ["", "bridge", "ipvlan", "macvlan"]
 
-/** A plugin of the old kind may want to span hosts, which Swarm does not let it. Only a network that it made tells. */
+/**
+ * Refuses and removes a network of a legacy plugin that spans hosts, which Swarm does not allow. The scope is only
+ * known once the network exists.
+ */
 const refuseGlobal = Effect.fnUntraced(function* (engine: UnixAddress, driver = "", id: string) {
   if (ownDrivers.includes(driver) || (yield* localNetwork(engine, id))?.Scope !== "global") return
   yield* callEngine(engine, { method: "DELETE", path: `/networks/${id}` })
@@ -141,7 +147,7 @@ export const localNetwork = (
   })
 }
 
-/** Undefined where the engine does not answer. */
+/** Returns undefined instead of failing if the engine does not respond. */
 const unlessAway = <A>(asked: Effect.Effect<A, ApiError>): Effect.Effect<A | undefined, ApiError> =>
   Effect.catch(asked, (error) => (error.status === 503 ? Effect.succeed(undefined) : Effect.fail(error)))
 
@@ -153,7 +159,10 @@ const swarmNetworkNamed = (gateway: Gateway, name: string): Effect.Effect<boolea
     onSuccess: (network) => objectAt(network).Name === name || objectAt(network).Id === name,
   })
 
-/** With the containers that this engine has on a swarm's network, from the bridge that stands for it, beside what the swarm knows of. */
+/**
+ * Adds this engine's containers on a swarm network to those that the swarm knows. They are read from the network's
+ * bridge.
+ */
 const withContainers = (engine: UnixAddress, network: unknown): Effect.Effect<unknown> => {
   const { Id } = objectAt(network)
   if (typeof Id !== "string") return Effect.succeed(network)
@@ -172,7 +181,10 @@ const withContainers = (engine: UnixAddress, network: unknown): Effect.Effect<un
   )
 }
 
-/** Neither a bridge for one of this swarm's networks, nor a network of the engine's own swarm mode. */
+/**
+ * Whether a network is local: neither a bridge for one of this swarm's networks, nor a network of the engine's own
+ * swarm mode.
+ */
 export const isLocal = (network: Json): boolean => network.Scope !== "swarm" && swarmNetworkOf(network) === undefined
 
 /** ID of the swarm network that an engine's network belongs to; undefined for local networks. */

@@ -37,7 +37,10 @@ export const refuseDistantVolumes =
     return Effect.flatMap(checkMountedVolumes(gateway, asked.body, hasVolume), () => next(asked))
   }
 
-/** A prune that spares the cluster's data. `warn` is for users of the docker CLI, which does not print the warnings. */
+/**
+ * POST /volumes/prune, which spares the cluster's data. `warn` is for users of the docker CLI, which does not print the
+ * warnings.
+ */
 export const volumePruneRoute = (engine: UnixAddress, gateway: Gateway, warn?: (message: string) => void): Route =>
   route("POST", "/volumes/prune", (call) =>
     Effect.gen(function* () {

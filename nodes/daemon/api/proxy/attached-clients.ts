@@ -4,10 +4,10 @@ const attaching = /^\/containers\/([^/]+)\/attach/
 
 /** The clients that are attached to containers through this daemon. The engine does not report them. */
 export class AttachedClients {
-  /** The name or ID that each has used. */
+  /** The container name or ID that each client has used. */
   readonly #targets = new Map<Duplex, string>()
 
-  /** Ignores other requests than an attach. */
+  /** Records a client if its request is an attach. */
   add(path: string, client: Duplex): void {
     const [, target] = attaching.exec(path) ?? []
     if (target === undefined || client.destroyed) return

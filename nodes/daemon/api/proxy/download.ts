@@ -7,7 +7,7 @@ import { writeError } from "./write-error.ts"
 
 const archives = /^\/(images\/(.+\/)?get|containers\/[^/]+\/(archive|export))$/
 
-/** Whether the request asks for a tar archive, and has no body. `path`: without version and query. */
+/** Whether the request asks for a tar archive, and has no body. `path` has no version and no query. */
 export const isDownload = ({ method, headers }: IncomingMessage, path: string): boolean =>
   method === "GET" &&
   archives.test(path) &&

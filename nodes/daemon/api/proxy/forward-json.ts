@@ -8,7 +8,7 @@ import { forward } from "./forward.ts"
 import { readBody } from "./read-body.ts"
 import { writeError } from "./write-error.ts"
 
-/** No description of a container is larger. */
+/** The size limit of a body. No description of a container is larger. */
 const bodyBytes_max = 4 * 1024 * 1024
 
 /** A request in the form that the engine gets. `release` is called when it has ended. */
@@ -18,7 +18,7 @@ export interface Changed {
   readonly release: () => void
 }
 
-/** A status: the daemon has carried out the request itself. */
+/** Changes a request. If it returns a status instead, the daemon has carried out the request itself. */
 export type Change = (asked: {
   readonly url: string
   readonly body: unknown

@@ -6,11 +6,11 @@ import { upload } from "./upload.ts"
 import { writeError } from "./write-error.ts"
 
 export interface ForwardOptions {
-  /** The request's body, where it has been read already. */
+  /** The request's body, if it has been read already. */
   readonly body?: Buffer
-  /** Where it is to go instead of where it came to. */
+  /** The URL to use instead of the request's own. */
   readonly url?: string
-  /** Headers of the engine's answer that are to have another value. */
+  /** Headers to replace in the engine's response. */
   readonly headers?: OutgoingHttpHeaders
 }
 
@@ -32,7 +32,7 @@ export function forward(
     ...connection(engine),
     method: request.method ?? "GET",
     path: options.url ?? request.url ?? "/",
-    // Whom the client called is this daemon's business: a simulated engine would refuse names that are not its own.
+    // The client's Host header only concerns this daemon. A simulated engine would refuse names that are not its own.
     headers: endToEnd(request.rawHeaders, { ...length, Host: "localhost", Connection: "close" }),
   })
   const { expect = "" } = request.headers
@@ -47,13 +47,14 @@ export function forward(
       answer.statusMessage,
       endToEnd(answer.rawHeaders, {
         ...options.headers,
-        // Whether a body follows that nobody asked for is the client's choice: it could be taken for its next request.
+        // The client may still send the body without having been asked for it, and that could be mistaken for its next
+        // request.
         ...(!wanted && { Connection: "close" }),
       }),
     )
     response.flushHeaders()
     answer.pipe(response)
-    // An answer that breaks off must not look like one that is complete.
+    // A response that breaks off must not look complete.
     answer.on("error", () => response.destroy())
     answer.on("aborted", () => response.destroy())
   })
@@ -77,10 +78,10 @@ export function forward(
   upstream.flushHeaders()
 }
 
-/** How long a client that has its answer may pause in sending the rest of its body. */
+/** How long a client that already has its response may pause while sending the rest of its body. */
 const pause_ms_max = 1_000
 
-/** Reads the rest of a body and drops it; a client that stops in the middle of it is left. */
+/** Reads the rest of a body and drops it. A client that stops in the middle of it is disconnected. */
 function drop(request: IncomingMessage): void {
   const { socket } = request
   const timer = setTimeout(() => socket.destroy(), pause_ms_max)

@@ -29,7 +29,7 @@ export function endToEnd(raw: ReadonlyArray<string>, replaced: OutgoingHttpHeade
   return { ...Object.fromEntries(kept), ...replaced }
 }
 
-/** All headers of a message as text, without some of them. */
+/** All headers of a message as text, except those in `without`. */
 export const headLines = (raw: ReadonlyArray<string>, without: ReadonlyArray<string> = []): string =>
   pairs(raw)
     .filter(([name]) => !without.includes(name.toLowerCase()))

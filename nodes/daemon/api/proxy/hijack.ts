@@ -10,7 +10,7 @@ import { endToEnd, headLines } from "./headers.ts"
 import { readBody } from "./read-body.ts"
 import { writeRawError } from "./write-error.ts"
 
-/** A body that comes with an upgrade (that of exec start) is short. */
+/** The size limit of a body that comes with an upgrade. That of exec start is short. */
 const upgradeBodyBytes_max = 1024 * 1024
 
 /**
@@ -56,7 +56,7 @@ export function upgrade(engine: UnixAddress, request: IncomingMessage, client: D
   })
 }
 
-/** Undefined when the body's length is not known or too large. */
+/** The length of a request's body. Undefined if it is unknown or too large. */
 function bodyLength(request: IncomingMessage): number | undefined {
   if (request.headers["transfer-encoding"] !== undefined) return undefined
   const length = Number(request.headers["content-length"] ?? 0)
