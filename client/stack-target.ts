@@ -8,7 +8,7 @@ import { hasTriggers } from "../core/model/labels/values/triggers.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../scheduler/placement/constraint.ts"
 
-/** A cluster as the target of a deploy, from its nodes and the services that it runs. */
+/** Describes a cluster as the target of a deploy, from its nodes and the services that it runs. */
 export function stackTarget(nodes: ReadonlyArray<NodeAttributes>, deployed: ReadonlyArray<ServiceSpec>): StackTarget {
   // A node that has never registered has no description yet.
   const known = nodes.filter(({ Description }) => Description?.Hostname)
@@ -27,7 +27,7 @@ export function stackTarget(nodes: ReadonlyArray<NodeAttributes>, deployed: Read
   }
 }
 
-/** A host that will be a swarm of one. */
+/** Describes a host as the target of a deploy, before it becomes a swarm of one. */
 export function hostTarget({
   nodeName,
   description = {},

@@ -16,16 +16,16 @@ import { mayHaveRun, type PresentService } from "./present.ts"
 
 export interface ClusterFacts {
   readonly present: ReadonlyArray<PresentService>
-  /** The names of the cluster's volumes, also those that a removed stack has left. */
+  /** The names of the cluster's volumes, including those that a removed stack has left. */
   readonly volumes: ReadonlyArray<string>
 }
 
-/** The path of the project that an absolute path stands for. Undefined if it means the node's. */
+/** Returns the path of the project that an absolute path stands for, or undefined if it is a path of the node. */
 export type OwnPathFinder = (path: ClientPath) => ClientPath | undefined
 
 /**
- * A path stays what it is deployed as. A new one is the project's if it has nothing but the repository's files, unless
- * these only keep a folder for the containers to write to.
+ * Decides which absolute paths are the project's. A deployed path keeps its meaning. A new one is the project's if it
+ * contains only the repository's files, unless those are just placeholders in a folder that containers write to.
  */
 function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathFinder {
   const { directory, project } = loaded
@@ -42,7 +42,7 @@ function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathF
     // A removed stack finds its data again, and services that name the folder relatively have to see the same files.
     const hasVolume = facts.volumes.some((volume) => volume.startsWith(scope(project.name, pathKey(name))))
     const isAlsoRelative = loaded.binds.some(({ source, isOfProject }) => isOfProject && source === own)
-    // No node has a path of Windows.
+    // No node has a Windows path.
     return hasVolume || isAlsoRelative || isOnDrive(path) || !isKeptForWriting(loaded, path) ? own : undefined
   }
 }
@@ -56,7 +56,7 @@ function isKeptForWriting(loaded: DeployableProject, path: ClientPath): boolean 
   return isBlank(path) && writtenPaths(loaded).some(writesThere)
 }
 
-/** The absolute paths that services write to, also those behind a volume's `device`. */
+/** The absolute paths that services write to, including those behind a volume's `device`. */
 function writtenPaths({ directory, project, binds }: DeployableProject): ReadonlyArray<ClientPath> {
   const mounts = [...project.services.values()].flatMap(({ volumes = [] }) => volumes)
   const devices = mounts.flatMap(({ type, source = "", read_only }) => {
@@ -69,7 +69,9 @@ function writtenPaths({ directory, project, binds }: DeployableProject): Readonl
   ]
 }
 
-/** The variable and the shell may reach the checkout through different links. */
+/**
+ * Spells a path from the project's folder. The variable and the shell may reach the checkout through different links.
+ */
 export function fromProject(directory: ClientPath, path: ClientPath): ClientPath {
   if (below(directory, path) !== undefined || !isReadable(path) || !isReadable(directory)) return path
   return resolve(directory, relative(realpathSync(directory), realpathSync(path)))

@@ -13,9 +13,9 @@ import { withPathLabels } from "./path-labels.ts"
 import type { ProjectPath } from "./paths.ts"
 
 export interface Shipments {
-  /** By service. */
+  /** The shipped images, by service. */
   readonly images: ReadonlyMap<string, { readonly name: string; readonly hasHealthCheck?: boolean }>
-  /** By the name of the path. */
+  /** The shipped files, by the name of the path. */
   readonly files: ReadonlyMap<string, ShippedFiles>
 }
 
@@ -43,13 +43,16 @@ export function adaptProject(
   }
 }
 
-/** The loader has given the service's image to its `pre_start` steps too. */
+/** Sets a service's image, also in those `pre_start` steps to which the loader has given the same image. */
 function withImage(service: Service, image: string): Service {
   const pre_start = service.pre_start?.map((step) => (step.image === service.image ? { ...step, image } : step))
   return { ...service, image, ...(pre_start && { pre_start }) }
 }
 
-/** On one host, a service is also found by its container's name, its host name, and the aliases in `links`. */
+/**
+ * Adds network aliases, because on one host a service is also found by its container's name, its host name, and the
+ * aliases in `links`.
+ */
 function withAliases({ services }: Project, service: Service, key: string): Service {
   const links = [...services.values()].flatMap(({ links = [] }) => links.map((link) => link.split(":")))
   const linked = links.map(([target, alias]) => (target === key ? alias : undefined))
@@ -70,7 +73,10 @@ function asOverlay(network: Network): Network {
   return { ...network, driver: "overlay", ...(name && { name: name.replaceAll(".", "-") }) }
 }
 
-/** A network's spec cannot tell `attachable: false` from the default, so the project's services carry it. */
+/**
+ * The labels that name the networks with `attachable: false`. A network's spec cannot tell that from the default, so
+ * the project's services carry it.
+ */
 export function closedNetworkLabels({ project, root }: DeployableProject, namespace: string): Labels {
   // The loader drops a false value, as compose does.
   const isSet = (key: string): boolean => nodeAt(root, ["networks", key, "attachable"])?.kind === "scalar"
@@ -95,7 +101,7 @@ export const refusedKeys: ReadonlyArray<string> = [
   ...fixedAddresses.map((key) => `networks.*.${key}`),
 ]
 
-/** Keys without which the project would start, but not work. */
+/** Refuses the keys that cannot work on a cluster, and without which the project would start, but not work. */
 export function impossibleKeys(loaded: DeployableProject): ReadonlyArray<ComposeError> {
   const refusals: Array<ComposeError> = []
   for (const [name, service] of loaded.project.services) {

@@ -16,12 +16,12 @@ const notHttp = new Set([22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 1
 
 /** One published port of a service. */
 export interface PublishedPort {
-  /** Without the stack's name. */
+  /** The service's name, without the stack's. */
   readonly service: string
   readonly port: PortConfig
   /** HOST:PORT as the user reaches it. Undefined if it could not be opened on the user's machine. */
   readonly address: string | undefined
-  /** In host mode. */
+  /** The task that publishes it. Only set in host mode. */
   readonly task?: { readonly slot: number | undefined; readonly node: string }
 }
 
@@ -83,7 +83,10 @@ function hostPorts(
   })
 }
 
-/** A simulation and nodes in containers open their ports on the user's machine, where another program may have them. */
+/**
+ * Returns a function that gives a port's address. A simulation and nodes in containers open their ports on the user's
+ * machine, where another program may hold them.
+ */
 async function locatorFor(caller: Asker, stack: string): Promise<Locator> {
   const tcpPort = ({ Protocol = "tcp", PublishedPort = 0 }: PortConfig): number =>
     Protocol === "tcp" ? PublishedPort : 0

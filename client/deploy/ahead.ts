@@ -50,7 +50,7 @@ export interface Difference {
   readonly unseen: ReadonlyArray<{ readonly name: string; readonly volume: string }>
 }
 
-/** One for each of these services. It builds and uploads nothing, and asks no registry. */
+/** Compares each of these services with the checkout. It builds and uploads nothing, and asks no registry. */
 export async function compareWithCheckout(
   caller: Deployer,
   given: DeployableProject,
@@ -97,7 +97,10 @@ function otherImage(spec: ServiceSpec, named: string): Difference["image"] {
   return deployed === undefined || deployed === named ? undefined : { deployed, named }
 }
 
-/** Under docker compose, the files of secrets and configs are mounted too. */
+/**
+ * The files of a service's secrets and configs that differ from the deployed ones. Under docker compose, they are
+ * mounted too.
+ */
 async function editedData(
   caller: Deployer,
   { project, directory }: DeployableProject,
@@ -125,7 +128,7 @@ async function editedData(
 /** The options `--build` and `--pull` of `compose run`. */
 export interface ImageWish {
   readonly build: boolean
-  /** A pull policy in the place of the file's, or empty. */
+  /** A pull policy that overrides the file's, or empty. */
   readonly pull: string
 }
 
@@ -164,7 +167,10 @@ export async function withCheckoutImage(
   return withImage(spec, name)
 }
 
-/** Undefined if the project does not build the image, and the builder does not have it. */
+/**
+ * Builds and ships a service's image, and returns the spec with it. Undefined if the project does not build the image,
+ * and the builder does not have it.
+ */
 async function withShippedImage(
   caller: Deployer,
   loaded: DeployableProject,

@@ -13,7 +13,10 @@ export class Unanswered extends CliError {
   }
 }
 
-/** Repeats an attempt with each further answer. There is no default: without an answer, the refusal stands. */
+/**
+ * Repeats an attempt, each time with one more answer from the user. There is no default: without an answer, the refusal
+ * stands.
+ */
 export async function withAnswers<A>(
   { ask, emit }: Deployer,
   given: Answers,

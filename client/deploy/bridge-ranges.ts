@@ -6,7 +6,10 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 const rangesIn = (text: string): ReadonlyArray<Cidr> =>
   (text.match(/(?<![\w./@])\d+(\.\d+){3}\/\d+(?![\w/])/g) ?? []).flatMap((range) => parseCidr(range) ?? [])
 
-/** Docker goes on to 192.168.0.0/16 only when these are used up. In a variable, that range is a LAN's. */
+/**
+ * The range of Docker's bridge networks. Docker only continues with 192.168.0.0/16 when it is used up, so in a variable
+ * that range means a LAN.
+ */
 const bridgeRanges = rangesIn("172.16.0.0/12")
 
 const covers = (outer: Cidr, inner: Cidr): boolean => outer.prefix <= inner.prefix && contains(outer, inner.address)
@@ -20,19 +23,22 @@ export const bridgeVariables = ({ TaskTemplate }: ServiceSpec): ReadonlyMap<stri
   )
 
 export interface ClusterRanges {
-  /** Where a new network gets its subnet. */
+  /** The pools from which a new network gets its subnet. */
   readonly pools: ReadonlyArray<string>
-  /** By the name of a network, if they are known already. */
+  /** The subnets that are already known, by the name of the network. */
   readonly subnets: ReadonlyMap<string, ReadonlyArray<string>>
 }
 
 export interface OutdatedVariable {
   readonly name: string
-  /** The ranges from which other services connect, and which it lacks. */
+  /** The ranges from which other services connect, and which the variable lacks. */
   readonly missing: ReadonlyArray<string>
 }
 
-/** The result has no part of any value, since values may be secret. */
+/**
+ * The variables that name the bridge range but miss the cluster's. The result contains no part of any value, since
+ * values may be secret.
+ */
 export function outdatedVariables(spec: ServiceSpec, cluster: ClusterRanges): ReadonlyArray<OutdatedVariable> {
   const pools = cluster.pools.flatMap(rangesIn)
   const subnets = (spec.TaskTemplate.Networks ?? [])

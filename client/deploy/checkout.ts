@@ -10,7 +10,7 @@ import { type Entry, file, folder, symlink } from "../../core/files/entry.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
 import { PathError } from "./path-error.ts"
 
-/** These only make git keep an empty folder, or are left by a file manager. */
+/** Whether a file only makes git keep an empty folder, or was left by a file manager. */
 export const isPlaceholder = (path: string): boolean => /^\.(gitkeep|keep|gitignore|DS_Store)$/.test(basename(path))
 
 export type PathKind = "missing" | "empty" | "folder" | "file" | "special"
@@ -28,7 +28,9 @@ export function kindOf(path: string): PathKind {
   }
 }
 
-/** A hook sets these for its own repository and folder. They would make git answer about other files. */
+/**
+ * The variables that a git hook sets for its own repository and folder. They would make git answer about other files.
+ */
 const misleading =
   /^GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|PREFIX|IMPLICIT_WORK_TREE|CEILING_DIRECTORIES|OBJECT_DIRECTORY|QUARANTINE_PATH|\w+_PATHSPECS)$/
 
@@ -51,7 +53,7 @@ function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string>
   if (status === 0) return stdout.split("\0").flatMap((entry) => entry.replace(/\/$/, "") || [])
   if (error || stderr.includes("not a git repository")) return undefined
 
-  // To go on would upload the files that git ignores.
+  // Continuing would upload the files that git ignores.
   const trust = /git config --global --add safe\.directory.*/.exec(stderr)?.[0]
   throw new PathError(
     `cannot be checked for ignored files: git: ${stderr.split("\n")[0]}`,
@@ -64,7 +66,7 @@ export function commitOf(cwd: string): Promise<string | undefined> {
   if (kindOf(cwd) !== "folder") return Promise.resolve(undefined)
   const args = "--no-optional-locks status --porcelain=v2 --branch --no-ahead-behind --untracked-files=no -- ."
   return new Promise((resolve) => {
-    // Without git, a trusted repository or a first commit, the output names none.
+    // Without git, a trusted repository or a first commit, the output names no commit.
     execFile("git", [...withoutMonitor, ...args.split(" ")], { cwd, env: gitEnvironment() }, (_failure, status) => {
       const commit = /^# branch\.oid ([0-9a-f]+)$/m.exec(status)?.[1]
       resolve(commit && /^[12u] /m.test(status) ? `${commit}-dirty` : commit)
@@ -92,7 +94,7 @@ function gitFiles(given: string, ...options: ReadonlyArray<string>): ReadonlyArr
 export const trackedIn = (path: string): ReadonlyArray<string> =>
   (gitFiles(path) ?? []).filter((name) => !isPlaceholder(name))
 
-/** Undefined if git cannot be asked. */
+/** The names below a path that git ignores. Undefined if git cannot be asked. */
 export const ignoredByGit = (path: string): ReadonlyArray<string> | undefined =>
   gitFiles(path, "--others", "--ignored", "--exclude-standard", "--directory")
 
@@ -116,16 +118,16 @@ export function notCheckedOut(path: string): ReadonlyArray<string> {
 }
 
 export interface FoundFile {
-  /** Below the walked path, with slashes; "" for that path itself. */
+  /** Its path below the walked one, with slashes, or "" for that path itself. */
   readonly name: string
   readonly size: number
   /** When it was last written, renamed or copied here. */
   readonly changedAt: number
-  /** Undefined for sockets, pipes and devices. */
+  /** Reads it. Returns undefined for sockets, pipes and devices. */
   readonly read: () => Entry | undefined
 }
 
-/** A file, or a folder and then its content. It follows no link but the path itself. */
+/** Yields a file, or a folder and then its content. It follows no link except the path itself. */
 export function* walk(root: string, skips: (name: string) => boolean, name = ""): Generator<FoundFile> {
   if (name !== "" && skips(name)) return
   const path = join(root, name)

@@ -17,7 +17,7 @@ import { PathError, pathFlag, some, undecided } from "./path-error.ts"
 import { below, type Extent, type ProjectPath } from "./paths.ts"
 import { convertedMode, type Umasks } from "./umask.ts"
 
-/** Each task gets its own copy, so more belongs in an image. */
+/** The limits of a shipped path. Each task gets its own copy, so anything larger belongs in an image. */
 export const pathLimits = { bytes: 50_000_000, entries: 20_000 }
 
 /** The name of a single file within its volume. */
@@ -29,11 +29,11 @@ export interface Contents {
   readonly bytes: number
   readonly leftOut: ReadonlyArray<string>
   readonly extent?: Extent
-  /** What only its owner can read in the container. */
+  /** The names that only their owner can read in the container. */
   readonly restricted: ReadonlyArray<string>
 }
 
-/** An empty folder is left to the engine, unless it needs an owner. */
+/** Whether a path has something to upload. An empty folder is left to the engine, unless it needs an owner. */
 export const needsUpload = (loaded: DeployableProject, path: ProjectPath): boolean =>
   path.treatment !== "empty" || path.kind === "file" || writerOf(loaded, path) !== undefined
 
@@ -116,11 +116,14 @@ function missingError({ name, by, earlier }: ProjectPath): PathError {
   return new PathError("does not exist", `create it, or pass ${pathFlag(name, "empty")}`)
 }
 
-/** True for the path itself, and for a submodule or another repository in it. */
+/** Whether a folder has ignore rules of its own: the path itself, or a submodule or another repository in it. */
 const hasOwnIgnoreRules = ({ source }: ProjectPath, folderName: string): boolean =>
   folderName === "" || kindOf(resolve(source, folderName, ".git")) !== "missing"
 
-/** The user's own IDs differ between checkouts, and would restart the service. Other owners were set for a container. */
+/**
+ * Returns a function that gives the owner of a shipped entry. The user's own IDs become root's, because they differ
+ * between checkouts and would restart the service. Other owners were set for a container.
+ */
 function shippedOwners(
   { directory }: DeployableProject,
   { binds }: ProjectPath,
@@ -133,10 +136,10 @@ function shippedOwners(
   }
 }
 
-/** Programs leave these behind, so a checkout without them is complete. */
+/** Files that programs leave behind. A checkout without them is complete. */
 export const litter = /(^|\/)(__pycache__|\.DS_Store|\.\w+_cache)(\/|$)|\.(log|pyc|swp)$/
 
-/** A label holds the names, and a sample is enough to notice a fresh clone. */
+/** How many names are remembered. A label holds them, and a sample is enough to notice a fresh clone. */
 const remembered_names_max = 50
 
 function extentOf({ kind, source }: ProjectPath, ignored: ReadonlyArray<string>): Extent {
@@ -164,7 +167,10 @@ function ignoredBelow(
   throw undecided(path.name, `has ${some(doubtful)}, which a .gitignore excludes, but ${reason}`, ["ship", "all"])
 }
 
-/** A volume cannot be an empty file by itself. With the local owner and mode, the same users can write to it. */
+/**
+ * The contents for an empty file, which a volume cannot provide by itself. It has the local owner and mode, so that the
+ * same users can write to it.
+ */
 function emptyFile(path: ProjectPath): Contents {
   const { mode, uid, gid } = statSync(path.source)
   return packed(path, new Map([["", file("", { mode: mode & 0o777, uid, gid })]]), [])
@@ -226,7 +232,10 @@ function mountPointsIn({ project }: DeployableProject, { service, mount }: Bind)
   return points
 }
 
-/** Returns whether the name is a folder afterwards. Nothing is added below a link or a file. */
+/**
+ * Adds an entry with the folders above it. Returns whether the name is a folder afterwards. Nothing is added below a
+ * link or a file.
+ */
 function addWithFolders(entries: Map<string, Entry>, name: string, entry: Entry): boolean {
   if (!entries.has(name) && addWithFolders(entries, name.replace(/\/?[^/]*$/, ""), folder())) entries.set(name, entry)
   return entries.get(name)?.type === "folder"

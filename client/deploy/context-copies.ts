@@ -31,7 +31,7 @@ export class ContextCopies {
     this.#umasks = umasks
   }
 
-  /** The same build, from files that have the stack's umask. */
+  /** Returns the same build, from files that have the stack's umask. */
   convert(build: Build): Build {
     const { context: given = ".", dockerfile = "Dockerfile" } = build
     if (this.#umasks.checkout === this.#umasks.stack || kindOf(given) !== "folder") return build

@@ -40,11 +40,11 @@ export interface ProjectOptions {
   readonly readFile: ReadFile
   readonly target?: StackTarget
   readonly present?: ReadonlyArray<PresentService>
-  /** For all services. */
+  /** Labels for all services. */
   readonly labels?: Labels
-  /** By service: the only platform on which it may run. */
+  /** The only platform on which a service may run, by service. */
   readonly platforms?: ReadonlyMap<string, Platform>
-  /** By service: the value of `copiedLabel`. */
+  /** The value of `copiedLabel`, by service. */
   readonly copied?: ReadonlyMap<string, string>
 }
 
@@ -57,13 +57,13 @@ export interface ConvertedProject {
   readonly refusals: ReadonlyArray<ComposeError>
 }
 
-/** Keys that a stack ignores, and that this deploy honours or that make no difference. */
+/** Whether a key that a stack ignores is honoured by this deploy, or makes no difference. */
 export const isHandledKey = (key: string): boolean =>
   /^(build\b.*|links|expose|platform|pull_policy|attach|develop|container_name|restart|volumes\.bind\.create_host_path|ports\.(name|app_protocol))$/.test(
     key,
   )
 
-/** A project as a stack, with the defaults of `drydock deploy`. */
+/** Converts a project to a stack, with the defaults of `drydock deploy`. */
 export function convertProject(loaded: DeployableProject, options: ProjectOptions): ConvertedProject {
   const { namespace, paths, shipped, platforms } = options
   const stack = stackOf({ ...loaded, project: adaptProject(loaded, paths, shipped) })
@@ -109,7 +109,7 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
   return { stack, ignored, specs: { ...converted.success, services: labelled, dropped }, refusals }
 }
 
-/** Where a swarm would read the same file differently. */
+/** Adjusts a spec where a swarm would read the same file differently from docker compose. */
 function withComposeMeanings(spec: ServiceSpec, loaded: DeployableProject, options: ProjectOptions): ServiceSpec {
   const { namespace, present = [], labels } = options
   const own = present.find((service) => service.spec.Name === spec.Name)
@@ -129,7 +129,10 @@ function withComposeMeanings(spec: ServiceSpec, loaded: DeployableProject, optio
   return withRestartDefault(mounted, descope(namespace, spec.Name), loaded.project, own)
 }
 
-/** A service from before this label gets it with its next image, so that an unchanged project stays unchanged. */
+/**
+ * Adds the label with the image's name in the file. A service from before this label only gets it with its next image,
+ * so that an unchanged project stays unchanged.
+ */
 function withImageName(
   spec: ServiceSpec,
   key: string,
@@ -144,7 +147,7 @@ function withImageName(
   return name ? { ...spec, Labels: { ...spec.Labels, [imageNameLabel]: name } } : spec
 }
 
-/** The label changes only with the image, for the same reason. */
+/** Adds `copiedLabel`. It changes only with the image, so that an unchanged project stays unchanged. */
 function withCopiedLabel(spec: ServiceSpec, copied: string | undefined, deployed?: ServiceSpec): ServiceSpec {
   const value = deployed && imageOf(deployed) === imageOf(spec) ? deployed.Labels?.[copiedLabel] : copied
   return value && isShipped(imageOf(spec)) ? { ...spec, Labels: { ...spec.Labels, [copiedLabel]: value } } : spec
@@ -152,7 +155,10 @@ function withCopiedLabel(spec: ServiceSpec, copied: string | undefined, deployed
 
 export const imageOf = ({ TaskTemplate }: ServiceSpec): string => TaskTemplate.ContainerSpec?.Image ?? ""
 
-/** Shipped files are in a volume without a name, which has no home unless a container writes to it. */
+/**
+ * Removes the volume's name from the mounts of shipped files. A volume without a name has no home unless a container
+ * writes to it.
+ */
 function withOwnCopies(spec: ServiceSpec, copies: ReadonlyArray<string>): ServiceSpec {
   const Mounts = mountsOf(spec).map(({ Source, ...mount }) =>
     Source === undefined || copies.includes(Source) ? mount : { ...mount, Source },

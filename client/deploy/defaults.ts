@@ -27,7 +27,7 @@ export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): Readonl
   const following = claims.filter((claim) => {
     const users = claims.filter(({ name }) => name === claim.name)
     const isDecided = claim.label !== undefined || users.some(({ label }) => label === "stay" || label === "follow")
-    // A job or a reader goes where the data is. With the label it would have a say in that.
+    // A job or a reader goes where the data is. With the label it would influence where that is.
     return !isDecided && (isOwner(claim) || !users.some(isOwner))
   })
   return specs.map((spec) => {
@@ -100,11 +100,13 @@ export function withRestartDefault(
   return withMayFinish(spec)
 }
 
-/** As release 0.5.0 deployed `restart: on-failure`. To add the label would restart its tasks. */
+/**
+ * Whether a service has `restart: on-failure` as release 0.5.0 deployed it. Adding the label would restart its tasks.
+ */
 const lacksOnlyMayFinish = ({ TaskTemplate: { RestartPolicy, ContainerSpec } }: ServiceSpec): boolean =>
   RestartPolicy?.Condition === "on-failure" && !ContainerSpec?.Labels?.[mayFinishLabel]
 
-/** The service ends when it exits with 0 by itself, but not when its engine stops it. */
+/** Lets a service end when it exits with 0 by itself, but not when its engine stops it. */
 function withMayFinish(spec: ServiceSpec): ServiceSpec {
   const { TaskTemplate } = spec
   const Labels = { ...TaskTemplate.ContainerSpec?.Labels, [mayFinishLabel]: "true" }

@@ -81,7 +81,10 @@ export async function deploy(
   })
 }
 
-/** Only what a deploy would change. It builds, but unlike a dry run it pulls nothing, and stops at a failed build. */
+/**
+ * Computes only what a deploy would change. It builds, but unlike a dry run it pulls nothing, and stops at a failed
+ * build.
+ */
 export async function planDeploy(
   context: DeployContext,
   project: ProjectToDeploy,
@@ -108,7 +111,10 @@ export function deployerOf(context: DeployContext, { onEvent: emit = () => {}, a
   return overlay(context, { emit, ask, err, onInterrupt })
 }
 
-/** docker compose passes them to every container. A project that sets one of these variables has made its own choice. */
+/**
+ * Warns that services do not get the proxies in Docker's config.json, which docker compose passes to every container. A
+ * project that sets one of these variables has made its own choice.
+ */
 function warnOfProxies(caller: Deployer, { services }: StackSpecs): void {
   const names = proxyVariables(caller).map(([name]) => name)
   const variables = services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Env ?? [])
@@ -129,7 +135,7 @@ const submitOptions = ({ held, after }: BuiltDeployment, { prune = false }: Depl
   after,
 })
 
-/** A failed build decides the exit code, also if no plan could be made. */
+/** Plans the release of a dry run. A failed build decides the exit code, even if no plan could be made. */
 async function finishDryRun(
   caller: Deployer,
   built: BuiltDeployment,
@@ -175,11 +181,14 @@ async function commitProject(
   return release
 }
 
-/** The scheduler's preview copies the cluster, and is needed only to tell where there is no room. */
+/**
+ * The kind of preview to ask for. The scheduler's preview copies the cluster, and is only needed to show where there is
+ * no room.
+ */
 const previewFor = ({ services }: StackSpecs): "steps" | "effects" =>
   services.some(({ Labels }) => Labels?.[mayStopFirstLabel]) ? "effects" : "steps"
 
-/** If the wait ends before the release does, it says who undoes a failure. */
+/** Waits for a release. If the wait ends before the release does, it reports who undoes a failure. */
 async function waitForProject(
   deadline: Deadline<Deployer>,
   { namespace: stack, specs, after }: BuiltDeployment,

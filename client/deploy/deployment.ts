@@ -35,7 +35,7 @@ export interface PlannedDeployment extends Omit<ProjectOptions, "shipped">, Plan
   readonly deployed: ReadonlyArray<ServiceSpec>
   /** The stack's last release when the deploy began. */
   readonly after: number
-  /** One of its releases has been good. */
+  /** Whether one of the stack's releases has worked. */
   readonly hasWorked: boolean
   readonly images: ImageSources
   readonly builds: BuildChoices
@@ -48,23 +48,23 @@ export interface PlannedDeployment extends Omit<ProjectOptions, "shipped">, Plan
   readonly formerImages: ReadonlyArray<FormerImage>
   /** Secrets that only builds use, and that release 0.5.0 has stored in the cluster. */
   readonly leakedSecrets: ReadonlyArray<string>
-  /** In place: the label with the digests of their files, by the names of jobs. */
+  /** For a project in place, the label with the digests of each job's files, by the job's name. */
   readonly jobSources: ReadonlyMap<string, string>
-  /** With placeholders for what is not built yet. */
+  /** The specs, with placeholders for what is not built yet. */
   readonly draft: StackSpecs
   readonly ignored: ConvertedProject["ignored"]
 }
 
 export interface Deployment extends PlannedDeployment {
   readonly held: HeldTags
-  /** By the names of the databases that first start on existing data. */
+  /** The versions of the databases that first start on existing data, by name. */
   readonly firstVersions: ReadonlyMap<string, FirstVersion>
 }
 
 export interface FirstVersion {
-  /** With its digest. Absent if the version is unknown. */
+  /** The image with its digest. Absent if the version is unknown. */
   readonly image?: string
-  /** For the plan: where the version is from, or why it is unknown. */
+  /** Where the version is from, or why it is unknown. The plan shows this. */
   readonly source: string
 }
 
@@ -73,15 +73,15 @@ export type ImagePlan = Pick<Deployment, "loaded" | "namespace" | "selected" | "
 
 export interface BuiltDeployment extends Deployment {
   readonly shipped: Shipments
-  /** By service: the images that the builder has. */
+  /** The images that the builder has, by service. */
   readonly inspected: ReadonlyMap<string, InspectedImage>
   readonly specs: StackSpecs
-  /** Only in a dry run, which goes on with placeholders for the images that it would build. */
+  /** The failure of the build. It is only set in a dry run, which continues with placeholders for the images. */
   readonly failure: CliError | undefined
 }
 
 export interface PlannedPaths {
-  /** Those that the selected services mount. */
+  /** The paths that the selected services mount. */
   readonly paths: ReadonlyArray<ProjectPath>
   readonly otherPaths: ReadonlyArray<ProjectPath>
   /** What has to be uploaded, by the name of the path. */
@@ -94,20 +94,20 @@ export interface PlannedPaths {
 
 export interface Builder extends Endpoint {
   readonly engine: Engine
-  /** Names its docker context, if it has one. */
+  /** The environment, which names its docker context if it has one. */
   readonly env: Env
 }
 
 export interface ImageSources {
-  /** Undefined: the manager's engine. */
+  /** Undefined if the manager's engine builds. */
   readonly builder: Builder | undefined
-  /** For each service whose image is shipped. */
+  /** The platform of each service whose image is shipped. */
   readonly platforms: ReadonlyMap<string, Platform>
-  /** Those of them whose image is not built, but exists only in the builder. */
+  /** The services whose shipped image is not built, but exists only in the builder. */
   readonly unpublished: ReadonlyArray<string>
-  /** By service: what the builder has of an image whose registry did not answer. */
+  /** The builder's copies of images whose registry did not answer, by service. */
   readonly copies: ReadonlyMap<string, BuilderCopy>
-  /** By service: such a copy that an earlier deploy has shipped, and that stays. */
+  /** The copies that an earlier deploy has shipped and that stay, by service. */
   readonly kept: ReadonlyMap<string, string>
 }
 

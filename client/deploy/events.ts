@@ -7,16 +7,19 @@ import type { ShipOptions, Shipped } from "../shipping/ship.ts"
 import type { BuiltDeployment } from "./deployment.ts"
 import type { Ask, DeployContext } from "./options.ts"
 
-/** Of a build, an image or a path, such as "build web, worker". Services with the same build share one. */
+/** The title of a build, an image or a path, such as "build web, worker". Services with the same build share one. */
 type Title = string
 
-/** In the order in which they first occur, but for `notice`. Whatever has started also ends, even after an error. */
+/**
+ * The events of a deploy, listed in the order in which they first occur, except for `notice`. Whatever has started also
+ * ends, even after an error.
+ */
 export type DeployEvent =
   /** Whole lines with a warning or a remark. */
   | { readonly type: "notice"; readonly text: string | Uint8Array }
   /** A series of questions is over. Another may follow the build. */
   | { readonly type: "questions-ended" }
-  /** `titles`: by service. */
+  /** `titles` has the title of each service. */
   | { readonly type: "build-started"; readonly titles: ReadonlyMap<string, Title> }
   /** The output that follows belongs to this service. BuildKit builds all at once, and has no such event. */
   | { readonly type: "build-turn"; readonly service: string }
@@ -30,9 +33,9 @@ export type DeployEvent =
   | { readonly type: "path-shipped"; readonly title: Title }
   /** The manager pulls an image, to learn which volumes it declares. Or a node pulls that of a scheduled job. */
   | { readonly type: "pull-started" | "pull-ended"; readonly title: Title; readonly isForJob?: true }
-  /** A volume whose data was lost has got a new seed. `report`: lines that say where it is. */
+  /** A volume whose data was lost has got a new seed. `report` has lines that say where it is. */
   | { readonly type: "seeded"; readonly volume: string; readonly report: string }
-  /** No service has changed yet. */
+  /** The plan is ready. No service has changed yet. */
   | {
       readonly type: "planned"
       readonly built: BuiltDeployment
@@ -40,7 +43,7 @@ export type DeployEvent =
       readonly skipsChecks: boolean
       readonly folders?: ReadonlyArray<FolderPlaces>
     }
-  /** Only of a release that is too large for one request. */
+  /** The steps of a release. Only sent if it is too large for one request. */
   | { readonly type: "steps"; readonly steps: ReadonlyArray<ShownStep> }
   | { readonly type: "committed"; readonly stack: string; readonly release: Deployed }
   | ReleaseEvent
@@ -48,7 +51,7 @@ export type DeployEvent =
   | { readonly type: "addresses"; readonly addresses: ReadonlyArray<Address> }
   | { readonly type: "dry-run-ended"; readonly plan: Deployed }
 
-/** `cancelled`: it was interrupted, or the builder was never asked. */
+/** How a build ended. `cancelled` means that it was interrupted, or that the builder was never asked. */
 export type BuildOutcome = "built" | "failed" | "cancelled"
 
 export type UploadProgress = Parameters<NonNullable<ShipOptions["onProgress"]>>[0]
@@ -61,7 +64,7 @@ export interface DataWait {
   readonly folders: ReadonlyArray<string>
   /** The volume behind a part of `data` that is called by its path in the container. */
   readonly unnamed?: { readonly path: string; readonly volume: string }
-  /** No node has its image yet. */
+  /** Whether its image may declare volumes. That is unknown, because no node has the image yet. */
   readonly mayDeclare: boolean
 }
 
@@ -71,10 +74,10 @@ export interface Address {
   readonly text: string
 }
 
-/** Whoever follows a deploy. */
+/** The callbacks of a caller that follows a deploy. */
 export interface DeployListener {
   readonly onEvent?: (event: DeployEvent) => void
-  /** Absent: a question refuses the deploy. */
+  /** Asks the user a question. If it is absent, a question refuses the deploy. */
   readonly ask?: Ask | undefined
 }
 
@@ -84,13 +87,13 @@ export interface Deployer extends Omit<DeployContext, "onInterrupt">, Pick<Calle
   readonly ask: Ask | undefined
 }
 
-/** What the nodes have in a host folder of a service, by their names. */
+/** The names of the nodes, grouped by what they have in a host folder of a service. */
 export interface FolderPlaces {
   readonly key: string
   readonly folder: string
-  /** Of the nodes that its constraints allow, if there is a choice. */
+  /** The nodes with files among those that the service's constraints allow, if there is a choice. */
   readonly filled: ReadonlyArray<string>
   readonly unknown: ReadonlyArray<string>
-  /** Those with files, if its constraints allow only nodes without any. */
+  /** The nodes with files, if the service's constraints allow only nodes without any. */
   readonly excluded: ReadonlyArray<string>
 }

@@ -40,7 +40,7 @@ export function withHostFolders(
     const users = binds.filter(({ source, isOfProject }) => source === hostPath && !isOfProject)
     const mayCreate = users.some(({ mount }) => mount.target === Target && mount.bind?.create_host_path)
     const target = anchorTarget(Source)
-    // A folder in the place of a missing system path would break the host. To drop an anchor would restart the tasks.
+    // A folder in the place of a missing system path would break the host. Dropping an anchor would restart the tasks.
     const isSystem = kind === "system" && !deployed.some((other) => other.Target === target)
     if (!mayCreate || isSystem || present.some((service) => needsExisting(service, Source))) continue
     labels[createPathLabel + Target] = "true"
@@ -61,7 +61,7 @@ export function withHostFolders(
   return { ...spec, Labels: { ...spec.Labels, ...labels }, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
 }
 
-/** The service has run only where the path exists. That is all that leads it to its data, so it has to stay so. */
+/** Whether a service has only run where a path exists. Nothing else leads it to its data, so that has to stay so. */
 const needsExisting = (service: PresentService, source: string): boolean =>
   mayHaveRun(service) &&
   mountsOf(service.spec).some(

@@ -4,7 +4,7 @@ import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { ignoredLabel } from "../../core/model/labels/own-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 
-/** A job gets no label, since a change would run it again. */
+/** Records the ignored keys in a label. A job gets none, since a change would run it again. */
 export const withIgnoredKeys = (spec: ServiceSpec, keys: ReadonlyArray<string>): ServiceSpec =>
   keys.length === 0 || isJobMode(modeOf(spec))
     ? spec

@@ -8,11 +8,11 @@ import { type IgnoreRule, isIgnored, parseIgnoreRules } from "./gitignore.ts"
 
 export interface IgnoredFiles {
   readonly names: ReadonlyArray<string>
-  /** Git has named them. Otherwise they only match a pattern, and may have been committed in spite of it. */
+  /** Whether git has named them. Otherwise they only match a pattern, and may have been committed in spite of it. */
   readonly isCertain: boolean
 }
 
-/** `skips`: names that are not shipped anyway, and may be unreadable. */
+/** Finds the ignored files in a folder. `skips` selects names that are not shipped anyway, and may be unreadable. */
 export function ignoredIn(source: string, projectFolder: string, skips: (name: string) => boolean): IgnoredFiles {
   const path = realpathSync(source)
   const isKnownToGit = existsSync(join(path, ".git")) || trackedIn(path).length > 0
@@ -23,7 +23,10 @@ export function ignoredIn(source: string, projectFolder: string, skips: (name: s
   return { names: matching, isCertain: false }
 }
 
-/** Whoever mounts a path that is ignored whole, such as ./dist, ./certs or ./.env, asks for its files, and gets them. */
+/**
+ * Whether a path is ignored as a whole, such as ./dist, ./certs or ./.env. A project that mounts such a path wants its
+ * files, and gets them.
+ */
 export function isIgnoredWhole(source: string, projectFolder: string): boolean {
   const kind = kindOf(source)
   if (kind !== "file" && kind !== "folder") return false
@@ -83,7 +86,7 @@ export function hasUnignoredFiles(source: string): boolean {
   }
 }
 
-/** From the root of the repository, or else of the file system, down to the path itself. */
+/** The folders from the root of the repository, or else of the file system, down to the path itself. */
 const foldersAbove = (path: string): ReadonlyArray<string> =>
   existsSync(join(path, ".git")) || dirname(path) === path ? [path] : [...foldersAbove(dirname(path)), path]
 

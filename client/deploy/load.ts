@@ -14,9 +14,12 @@ export interface Bind {
   readonly service: string
   readonly index: number
   readonly mount: Mount
-  /** Absolute. */
+  /** The absolute path. */
   readonly source: ClientPath
-  /** The file names it relative to the project, or `withOwnPaths` has found it there. Any other path is the node's. */
+  /**
+   * Whether it is the project's: the file names it relative to the project, or `withOwnPaths` has found it there. Any
+   * other path is the node's.
+   */
   readonly isOfProject: boolean
   /** Its name in the project, such as "./data", if it is the node's because the project runs in place. */
   readonly inPlaceAs?: string
@@ -24,7 +27,7 @@ export interface Bind {
 
 export interface DeployableProject extends LoadedProject {
   readonly binds: ReadonlyArray<Bind>
-  /** Where it runs in place. */
+  /** The checkout in which the project runs in place. */
   readonly checkout?: Checkout
   /** Reads the files of its secrets and configs. Default: as they are on the disk. */
   readonly readFile?: ReadFile

@@ -61,7 +61,9 @@ export function emptyReplacement(
   return undefined
 }
 
-/** The question about a path whose new volume would hide written files. `written`: the shared paths that have some. */
+/**
+ * The question about a path whose new volume would hide written files. `written` are the shared paths that have some.
+ */
 export function hiddenWrites(
   stack: string,
   path: ProjectPath,

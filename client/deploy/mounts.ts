@@ -14,11 +14,11 @@ import { below, type ProjectPath } from "./paths.ts"
 /** The content of a project's path in the cluster. */
 export interface ShippedFiles {
   readonly image: string
-  /** For a single file: its name in the volume. */
+  /** The name of a single file in the volume. */
   readonly subpath?: string | undefined
 }
 
-/** By the name of the path. */
+/** The shipped files, by the name of the path. */
 type Files = ReadonlyMap<string, ShippedFiles>
 type Paths = ReadonlyArray<ProjectPath>
 
@@ -94,7 +94,10 @@ export function withPathMounts(service: Service, key: string, paths: Paths, file
   return { ...service, ...(own && { volumes: [...own, ...inner] }), deploy: { ...service.deploy, labels } }
 }
 
-/** The first checkout decides, so that a deploy from another user's clone changes nothing. */
+/**
+ * The label with the user ID that owns the checkout. The first checkout decides, so that a deploy from another user's
+ * clone changes nothing.
+ */
 export function ownerLabels(directory: string, deployed: ReadonlyArray<ServiceSpec>): Labels {
   const [known] = deployed.flatMap(({ Labels }) => Labels?.[checkoutOwnerLabel] ?? [])
   return { [checkoutOwnerLabel]: known ?? String(statSync(directory).uid) }

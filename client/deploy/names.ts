@@ -10,7 +10,10 @@ import { type DeployableProject, refusalAt } from "./load.ts"
 
 const length_max = limits.serviceNameLength
 
-/** Refuses each such service, network, secret and config at its line. `isDeployed`: another project name would mean other volumes. */
+/**
+ * Refuses each such service, network, secret and config at its line. If the project `isDeployed`, renaming it is not
+ * advised, because that would mean other volumes.
+ */
 export function invalidNames(
   loaded: DeployableProject,
   { namespace, services, networks, secrets, configs }: StackSpecs,
@@ -45,7 +48,7 @@ export function invalidNames(
   const ofOthers = others.flatMap(([kind, declared, names, errorIn]) => {
     const used = new Set(names)
     return [...declared].flatMap(([key, { name = "" }]) => {
-      // A bridge network has got hyphens for its dots.
+      // The dots in a bridge network's name were replaced by hyphens.
       const given = [name, name.replaceAll(".", "-")].find((spelling) => names.includes(spelling))
       if (given === undefined || errorIn(given) === undefined) return []
       const hint = `give it "name: ${unusedName(given, used)}" under the top-level key ${kind}s`

@@ -9,7 +9,7 @@ import type { Answer, Question } from "./path-error.ts"
 export interface DeployContext extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep"> {
   /** The addresses of the other managers. None of them is taken for a local builder. */
   readonly others?: ReadonlyArray<string>
-  /** Absent: nobody can stop the deploy. */
+  /** If it is absent, nobody can stop the deploy. */
   readonly onInterrupt?: Caller["onInterrupt"]
   /** The signals of a real process. SIGTERM then interrupts a build, which cleans up. */
   readonly signals?: { on(names: ReadonlyArray<string>, act: () => void): () => void }
@@ -20,7 +20,10 @@ export interface ProjectToDeploy extends DeployableProject {
   readonly input?: ProjectInput
 }
 
-/** `reason`: why the deploy cannot decide this itself. Without an answer, it is refused. */
+/**
+ * Asks the user a question. `reason` is why the deploy cannot decide this itself. Without an answer, the deploy is
+ * refused.
+ */
 export type Ask = (question: Question, reason: string) => Promise<Answer | undefined>
 
 export interface DeployOptions {
@@ -30,9 +33,12 @@ export interface DeployOptions {
   readonly paths?: ReadonlyArray<readonly [path: string, answer: Answer]>
   /** Mounts the project's paths from its folder, which must be on a node. Default: as the cluster remembers it. */
   readonly inPlace?: boolean | undefined
-  /** "manager", a docker context or an address. Default: the local engine, if it has the nodes' platform. */
+  /**
+   * The engine that builds: "manager", a docker context or an address. Default: the local engine, if it has the nodes'
+   * platform.
+   */
   readonly buildOn?: string
-  /** The nodes run images of any platform, as those in containers do if their engine can. */
+  /** Whether the nodes run images of any platform, as those in containers do if their engine can. */
   readonly nodesEmulate?: boolean
   /** Pulls the image of each service that has both `image` and `build`. */
   readonly noBuild?: boolean
@@ -47,6 +53,9 @@ export interface DeployOptions {
   readonly dryRun?: boolean
   /** Returns as soon as the release is committed. */
   readonly detach?: boolean
-  /** For each wait on the cluster. Builds, uploads and questions do not count. 0: no limit. Default: ten minutes. */
+  /**
+   * The limit of each wait on the cluster. Builds, uploads and questions do not count. 0 means no limit. Default: ten
+   * minutes.
+   */
   readonly timeout_ms?: number
 }

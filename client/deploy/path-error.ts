@@ -19,7 +19,7 @@ export const pathFlag = (name: string, answer: Answer): string => `--path ${shel
 export interface Question {
   readonly path: string
   readonly answers: ReadonlyArray<Answer>
-  /** `ship` would leave nothing out: the path is a single file, or git ignores all of it. */
+  /** Whether `ship` would leave nothing out, because the path is a single file, or git ignores all of it. */
   readonly shipsWhole?: boolean
 }
 
@@ -29,11 +29,11 @@ export const meaningOf = (answer: Answer, { shipsWhole }: Question): string =>
 export interface PathRefusal extends ComposeError {
   /** The absolute path that it is about. */
   readonly source?: string
-  /** An answer to it lifts the refusal. */
+  /** A question whose answer lifts the refusal. */
   readonly question?: Question | undefined
 }
 
-/** A path cannot be deployed. The message follows its name. */
+/** The error for a path that cannot be deployed. The message is shown after the path's name. */
 export class PathError extends Error {
   readonly hint: string
   readonly question: Question | undefined
@@ -45,7 +45,7 @@ export class PathError extends Error {
   }
 }
 
-/** Only the user can decide about this path. */
+/** The error for a path about which only the user can decide. */
 export function undecided(
   path: string,
   message: string,
@@ -63,6 +63,6 @@ export function undecided(
   )
 }
 
-/** The first of many names. */
+/** Lists the first few names, and counts the rest. */
 export const some = (names: ReadonlyArray<string>): string =>
   names.slice(0, 8).join(", ") + (names.length > 8 ? ` and ${names.length - 8} more` : "")

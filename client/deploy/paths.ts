@@ -10,12 +10,12 @@ import { isIgnoredWhole } from "./ignored.ts"
 import { type Bind, type DeployableProject, refusalAt } from "./load.ts"
 import { type Answer, PathError, type PathRefusal, pathFlag, undecided } from "./path-error.ts"
 
-/** A copy with each release, a volume that starts empty, or a volume that starts as a copy. */
+/** What a path can become: a copy with each release, a volume that starts empty, or a volume that starts as a copy. */
 export const treatments = ["ship", "empty", "seed"] as const
 export type Treatment = (typeof treatments)[number]
 
 export interface ProjectPath {
-  /** Such as "./data", from the project's folder. */
+  /** Its path from the project's folder, such as "./data". */
   readonly name: string
   readonly source: ClientPath
   readonly binds: ReadonlyArray<Bind>
@@ -23,9 +23,12 @@ export interface ProjectPath {
   readonly treatment: Treatment
   /** Who chose the treatment: the user now, the user earlier, or the rule. */
   readonly by: "flag" | "memory" | "rule"
-  /** The files that git ignores are shipped too. */
+  /** Whether the files that git ignores are shipped too. */
   readonly withIgnored: boolean
-  /** STACK_PATHKEY, if it was a volume or a writable copy. It may hold data, so a shipped path has to keep mounting it. */
+  /**
+   * The volume STACK_PATHKEY, if it was a volume or a writable copy. It may hold data, so a shipped path has to keep
+   * mounting it.
+   */
   readonly wasVolume: string | undefined
   readonly earlier: EarlierPath | undefined
   /** Known once its files have been read. */
@@ -43,16 +46,16 @@ export interface Extent {
 /** What the deployed services have made of a path. */
 export interface EarlierPath extends Extent {
   readonly treatment: Treatment
-  /** Release 0.5.0 did not tell a guess from an answer. */
+  /** Who chose the treatment. It is "unknown" for release 0.5.0, which did not distinguish a guess from an answer. */
   readonly by: "user" | "rule" | "unknown"
   readonly withIgnored: boolean
   readonly image: string | undefined
   readonly volume: string | undefined
-  /** By the service that names the path: where it has it. */
+  /** Where each service that names the path mounts it. */
   readonly targets?: ReadonlyMap<string, ReadonlyArray<string>>
 }
 
-/** By the name of the path. */
+/** The user's answers, by the name of the path. */
 export type Answers = ReadonlyMap<string, Answer>
 
 export interface PathFacts {
@@ -60,17 +63,17 @@ export interface PathFacts {
   readonly remembered: ReadonlyMap<string, EarlierPath>
   /** The answers of the last deploy. After a rollback, the services no longer have them. */
   readonly lastAnswers?: Readonly<Record<string, string>>
-  /** The cluster's volumes with data, also those that a removed stack has left. */
+  /** The cluster's volumes with data, including those that a removed stack has left. */
   readonly volumes?: ReadonlyArray<string>
   /** Those of them that a container has created, so that a seed would not fill them. */
   readonly created?: ReadonlyArray<string>
-  /** Their records, by which a removed stack finds its data again. */
+  /** The records of the volumes, by which a removed stack finds its data again. */
   readonly kept?: ReadonlyArray<ShownVolume>
 }
 
 type FoundPath = Omit<ProjectPath, "treatment" | "by" | "withIgnored">
 
-/** A path from a folder, with slashes; undefined if it is not within that folder. */
+/** A path relative to a folder, with slashes. Undefined if it is not within that folder. */
 export function below(folder: ClientPath, path: ClientPath): string | undefined {
   const rest = relative(folder, path).replaceAll("\\", "/")
   return /^\.\.(\/|$)/.test(rest) || isAbsolute(rest) ? undefined : rest
@@ -176,7 +179,10 @@ function byUndoneAnswer(path: FoundPath, answer: string | undefined, hasVolume: 
   return { ...path, treatment: isSeeded ? "empty" : treatment, withIgnored, by: "memory" }
 }
 
-/** An answer of unknown origin counts as the user's, unless the rule gives the same. */
+/**
+ * Whether the user chose a path's earlier treatment. One of unknown origin counts as the user's, unless the rule gives
+ * the same.
+ */
 function isChosen({ by, treatment }: EarlierPath, kind: PathKind): boolean {
   if (by !== "unknown") return by === "user"
   return treatment !== "empty" || kind === "file" || kind === "folder"
@@ -209,7 +215,10 @@ function byRule(path: FoundPath, isWritable: boolean, directory: ClientPath): Tr
   throw question(`may be source code or data: ${use}, and git does not track it`)
 }
 
-/** On one host, a service sees what another writes to an inner folder. Two volumes would silently lose that. */
+/**
+ * Refuses a path inside one that becomes a volume. On one host, a service sees what another writes to an inner folder,
+ * and two volumes would silently lose that.
+ */
 function checkNesting(path: ProjectPath, all: ReadonlyArray<ProjectPath>): ProjectPath {
   const outer = all.find(({ treatment, source }) => treatment !== "ship" && below(source, path.source))
   if (outer === undefined || path.by !== "rule" || path.earlier?.treatment === "empty") return path

@@ -121,7 +121,7 @@ function seedsIn(deployed: ReadonlyArray<ServiceSpec>, paths: ReadonlyArray<Proj
   return seeds
 }
 
-/** A home that is only down may come back, so its volume is not lost. */
+/** The volumes to seed whose data is lost. A home that is only down may come back, so its volume does not count. */
 function lostSeedVolumes(
   paths: ReadonlyArray<ProjectPath>,
   namespace: string,
@@ -136,7 +136,7 @@ function lostSeedVolumes(
   return lost
 }
 
-/** Only a new volume is seeded. One may be left from an earlier deploy, also of a stack that was removed. */
+/** Refuses to seed a volume that exists. It may be left from an earlier deploy, even of a stack that was removed. */
 function checkSeed({ name }: ProjectPath, stack: string, volumes: ReadonlyArray<string>): void {
   const volume = scope(stack, pathKey(name))
   if (!volumes.includes(volume)) return

@@ -238,7 +238,10 @@ async function storedBuildSecrets(
 type Conversion = Omit<ProjectOptions, "shipped"> &
   Pick<Deployment, "loaded" | "selected" | "deployed" | "retired" | "otherPaths" | "formerCheckout">
 
-/** The other services get what they run now, since a job's spec has a hash of those that wait for it. */
+/**
+ * Converts the project for the selected services. The others get what they run now, since a job's spec has a hash of
+ * those that wait for it.
+ */
 function convertSelected(options: Conversion, shipped: Shipments): ConvertedProject {
   const { loaded, namespace, selected, deployed, retired, paths, otherPaths, formerCheckout } = options
   const images = new Map(shipped.images)
@@ -295,7 +298,7 @@ async function clusterRefusals(deadline: Deadline, specs: StackSpecs, prune: boo
   return [...refusals, `docker compose runs the project ${specs.namespace} on the manager's engine. ${advice}`]
 }
 
-/** `docker compose stop` leaves the project's networks, whose names the stack needs. */
+/** The advice for networks that `docker compose stop` has left, and whose names the stack needs. */
 async function leftNetworkAdvice(
   { caller }: Deadline,
   { namespace }: StackSpecs,

@@ -5,18 +5,21 @@ import type { Service, Task } from "../types.ts"
 /** A service of the stack before the deploy, with what its tasks show. */
 export interface PresentService {
   readonly spec: ServiceSpec
-  /** One of its tasks has had a container. */
+  /** Whether one of its tasks has had a container. */
   readonly hasStarted: boolean
-  /** A node has refused one of its tasks, as it does without the image or a mounted path. */
+  /** Whether a node has refused one of its tasks, as it does without the image or a mounted path. */
   readonly wasRejected: boolean
-  /** It keeps exiting with code 0 and being restarted. */
+  /** Whether it keeps exiting with code 0 and being restarted. */
   readonly isLooping: boolean
   readonly isRunning?: boolean
   /** When a container has completed a job's present run, by the clock of its node. */
   readonly completedAt?: number | undefined
 }
 
-/** A server exits with code 0 too, when its host reboots. It has then run for longer than this. */
+/**
+ * The longest run that counts as a script's. A server exits with code 0 too when its host reboots, but has then run for
+ * longer.
+ */
 const script_ms_max = 600_000
 
 export function presentService(
@@ -43,5 +46,8 @@ export function presentService(
   }
 }
 
-/** Its mounts may hold data, unless every attempt to start it was refused. */
+/**
+ * Whether a service may have run, so that its mounts may hold data. That is so unless every attempt to start it was
+ * refused.
+ */
 export const mayHaveRun = ({ hasStarted, wasRejected }: PresentService): boolean => hasStarted || !wasRejected

@@ -39,7 +39,10 @@ function needsNoDefaults(service: Service): boolean {
 /** Labels by which other tools on the socket choose containers. */
 const toolLabel = /^(autoheal$|(ofelia|deunhealth|docker-volume-backup|homepage|sablier)\.)/
 
-/** Places a service that mounts the socket with those that it reads, and gives their containers what it looks for. */
+/**
+ * Places a service that mounts the socket on the same node as the services that it reads, and gives their containers
+ * the labels that it looks for.
+ */
 export function withProxySupport(
   spec: ServiceSpec,
   key: string,

@@ -21,7 +21,7 @@ export interface ScaledService {
 /** The deployed specs, by the key of the service. */
 type Specs = ReadonlyMap<string, ServiceSpec>
 
-/** `selected`: the services that are deployed now. The others stay as they are. */
+/** Finds the scaled services. `selected` are those that are deployed now. The others stay as they are. */
 export function scaledServices(
   { project }: DeployableProject,
   deployed: ReadonlyArray<ServiceSpec>,
@@ -43,7 +43,7 @@ export function scaledServices(
   return scaled.map(({ key, replicas }) => ({ key, replicas, neededFor: needed.get(key) }))
 }
 
-/** As if the file named the numbers that stay, so that every check sees them. */
+/** Sets the replicas that stay as if the file named them, so that every check sees them. */
 export function withKeptReplicas(
   loaded: DeployableProject,
   deployed: ReadonlyArray<ServiceSpec>,

@@ -17,7 +17,7 @@ export function checkPrune({ prune, services = [] }: DeployOptions): void {
   if (prune && services.length > 0) throw new CliError("--prune needs the whole project: name no service")
 }
 
-/** As in docker compose, to name a service activates its profiles. */
+/** Loads a project. As in docker compose, naming a service activates its profiles. */
 export const loadWith = (named: ReadonlyArray<string>, input: ProjectInput): ReturnType<typeof loadDeployable> =>
   Result.flatMap(loadDeployable(input), (loaded) => {
     const more = named.flatMap((key) => loaded.disabled.get(key)?.profiles ?? [])

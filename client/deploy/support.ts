@@ -2,7 +2,7 @@ import type { Support } from "../../compose/support.ts"
 import { refusedKeys } from "./adapt.ts"
 import { isHandledKey } from "./convert.ts"
 
-/** These mean something only on a developer's machine, or are only notes. */
+/** The keys that mean something only on a developer's machine, or are only notes. */
 const withoutEffect = /^(attach|develop|ports\.(name|app_protocol))\b/
 
 /** A key's status in `drydock deploy`, for the table in docs/reference/compose.md. */

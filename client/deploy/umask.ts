@@ -9,7 +9,7 @@ const usual = 0o022
 
 export interface Umasks {
   readonly checkout: number
-  /** That of the first deploy, until a checkout lets more users read its files. */
+  /** The umask of the first deploy, until a checkout lets more users read its files. */
   readonly stack: number
 }
 
@@ -26,7 +26,10 @@ export function umasksOf(directory: string, deployed: ReadonlyArray<ServiceSpec>
 
 export const umaskLabels = ({ stack }: Umasks): Labels => ({ [umaskLabel]: stack.toString(8).padStart(3, "0") })
 
-/** The compose files show it. A user may have made them private, so .git counts too for who may read. */
+/**
+ * Infers a checkout's umask from its compose files. A user may have made those private, so .git also counts for who may
+ * read.
+ */
 function checkoutUmask(directory: string): number {
   const modeOf = (name: string): number => statSync(join(directory, name), { throwIfNoEntry: false })?.mode ?? 0
   const names = modeOf(".") ? readdirSync(directory).filter((name) => /\.ya?ml$/.test(name)) : []
@@ -49,7 +52,10 @@ const secretName =
   /(^|[._-])(key|keyfile|secrets?|token|password|passwd|credentials|pgpass|netrc|env|p12|pfx)$|^id_|^\.env\.|^acme\.json$/i
 const key_bytes_max = 65_536
 
-/** Under a strict umask every file is private, so its mode does not show which ones are meant to be. */
+/**
+ * Whether a file looks like a secret. Under a strict umask every file is private, so its mode does not show which ones
+ * are meant to be.
+ */
 function looksSecret(path: string): boolean {
   const stats = statSync(path)
   if (!stats.isFile()) return false

@@ -11,7 +11,7 @@ const sampleTask = ({ Name, Labels = {} }: ServiceSpec): TemplateContext => ({
 
 const variablesOf = (spec: ServiceSpec): ReadonlyArray<string> => spec.TaskTemplate.ContainerSpec?.Env ?? []
 
-/** A last brace is quoted too, because a placeholder may follow. */
+/** Quotes braces for a Go template. A final brace is quoted too, because a placeholder may follow. */
 export const quoted = (text: string): string => text.replace(/\{{2,}|\{$/g, '{{"$&"}}')
 
 /** A template that gives the value back, with only Swarm's placeholders replaced. */
@@ -32,7 +32,10 @@ export function literalTemplate(value: string, spec: ServiceSpec): string {
   return template + quoted(value.slice(end))
 }
 
-/** A variable that is deployed as a template stays one until it changes: it may be a database's password. */
+/**
+ * Quotes a spec's variables, so that they are not read as templates. One that is deployed as a template stays one until
+ * it changes, because it may be a database's password.
+ */
 export function withLiteralVariables(spec: ServiceSpec, deployed: ReadonlyArray<ServiceSpec>): ServiceSpec {
   if (!variablesOf(spec).some((pair) => pair.includes("{{"))) return spec
   const present = new Set(deployed.flatMap(variablesOf))

@@ -23,7 +23,10 @@ export interface Sorted {
   readonly empty: ReadonlyArray<ShownVolume>
 }
 
-/** A node that is lost, or too old to answer, may have data. */
+/**
+ * Separates the findings about empty volumes from those with data at stake. A volume whose node is lost, or too old to
+ * answer, may have data.
+ */
 export async function sortOutEmptyVolumes(
   caller: Deployer,
   findings: ReadonlyArray<DataFinding>,
@@ -48,7 +51,10 @@ const askHome = (caller: Asker, { HomeID, Name }: ShownVolume): Promise<VolumeCo
     HomeID === undefined ? undefined : await ifAnswered(api.inspectNodeVolume(deadline.caller.engine, HomeID, Name)),
   )
 
-/** A task may write between the question and its stop. `isDetached`: nobody waits for that stop. */
+/**
+ * Warns of data that a task wrote to an empty volume between the check and its stop. With `isDetached`, it does not
+ * wait for that stop.
+ */
 export async function warnOfLateData(
   caller: Deployer,
   empty: ReadonlyArray<ShownVolume>,

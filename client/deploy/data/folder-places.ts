@@ -16,7 +16,10 @@ import type { Deployer, FolderPlaces } from "../events.ts"
 
 const answer_ms_max = 4_000
 
-/** Only for folders that are new to a service, or whose service has new constraints. */
+/**
+ * Finds the nodes with files in host folders. It only checks folders that are new to a service, or whose service has
+ * new constraints.
+ */
 export async function findFolderPlaces(
   caller: Deployer,
   { specs, deployed, nodes, namespace }: BuiltDeployment,

@@ -1,4 +1,4 @@
-// Finds the nodes with the data of a mount, also if the cluster has no record of it.
+// Finds the nodes with the data of a mount, even if the cluster has no record of it.
 
 import { isBlank } from "../../../core/model/data/folders.ts"
 import type { MountUse } from "../../../core/model/mounts.ts"
@@ -12,7 +12,7 @@ export const recordOf = ({ volume, folder }: MountUse, volumes: ReadonlyArray<Sh
     folder ? HostFolder === folder : volume === (Origin?.Kind === "path" ? Origin.Path : Name),
   )
 
-/** Undefined if the node does not answer. */
+/** Whether a node has files for a mount. Undefined if it does not respond. */
 export const hasFiles = (
   caller: Deployer,
   nodeId: string,

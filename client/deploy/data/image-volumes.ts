@@ -89,7 +89,7 @@ const isAnonymous = ({ volumes }: BuiltDeployment, name: string | undefined): bo
 const mayInclude = (declared: ReadonlyArray<string> | undefined, target: string): boolean =>
   declared?.some((path) => cleanPath(`/${path}`) === target) ?? true
 
-/** Undefined if the image cannot be had. */
+/** The volumes that a service's image declares. Undefined if the image is not available. */
 export async function volumesOfImage(
   caller: Deployer,
   { inspected, namespace, nodes }: BuiltDeployment,

@@ -9,7 +9,10 @@ import { importArchive, volumesIfKnown } from "../../volumes.ts"
 import type { PlannedPaths } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
 
-/** No task creates a volume whose data is lost, so its new seed is imported before the release. */
+/**
+ * Imports the new seeds of volumes whose data is lost. This happens before the release, because no task creates such a
+ * volume.
+ */
 export async function importNewSeeds(caller: Deployer, { contents, lostVolumes }: PlannedPaths): Promise<void> {
   for (const [path, { tar }] of contents) {
     const volume = lostVolumes.get(path)
@@ -21,7 +24,7 @@ export async function importNewSeeds(caller: Deployer, { contents, lostVolumes }
 
 const noteOf = ({ Origin }: ShownVolume): string | undefined => (Origin?.Kind === "path" ? Origin.Note : undefined)
 
-/** Names the written files that a release has replaced. `before`: the cluster's volumes when the command began. */
+/** Names the written files that a release has replaced. `before` are the cluster's volumes when the command began. */
 export async function warnOfSetAside(
   caller: Deployer,
   stack: string,

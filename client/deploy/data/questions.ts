@@ -36,7 +36,7 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
     const shared = origin?.Kind === "path" ? origin.Path : Volume
     const [path] = paths.find(([, { volume }]) => volume === shared) ?? []
     const name = path ?? Volume
-    // The answer to a question comes under the name that it has asked about.
+    // An interactive answer is stored under the name that the question used.
     if (flagged.get(asPath(name)) === "detach" || flagged.get(name) === "detach") return []
 
     // What becomes of a path of the project has been decided already.

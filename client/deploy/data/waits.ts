@@ -23,7 +23,7 @@ import { tagOf } from "../images/held-tags.ts"
 import { findOnNodes } from "../images/moved-tags.ts"
 
 /**
- * Returns what is new. Call it after the release, when a node has pulled each image and knows its volumes.
+ * Returns the waits that are new. Call it after the release, when a node has pulled each image and knows its volumes.
  *
  * @param isComplete - Also repeats what earlier deploys have said.
  */
@@ -34,7 +34,7 @@ export async function findDataWaits(
   isComplete = false,
 ): Promise<ReadonlyArray<DataWait>> {
   const { specs, nodes, namespace } = built
-  // A deploy that has failed has not come this far.
+  // A failed deploy never got as far as reporting them.
   const deployed = isComplete || !built.hasWorked ? [] : built.deployed
   const isKept = (name: string): boolean => Steps.some((step) => step.Name === name && step.Action === "keep")
   // A service that is constrained to one node cannot fail over with any label.

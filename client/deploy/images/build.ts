@@ -12,12 +12,12 @@ import type { ImagePlan } from "../deployment.ts"
 import type { BuildOutcome, Deployer } from "../events.ts"
 import { platformName } from "./platforms.ts"
 
-/** A failed build, with its exit code, and with the way around it if services name a published image. */
+/** A failed build, with its exit code, and with advice on how to avoid the build if services name a published image. */
 export class BuildFailure extends CliError {
   /** The builder's error, without the advice. */
   override readonly cause: CliError
 
-  /** `built`: the services that were to be built. */
+  /** `built` are the services that were to be built. */
   constructor(cause: CliError, project: Project, built: ReadonlyArray<string>) {
     super([cause.message, pullAdvice(project, built)].filter((text) => text !== "").join("\n"), cause.exitCode)
     this.cause = cause
@@ -33,7 +33,7 @@ function pullAdvice({ services }: Project, built: ReadonlyArray<string>): string
   return `${goal}, remove its key build, or deploy with: --no-build ${named.join(" ")}`
 }
 
-/** What events call a service's image. Services with the same build share one. */
+/** The title of a service's image in events. Services with the same build share one. */
 export function titleOf({ loaded: { project }, selected }: ImagePlan, key: string): string {
   const buildOf = (name: string) =>
     [...project.services].find(([other, { build }]) => build && imageOf(project, other) === imageOf(project, name))?.[1]
@@ -43,7 +43,10 @@ export function titleOf({ loaded: { project }, selected }: ImagePlan, key: strin
   return `build ${listed(selected.filter((other) => isDeepStrictEqual(buildOf(other), build)).sort()) || key}`
 }
 
-/** Returns the failure, since a dry run goes on after it. `tagOf`: a further tag for the image of a service. */
+/**
+ * Builds the images of these services. It returns the failure instead of throwing, since a dry run continues after it.
+ * `tagOf` gives an additional tag for a service's image.
+ */
 export async function build(
   builder: Deployer,
   deployment: ImagePlan,

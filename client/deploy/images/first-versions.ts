@@ -1,4 +1,5 @@
-// Which version has last opened the data on which a database first starts. `compose up` would go on with that one.
+// Finds the version that last opened the data on which a database first starts. `compose up` would continue with that
+// one.
 
 import { listed } from "../../../core/counted.ts"
 import type { FormerImage } from "../../../core/model/cluster.ts"
@@ -19,7 +20,7 @@ import type { Deployer } from "../events.ts"
 import { pinnedTo, tagOf } from "./held-tags.ts"
 import { ask } from "./moved-tags.ts"
 
-/** Undefined if it starts without data. */
+/** The version that last opened a database's data. Undefined if it starts without data. */
 export async function findFirstVersion(
   caller: Deployer,
   planned: PlannedDeployment,
@@ -85,7 +86,10 @@ async function versionOfData(
   return isUnanimous ? found[0] : { source: `${listed(holders.map(nodeName))} have such data, and differ in ${tag}` }
 }
 
-/** Only an engine of this machine can have mounted the project's folder. */
+/**
+ * The version that last ran on the folder that seeds a volume. Only an engine of this machine can have mounted the
+ * project's folder.
+ */
 async function versionOfSeed(
   caller: Deployer,
   { paths, namespace, images }: PlannedDeployment,

@@ -17,7 +17,10 @@ import type { PresentService } from "../present.ts"
 /** By the name of a service, the deployed spec whose version of the image it gets. */
 export type HeldTags = ReadonlyMap<string, ServiceSpec>
 
-/** Its image, or the registry's image of which it runs the builder's copy. Before 0.11.0 copies had no label. */
+/**
+ * The version that a service runs: its image, or the registry's image of which it runs the builder's copy. Before
+ * 0.11.0 copies had no label.
+ */
 export function versionOf(spec: ServiceSpec): string {
   if (!isShipped(imageOf(spec))) return imageOf(spec)
   const name = isKnownDatabase(spec) ? spec.Labels?.[imageNameLabel] : undefined
@@ -30,10 +33,13 @@ export const tagOf = (deployed: ServiceSpec): string => versionOf(deployed).repl
 export const pinnedTo = (tag: string, repoDigests: ReadonlyArray<string> | null | undefined): string | undefined =>
   repoDigests?.find((name) => repositoryOf(name) === repositoryOf(tag))?.replace(/^.*@/, `${tag}@`)
 
-/** The jobs of `pre_start` belong to their service. */
+/** The key of the service that a key belongs to. The jobs of `pre_start` belong to their service. */
 export const serviceKeyOf = (key: string): string => key.replace(/-pre-start-\d+$/, "")
 
-/** Services with one tag stay together, so that a migration is not newer than its application. */
+/**
+ * Finds the services that may keep their deployed version. Services with one tag stay together, so that a migration is
+ * not newer than its application.
+ */
 export function heldTags(
   services: ReadonlyArray<ServiceSpec>,
   present: ReadonlyArray<PresentService>,

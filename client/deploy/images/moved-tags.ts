@@ -25,7 +25,7 @@ interface Facts {
   readonly held: HeldTags
 }
 
-/** What a registry says of a tag, compared with what is deployed. */
+/** How a tag in its registry compares with what is deployed. */
 type TagState =
   | { readonly state: "unchanged" | "unanswered" | "own" }
   | { readonly state: "moved"; readonly images: ReadonlyArray<string>; readonly reason: string }
@@ -92,7 +92,7 @@ export const lookUpTag = (caller: Deployer, tag: string): Promise<Lookup> =>
 const digestOf = async (caller: Deployer, tag: string): Promise<string | undefined> =>
   (await lookUpTag(caller, tag)).found?.Descriptor?.digest
 
-/** `deployed`: the specs that have this tag, as a rule with a digest. */
+/** Finds out whether a tag has moved. `deployed` are the specs that have this tag, usually with a digest. */
 async function examineTag(
   caller: Deployer,
   tag: string,
@@ -121,7 +121,7 @@ async function examineTag(
   return images.length > 0 ? { state: "moved", images, reason } : { state: "unchanged" }
 }
 
-/** `deployed`: the versions that nodes have. */
+/** Whether an image is the user's own. `deployed` are the versions that nodes have. */
 async function isOwnImage(
   caller: Deployer,
   tag: string,
@@ -134,13 +134,18 @@ async function isOwnImage(
   return known.length === 0 ? "unknown" : known.every(({ Volumes }) => Volumes.length === 0)
 }
 
-/** For a tag that the registry has just served. A rate limit or an outage is no refusal. */
+/**
+ * Whether a tag that the registry has just served needs a login. A rate limit or an outage does not count as a refusal.
+ */
 async function needsLogin(caller: Deployer, tag: string): Promise<boolean> {
   if (credentialsFor(caller, tag) === undefined) return false
   return (await ask(caller, (engine) => lookUpImage({ engine }, tag, {})))?.state === "missing"
 }
 
-/** A node keeps an image after its tasks are gone, so this also works for a service that is scaled to 0. */
+/**
+ * Looks images up on the nodes. A node keeps an image after its tasks are gone, so this also works for a service that
+ * is scaled to 0.
+ */
 export async function findOnNodes(
   caller: Deployer,
   images: ReadonlyArray<string>,
@@ -166,7 +171,7 @@ export async function findOnNodes(
   return found
 }
 
-/** Undefined after an error or a long silence. Only ctrl-C ends the command. */
+/** Sends a request. The result is undefined after an error or a timeout. Only ctrl-C ends the command. */
 export const ask = <A>(caller: Deployer, request: (engine: Deployer["engine"]) => Promise<A>): Promise<A | undefined> =>
   Deadline.within(caller, lookup_ms_max, async (deadline) => {
     const answer = await ifAnswered(request(deadline.caller.engine))

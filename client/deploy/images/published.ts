@@ -16,7 +16,7 @@ import { type DeployableProject, refusalAt } from "../load.ts"
 import { type PlatformFacts, platformName, platformsFor } from "./platforms.ts"
 import { type BuildChoice, type BuildFacts, buildRules, decide, gatherFacts } from "./rules.ts"
 
-/** By service. One that is simply built has no entry. */
+/** The choice for each service. One that is simply built has no entry. */
 export type BuildChoices = ReadonlyMap<string, BuildChoice>
 
 interface Facts extends PlatformFacts {
@@ -27,7 +27,10 @@ interface Facts extends PlatformFacts {
 export const asksForPull = ({ image, pull_policy = "" }: Service = {}): boolean =>
   image !== undefined && ["always", "missing", "if_not_present"].includes(pull_policy)
 
-/** Services that name one image get one answer, so that a migration has the same code as its application. */
+/**
+ * Decides which services are built. Services that name the same image get the same answer, so that a migration has the
+ * same code as its application.
+ */
 export async function chooseBuilds(
   deadline: Deadline,
   facts: Facts,
@@ -117,7 +120,7 @@ async function askRegistry(
   return offered.length === 0 || users.every(fits) ? "offers" : "lacks"
 }
 
-/** Takes the key build from the services that are not built. `whole` keeps it, for builds that use them as a base. */
+/** Removes the key build from the services that are not built. `whole` keeps it, for builds that use them as a base. */
 export function withoutSkippedBuilds(loaded: DeployableProject, choices: BuildChoices): DeployableProject {
   const project = mapServices(loaded.project, (service, key) => {
     const { build: _, ...rest } = service

@@ -16,14 +16,17 @@
 import { InvariantViolation } from "../../../core/errors.ts"
 
 export interface Rule<Facts, Answer> {
-  /** A fact is looked up only if those before it fit, so costly ones come last. */
+  /** The facts that must hold. A fact is looked up only if those before it fit, so costly ones come last. */
   readonly if: Partial<Facts>
   readonly answer: Answer
   /** The rule as the manual states it. */
   readonly sentence: string
 }
 
-/** `lacks` also if it has no image for the nodes' platform, where that is checked. */
+/**
+ * What a registry reports about an image. It is also `lacks` if it has no image for the nodes' platform, where that is
+ * checked.
+ */
 type RegistryAnswer = "offers" | "lacks" | "unanswered"
 
 /**
@@ -35,12 +38,15 @@ type RegistryAnswer = "offers" | "lacks" | "unanswered"
  */
 export type BuildChoice = "pulled" | "not-built" | "unpublished" | "unanswered" | "still-built"
 
-/** Of all services that name one image, so that a migration has the same code as its application. */
+/**
+ * The facts about all services that name one image. They are decided together, so that a migration has the same code as
+ * its application.
+ */
 export interface BuildFacts {
   readonly policyPulls: boolean
   readonly wasBuilt: boolean
   readonly wasPulled: boolean
-  /** This deploy includes one of them. */
+  /** Whether this deploy includes one of them. */
   readonly isSelected: boolean
   readonly noBuild: boolean
   readonly registry: RegistryAnswer
@@ -85,13 +91,16 @@ export const buildRules: ReadonlyArray<Rule<BuildFacts, BuildChoice | "built">> 
 
 export interface SourceFacts {
   readonly neverPulls: boolean
-  /** A deployed service has got this image from a registry. */
+  /** Whether a deployed service has got this image from a registry. */
   readonly wasPulled: boolean
   readonly builderHasIt: boolean
   readonly registry: RegistryAnswer
 }
 
-/** `copied`: shipped in place of the registry's image, of which it may be any version. */
+/**
+ * The rules for where an image comes from. `copied` means that the builder's copy is shipped instead of the registry's
+ * image, and may be any version of it.
+ */
 export const sourceRules: ReadonlyArray<Rule<SourceFacts, "pulled" | "shipped" | "copied">> = [
   // A registry that is down for a moment must not restart a service.
   {
@@ -115,7 +124,7 @@ export const sourceRules: ReadonlyArray<Rule<SourceFacts, "pulled" | "shipped" |
 ]
 
 export interface VersionFacts {
-  /** By --pull, or pull_policy: always. */
+  /** Whether the user asks for a new version, with --pull or pull_policy: always. */
   readonly wantsNew: boolean
   readonly isDatabase: boolean
   readonly isRegistrySilent: boolean

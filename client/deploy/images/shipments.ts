@@ -31,7 +31,10 @@ interface Options {
   readonly timeout_ms: number
 }
 
-/** A cancelled CI job must remove its temporary tags too: they would keep their images from being pruned. */
+/**
+ * Makes SIGTERM interrupt the caller. A cancelled CI job must remove its temporary tags too, or they would keep their
+ * images from being pruned.
+ */
 function interruptedByTermination(caller: Deployer): Deployer {
   const { signals } = caller
   if (signals === undefined) return caller
@@ -120,7 +123,7 @@ export async function shipImages(
       const image = await (platform ? asked : ifAnswered(asked))
       if (image) inspected.set(key, image)
       if (!image || !platform) continue
-      // An engine loads an image of another platform without a word.
+      // An engine loads an image of another platform without complaint.
       const actual = platformName({ OS: image.Os, Architecture: image.Architecture })
       if (actual !== platformName(platform))
         throw new CliError(
@@ -160,7 +163,10 @@ export async function shipImages(
   return { images: shipped, inspected, failure }
 }
 
-/** An image's health check decides the order of updates. Without the image, the plan assumes that the order stays. */
+/**
+ * Whether a deployed service updates with start-first. An image's health check decides the order of updates, so without
+ * the image, the plan assumes that the order stays.
+ */
 const startsFirst = ({ deployed, namespace }: ImagePlan, key: string): boolean =>
   deployed.some(({ Name, UpdateConfig }) => Name === scope(namespace, key) && UpdateConfig?.Order === "start-first")
 

@@ -68,7 +68,7 @@ export async function planImages(caller: Deployer, facts: Facts, refusals: Array
   return { builder, platforms, unpublished, copies, kept: new Map() }
 }
 
-/** A local engine that takes longer is starting or hangs. */
+/** How long a local engine may take to respond. One that takes longer is starting or hangs. */
 const probe_ms = 5_000
 
 async function chooseBuilder(
@@ -78,7 +78,7 @@ async function chooseBuilder(
 ): Promise<Builder | undefined> {
   // A simulated cluster runs only the images that it has built itself.
   if (buildOn === "manager" || (buildOn === "" && (await isSimulated(caller)))) return undefined
-  // These describe the way to the manager.
+  // These variables describe how to reach the manager, not the builder.
   const env = { ...caller.env, DOCKER_HOST: "", DOCKER_CONTEXT: "", DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
   if (buildOn !== "") {
     const own = buildOn.startsWith("tcp://") ? caller.env : env
@@ -103,7 +103,7 @@ function connect({ host, tls }: Endpoint, env: Env): Builder {
   return { host, tls, env, engine: httpEngine(host, "drydock", tls) }
 }
 
-/** An image that the builder has, and that nodes could not pull. `reason`: why its registry did not answer. */
+/** An image that the builder has, and that nodes could not pull. `reason` is why its registry did not answer. */
 async function findUnpublished(
   caller: Deployer,
   builder: Engine,

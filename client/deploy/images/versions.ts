@@ -21,7 +21,7 @@ import { type HeldTags, heldTags, pinnedTo, returningServices, serviceKeyOf, tag
 import { announceNewVersions, findOnNodes, lookUpTag, withoutOwnImages } from "./moved-tags.ts"
 import { decide, gatherFacts, type VersionFacts, versionRules } from "./rules.ts"
 
-/** `pull`: the option --pull. */
+/** Decides which services keep their deployed version. `pull` is the option --pull. */
 export async function chooseVersions(caller: Deployer, planned: PlannedDeployment, pull: boolean): Promise<Deployment> {
   const { namespace, loaded, deployed, present = [], volumes, images, formerImages } = planned
   const keyOf = (name: string): string => descope(namespace, name)
@@ -72,7 +72,10 @@ export async function chooseVersions(caller: Deployer, planned: PlannedDeploymen
   return { ...chosen, held, firstVersions: new Map(inPlan) }
 }
 
-/** `model` has the deployed version. `copy`: what the builder has, if the registry has not answered. */
+/**
+ * Gathers the facts for `versionRules`. `model` has the deployed version. `copy` is what the builder has, if the
+ * registry has not answered.
+ */
 function versionFactsOf(
   caller: Deployer,
   planned: PlannedDeployment,
@@ -99,7 +102,10 @@ function kindOfCopy(copy: InspectedImage | undefined, model: ServiceSpec): Versi
   return "Descriptor" in copy ? "built or pulled" : "pulled"
 }
 
-/** Someone who has built or pulled an image expects the deploy to ship it. */
+/**
+ * Reports the builder's copies that are not shipped. Someone who has built or pulled an image expects the deploy to
+ * ship it.
+ */
 function announceUnusedCopies(caller: Deployer, { namespace, images }: PlannedDeployment, held: HeldTags): void {
   for (const [name, model] of held) {
     const key = descope(namespace, name)
@@ -121,7 +127,10 @@ async function isNewer(
   return Date.parse(copy.Created) > Date.parse(Created)
 }
 
-/** After a change from "11.4" to "11" or "latest", an engine's copy of the new tag may be older than what has run. */
+/**
+ * Refuses a change to a looser tag while the registry does not answer. After a change from "11.4" to "11" or "latest",
+ * an engine's copy of the new tag may be older than what has run.
+ */
 async function refuseBlindChange(
   caller: Deployer,
   planned: PlannedDeployment,
@@ -145,7 +154,7 @@ async function refuseBlindChange(
   )
 }
 
-/** A service that keeps its version gets nothing from the builder. */
+/** Applies the held versions to the plan. A service that keeps its version gets nothing from the builder. */
 function withHeldImages(planned: PlannedDeployment, held: HeldTags): PlannedDeployment {
   const { images, namespace } = planned
   const [platforms, kept] = [new Map(images.platforms), new Map<string, string>()]

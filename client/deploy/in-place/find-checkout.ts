@@ -19,7 +19,7 @@ interface Facts {
   readonly managerId: string | undefined
 }
 
-/** Without an ID or an error, the node has no such folder. */
+/** What a node reports about a folder. Without an ID or an error, it has no such folder. */
 type Identity = Partial<Pick<NodeFolder, "ID" | "State">> & { readonly error?: string }
 
 const nameOf = ({ ID, Description }: Node): string => Description.Hostname || ID
@@ -27,7 +27,10 @@ const nameOf = ({ ID, Description }: Node): string => Description.Hostname || ID
 const refusal = (...lines: ReadonlyArray<string>): CliError =>
   new CliError(`${lines.join("\n")}\n\nNothing was built or changed.`)
 
-/** Undefined if the project's files are shipped. Throws CliError unless a node sees this very folder. */
+/**
+ * Finds the checkout in which the project runs in place. Undefined if its files are shipped. Throws CliError unless a
+ * node sees this very folder.
+ */
 export async function findCheckout(
   caller: Deployer,
   { directory, project }: DeployableProject,

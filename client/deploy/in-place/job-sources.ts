@@ -21,7 +21,10 @@ import type { DeployableProject } from "../load.ts"
 
 type Facts = Pick<Deployment, "loaded" | "namespace" | "nodes" | "present">
 
-/** The value of each job's label, by its name. It never fails: a path that cannot be read counts as unchanged. */
+/**
+ * Computes the value of each job's label, by the job's name. It never fails: a path that cannot be read counts as
+ * unchanged.
+ */
 export function hashJobSources(
   { loaded, namespace, nodes, present }: Facts,
   { services }: StackSpecs,
@@ -61,7 +64,10 @@ export const withJobSources = (specs: StackSpecs, labels: ReadonlyMap<string, st
   }),
 })
 
-/** Also those that wait through other jobs. A Set iterates over what is added meanwhile. */
+/**
+ * A job and the services that wait for it, including those that wait through other jobs. A Set iterates over what is
+ * added meanwhile.
+ */
 function withWaitingServices({ project }: DeployableProject, job: string): ReadonlySet<string> {
   const members = new Set([job])
   for (const member of members)
@@ -77,11 +83,12 @@ interface Sources {
   readonly isWrittenByJob: boolean
 }
 
-/** Throws if they cannot be read, or are too large to ship. */
+/** Hashes a job's files in one path. Throws if they cannot be read, or are too large to ship. */
 function readSources({ binds, directory }: DeployableProject, job: string, source: ClientPath): Sources {
   const exists = kindOf(source) !== "missing"
   const writable = binds.filter(({ inPlaceAs, mount }) => inPlaceAs && !mount.read_only)
-  // Git refuses another user's repository. Files that no container can write are no data, so they can do without it.
+  // Git refuses another user's repository. Files that no container can write are not data, so git is not needed for
+  // them.
   const mayHaveData = writable.some((bind) => isWithin(source, bind.source) || isWithin(bind.source, source))
   const askGit = (list: () => ReadonlyArray<string>): ReadonlyArray<string> =>
     mayHaveData ? list() : Result.getOrElse(Result.try(list), () => [])

@@ -8,7 +8,10 @@ import { fromProject, isInRepository } from "../absolute-paths.ts"
 import { type Bind, type DeployableProject, withOwnPaths } from "../load.ts"
 import { below, pathName } from "../paths.ts"
 
-/** Every service that mounts such a path is constrained to the node, also one that only reads. */
+/**
+ * Mounts the project's paths from its checkout. Every service that mounts such a path is constrained to the node, even
+ * one that only reads.
+ */
 export function withPathsInPlace(given: DeployableProject, checkout: Checkout): DeployableProject {
   const { directory } = given
   const loaded = withOwnPaths(given, [], (path) => {

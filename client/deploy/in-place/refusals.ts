@@ -1,4 +1,4 @@
-// What a deploy asks or refuses when a project runs in place, begins to, or stops.
+// What a deploy asks or refuses when a project runs in place, or switches to or from that.
 
 import type { StackSpecs } from "../../../compose/convert.ts"
 import { isBlank } from "../../../core/model/data/folders.ts"
@@ -24,7 +24,10 @@ import { pathName, pathRefusal, treatments } from "../paths.ts"
 
 type Facts = Pick<Deployment, "loaded" | "namespace" | "formerCheckout" | "volumes" | "nodes" | "deployed" | "flagged">
 
-/** One for each path whose data a switch would leave behind. They need no deployed spec, so they also come after `down`. */
+/**
+ * One question for each path whose data a switch would leave behind. They need no deployed spec, so they are also asked
+ * after `down`.
+ */
 export function switchQuestions(facts: Facts): ReadonlyArray<PathRefusal> {
   const { loaded, formerCheckout } = facts
   if (isSameCheckout(loaded.checkout, formerCheckout)) return []
@@ -78,7 +81,7 @@ function questionAbout(name: string, isWritable: boolean, facts: Facts): PathErr
   return undecided(name, `${loss}. ${stale}`, [volume === dataFolder ? "empty" : "ship"])
 }
 
-/** After a switch, a service that is left out would not see the files of the others. */
+/** Refuses a switch that leaves a service out, because that would not see the files of the others. */
 export function partialSwitchRefusals(
   { loaded, namespace, formerCheckout }: Facts,
   { services }: StackSpecs,
@@ -94,7 +97,10 @@ export function partialSwitchRefusals(
     )
 }
 
-/** The update would stop these services, and their new tasks could never start. */
+/**
+ * Refuses services that cannot run on the checkout's node. The update would stop them, and their new tasks could never
+ * start.
+ */
 export function placementRefusals(
   { loaded: { checkout }, formerCheckout, namespace, nodes, volumes }: Facts,
   { services }: StackSpecs,
@@ -121,7 +127,10 @@ export function placementRefusals(
   })
 }
 
-/** A fresh clone is not the checkout that was moved. `folders`: those that the deployed services write to. */
+/**
+ * Refuses a move to a checkout whose database folders are empty: a fresh clone is not the checkout that was moved.
+ * `folders` are those that the deployed services write to.
+ */
 export async function emptyDatabaseRefusals(
   { engine }: Deployer,
   { loaded: { checkout }, formerCheckout, namespace, deployed }: Facts,
