@@ -3,7 +3,7 @@ import type { Millis } from "../core/instant.ts"
 /** How a new release of an image behaves: it works, exits at its start, does not respond, or does not exist. */
 export type Release = "good" | "exits" | "hangs" | "missing"
 
-/** What an update changes: the image, by its reference or by how it turns out. */
+/** What an update changes: the image, given by its reference or by how the release behaves. */
 export interface ServiceChange {
   readonly image?: string
   readonly release?: Release
@@ -14,8 +14,8 @@ export interface ServiceChange {
 type ByService<Value> = Readonly<Record<string, Value>>
 
 /**
- * One thing that happens to a cluster or to its traffic, with the words of docker and `drydock machine`; file/schema.ts describes each. Services are
- * named as in the stack file, nodes by a selector.
+ * One thing that happens to a cluster or to its traffic, named as in docker and `drydock machine`. file/schema.ts
+ * describes each. Services are named as in the stack file, nodes by a selector.
  *
  * @example [{ crash: "node of db.1" }, { wait: 30_000 }, { start: "worker1" }]
  */
@@ -41,20 +41,20 @@ export type Action =
   | { readonly wait: Millis }
   | TrafficAction
 
-/** These change what requests meet with, and nothing in the cluster. */
+/** The actions that change the traffic, and nothing in the cluster. */
 export type TrafficAction =
   | { readonly slow: ByService<Millis> }
   | { readonly load: ByService<{ readonly rate: number; readonly over_ms: Millis }> }
-  /** The time of day, since midnight. */
+  /** Sets the time of day, in milliseconds since midnight. */
   | { readonly clock: Millis }
 
 type KeyOf<One> = One extends unknown ? keyof One : never
 export type ActionKind = KeyOf<Action>
 
-/** What `rotate` takes for the swarm's own root certificate. */
+/** The name by which `rotate` refers to the swarm's own root certificate. */
 export const rootCertificate = "swarm CA"
 
-/** What an action of each kind is done to: services or nodes that it names, or everything. */
+/** What each kind of action applies to: the services or nodes that it names, or everything. */
 const reach: Readonly<Record<ActionKind, "services" | "nodes" | "all" | "nothing">> = {
   crash: "nodes",
   stop: "nodes",
@@ -80,7 +80,7 @@ const reach: Readonly<Record<ActionKind, "services" | "nodes" | "all" | "nothing
   clock: "nothing",
 }
 
-/** What an action is done to, as it names it. */
+/** What an action applies to. */
 export interface Target {
   readonly reach: (typeof reach)[ActionKind]
   /** Names of services, or selectors of nodes. */
@@ -95,7 +95,7 @@ export function targetOf(action: Action): Target {
   return { reach: own, names: own !== "nodes" ? [] : "reboot" in action ? [action.reboot.nodes] : [value].flat() }
 }
 
-/** For an action that has none of the kinds, although its type says that it has. */
+/** The error for an action of no known kind, which its type should rule out. */
 export const unknownAction = (action: never): Error => new Error(`unknown kind of step: ${JSON.stringify(action)}`)
 
 /** Which nodes are meant: `worker1`, `leader`, `all`, `managers`, `workers`, `zone=a`, `node of vote.1`. */

@@ -43,11 +43,14 @@ export interface BaselineOptions<Earlier> {
 
 export interface Baseline<Earlier> {
   readonly report: Earlier
-  /** Undefined: it is a report that does not include its files. */
+  /** The baseline's stack. Undefined for a report that does not include its files. */
   readonly opened?: OpenedRehearsal | undefined
 }
 
-/** A JSON report, an older stack file, or the same files at a git revision. Undefined: the revision has no such stack, so everything is new. */
+/**
+ * Loads a baseline: a JSON report, an older stack file, or the same files at a git revision. Undefined if the revision
+ * has no such stack, so that everything is new.
+ */
 export async function baselineOf<Earlier>(
   caller: Pick<Caller, "err"> & ReadObserver,
   name: string,

@@ -13,12 +13,15 @@ export interface Batch {
   readonly parts: ReadonlyArray<Scenario>
 }
 
-/** A thread has to read and warm up all code of the simulation, which is as much as this many scenarios on a cluster of one node. */
+/**
+ * The cost of starting a thread, in scenarios on a cluster of one node. A thread has to load and warm up all code of
+ * the simulation.
+ */
 export const threadCost = 300
 
 /**
- * Puts scenarios of the same kind together that do not touch each other: updates of services that do not ask each other, and the loss of nodes that
- * have no service in common. All others stay alone.
+ * Groups scenarios of the same kind that do not affect each other: updates of services that do not call each other, and
+ * the loss of nodes that have no service in common. All others stay alone.
  */
 export function batchesOf(scenarios: ReadonlyArray<Scenario>, surroundings: Surroundings): ReadonlyArray<Batch> {
   const batches: Array<Scenario[]> = []
@@ -37,8 +40,9 @@ export function batchesOf(scenarios: ReadonlyArray<Scenario>, surroundings: Surr
 }
 
 /**
- * Puts batches together that may well be played on one cluster, one after the other; those with most to do first. `nodes`: how many the cluster has. On
- * a small one, everything is over before a second thread has started.
+ * Groups batches that can probably be played on one cluster, one after the other. The longest chains come first.
+ * `nodes` is the size of the cluster. On a small one there is only one chain, because it is over before a second thread
+ * has started.
  */
 export function chainsOf(batches: ReadonlyArray<Batch>, nodes: number): ReadonlyArray<ReadonlyArray<Batch>> {
   const isSmall = batches.length * nodes < threadCost
@@ -69,7 +73,7 @@ function fits(scenario: Scenario, batch: ReadonlyArray<Scenario>, surroundings: 
   return batch.every((one) => [...(placed.get(one.node ?? "") ?? own)].every((name) => !own.has(name)))
 }
 
-/** The first steps of all, then the second ones: what each waits for, it waits for once. */
+/** Interleaves scenarios: the first steps of all, then the second ones. A wait that they share happens only once. */
 function together(parts: ReadonlyArray<Scenario>): Scenario["steps"] {
   const longest = Math.max(...parts.map(({ steps }) => steps.length))
   return Array.from({ length: longest }, (_, i) => parts.flatMap(({ steps }) => steps[i] ?? [])).flatMap((steps) => {
@@ -107,7 +111,7 @@ export interface Surroundings {
   /** The most nodes that are lost at once. Only one of them may be a manager, to keep a quorum. */
   readonly nodes_max: number
   readonly managers: ReadonlySet<string>
-  /** There is room for everything twice. */
+  /** Whether there is room for everything twice. */
   readonly isRoomy: boolean
 }
 
@@ -133,7 +137,10 @@ export function surroundingsOf(
   }
 }
 
-/** All that is reserved takes a third of the cluster at most, and what may not run everywhere a third of one node. */
+/**
+ * Whether all reservations take at most a third of the cluster, and those of constrained services at most a third of
+ * one node.
+ */
 function isRoomy(services: ReadonlyArray<ServiceSpec>, nodes: ReadonlyArray<RehearsedNode>): boolean {
   const sizes = nodes.map(({ name, role: _, ...size }) => describeHost(name, size).Resources)
   const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((all, one) => all + one, 0)

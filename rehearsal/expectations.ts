@@ -9,7 +9,7 @@ import { calledBy, figuresOf, spansOf, type Traffic } from "./requests.ts"
 import { duration } from "./words.ts"
 
 export interface Missed {
-  /** Undefined: it was an action. */
+  /** The service of the expectation. Undefined if an action failed. */
   readonly service?: string
   readonly expected: string
   readonly actual: string
@@ -18,10 +18,10 @@ export interface Missed {
 
 type Expected = Extract<TestStep, { kind: "expect" }>
 
-/** How often is looked while something has to come true. */
+/** How often an expectation is checked while it has to come true. */
 const interval: Millis = 100
 
-/** Holds a rehearsal to what one test expects. */
+/** Checks a rehearsal against the expectations of one test. */
 export class Expectations {
   readonly #rehearsal: Rehearsal
   readonly #settings: Pick<Traffic, "loads" | "calls">
@@ -38,7 +38,7 @@ export class Expectations {
     this.#started = rehearsal.now
   }
 
-  /** Lets as much time pass as the step asks for. */
+  /** Checks the expectations of a step, and lets as much time pass as it asks for. */
   check(step: Expected): Missed | undefined {
     const rehearsal = this.#rehearsal
     const { expectations, within = 0, during } = step
@@ -57,8 +57,9 @@ export class Expectations {
   }
 
   /**
-   * A test must not pass because it looked too early. Lets the cluster come to rest; then limits on errors and outages have to hold for the whole outage in
-   * which they were checked, and for all that followed from the last action; and no service of the test may be down unless it says so.
+   * Checks the end of a test, which must not pass because it looked too early. After the cluster has settled, limits on
+   * errors and outages have to hold for the whole outage in which they were checked, and for everything that followed
+   * from the last action. No service of the test may be down unless the test expects that.
    */
   checkAftermath(steps: ReadonlyArray<TestStep>): Missed | undefined {
     const rehearsal = this.#rehearsal
@@ -119,7 +120,10 @@ export class Expectations {
       : { service: one.service, expected: `${one.text}${time}`, actual: text, position }
   }
 
-  /** The figure as it is now, or over the time that counts; of replicas, `always` gives the first count that did not fit. */
+  /**
+   * The value of a figure, now or over the measured period. For replicas with `always`, it is the first count that did
+   * not fit.
+   */
   #actual(
     expectation: Expectation,
     from: Instant,
@@ -153,7 +157,10 @@ export class Expectations {
     return { value: time, text: duration(time) }
   }
 
-  /** Tasks that run and have been started with another spec than the file's; or those of the last run that have done their work. */
+  /**
+   * Counts the running tasks whose spec differs from the file's ("updated"), or the tasks of the last run that have
+   * finished ("completed").
+   */
   #tasksOf(name: string, figure: "updated" | "completed"): number {
     const rehearsal = this.#rehearsal
     const service = rehearsal.services().find(({ Spec }) => Spec.Name === rehearsal.serviceName(name))
@@ -174,16 +181,16 @@ export class Expectations {
   }
 }
 
-/** What `update` and `rotate` change. */
+/** The parts of a task spec that `update` and `rotate` change. */
 const releaseOf = ({ ContainerSpec: { Image, Secrets = [], Configs = [] } = {} }: TaskSpec = {}): string =>
   [Image, ...Secrets.map(({ SecretName }) => SecretName), ...Configs.map(({ ConfigName }) => ConfigName)].join()
 
 const isOfFailures = ({ figure }: Expectation): boolean => figure === "errors" || figure === "outage"
 
-/** More failures can break it. */
+/** Whether an expectation is a limit that more failures can break. */
 const isLimit = (one: Expectation): boolean => isOfFailures(one) && holds(one, 0)
 
-/** "db: 0/1", "web errors: 100%", or a job that is done. */
+/** Whether an expectation says that a service is down: "db: 0/1", "web errors: 100%", or a job that is done. */
 const expectsDown = (one: Expectation): boolean =>
   one.figure === "completed" ||
   (isOfFailures(one) ? !holds(one, 0) : one.figure === "replicas" && holds(one, 0) && !holds(one, 1))

@@ -28,25 +28,25 @@ import { listed } from "./words.ts"
 
 /** Something about a service that its owner should know. `--json` prints it as it is. */
 export interface Finding extends Told<unknown>, Location {
-  /** Of its rule. */
+  /** The ID of its rule. */
   readonly id: string
-  /** The same with spaces, as reports of 0.2.0 have it. */
+  /** The ID with spaces, as reports of 0.2.0 have it. */
   readonly theme: string
   readonly severity: Severity
   readonly condition?: string | undefined
   /** The facts of has-no-volume, where reports of 0.2.0 have them. */
   readonly folder?: string
-  /** Those that show it, worst first. */
+  /** The outcomes that show it, worst first. */
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
-  /** In the scenario that shows it worst. */
+  /** The harm in the scenario that shows it worst. */
   readonly harm_ms: Millis
-  /** What that became when the proposal was tested. Undefined: there is none that helps. */
+  /** The harm after the proposal was applied and tested. Undefined if no proposal helps. */
   readonly mended_ms?: Millis
-  /** Why its owner lives with it. */
+  /** The reason why the user has accepted it. */
   readonly accepted?: string
-  /** The baseline has it, too, and no milder. */
+  /** Set if the baseline has it too, and no milder. */
   readonly isKnown?: true
-  /** The rehearsed deployment triggers it, with this effect. */
+  /** Its effect, if the rehearsed deployment triggers it. */
   readonly inDeployment?: string
 }
 
@@ -57,7 +57,7 @@ export function harmIn(outcome: ScenarioOutcome | undefined, rule: Rule, service
   return own && rule.harm?.(own)
 }
 
-/** All that is wrong with a service. */
+/** Finds everything that is wrong with a service. */
 export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Location>> {
   const service = subject.service.name
   // One cause is one finding. Every scenario goes badly for a service that never ran, or without a quorum.
@@ -112,7 +112,10 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
 /** The rules of a service's problems that put its data at risk, and of those that keep an update from going well. */
 type Obstacles = Readonly<Record<"dangers" | "hurdles", ReadonlyArray<Rule>>>
 
-/** A proposal with all that its owner has to see to, as one caveat. One that replaces tasks waits for the obstacles, unless it is the remedy of a danger. */
+/**
+ * Adds everything that the user has to take care of to a proposal, as one caveat. A proposal that replaces tasks has to
+ * wait for the obstacles, unless it is the remedy of a danger.
+ */
 function withCaveat(draft: Draft, subject: Subject, { dangers, hurdles }: Obstacles, isRemedy: boolean): Proposal {
   const { onlyIf = [], caveat: rest, ...proposal } = draft
   const isRisky = !isRemedy && proposal.edits.some(replacesTasks)
@@ -135,13 +138,16 @@ function withCaveat(draft: Draft, subject: Subject, { dangers, hurdles }: Obstac
 }
 
 const verdicts = ["problem", "known", "accepted", "note"] as const
-/** Only a problem fails the rehearsal. */
+/** The verdict on a finding. Only a problem fails the rehearsal. */
 export type FindingVerdict = (typeof verdicts)[number]
 
 export const verdictOf = ({ level, accepted, isKnown }: Finding): FindingVerdict =>
   accepted !== undefined ? "accepted" : isKnown ? "known" : level
 
-/** Serious problems, serious notes, minor findings, general advice, and last what a baseline or an acceptance excuses. */
+/**
+ * The sort key of a finding: serious problems, serious notes, minor findings, general advice, and last what a baseline
+ * or an acceptance excuses.
+ */
 function rankOf(finding: Finding): ReadonlyArray<number> {
   const { severity, id, position } = finding
   const verdict = verdictOf(finding)
@@ -164,7 +170,7 @@ export function worstFirst(a: Finding, b: Finding): number {
   )
 }
 
-/** Whether it is true of nearly every file, so that a report folds it into one line. */
+/** Whether a finding is true of nearly every file, so that a report folds it into one line. */
 export const isAdvice = ({ id, facts, severity, level, isDoubtful }: Finding): boolean =>
   ruleOf(id).advice?.(facts) !== undefined &&
   (severity === "hardening" || (ruleOf(id).severity === "short-outage" && level === "note" && !isDoubtful))
@@ -175,7 +181,7 @@ export interface Statement extends ReturnType<Rule["words"]> {
   readonly findings: readonly [Finding, ...Array<Finding>]
 }
 
-/** What was found, said once for all services that it is true of. */
+/** Turns findings into statements. Each is made once for all services that it is true of. */
 export function statementsOf(findings: ReadonlyArray<Finding>): ReadonlyArray<Statement> {
   const groups = grouped(findings, (finding) => {
     const { id, facts, accepted, isDoubtful, severity, condition } = finding
@@ -201,7 +207,7 @@ export function statementsOf(findings: ReadonlyArray<Finding>): ReadonlyArray<St
   })
 }
 
-/** Those with the same key together, in the order of the first of each. */
+/** Groups findings by key, in the order of the first of each group. */
 export function grouped(
   findings: ReadonlyArray<Finding>,
   keyOf: (finding: Finding, index: number) => string,

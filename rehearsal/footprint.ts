@@ -9,11 +9,11 @@ import { boundData } from "./stack/storage.ts"
 interface Place {
   /** The desired state. */
   readonly spec: string
-  /** By node, how many of its tasks run there. */
+  /** How many of its tasks run on each node. */
   readonly tasks: ReadonlyMap<string, number>
-  /** By node, which tasks these are, if restarts are counted: a later one has fewer left. */
+  /** The IDs of its tasks on each node, if restarts are counted, because a later task has fewer left. */
   readonly counted?: ReadonlyMap<string, string>
-  /** The nodes that have data of it; undefined: it leaves none. */
+  /** The nodes that have its data. Undefined if it leaves none. */
   readonly data: string | undefined
 }
 
@@ -42,7 +42,7 @@ export function footprintOf(rehearsal: Rehearsal): Footprint {
       const own = localVolumes(Spec.TaskTemplate)
       const nodes = volumes.flatMap((one) => (own.some((volume) => one.volumes.has(volume)) ? [one.name] : []))
       const data = own.length > 0 || boundData(ContainerSpec) !== undefined ? nodes.join() : undefined
-      // A good release is as good as what it follows.
+      // A good release counts as the same as the image that it follows.
       const Image = releaseImage(ContainerSpec.Image ?? "", "good")
       const TaskTemplate = { ...Spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image } }
       return [rehearsal.shortName(Spec.Name), { spec: JSON.stringify({ ...Spec, TaskTemplate }), tasks, counted, data }]
@@ -51,7 +51,9 @@ export function footprintOf(rehearsal: Rehearsal): Footprint {
   return { leader: cluster.leader(), places }
 }
 
-/** The services that earlier scenarios have driven to the nodes of this one. On a new cluster it would not have met them. */
+/**
+ * The services that earlier scenarios have moved to the nodes of this one. On a new cluster they would not be there.
+ */
 export function guestsOf({ node, steps }: Scenario, first: Footprint, now: Footprint): ReadonlyArray<string> {
   const nodes = node === undefined ? [] : steps.flatMap((step) => targetOf(step).names)
   const isThere = ({ places }: Footprint, name: string): boolean =>
@@ -60,8 +62,9 @@ export function guestsOf({ node, steps }: Scenario, first: Footprint, now: Footp
 }
 
 /**
- * Whether all that a scenario is about is as it was at first, so that it goes as on a new cluster. A lost node has to have the same tasks; where else
- * they run makes no difference. Nor does it to a bad release where its service is. `isAloof`: what happens to this service matters to no other.
+ * Whether everything that a scenario concerns is as it was at first, so that it goes as on a new cluster. A lost node
+ * must have the same tasks, and where else they run does not matter. For a bad release, it does not matter where its
+ * service runs. `isAloof` returns whether no other service depends on what happens to this one.
  */
 export function isUntouched(
   scenario: Scenario,

@@ -1,11 +1,13 @@
-// What lets a problem pass: its owner's word, or that it was there before.
+// What lets a problem pass: the user has accepted it, or the baseline has it too.
 import { seconds } from "../core/instant.ts"
 import type { Acceptance } from "./file/settings.ts"
 import { type Finding, identityOf } from "./finding.ts"
 import { ruleOf } from "./findings/all.ts"
 import { staleAcceptance } from "./findings/stale-acceptance.ts"
 
-/** Marks what is accepted, and adds a problem for each acceptance that has ended. `today`: as 2027-01-31. */
+/**
+ * Marks what is accepted, and adds a problem for each acceptance that has ended. `today` is a date such as 2027-01-31.
+ */
 export function withAcceptances(
   findings: ReadonlyArray<Finding>,
   acceptances: ReadonlyArray<Acceptance>,
@@ -45,13 +47,14 @@ export function withAcceptances(
 /** What a baseline needs of a finding; reports of every release have it. */
 export interface EarlierFinding
   extends Pick<Finding, "theme" | "service" | "level" | "harm_ms" | "accepted" | "condition"> {
-  /** A note that has one would have become a problem, had it been tested. */
+  /** The finding's proposal. A note that has one would have become a problem, had it been tested. */
   readonly proposal?: unknown
 }
 
 /**
- * Marks the problems that the baseline has too, unless they now do twice the harm or this deployment triggers them. What is doubtful becomes a problem
- * where it is new to one of the baseline's `services`: the change has taken away what made it sure.
+ * Marks the problems that the baseline has too, unless they now do twice the harm or this deployment triggers them. A
+ * doubtful finding becomes a problem if it is new to one of the baseline's `services`, because the change has removed
+ * what ruled it out.
  */
 export const withBaseline = (
   findings: ReadonlyArray<Finding>,

@@ -3,7 +3,10 @@ import * as Result from "effect/Result"
 import type { ReadFile } from "../compose/index.ts"
 import { relative, resolve } from "../core/platform/path.ts"
 
-/** Reads files as a revision of the repository around `folder` has them, without touching the working tree. Undefined: there is no such revision. */
+/**
+ * Reads files as a revision of the repository around `folder` has them, without touching the working tree. Undefined if
+ * there is no such revision.
+ */
 export function filesAt(revision: string, folder: string): ReadFile | undefined {
   const git = (...args: ReadonlyArray<string>): Buffer | undefined => {
     const { status, stdout } = spawnSync("git", args, { cwd: folder, maxBuffer: 16 * 2 ** 20 })

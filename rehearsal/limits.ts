@@ -2,7 +2,7 @@ import { CliError } from "../client/errors.ts"
 import { hours, type Millis } from "../core/instant.ts"
 import type { TestStep } from "./file/settings.ts"
 
-/** Beyond these a rehearsal would run for hours, or run out of memory. */
+/** The limits of a rehearsal. Beyond them it would run for hours, or run out of memory. */
 const limits = {
   services: 500,
   replicas: 10_000,
@@ -13,7 +13,7 @@ const limits = {
   seeds: 10_000,
 }
 
-/** Not 1, which means that problems were found. */
+/** The exit code for an exceeded limit. It is not 1, which means that problems were found. */
 export const limitExitCode = 3
 
 /** Throws CliError if there are more of something than a rehearsal supports. */
@@ -23,7 +23,7 @@ export function checkLimit(what: keyof typeof limits, count: number): void {
   throw new CliError(message, limitExitCode)
 }
 
-/** `nodes`: how many the cluster has. A reboot takes them one by one. */
+/** Checks a test against the limits. `nodes` is the size of the cluster, whose nodes a reboot takes one by one. */
 export function checkTest(steps: ReadonlyArray<TestStep>, nodes: number): void {
   const spanOf = (one: TestStep): Millis => {
     if (one.kind === "expect") return (one.within ?? 0) + (one.during ?? 0)

@@ -9,11 +9,16 @@ import { standInCheck } from "../sim/docker/engine/containers/stand-in.ts"
 
 export interface Simulated {
   readonly refusals: ReadonlyArray<string>
-  /** By service: from its creation until all tasks run, if its program is ready at the first health check. */
+  /**
+   * The time from each service's creation until all its tasks run, if its program is ready at the first health check.
+   */
   readonly start_ms: ReadonlyMap<string, number>
 }
 
-/** Starts the services in the plan's order in a simulated swarm of the same hosts: whether Drydock takes each, and finds room for its tasks. */
+/**
+ * Starts the services in the plan's order in a simulated swarm of the same hosts, to see whether Drydock accepts each,
+ * and finds room for its tasks.
+ */
 export function simulate(inventory: Inventory, groups: ReadonlyArray<StackGroup>): Simulated {
   const cluster = clusterLike(inventory.nodes)
   const refusals: Array<string> = []
@@ -53,7 +58,10 @@ function timeToRun(cluster: Simulation, { name, hosts }: ServiceMove): number {
   return cluster.now - begun
 }
 
-/** Hosts are named by node ID. One manager is enough: constraints are decided on the real nodes. */
+/**
+ * A simulated cluster like these nodes, with hosts named by node ID. One manager is enough, because constraints are
+ * decided on the real nodes.
+ */
 const clusterLike = (nodes: ReadonlyArray<Node>): Simulation =>
   new Simulation({
     seed: "migrate",
@@ -70,7 +78,7 @@ const clusterLike = (nodes: ReadonlyArray<Node>): Simulation =>
     ),
   })
 
-/** What of a service decides where and when it runs. Its program and its files are not simulated. */
+/** The parts of a spec that decide where and when it runs. Its program and its files are not simulated. */
 function outline(Spec: ServiceSpec, nodes: ReadonlyArray<Node>): ServiceSpec {
   const { ContainerSpec: { Healthcheck } = {}, Resources, Placement, Networks = [] } = Spec.TaskTemplate
   const { GenericResources: _, ...Reservations } = Resources?.Reservations ?? {}

@@ -11,7 +11,7 @@ import type { Simulation } from "../sim/cluster/simulation.ts"
 import { entryHosts } from "../sim/ports/entry.ts"
 import { isJob } from "./stack/profile.ts"
 
-/** A service from an instant on, until its next sample. */
+/** The state of a service from an instant until its next sample. */
 export interface Sample {
   readonly at: Instant
   /** The desired number of tasks. */
@@ -20,11 +20,11 @@ export interface Sample {
   readonly running: number
   /** The share of new requests that succeed, 0 to 1, if clients connect to every node that is up. */
   readonly answered: number
-  /** Who does not answer the others, e.g. "vote.1 on worker1: the node is down". */
+  /** Why the other requests fail, e.g. "vote.1 on worker1: the node is down". */
   readonly cause?: string
 }
 
-/** How long a container that has just started may take before it is looked at again. */
+/** How often a container that has just started is checked. */
 const startingInterval: Millis = 100
 
 /** A node's view of each service's endpoints, by service ID. Valid until the view's revision changes. */
@@ -38,9 +38,9 @@ interface Work {
   readonly engine: Host["engine"]
   /** The services of the tasks, by the tasks' IDs. */
   readonly tasks: ReadonlyMap<string, string>
-  /** Some container has started, and may still answer. */
+  /** Whether some container has started, and may still begin to answer. */
   readonly isStarting: boolean
-  /** Some health check has no result yet. */
+  /** Whether some health check has no result yet. */
   readonly isUndecided: boolean
 }
 
@@ -51,8 +51,9 @@ interface Replicas extends Pick<Sample, "desired" | "running"> {
 type Answers = Pick<Sample, "answered" | "cause">
 
 /**
- * What users of the services get, over time. Which containers a node sends requests to is what that node believes; whether they answer is what
- * really runs. Between two changes nothing is sampled: shares are constant. Only services that a change concerns are looked at again.
+ * Records what users of the services get, over time. A node sends requests to the containers in its own view, and
+ * whether they answer depends on what really runs. Shares are constant between two changes, so nothing is sampled then.
+ * Only the services that a change concerns are checked again.
  */
 export class Monitor {
   readonly samples = new Map<string, Array<Sample>>()
@@ -81,17 +82,17 @@ export class Monitor {
     })
   }
 
-  /** Some container has started, and may still answer. */
+  /** Whether some container has started, and may still begin to answer. */
   get isStarting(): boolean {
     return this.#entryWorks.some(({ isStarting }) => isStarting)
   }
 
-  /** Some health check has no result yet. */
+  /** Whether some health check has no result yet. */
   get isUndecided(): boolean {
     return this.#entryWorks.some(({ isUndecided }) => isUndecided)
   }
 
-  /** How often it has looked at the services: as long as it stays the same, so do they. */
+  /** How often the services were sampled. As long as this stays the same, so do they. */
   get revision(): number {
     return this.#revision
   }
@@ -101,7 +102,7 @@ export class Monitor {
     return this.samples.get(service)?.at(-1)
   }
 
-  /** Called after everything that happens, or every few milliseconds. */
+  /** Samples the services if something has changed. It is called after every event, or every few milliseconds. */
   look(force = false): void {
     const { now, hosts } = this.#cluster.world
     let revision = this.#containerEvents
@@ -122,7 +123,7 @@ export class Monitor {
     this.#noteViews(entries.map(({ view }) => view).filter((view) => view !== undefined))
     const store = world.bestStore() ?? this.#store
     if (store === undefined) return
-    // Most samples follow a node that has heard of a change. That changes only who gets requests.
+    // Most samples are taken because a node has learnt of a change, which only affects who gets requests.
     const isKnown = !isOtherWork && store === this.#store && store.index === this.#storeIndex
     this.#store = store
     this.#storeIndex = store.index
@@ -168,7 +169,7 @@ export class Monitor {
     return true
   }
 
-  /** Forgets the answers of services of which some node believes something else than before. */
+  /** Forgets the answers of services for which some node's view has changed. */
   #noteViews(views: ReadonlyArray<NetworkView>): void {
     if (!areSame(views, this.#entries)) this.#answers.clear()
     for (const view of views) {
@@ -183,7 +184,10 @@ export class Monitor {
     this.#entries = views
   }
 
-  /** Over all nodes that send requests to the service: of the tasks that they take for its endpoints, those that answer. */
+  /**
+   * The share of requests that succeed: the share of the service's endpoints that answer, averaged over all nodes that
+   * send requests to it.
+   */
   #requests(service: Service, hosts: ReadonlyArray<Host>): Answers {
     let nodes = 0
     let answered = 0
@@ -233,7 +237,7 @@ export class Monitor {
 const areSame = <A>(a: ReadonlyArray<A>, b: ReadonlyArray<A>): boolean =>
   a.length === b.length && a.every((item, i) => item === b[i])
 
-/** Of all services but jobs. `working`: the services of the tasks that work, by the tasks' IDs. */
+/** The replicas of all services except jobs. `working` has the services of the working tasks, by task ID. */
 function replicasIn(store: ClusterStore, working: ReadonlyMap<string, string>): ReadonlyArray<Replicas> {
   const counts = new Map<string, number>()
   for (const [task, service] of working)
@@ -246,7 +250,10 @@ function replicasIn(store: ClusterStore, working: ReadonlyMap<string, string>): 
     })
 }
 
-/** Where requests to a service are balanced: on the ingress network if it publishes ports there, else on its first own. */
+/**
+ * The endpoints among which requests to each service are balanced: those on the ingress network if it publishes ports
+ * there, or else on its first own network.
+ */
 function endpointsIn(view: NetworkView): Belief["endpoints"] {
   const found = new Map<string, ReadonlyArray<Endpoint>>()
   for (const id of view.networks) {

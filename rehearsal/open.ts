@@ -38,7 +38,7 @@ export interface OpenOptions {
   readonly readFile?: ReadFile
 }
 
-/** A stack and how it is to be rehearsed, as files say it. */
+/** A stack and how it is to be rehearsed, as its files describe that. */
 export interface OpenedRehearsal
   extends Omit<RehearseOptions, "seed" | "player">,
     Pick<RehearsalSettings, "tests" | "loads"> {
@@ -49,9 +49,9 @@ export interface OpenedRehearsal
   readonly testFile: string
   /** The assumptions that stand in for what the files leave out. */
   readonly assumed: ReadonlyArray<string>
-  /** Neither an option nor a setting says what will run the files. */
+  /** Whether neither an option nor a setting says what will run the files. */
   readonly isTargetGuessed?: boolean
-  /** Images in whose names the environment has a part, with the variables. */
+  /** The images whose names contain variables from the environment, with those variables. */
   readonly named: ReadonlyMap<string, ReadonlyArray<string>>
   /** Images that no registry has: their names are made up, because they are built or a variable is not set. */
   readonly madeUpImages: ReadonlySet<string>
@@ -98,7 +98,10 @@ function clusterSetting(
   return all.some(({ tests }) => tests.length > 0) ? "its tests" : undefined
 }
 
-/** Throws StackError, with all errors and their places, or CliError if a limit is exceeded. */
+/**
+ * Opens the stack and the settings of a rehearsal. Throws StackError, with all errors and their places, or CliError if
+ * a limit is exceeded.
+ */
 export function openRehearsal(from: string | Sources, options: OpenOptions = {}): OpenedRehearsal {
   const { env = {}, managers, workers, like, readFile = readWhole } = options
   if (managers === 0) throw new StackError("a cluster needs at least 1 manager")
@@ -223,7 +226,7 @@ export function openRehearsal(from: string | Sources, options: OpenOptions = {})
   }
 }
 
-/** Secrets and configs as the cluster names them. */
+/** Gives the secrets and configs in a test the names that they have in the cluster. */
 const withFullNames = (test: RehearsalTest, names: ReadonlyMap<string, string>): RehearsalTest => ({
   ...test,
   steps: test.steps.map((one) =>
@@ -239,7 +242,7 @@ function hasExternal(like: Snapshot | undefined, { kind, name }: External): bool
   return names?.includes(name) ?? false
 }
 
-/** What runs on a swarm, without a file that could be changed. */
+/** Opens a rehearsal of what runs on a swarm, without a file that could be changed. */
 export function openSnapshot(like: Snapshot, as?: AskedTarget): OpenedRehearsal {
   if (as === "compose" || as === "deploy") throw new StackError(`--as ${as} needs a compose file`)
   const { specs, assumed } = withKnowableConstraints(othersIn(like, undefined))

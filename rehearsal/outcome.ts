@@ -5,7 +5,7 @@ import type { Links } from "./wiring.ts"
 
 /** What happened to a service from the first step of a scenario on. */
 export interface ServiceOutcome {
-  /** As the stack file names it. */
+  /** The service's name in the stack file. */
   readonly service: string
   readonly desired: number
   /** Fewest replicas that worked at the same time. */
@@ -14,33 +14,33 @@ export interface ServiceOutcome {
   readonly outage_ms: Millis
   /** How long fewer replicas worked than desired. */
   readonly short_ms: Millis
-  /** How long all requests would have had to fail for as many failures: half of them for 10 s are 5 s. */
+  /** The length of a full outage with as many failed requests: half of them for 10 s are 5 s. */
   readonly failed_ms: Millis
   /** Replicas that worked in the end, and the share of requests that they answered. */
   readonly running: number
   readonly answered: number
   /** Why it does not run as it should in the end. */
   readonly reason?: string
-  /** The reason is in its program, which exits, is unhealthy or never finishes. Not part of the JSON report. */
+  /** Whether the reason is in its program, which exits, is unhealthy or never finishes. Not part of the JSON report. */
   readonly programFails?: boolean
-  /** Its containers that started without the data that earlier ones have left on another node. */
+  /** Set if its containers started without the data that earlier ones have left on another node. */
   readonly data?: { readonly volume: string; readonly from: string; readonly to: string }
   /** What became of an update: "paused", "rollback_completed", ... */
   readonly update?: string
   /** Why a task of that update has no node in the end. */
   readonly waiting?: string
-  /** It does run as it should once the scenario is undone, e.g. when the lost node is back. */
+  /** Whether it runs as it should once the scenario is undone, e.g. when the lost node is back. */
   readonly returned?: boolean
-  /** In a deployment: its containers were replaced. */
+  /** Whether a deployment replaced its containers. */
   readonly isReplaced?: boolean
 }
 
 /** A part of a deployment that was refused, such as "config site", and the services that use it. */
 export interface Refusal {
   readonly what: string
-  /** It is a secret or config that exists with other content. */
+  /** Whether it is a secret or config that exists with other content. */
   readonly isChangedFile?: boolean
-  /** It is a service that exists in another mode. */
+  /** Whether it is a service that exists in another mode. */
   readonly isChangedMode?: boolean
   readonly reason: string
   readonly services: ReadonlyArray<string>
@@ -61,10 +61,10 @@ export interface ScenarioOutcome {
   readonly services: ReadonlyArray<ServiceOutcome>
   /** The nodes that ran tasks of the stack before, with their services. */
   readonly placed: Readonly<Record<string, ReadonlyArray<string>>>
-  /** Of the stack's start: the manager that leads then. */
+  /** The manager that leads after the stack's start. Only that scenario has it. */
   readonly leader?: string | undefined
   readonly links?: Links
-  /** Of a project's start: its order, and the error of `compose up`. */
+  /** The order in which a project started. `failure` is the error of `compose up`. */
   readonly timeline?: ReadonlyArray<Moment>
   readonly failure?: string
   readonly refusals?: ReadonlyArray<Refusal>
@@ -78,11 +78,11 @@ export const noQuorum = "the managers have lost their quorum"
 export const outcomeOf = (outcome: ScenarioOutcome, service: string): ServiceOutcome | undefined =>
   outcome.services.find((one) => one.service === service)
 
-/** All desired replicas work in the end. */
+/** Whether all desired replicas work in the end. */
 export const isWhole = ({ running, desired }: Pick<ServiceOutcome, "running" | "desired">): boolean =>
   running >= desired
 
-/** A service that did not notice. */
+/** The outcome for a service that was not affected. */
 export const unharmed = ({ service, desired }: Pick<ServiceOutcome, "service" | "desired">): ServiceOutcome => ({
   service,
   desired,

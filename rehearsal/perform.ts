@@ -1,4 +1,4 @@
-// Actions in the cluster's own vocabulary. All that changes it goes through `Simulation.apply`, so that a recording has it.
+// Performs actions on the cluster. Every change goes through `Simulation.apply`, so that a recording has it.
 
 import { type Millis, seconds } from "../core/instant.ts"
 import type { ContainerSpec } from "../core/model/container-spec.ts"
@@ -17,7 +17,7 @@ import {
 import { labelsOf, type RehearsedNode } from "./shape.ts"
 import { asJob, releaseImage } from "./stack/stand-ins.ts"
 
-/** The cluster cannot take an action as it is now. */
+/** The error for an action that the cluster cannot take in its current state. */
 export class ActionError extends Error {}
 
 /** What actions need of a rehearsal. */
@@ -25,14 +25,14 @@ export interface Stage {
   readonly cluster: Simulation
   readonly nodes: ReadonlyArray<RehearsedNode>
   readonly images: ReadonlyArray<ImageBehaviour>
-  /** By their full names, the services as they were deployed. */
+  /** The services as they were deployed, by their full names. */
   readonly specs: ReadonlyMap<string, ServiceSpec>
   readonly isProjectDeploy: boolean
   /** Deploys these images, by the full names of their services, as one release of the project. */
   release(images: ReadonlyMap<string, string>): void
   serviceName(name: string): string
   run(span: Millis): void
-  /** Lets time pass until the managers know which nodes are up, and nothing more becomes of the services. */
+  /** Lets time pass until the managers know which nodes are up, and the services have settled. */
   recover(): void
 }
 
@@ -72,7 +72,7 @@ export function perform(stage: Stage, action: Exclude<Action, TrafficAction>): v
   else throw unknownAction(action)
 }
 
-/** Throws ActionError when there is no such node now. */
+/** The names of the nodes that a selector means. Throws ActionError if there is no such node now. */
 function selected(stage: Stage, text: string): ReadonlyArray<string> {
   const { cluster, nodes } = stage
   const selector = selectorOf(text)
@@ -87,7 +87,7 @@ function selected(stage: Stage, text: string): ReadonlyArray<string> {
   if (selector.by === "label") return those((node) => labelsOf(node).includes(`${selector.key}=${selector.value}`))
   if (selector.by !== "task") return those(({ role }) => text === "all" || text === `${role}s`)
   const { service, slot } = selector
-  // Tasks of global services have no numbers: they are counted.
+  // Tasks of global services have no slots, so they are counted.
   const task = cluster
     .running(stage.serviceName(service))
     .find(({ Slot }, i) => slot === undefined || (Slot || i + 1) === slot)
@@ -143,7 +143,7 @@ const withContainer = (spec: ServiceSpec, change: (container: ContainerSpec) => 
   TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: change(spec.TaskTemplate.ContainerSpec ?? {}) },
 })
 
-/** In a project, services that change together are rolled back together. */
+/** Updates services. In a project, those that change together are rolled back together. */
 function updateAll(stage: Stage, given: Readonly<Record<string, ServiceChange>>): void {
   const changes = Object.entries(given).map(([name, change]) => ({ ...change, name: stage.serviceName(name) }))
   if (!stage.isProjectDeploy || changes.length < 2 || changes.some(({ canary }) => canary !== undefined)) {
@@ -160,7 +160,10 @@ function updateAll(stage: Stage, given: Readonly<Record<string, ServiceChange>>)
 
 const week_ns = 7 * 86_400e9
 
-/** A canary is an update with a very long delay, as on a real swarm. The next update has the file's settings again. */
+/**
+ * Updates one service. A canary is an update with a very long delay, as on a real swarm. The next update has the file's
+ * settings again.
+ */
 function update({ cluster, specs }: Stage, name: string, { image, release = "good", canary }: ServiceChange): void {
   const usual = specs.get(name)?.UpdateConfig
   const UpdateConfig = canary === undefined ? usual : { ...usual, Parallelism: canary, Delay: week_ns }
@@ -172,7 +175,10 @@ function update({ cluster, specs }: Stage, name: string, { image, release = "goo
   )
 }
 
-/** Secrets and configs never change: a new one takes the place of the old in all services that have it, at once, as with `docker stack deploy`. */
+/**
+ * Rotates a secret or config. They never change, so a new one replaces the old in all services that have it, at once,
+ * as with `docker stack deploy`.
+ */
 function rotate(stage: Stage, name: string): void {
   const { cluster } = stage
   if (name === rootCertificate) {
@@ -186,7 +192,7 @@ function rotate(stage: Stage, name: string): void {
   const secret = { SecretName: next, SecretID: cluster.createSecret(next, name) }
   const config = { ConfigName: next, ConfigID: cluster.createConfig(next, name) }
   for (const [service, { TaskTemplate }] of stage.specs) {
-    // By its place in the list: an earlier rotation has changed its name.
+    // It is found by its place in the list, because an earlier rotation may have changed its name.
     const secrets = (TaskTemplate.ContainerSpec?.Secrets ?? []).map(({ SecretName }) => SecretName === name)
     const configs = (TaskTemplate.ContainerSpec?.Configs ?? []).map(({ ConfigName }) => ConfigName === name)
     if (![...secrets, ...configs].includes(true)) continue
@@ -200,7 +206,7 @@ function rotate(stage: Stage, name: string): void {
   }
 }
 
-/** As `docker service update --force` starts a job, and swarm-cronjob a service without replicas. */
+/** Starts a job as `docker service update --force` does, or a service without replicas as swarm-cronjob does. */
 function runJob(stage: Stage, name: string): void {
   stage.cluster.updateService(stage.serviceName(name), (before) => {
     const { TaskTemplate, ...spec } = withContainer(before, (container) => asJob(container, stage.images))

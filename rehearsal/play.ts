@@ -20,15 +20,15 @@ export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "recor
   readonly previous?: DescribedStack | undefined
   /** The stack's name on the user's swarm, if `--like` shows it. */
   readonly stackName?: string | undefined
-  /** The user has not described the cluster. */
+  /** Whether the cluster is guessed, because the user has not described it. */
   readonly isClusterGuessed?: boolean
-  /** By service, the nodes of the user's swarm on which it runs now. */
+  /** The nodes of the user's swarm on which each service runs now. */
   readonly runsOn?: ReadonlyMap<string, ReadonlyArray<string>>
   readonly accept?: ReadonlyArray<Acceptance>
-  /** As 2027-01-31, for acceptances with a date. */
+  /** Today's date, such as 2027-01-31, for acceptances with a date. */
   readonly today?: string
   readonly baseline?: ReadonlyArray<EarlierFinding> | undefined
-  /** All that the baseline's stack has. */
+  /** All services of the baseline's stack. */
   readonly baselineServices?: ReadonlyArray<string> | undefined
   /** Loads the stack again from changed files. */
   readonly read: (files: ReadonlyArray<SourceFile>) => RehearsedStack
@@ -51,7 +51,7 @@ export const runOptions = (
   previous: previous?.specs,
 })
 
-/** Each service with these outcomes, of which the first is the stack's start. */
+/** The subjects to examine: each service with these outcomes, of which the first is the stack's start. */
 export function subjectsOf(options: RehearseOptions, outcomes: ReadonlyArray<ScenarioOutcome>): ReadonlyArray<Subject> {
   const { stack, images, nodes, runsOn = new Map(), as, previous, stackName } = options
   const profiles = profilesOf(stack, images)
@@ -89,7 +89,7 @@ export async function playAll(
   }
   const batches = batchesOf(scenarios, surroundings)
   await play(batches)
-  // Whether a service lacks a node or room for two nodes' tasks shows when one is lost alone.
+  // A service may only have lacked a node or room because two nodes were lost at once, so each is lost again alone.
   const doubtful = batches.flatMap(({ parts }) =>
     parts.filter((part) => parts.length > 1 && part.node && !outcomes.get(part)?.services.every(isWhole)),
   )

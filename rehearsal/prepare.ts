@@ -55,14 +55,17 @@ export async function prepare(
   const images = found.images.filter(({ exists, repository }) => exists !== false || !mayBeLocal(repository))
   return {
     ...read,
-    // What the file says of images counts more.
+    // What the file says of images takes precedence.
     images: [...images, ...(read.images ?? [])],
     assumed: [...read.assumed, ...found.assumed],
     today: new Date(caller.now()).toISOString().slice(0, 10),
   }
 }
 
-/** Images whose names contain variables are not looked up: a stranger's file could send the values to any registry. */
+/**
+ * The images that are not looked up, with the reason. Their names contain variables, and a stranger's file could send
+ * the values to any registry.
+ */
 function withheldFrom(named: OpenedRehearsal["named"], allowed: ReadonlyArray<string>): ReadonlyMap<string, string> {
   return new Map(
     [...named].flatMap(([image, variables]) => {

@@ -1,4 +1,4 @@
-// Follows the links of a stack on its cluster, also those of services without a running container.
+// Follows the links of a stack on its cluster, including those of services without a running container.
 import { seconds } from "../core/instant.ts"
 import type { ServiceSpec } from "../core/model/index.ts"
 import { serviceIdLabel } from "../nodes/agent/container-request.ts"
@@ -22,7 +22,10 @@ const probeOf = ({ TaskTemplate: { ContainerSpec = {}, Networks = [] } }: Servic
   },
 })
 
-/** A finished job, or a service that has no replica or does not start, gets a temporary probe to connect from. */
+/**
+ * Follows the links of all services. A finished job, or a service that has no replica or does not start, gets a
+ * temporary probe to connect from.
+ */
 export function probeLinks(rehearsal: Rehearsal, hosts: Hosts): Links {
   const { cluster } = rehearsal
   const names = new Map(

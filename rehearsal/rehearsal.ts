@@ -27,7 +27,10 @@ import type { RehearsedNode } from "./shape.ts"
 import { isJob } from "./stack/profile.ts"
 import { behavioursOf, type OpenPorts, withStandIns } from "./stack/stand-ins.ts"
 
-/** Docker's managers expect a node that a new leader has not heard of for 30 s, and a tie costs another election. */
+/**
+ * Like `drydockTimeout`, for Docker Swarm. Its managers wait 30 s for a node that a new leader has not heard from, and
+ * a tie costs another election.
+ */
 const swarmTimeout: Millis = seconds(75)
 
 export interface RehearsalOptions {
@@ -38,17 +41,20 @@ export interface RehearsalOptions {
   readonly others?: StackSpecs | undefined
   readonly images?: ReadonlyArray<ImageBehaviour>
   readonly ports?: OpenPorts | undefined
-  /** What is deployed first, instead of the stack. */
+  /** The version that is deployed first, instead of the stack. */
   readonly running?: StackSpecs | undefined
-  /** Whose behaviour the cluster has. Default: Drydock's. */
+  /** The orchestrator whose behaviour the cluster has. Default: Drydock. */
   readonly as?: Orchestrator | undefined
-  /** As in `drydock deploy`, deploys replace changed secrets and configs, and a failed release is undone as a whole. */
+  /**
+   * Whether, as in `drydock deploy`, deploys replace changed secrets and configs, and a failed release is undone as a
+   * whole.
+   */
   readonly isProjectDeploy?: boolean
   /** The version of this program, if the rehearsal is to be recorded. */
   readonly record?: string | undefined
 }
 
-/** Longer than a dead node stays unnoticed, and than an update watches a new task. */
+/** How long to wait for a change: longer than a dead node stays unnoticed, and than an update watches a new task. */
 const drydockTimeout: Millis = seconds(45)
 /** When every update has ended, and the managers know which nodes are up, only restarts are still to come. A new task shows within this time. */
 const restartTimeout: Millis = seconds(3)
@@ -57,7 +63,9 @@ const resolutionFor = (nodes: number): Millis => Math.max(10, nodes)
 /** A cluster that still changes after this long will not settle. */
 const settling_max: Millis = seconds(300)
 
-/** A stack on a simulated cluster of its own, to which things happen, and what users of its services get meanwhile. */
+/**
+ * A stack on a simulated cluster of its own. It takes actions, and records what users of the services get meanwhile.
+ */
 export class Rehearsal implements Stage {
   readonly cluster: Simulation
   readonly monitor: Monitor
@@ -177,12 +185,12 @@ export class Rehearsal implements Stage {
     return this.cluster.now
   }
 
-  /** Here begins what the rehearsal is about: a checkpoint in its recording. */
+  /** Marks where the interesting part begins, with a checkpoint in the recording. */
   mark(): void {
     this.#session?.recordCheckpoint()
   }
 
-  /** All that has happened, for `drydock watch --replay`; undefined when it is not recorded. */
+  /** The recording of everything that has happened, for `drydock watch --replay`; undefined when it is not recorded. */
   get recording(): string | undefined {
     this.mark()
     return this.#session && this.#recorded.join("")
@@ -198,7 +206,7 @@ export class Rehearsal implements Stage {
     return this.#stack.namespace === "" ? name : `${this.#stack.namespace}_${name}`
   }
 
-  /** As the stack file names it. */
+  /** A service's name in the stack file. */
   shortName(name: string): string {
     return descope(this.#stack.namespace, name)
   }
@@ -209,7 +217,7 @@ export class Rehearsal implements Stage {
     this.monitor.look(true)
   }
 
-  /** Lets virtual time pass. Unobserved: what users get meanwhile is of no interest. */
+  /** Lets virtual time pass. Without `isObserved`, what users get meanwhile is not sampled. */
   run(span: Millis, isObserved = true): void {
     const end = this.now + span
     const { queue, hosts } = this.cluster.world
@@ -265,7 +273,7 @@ export class Rehearsal implements Stage {
     return this.settle(isObserved)
   }
 
-  /** The managers know which nodes are up. */
+  /** Whether the managers know which nodes are up. */
   #isKnown(): boolean {
     const { world } = this.cluster
     return [...(world.leader()?.manager?.store.all("nodes") ?? [])].every(
@@ -273,7 +281,10 @@ export class Rehearsal implements Stage {
     )
   }
 
-  /** The timeout is short if the managers know the state of all nodes, and nothing is starting or updating. */
+  /**
+   * How long to wait for a change now. It is short if the managers know the state of all nodes, and nothing is starting
+   * or updating.
+   */
   #quietTimeoutNow(isUndecided: boolean): Millis {
     const { world } = this.cluster
     const store = world.leader()?.manager?.store
@@ -306,7 +317,7 @@ export class Rehearsal implements Stage {
       const sample = this.monitor.present(Spec.Name)
       if (UpdateStatus?.State === "updating" || UpdateStatus?.State === "rollback_started" || !sample) return false
       if (sample.running !== sample.desired || (sample.answered < 1 && sample.desired > 0)) return false
-      // One that is about to end still works, and does not count.
+      // A task that is about to end still works, but does not count.
       if (store === undefined) return false
       const { running, slots } = complete(conditionIn(store, service, this.now))
       return (
@@ -333,6 +344,6 @@ export class Rehearsal implements Stage {
   }
 }
 
-/** How long a health check may leave open whether a container is well. */
+/** How long a health check may take to decide whether a container is healthy. */
 const undecided = ({ Interval = 30e9, Retries = 3, StartPeriod = 0 }: Healthcheck): Millis =>
   nanosToMillis(StartPeriod + Interval * Retries)

@@ -14,11 +14,11 @@ import { hostsOf } from "./wiring.ts"
 import { listed } from "./words.ts"
 
 export interface Report {
-  /** Worst first, and in the order of the file. */
+  /** The findings, worst first, and then in the order of the file. */
   readonly findings: ReadonlyArray<Finding>
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
   readonly mended: Mended
-  /** What no scenario and no rule has looked at, in words. */
+  /** What no scenario and no rule has examined, in words. */
   readonly unexamined: ReadonlyArray<string>
 }
 
@@ -30,7 +30,7 @@ export async function rehearse(options: RehearseOptions): Promise<Report> {
   return { findings: judged, outcomes, mended, unexamined: unexamined(profiles, options, outcomes[0]) }
 }
 
-/** The first half: the findings, with proposals that have not been tested. */
+/** The first half of a rehearsal: returns the findings, with proposals that have not been tested. */
 export async function diagnose(options: RehearseOptions) {
   const { stack, nodes, accept = [], today = "" } = options
   const profiles = profilesOf(stack, options.images)

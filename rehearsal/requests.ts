@@ -10,7 +10,7 @@ export interface RequestFigures {
   readonly errors: number
   /** How long all of them failed. */
   readonly outage_ms: Millis
-  /** Times until an answer, of those that got one. */
+  /** Percentiles of the response time, among the requests that were answered. */
   readonly p50: Millis
   readonly p95: Millis
   readonly p99: Millis
@@ -23,12 +23,14 @@ export interface TrafficChange {
 
 /** What is known of a stack's traffic. */
 export interface Traffic {
-  /** A service without samples, such as an external database, responds unless a step makes it fail. */
+  /**
+   * The samples of each service. One without any, such as an external database, responds unless a step makes it fail.
+   */
   readonly samples: ReadonlyMap<string, ReadonlyArray<Sample>>
   readonly loads: ReadonlyMap<string, ServiceLoad>
-  /** A request that needs another service fails with it. */
+  /** Which services call which. A request that needs another service fails with it. */
   readonly calls: ReadonlyMap<string, ReadonlyArray<string>>
-  /** In the order of time. */
+  /** The changes, in the order of time. */
   readonly changes?: ReadonlyArray<TrafficChange>
 }
 
@@ -38,14 +40,17 @@ const hour: Millis = 3_600_000
 /** Load that grows over time does so in this many steps. */
 const rampSteps = 50
 
-/** A time in which everything is constant. `weight`: how many requests come in. */
+/** A period in which everything is constant. `weight` is how many requests come in. */
 interface Span extends State {
   readonly at: Instant
   readonly length: Millis
   readonly weight: number
 }
 
-/** Everything is constant between two changes, so rates are computed instead of simulating each request. */
+/**
+ * Splits a period into spans. Everything is constant between two changes, so rates are computed instead of simulating
+ * each request.
+ */
 export function spansOf(service: string, traffic: Traffic, from: Instant, to: Instant): ReadonlyArray<Span> {
   const involved = [...calledBy(service, traffic.calls)]
   const changes = [
@@ -56,7 +61,7 @@ export function spansOf(service: string, traffic: Traffic, from: Instant, to: In
   return times.map((at, i) => {
     const length = (times[i + 1] ?? to) - at
     const answered = involved.reduce((share, name) => share * stateOf(name, traffic, at).answered, 1)
-    // Of a mere instant, the state counts.
+    // A single instant gets the weight of its state.
     return {
       ...stateOf(service, traffic, at),
       at,
@@ -95,7 +100,7 @@ function turnsOf({ at, action }: TrafficChange, to: Instant): ReadonlyArray<Inst
 const changesUntil = ({ changes = [] }: Traffic, at: Instant): ReadonlyArray<TrafficChange> =>
   changes.filter((change) => change.at <= at)
 
-/** Requests a second: as the last `load` step says, or else the hour of the day. */
+/** The requests per second, from the last `load` step, or else from the hour of the day. */
 function rateOf(service: string, traffic: Traffic, at: Instant): number {
   const changes = changesUntil(traffic, at)
   for (const [i, { at: since, action }] of [...changes.entries()].reverse()) {
@@ -129,7 +134,7 @@ export function calledBy(service: string, calls: Traffic["calls"], seen: Set<str
   return seen
 }
 
-/** Waiting in a task's queue: with this probability, and then for this long on average. */
+/** The wait in a task's queue: its probability, and its average length. */
 interface Wait {
   readonly probability: number
   readonly mean_ms: Millis
@@ -159,7 +164,7 @@ function stateOf(service: string, traffic: Traffic, at: Instant): State {
   }
   const { answered = 0, running = 0 } = samples.findLast((one) => one.at <= at) ?? {}
   if (usually === undefined || running === 0) return state(answered)
-  // Little's law: a task has so many requests in hand at once, and those that take longer leave room for fewer.
+  // Little's law: a task handles a fixed number of requests at once, and those that take longer leave room for fewer.
   const capacity = delay_ms === 0 ? usually : (usually * latency_ms) / (latency_ms + delay_ms)
   const perTask = (rateOf(service, traffic, at) * answered) / running
   // What comes faster than it is answered queues up until clients give up.
@@ -167,7 +172,7 @@ function stateOf(service: string, traffic: Traffic, at: Instant): State {
   return state(answered, perTask / capacity, 1_000 / (capacity - perTask))
 }
 
-/** Service times are log-normal: these are factors of the median, each for as many requests. */
+/** Service times are log-normal: these are factors of the median, each for an equal share of the requests. */
 const spread = [
   -1.89, -1.35, -1.05, -0.82, -0.63, -0.46, -0.3, -0.15, 0, 0.15, 0.3, 0.46, 0.63, 0.82, 1.05, 1.35, 1.89,
 ].map((z) => Math.exp(0.6 * z))

@@ -25,8 +25,8 @@ export interface ScenarioRun extends RehearsalOptions {
 }
 
 /**
- * The outcome of each scenario, as if it had been played on a new cluster on which the stack has come to rest. As long as that is true of what is left by
- * those before, it follows them on theirs.
+ * The outcome of each scenario, as if it had been played on a new cluster on which the stack has settled. A scenario
+ * reuses the cluster of earlier ones as long as that makes no difference.
  */
 export function runScenarios({ scenarios, hosts, previous, ...options }: ScenarioRun): ReadonlyArray<ScenarioOutcome> {
   const outcomes = new Map<Scenario, ScenarioOutcome>()
@@ -107,7 +107,7 @@ function runDeployment(options: RehearsalOptions, previous: StackSpecs, scenario
   )
 }
 
-/** First what needs most of a cluster as it was, and last what leaves it in ruins. */
+/** The order of scenarios: first those that need most of the cluster unchanged, and last those that damage it. */
 function turnOf(scenario: Scenario): number {
   const { steps, node, service, kind } = scenario
   if (steps.length === 0) return 0
@@ -115,7 +115,10 @@ function turnOf(scenario: Scenario): number {
   return node !== undefined ? 3 : service !== undefined ? 2 : 1
 }
 
-/** Which services are independent: they compete for no resources, and no simulated program calls them or is theirs. */
+/**
+ * Which services are independent: they compete for no resources, and their simulated programs neither call nor are
+ * called by others.
+ */
 function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) => boolean {
   const { asks, isRoomy } = surroundingsOf(stack, nodes, {})
   const related = new Set([...asks].flatMap(([name, asked]) => (asked.length > 0 ? [name, ...asked] : [])))
@@ -125,7 +128,10 @@ function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) 
   return (service) => isRoomy && !hasHostPorts && others === undefined && !related.has(service)
 }
 
-/** A start period longer than any server needs only delays the failure of a release that hangs, and is slow to simulate. */
+/**
+ * Shortens the start periods of health checks. One that is longer than any server needs only delays the failure of a
+ * release that hangs, and is slow to simulate.
+ */
 function withShortStartPeriods({ stack, images = [] }: RehearsalOptions): StackSpecs {
   const period_max = 1e6 * Math.max(30_000, ...images.map(({ startup_ms = 0 }) => startup_ms))
   const services = stack.services.map((spec) => {
@@ -189,7 +195,7 @@ function servicesAfter(
       ...(gone?.service === name && goneFor(gone.for_ms)),
     }
     const why = isWhole(measured) ? undefined : reasonOf(rehearsal, service)
-    // Whether updates take a service away from its data, the good release shows.
+    // The good release already shows whether updates take a service away from its data.
     const data = isBadRelease(scenario) ? undefined : dataLeftBehind(rehearsal, service, placed)
     const update = (scenario.release || scenario.kind === "deployment") && service.UpdateStatus?.State
     const tasks = update === "updating" ? cluster.tasks(service.Spec.Name) : []
@@ -211,7 +217,7 @@ function servicesAfter(
 const withRecording = (outcome: ScenarioOutcome, { recording }: Rehearsal): ScenarioOutcome =>
   recording === undefined ? outcome : { ...outcome, recording }
 
-/** By node, in the order of the stack. */
+/** The services on each node, in the order of the stack. */
 function servicesByNode(rehearsal: Rehearsal): ScenarioOutcome["placed"] {
   const { cluster } = rehearsal
   const placed: Record<string, ReadonlyArray<string>> = {}
@@ -223,7 +229,10 @@ function servicesByNode(rehearsal: Rehearsal): ScenarioOutcome["placed"] {
   return placed
 }
 
-/** A volume of the same name that the new node has, such as for another service, is no help. */
+/**
+ * The data that a service has left on another node. A volume of the same name on the new node, such as another
+ * service's, is no help.
+ */
 function dataLeftBehind(
   { cluster, namespace }: Rehearsal,
   { Spec }: Service,

@@ -20,12 +20,12 @@ export interface TestFailure {
   readonly expected: string
   /** E.g. "8.3%". */
   readonly actual: string
-  /** Since the first step. */
+  /** The time since the first step. */
   readonly after_ms: Millis
   readonly position: Position
-  /** What happened in the cluster first. */
+  /** The first events in the cluster. */
   readonly events: ReadonlyArray<{ readonly after_ms: Millis; readonly text: string }>
-  /** Who failed to answer, if requests did fail. */
+  /** The task that failed to answer, and why, if requests did fail. */
   readonly cause?: string
 }
 
@@ -33,7 +33,7 @@ export interface TestOutcome {
   readonly title: string
   readonly seed: string | number
   readonly lasted_ms: Millis
-  /** Undefined: everything was as expected. */
+  /** Undefined if everything was as expected. */
   readonly failure?: TestFailure
   readonly recording?: string
 }

@@ -27,14 +27,14 @@ export interface Scenario {
   readonly steps: ReadonlyArray<Action>
   /** Steps that undo it, for when the stack does not recover by itself. */
   readonly undo?: ReadonlyArray<Action>
-  /** The one service that it is about; undefined: it concerns all. */
+  /** The one service that it is about. Undefined if it concerns all. */
   readonly service?: string
   /** The one node that it is about. */
   readonly node?: string
   readonly release?: Release
   /** The cluster to run it on, if that is not the rehearsal's own. */
   readonly cluster?: { readonly name: string; readonly nodes: ReadonlyArray<RehearsedNode> }
-  /** A service that is gone for as long as the scenario says: others notice, it is not made to fail itself. */
+  /** A service that counts as down for this long. Its callers are made to fail, but it is not stopped itself. */
   readonly gone?: { readonly service: string; readonly for_ms: Millis }
 }
 
@@ -44,7 +44,7 @@ export const start: Scenario = { kind: "start", title: "the stack starts", steps
 /** The stack is deployed over its previous version. */
 export const deployment: Scenario = { kind: "deployment", title: "this change is deployed", steps: [] }
 
-/** For a project on one host, which project/run.ts runs without steps. */
+/** A scenario for a project on one host. project/run.ts runs it without steps. */
 export const hostCrash: Scenario = { kind: "crash", title: "every service crashes", steps: [] }
 export const hostReboot: Scenario = { kind: "node rebooted", title: "the host is rebooted", steps: [] }
 
@@ -85,11 +85,11 @@ export const tightUpdates = (stack: StackSpecs, services: ReadonlyArray<ServiceP
       })
     })
 
-/** Titles that earlier releases had. `--only` still accepts them. */
+/** Converts a title of an earlier release, which `--only` still accepts, to the current one. */
 export const currentTitle = (title: string): string =>
   title.replace(/ that answers nobody$/, " that hangs").replace(/ is gone for a minute$/, " is down for a minute")
 
-/** Every scenario that applies to a stack on these nodes. `placed`: by node, the services that run there. */
+/** Every scenario that applies to a stack on these nodes. `placed` has the services that run on each node. */
 export function allScenarios(
   nodes: ReadonlyArray<RehearsedNode>,
   placed: Readonly<Record<string, ReadonlyArray<string>>>,

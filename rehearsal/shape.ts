@@ -7,7 +7,7 @@ import { counted } from "./words.ts"
 /** A node of the cluster that a stack is rehearsed on. */
 export type RehearsedNode = PlannedNode
 
-/** Those that meet a service's constraints. */
+/** The nodes that meet a service's constraints. */
 export function nodesFor(
   { TaskTemplate }: ServiceSpec,
   nodes: ReadonlyArray<RehearsedNode>,
@@ -19,11 +19,11 @@ export function nodesFor(
   })
 }
 
-/** Its own and its engine's: "zone=a". */
+/** The labels of a node and of its engine, such as "zone=a". */
 export const labelsOf = ({ labels, nodeLabels }: RehearsedNode): ReadonlyArray<string> =>
   Object.entries({ ...labels, ...nodeLabels }).map(([key, value]) => `${key}=${value}`)
 
-/** "3 managers and 1 worker". */
+/** Describes a cluster: "3 managers and 1 worker". */
 export function clusterName(nodes: ReadonlyArray<RehearsedNode>): string {
   const { managers, workers } = worldOf(nodes)
   return `${counted(managers, "manager")} and ${counted(workers, "worker")}`

@@ -10,7 +10,10 @@ import { withCause } from "./stack/target.ts"
 
 export interface Sources {
   readonly stack: ReadonlyArray<SourceFile>
-  /** The files that say how it is rehearsed. Of each setting the last counts; acceptances count in all. */
+  /**
+   * The files with settings for the rehearsal. For each setting the last file decides, while the acceptances of all
+   * files apply.
+   */
   readonly said: ReadonlyArray<SourceFile & { readonly settings: RehearsalSettings }>
 }
 
@@ -33,7 +36,7 @@ export function readSources(paths: ReadonlyArray<string>, readFile: ReadFile = r
     const named = [file.settings?.stack ?? []]
       .flat()
       .map((name) => read(isAbsolute(name) ? name : join(dirname(file.path), name)))
-    // A rehearsal file says itself which tests there are.
+    // Only the rehearsal file's own tests count.
     return [...named.map((one) => ({ ...one, settings: one.settings && { ...one.settings, tests: [] } })), file]
   })
   const stack = files.filter(({ text, settings }) => settings === undefined || isStackFile(text))
@@ -45,8 +48,8 @@ export function readSources(paths: ReadonlyArray<string>, readFile: ReadFile = r
 }
 
 /**
- * The swarm that a rehearsal's file wants a copy of: a docker context or a file. Throws StackError for an address: a stranger's file does not choose whom
- * this host talks to.
+ * The swarm that a rehearsal's file wants a copy of: a docker context or a file. Throws StackError for an address,
+ * because a stranger's file must not choose which servers this host contacts.
  */
 export function swarmNamedIn({ said }: Sources): string | undefined {
   const { path = "", settings: { like } = {} } = said.findLast(({ settings }) => settings.like) ?? {}

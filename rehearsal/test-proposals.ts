@@ -65,7 +65,7 @@ export async function testProposals(
       }
       for (const finding of dropped) helping.delete(finding)
       tried = tried.filter((finding) => !dropped.includes(finding))
-      // What has helped a service may have done so together with an edit that is now gone.
+      // A proposal may only have helped together with an edit that is now gone.
       const kept = editsOf([...settled, ...tried])
       const lacking = [...editsOf(dropped)].flatMap(([key, { path }]) => (kept.has(key) ? [] : [path[1]]))
       unsure = tried.filter((finding) => !helping.has(finding) || lacking.includes(finding.service))
@@ -137,7 +137,10 @@ async function trial(
 const editsOf = (findings: ReadonlyArray<Finding>): ReadonlyMap<string, StackEdit> =>
   new Map(findings.flatMap(({ proposal }) => proposal?.edits ?? []).map((edit) => [JSON.stringify(edit), edit]))
 
-/** The stack with the findings' edits, each in the file that has the last word on it. `refused`: findings with an edit that cannot be made. */
+/**
+ * The stack with the findings' edits, each in the file that decides its key. `refused` are the findings with an edit
+ * that cannot be made.
+ */
 function withEdits(
   { stack, read }: RehearseOptions,
   findings: ReadonlyArray<Finding>,
@@ -164,7 +167,7 @@ function withEdits(
   return { stack, refused: findings }
 }
 
-/** Each label that a proposal needs, on the one node that had the data. */
+/** Puts each label that a proposal needs on the one node that had the data. */
 function withLabels(
   nodes: ReadonlyArray<RehearsedNode>,
   findings: ReadonlyArray<Finding>,

@@ -7,7 +7,7 @@ import { routedBy } from "./stack/traefik.ts"
 import { usedPortsOf } from "./stack/used-ports.ts"
 
 interface Destination {
-  /** Left out: the container itself. */
+  /** If absent, the destination is the container itself. */
   readonly host?: string
   readonly port?: number | undefined
 }
@@ -15,21 +15,21 @@ interface Destination {
 /** What a destination leads to, for one service. It does not repeat the name, which may come from a secret file. */
 export interface Link {
   readonly resolves: boolean
-  /** It is the container's own hostname, which needs no DNS. */
+  /** Whether it is the container's own hostname, which needs no DNS. */
   readonly isOwnName: boolean
   /** The services at its addresses. */
   readonly services: ReadonlyArray<string>
-  /** They are ready, and refuse a connection to the port. */
+  /** Whether they are ready, and refuse a connection to the port. */
   readonly isRefused: boolean
 }
 
 /** A service's addresses, its own ports that others use, and the services that it has routes to. */
 type Wires<A> = Readonly<Record<"addresses" | "ports" | "routes", ReadonlyArray<A>>>
 
-/** By service, the connections to try. */
+/** The connections to try, by service. */
 export type Hosts = ReadonlyMap<string, Wires<Destination>>
 
-/** By service, a link for each destination. A service without a running container has none. */
+/** A link for each destination, by service. A service without a running container has none. */
 export type Links = Readonly<Record<string, Wires<Link>>>
 
 export const hostsOf = (profiles: ReadonlyArray<ServiceProfile>): Hosts =>

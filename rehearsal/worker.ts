@@ -1,4 +1,4 @@
-// A thread of a ThreadPool: one job in, its outcome out.
+// A thread of a ThreadPool. It receives a job, and sends back its outcome.
 import { parentPort } from "node:worker_threads"
 import { execute, type Job } from "./job.ts"
 

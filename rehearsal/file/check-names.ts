@@ -4,7 +4,7 @@ import { familiarName, repositoryOf } from "../../core/image-name.ts"
 import { selectorOf, targetOf } from "../action.ts"
 import type { Reference, RehearsalSettings, TestStep } from "./settings.ts"
 
-/** Of images, the references that services have. */
+/** The known names of each kind. For images, they are the references that services have. */
 export type KnownNames = Readonly<Record<Reference["kind"], ReadonlyArray<string>>>
 
 /** The names in a rehearsal's file that neither the stack nor the cluster has, with their places in `text`. */

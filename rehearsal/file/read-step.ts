@@ -6,7 +6,7 @@ import type { Expectation, Figure, Position, TestStep } from "./settings.ts"
 
 export const millis = (text: string): Millis => Number(Result.getOrElse(parseDuration(text), () => 0n) / 1_000_000n)
 
-/** "100/s" in requests a second. */
+/** Parses a rate such as "100/s" into requests per second. */
 export function perSecond(text: string): number {
   const [amount = "0", unit = "s"] = text.split("/")
   return Number(amount) / (unit === "h" ? 3_600 : unit === "m" ? 60 : 1)
@@ -44,7 +44,7 @@ function actionOf(entry: Written): Action {
   return entry as Action
 }
 
-/** An entry of a test, which the schema has checked. */
+/** Converts an entry of a test, which the schema has checked, into a step. */
 export function stepOf(
   entry: Readonly<Record<string, unknown>>,
   position: Position,

@@ -14,7 +14,7 @@ import { millis, perSecond, stepOf } from "./read-step.ts"
 import { settingsSchema } from "./schema.ts"
 import type { Acceptance, Position, Reference, RehearsalSettings, ServiceLoad, TestStep } from "./settings.ts"
 
-/** The key of a stack file under which a rehearsal may stand: Docker ignores it. */
+/** The key of a stack file that may hold a rehearsal. Docker ignores it. */
 const extensionKey = "x-rehearsal"
 
 interface SettingsFile extends Pick<RehearsalSettings, "stack" | "outside" | "stateless" | "stateful"> {
@@ -62,15 +62,15 @@ const formats = {
   "time of day": /^([01]?\d|2[0-3]):[0-5]\d$/,
 }
 
-/** Compiled when a file first has settings: most have none. */
+/** The schema's validator. It is only compiled when a file has settings, because most have none. */
 let isSettings: ValidateFunction<SettingsFile> | undefined
 
-/** As against a rehearsal's file, which has its settings at the top. */
+/** Whether a text is a stack file, as opposed to a rehearsal's file, which has its settings at the top. */
 export const isStackFile = (text: string): boolean =>
   /(^|[\s{,])["']?(services|x-rehearsal)["']?\s*:/.test(text) &&
   ["services", extensionKey].some((key) => parseYaml(text).has(key))
 
-/** Where things stand in a file, by the keys that lead to them. */
+/** Finds the locations in a file, by the keys that lead to them. */
 class FileLocations {
   readonly #counter = new LineCounter()
   readonly #lines: ReadonlyArray<string>
@@ -99,7 +99,7 @@ class FileLocations {
     }
   }
 
-  /** Of the key, for a value in a mapping. */
+  /** The location of a path. For a value in a mapping, it is that of the key. */
   of(path: ReadonlyArray<string>): ComposeError["location"] {
     return this.#locationAt(offsetOf(this.#document, path).offset)
   }
@@ -111,7 +111,8 @@ class FileLocations {
 }
 
 /**
- * Reads a rehearsal's file, or the part of a stack file under `x-rehearsal`. Undefined: a stack file without one.
+ * Reads a rehearsal's file, or the part of a stack file under `x-rehearsal`. Undefined for a stack file without that
+ * key.
  */
 export function readSettings(
   text: string,
@@ -123,7 +124,7 @@ export function readSettings(
   const whole = locations.json as Readonly<Record<string, unknown>> | null
   const has = (key: string): boolean => whole !== null && typeof whole === "object" && key in whole
   const inStack = has("services") || has(extensionKey)
-  // What is neither is for those to refuse who read stacks.
+  // A file that is neither is left for the stack's loader to refuse.
   if (!inStack && !Object.keys(settingsSchema.properties).some(has)) return Result.succeed(undefined)
   const root = inStack ? [extensionKey] : []
   const json: unknown = inStack ? whole?.[extensionKey] : whole
@@ -149,7 +150,7 @@ function distinct(errors: ReadonlyArray<ErrorObject>): ReadonlyArray<ErrorObject
   })
 }
 
-/** Of values that are no plain numbers, the unit that is likely meant, by format. */
+/** The unit that is probably meant where a plain number was written, by format. */
 const units: Readonly<Record<string, string>> = { duration: "s", rate: "/s", size: "M", "whole hour": "h" }
 
 function errorOf(
@@ -215,7 +216,7 @@ function settingsOf(
     const { line, column } = locationOf(path.map(String))
     return { line, column }
   }
-  /** To the keys of a mapping, or the items of a list. */
+  /** Makes references from the keys of a mapping, or the items of a list. */
   const referTo = (kind: Reference["kind"], names: object = {}, ...path: ReadonlyArray<string>) =>
     Object.entries(names).map(
       ([key, item]): Reference => ({

@@ -8,7 +8,7 @@ const node = {
 const rate = { type: "string", format: "rate", description: "100/s" }
 const text = { type: "string", minLength: 1 }
 
-/** A short form and a long one. Errors are those of the form that was written. */
+/** A schema with a short form and a long one. Errors refer to the form that was written. */
 const either = (short: object, long: { readonly type: string }) => ({
   if: { type: long.type },
   // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema

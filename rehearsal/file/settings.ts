@@ -8,13 +8,13 @@ import type { AskedTarget } from "../stack/target.ts"
 export type Figure = "replicas" | "updated" | "completed" | "errors" | "outage" | "p50" | "p95" | "p99"
 
 export interface Expectation {
-  /** As the stack file names it. */
+  /** The service's name in the stack file. */
   readonly service: string
   readonly figure: Figure
   readonly comparison: "=" | "<" | "<=" | ">" | ">="
-  /** Replicas; a share of requests from 0 to 1; milliseconds. */
+  /** A number of replicas, a share of requests from 0 to 1, or milliseconds. */
   readonly value: number
-  /** As the file has it: "vote errors: < 1%". */
+  /** The expectation as the file has it: "vote errors: < 1%". */
   readonly text: string
 }
 
@@ -24,14 +24,14 @@ export type TestStep =
   | {
       readonly kind: "expect"
       readonly expectations: ReadonlyArray<Expectation>
-      /** All of it must come true within this time. */
+      /** All expectations must come true within this time. */
       readonly within?: Millis
-      /** It must hold for this long, and only that period is measured. */
+      /** They must hold for this long, and only that period is measured. */
       readonly during?: Millis
       readonly position: Position
     }
 
-/** In the file, from 1. */
+/** A position in the file, counted from 1. */
 export interface Position {
   readonly line: number
   readonly column: number
@@ -44,38 +44,41 @@ export interface RehearsalTest {
 
 /** How a service's image behaves towards requests. */
 export interface ServiceLoad {
-  /** Requests a second that come in. */
+  /** The incoming requests per second. */
   readonly rate: number
-  /** Until a request is answered by a task that has nothing else to do; half of them take longer. */
+  /** The median time in which an idle task answers a request. */
   readonly latency_ms: Millis
-  /** Requests a second that one task can answer; undefined: any number. */
+  /** The requests per second that one task can answer. Unlimited if undefined. */
   readonly capacity?: number
-  /** From these hours of the day on, other rates; in their order. */
+  /** Other rates that apply from these hours of the day on, sorted by hour. */
   readonly hours?: ReadonlyArray<readonly [hour: number, rate: number]>
   /** The clients' timeout. Default: 10 s. */
   readonly timeout_ms?: Millis
 }
 
-/** A finding that its owner lives with. */
+/** A finding that the user has accepted. */
 export interface Acceptance {
   /** Its rule's ID. */
   readonly finding: string
   readonly service: string
   readonly reason: string
-  /** The last day on which it counts: 2027-01-31. */
+  /** The last day on which it applies, such as 2027-01-31. */
   readonly until?: string
   readonly file: string
   readonly position: Position
 }
 
-/** A name that must mean something. A dependency is a service, or something outside the stack. "accepting": a service, or the whole stack. */
+/**
+ * A name that must refer to something. A dependency is a service, or something outside the stack. "accepting" is a
+ * service, or the whole stack.
+ */
 export interface Reference {
   readonly kind: "service" | "accepting" | "dependency" | "node" | "label" | "image" | "secret" | "finding"
   readonly name: string
   readonly position: Position
 }
 
-/** A rehearsal as its file describes it. What is left out is as usual. */
+/** A rehearsal as its file describes it. What is left out has its default. */
 export interface RehearsalSettings {
   /** The stack's files, relative to this one; undefined inside a stack file. */
   readonly stack?: string | ReadonlyArray<string>
@@ -85,13 +88,13 @@ export interface RehearsalSettings {
   readonly as?: AskedTarget
   readonly images: ReadonlyArray<ImageBehaviour>
   readonly loads: ReadonlyMap<string, ServiceLoad>
-  /** Which services call which; undefined: it is guessed. */
+  /** Which services call which. If undefined, it is guessed. */
   readonly calls?: ReadonlyMap<string, ReadonlyArray<string>>
   readonly outside?: ReadonlyArray<string>
   readonly stateless?: ReadonlyArray<string>
   readonly stateful?: ReadonlyArray<string>
   readonly accept?: ReadonlyArray<Acceptance>
   readonly tests: ReadonlyArray<RehearsalTest>
-  /** What is named beside the tests. */
+  /** The names that the file uses outside its tests. */
   readonly references: ReadonlyArray<Reference>
 }

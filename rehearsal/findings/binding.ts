@@ -9,7 +9,7 @@ import { listed } from "../words.ts"
 import { type Draft, edit, type Subject } from "./rule.ts"
 import { stopFirst } from "./updates.ts"
 
-/** The same for all services that share volumes. */
+/** The change that keeps a service with its data. It is the same for all services that share volumes. */
 export function stayWithData({ stack, runsOn, as }: Subject, service: ServiceProfile): Draft | undefined {
   if (service.replicas !== 1 || service.mode !== "replicated") return undefined
   const together = sharingVolumes(service, stack)
@@ -27,7 +27,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
   // A label cannot bring together what other constraints may keep apart.
   const places = new Set(together.flatMap(constraintsOf))
   const isApart = together.some((one) => bindingOf(one).length > 0)
-  // One node has one place for a port of its host.
+  // A host port can be used only once on a node.
   if (together.some((one) => one.replicas > 1 && (one.hasHostPort || one.spec.TaskTemplate.Placement?.MaxReplicas)))
     return undefined
   if (together.length > 1 && (isApart || places.size > 1)) return undefined
@@ -66,12 +66,18 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
   }
 }
 
-/** On one node, its new task would wait for the old one's place for ever, or write to the same files. */
+/**
+ * Whether a service's new task would collide with its old one on one node: wait for its place for ever, or write to the
+ * same files.
+ */
 const meetsItself = (service: ServiceProfile): boolean =>
   (startsFirst(service) || service.spec.RollbackConfig?.Order === "start-first") &&
   (needsRoom(service) || service.hasHostNetwork || mostFragile(service.data)?.isUploads === false)
 
-/** The service, and all that have to stay with it since they share data with it or with one of these; in the stack's order. */
+/**
+ * The service, and all that have to stay with it because they share data with it, directly or through others. They are
+ * in the stack's order.
+ */
 function sharingVolumes(service: ServiceProfile, stack: ReadonlyArray<ServiceProfile>): ReadonlyArray<ServiceProfile> {
   const reads = (one: ServiceProfile, { data }: ServiceProfile): boolean =>
     data.some(({ source, kind, isOfOneHost }) => (kind === "local" || isOfOneHost) && sourcesOf(one).includes(source))

@@ -10,14 +10,17 @@ import { hasOwnSettings, hostPathsOf, isExpendable, mountName, pathName, writabl
 import { listed } from "../words.ts"
 import type { Subject } from "./rule.ts"
 
-/** Deploying anything but the settings of updates replaces a service's tasks. */
+/** Whether deploying an edit replaces a service's tasks. Everything does, except labels and the settings of updates. */
 export const replacesTasks = ({ path }: StackEdit): boolean =>
   !/^((update|rollback)_config|labels)$/.test(path[3] ?? "")
 
-/** Labels that several nodes have, as a rule. */
+/** Labels that several nodes usually share. */
 const groupLabel = /labels\.(.*[._-])?(zone|region|az|dc|datacenter|rack|tier|env|environment|pool|group|os|arch)$/i
 
-/** It asks only for labels such as a zone: though one node has them here, others will. */
+/**
+ * Whether a service is only constrained by labels such as a zone. Even if one node has them here, others will in
+ * reality.
+ */
 export function isBoundToGroup({ spec }: ServiceProfile): boolean {
   const keys = constraintsOf(spec.TaskTemplate).flatMap(({ key, equal }) => (equal && isBinding(key) ? key : []))
   return keys.length > 0 && keys.every((key) => groupLabel.test(key))
@@ -26,15 +29,15 @@ export function isBoundToGroup({ spec }: ServiceProfile): boolean {
 export const fitsSeveralNodes = ({ service, nodes }: Subject): boolean =>
   nodes.length > 1 && (nodesFor(service.spec, nodes).length > 1 || isBoundToGroup(service))
 
-/** Its label `drydock.volume` keeps it with its volumes. Docker Swarm ignores that label. */
+/** Whether the label `drydock.volume` keeps a service with its volumes. Docker Swarm ignores that label. */
 export const hasHome = ({ as }: Subject, { spec }: ServiceProfile): boolean =>
   as !== "swarm" && boundClaims(spec).length > 0
 
-/** A new task of it may start on another node than the old one. */
+/** Whether a new task of the service may start on another node than the old one. */
 export const mayMove = (subject: Subject): boolean =>
   subject.service.mode !== "global" && fitsSeveralNodes(subject) && !hasHome(subject, subject.service)
 
-/** What another node needs to run it as this one does, each in words that follow "only if". */
+/** What another node needs to run the service as this one does, each in words that follow "only if". */
 export function conditionsOfMoving(subject: Subject): ReadonlyArray<string> {
   if (!mayMove(subject)) return []
   const { data, container, hasHostPort, hasHostNetwork, isServer } = subject.service
@@ -51,7 +54,7 @@ export function conditionsOfMoving(subject: Subject): ReadonlyArray<string> {
   ]
 }
 
-/** What no other node has, whatever its owner prepares there. */
+/** The conditions about local volumes, which no other node has, whatever the user prepares there. */
 export function conditionsOfLeaving(subject: Subject): ReadonlyArray<string> {
   const { name, container, localVolumes, isSaidStateless } = subject.service
   if (!mayMove(subject) || isSaidStateless) return []
@@ -59,7 +62,7 @@ export function conditionsOfLeaving(subject: Subject): ReadonlyArray<string> {
   return volumes.length > 0 ? [`${name} can start with an empty ${listed(volumes.map(mountName), "and")}`] : []
 }
 
-/** A rollback starts the old version on what the new one has left. */
+/** The conditions for turning rollbacks on. A rollback starts the old version on what the new one has left. */
 export const conditionsOfRollingBack = ({ stack }: Subject, edits: ReadonlyArray<StackEdit>): ReadonlyArray<string> =>
   stack
     .filter(({ name }) => edits.some(({ path, value }) => path[1] === name && value === "rollback"))
@@ -69,10 +72,13 @@ export const conditionsOfRollingBack = ({ stack }: Subject, edits: ReadonlyArray
         `you make a backup and turn the rollback off before each upgrade of ${name} (an older version may damage data that a newer one has converted)`,
     )
 
-/** Those of well-known databases and queues, whatever the image is called. */
+/** The ports of well-known databases and queues, whatever the image is called. */
 const storePorts: ReadonlyArray<number> = [1433, 1521, 3306, 4222, 5432, 5672, 5984, 6379, 9042, 9092, 9200, 27017]
 
-/** Data that is lost with its container, also on the same node. What an image writes there is unknown. */
+/**
+ * The conditions about data that is lost with its container, even on the same node. What an image writes there is
+ * unknown.
+ */
 export function conditionsOfRenewing(service: ServiceProfile): ReadonlyArray<string> {
   const { name, spec, container, known, state, data } = service
   if (state === "stateless") return []
@@ -85,7 +91,7 @@ export function conditionsOfRenewing(service: ServiceProfile): ReadonlyArray<str
   return isSafe ? [] : ["it keeps nothing that you need outside volumes"]
 }
 
-/** A well-known server has a mount where it keeps its data. */
+/** Whether a well-known server has a mount where it keeps its data. */
 function keepsInVolume({ known, data, container, unmountedData }: ServiceProfile): boolean {
   if (known.data !== undefined) return unmountedData === undefined && !hasOwnSettings(container)
   return data.some(
@@ -93,7 +99,10 @@ function keepsInVolume({ known, data, container, unmountedData }: ServiceProfile
   )
 }
 
-/** Several replicas share no container, an application's own parts are replaced with each release, and proxies and agents pass on what they get. */
+/**
+ * Whether a service's containers can be replaced without loss. Several replicas share no container, an application's
+ * own parts are replaced with each release, and proxies and agents pass on what they get.
+ */
 const isReplaceable = ({ name, container, replicas, known, data }: ServiceProfile): boolean =>
   replicas > 1 ||
   (known.data !== undefined && data.length > 0) ||

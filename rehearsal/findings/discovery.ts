@@ -82,7 +82,7 @@ export const waitsForName = faultRule(
       yield fault(advertised.key, text, `set hostname: ${advertised.host}`, { condition })
     }
     const own = needs(service)
-    // A set is iterated with what is added meanwhile.
+    // A Set iterates over what is added meanwhile.
     const awaited = new Set(own.flatMap(({ target }) => target ?? []))
     for (const one of awaited) for (const { target } of needs(one)) if (target) awaited.add(target)
     const first = own.find(({ target }) => target === service) ?? own.find(({ target }) => target)

@@ -42,7 +42,10 @@ export const doesNotStart: Rule<Facts> = {
   }),
 }
 
-/** No scenario shows this, because the simulated server writes nothing. */
+/**
+ * Finds a read-only server without a folder to write to. No scenario shows this, because the simulated server writes
+ * nothing.
+ */
 function lacksWritableFolder({ service, file, as }: Subject): Symptom<Facts> | undefined {
   const { name, container, known, spec, source, replicas } = service
   if (!container.ReadOnly || !runsServer(container) || (service.mode === "replicated" && replicas === 0))

@@ -19,7 +19,7 @@ export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom
       const { service } = subject
       const seen = seenIn(subject, ["update"], (own, { release }) => release === "good" && own.failed_ms >= noticed)
       if (seen === undefined || !service.isCalled) return undefined
-      // What it lacks is a health check, which may be only for its owner to write.
+      // It lacks a health check, which perhaps only the user can write.
       const level = mayOverlap(service) && !service.hasHealthcheck ? "problem" : "note"
       const isChosen = service.spec.UpdateConfig?.Order === "stop-first" && !service.source.hasDefaultOrder
       const found = {

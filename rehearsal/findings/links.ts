@@ -14,7 +14,7 @@ export interface Followed extends Address {
   readonly sharedWith: ReadonlyArray<ServiceProfile>
 }
 
-/** In the order of `hostsOf`. Undefined if the service had no running container. */
+/** A service's links, in the order of `hostsOf`. Undefined if it had no running container. */
 export const linksOf = ({ outcomes: [started] }: Subject, { name }: ServiceProfile): Links[string] | undefined =>
   started?.links && Object.hasOwn(started.links, name) ? started.links[name] : undefined
 
@@ -40,7 +40,10 @@ export function followed(subject: Subject): ReadonlyArray<Followed> {
   })
 }
 
-/** The addresses that it connects to. A database, or a well-known server with another service's variables, does not read those. */
+/**
+ * The addresses that a service connects to. A database, or a well-known server with another service's variables, does
+ * not read those.
+ */
 export function usedBy(subject: Subject): ReadonlyArray<Followed> {
   const { clientPort, state } = subject.service.known
   const isUnread = ({ key, sharedWith }: Followed): boolean =>
@@ -49,7 +52,7 @@ export function usedBy(subject: Subject): ReadonlyArray<Followed> {
   return followed(subject).filter((address) => address.isSure && !isUnread(address))
 }
 
-/** Whether a report may show its host. Environment files can hold secrets. */
+/** Whether a report may show an address's host. Environment files can hold secrets. */
 export const isWritten = ({ file }: Subject, { host, key }: Address): boolean =>
   !key.startsWith("environment") || file.files.some(({ text }) => text.includes(host))
 

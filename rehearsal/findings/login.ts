@@ -4,11 +4,14 @@ import type { ServiceProfile } from "../stack/profile.ts"
 import { usedBy } from "./links.ts"
 import { fault, type Subject, type Symptom, them, type Words } from "./rule.ts"
 
-/** False if a value is a placeholder, a path to a secret, or text that a program may interpret. */
+/**
+ * Whether values can be compared. False if one is a placeholder, a path to a secret, or text that a program may
+ * interpret.
+ */
 const areLiteral = (...values: ReadonlyArray<string | undefined>): boolean =>
   !values.some((value) => value === "" || /unset-|^\/run\/|["'$]/.test(value ?? ""))
 
-/** Whether its variables alone decide which users and databases it creates. */
+/** Whether a database's variables alone decide which users and databases it creates. */
 function isSetUpByVariables({ container, source }: ServiceProfile): boolean {
   const { Mounts = [], Configs = [], Secrets = [] } = container
   const isScripted = Configs.length + Secrets.length > 0 || Mounts.some(({ Target }) => Target?.includes("initdb"))

@@ -63,7 +63,7 @@ export const losesVolume: Rule<string> = {
   },
 }
 
-/** It stayed with its data only because no other node has its zone, or the like. */
+/** Reports a service that stayed with its data only because no other node has its zone, or a similar label. */
 function inGroup(subject: Subject): Symptom<string> | undefined {
   const { service } = subject
   const volume = service.data.find(({ kind }) => kind === "local")?.source

@@ -44,7 +44,10 @@ export const misplacedLabels: Rule<{ readonly reader: string; readonly isPublish
   }),
 }
 
-/** A proxy outside the file, or with its settings in a file of its own, may read container labels. swarm-cronjob never does. */
+/**
+ * Whether it is known which labels a reader uses. A proxy outside the file, or with its settings in a file of its own,
+ * may read container labels. swarm-cronjob never does.
+ */
 function isReaderKnown(reader: string, stack: ReadonlyArray<ServiceProfile>): boolean {
   if (reader === "Caddy") return stack.some(({ container }) => container.Image?.includes("caddy"))
   if (reader !== "Traefik") return true

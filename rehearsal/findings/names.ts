@@ -125,7 +125,7 @@ export const unknownHost = faultRule(
   },
 )
 
-/** The service that an unknown host name probably stands for. `prefix`: the name of the stack that it assumes. */
+/** The service that an unknown host name probably stands for. `prefix` is the name of the stack that it assumes. */
 function serviceMeant({ host, port }: Followed, { stack, service, as }: Subject) {
   const name = withoutTasks(host)
   const others = stack.filter((one) => one !== service).sort((a, b) => b.name.length - a.name.length)

@@ -112,7 +112,7 @@ function networkError(subject: Subject, proxies: ReadonlyArray<ServiceProfile>, 
   )
   const named =
     labelsOf(service).get("traefik.swarm.network") ?? labelsOf(service).get("traefik.docker.network") ?? option[0]
-  // A network of the file has the stack's name as a prefix, which may be any.
+  // A network of the file has the stack's name as a prefix, which is unknown.
   const isNamed = (network: string, name: string): boolean =>
     isScoped(network)
       ? name.endsWith(`_${descope(file.specs.namespace, network)}`.toLowerCase())

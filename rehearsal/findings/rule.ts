@@ -7,41 +7,54 @@ import type { DescribedStack, RehearsedStack, ServiceProfile } from "../stack/pr
 import type { Target } from "../stack/target.ts"
 import { duration, listed } from "../words.ts"
 
-/** Worst first. `--fail-on` takes one of these. */
+/** The severities, worst first. `--fail-on` takes one of these. */
 export const severities = ["cannot-work", "loses-data", "stays-down", "short-outage", "hardening"] as const
 export type Severity = (typeof severities)[number]
 
 /** The service of findings about the whole stack or its cluster. */
 export const wholeStack = "*"
 
-/** One kind of finding. `Facts`: the plain data that `find` passes to `words`. */
+/** One kind of finding. `Facts` is the plain data that `find` passes to `words`. */
 export interface Rule<Facts = unknown> {
-  /** Users' files and reports name it, so it never changes. */
+  /** The rule's ID. Users' files and reports name it, so it never changes. */
   readonly id: string
   readonly severity: Severity
-  /** It does not apply to a project on one host. */
+  /** Set if the rule does not apply to a project on one host. */
   readonly on?: "swarm"
-  /** It is found once, for the whole stack. Its key starts at the top of the file. */
+  /** Set if it is found once, for the whole stack. Its key then starts at the top of the file. */
   readonly isOfStack?: true
-  /** It is about one deployment, so a baseline never excuses it. */
+  /** Set if it is about one deployment, so that a baseline never excuses it. */
   readonly isOfChange?: true
   /** What it means for a deployment that updates its service. If it returns words, a baseline does not excuse the finding. */
   inDeployment?(facts: Facts, subject: Subject): string | undefined
-  /** It is the cause if its service's containers exit or stay unhealthy, and is reported instead of that. */
+  /**
+   * Set if it is the cause when its service's containers exit or stay unhealthy. It is then reported instead of that.
+   */
   readonly explainsFailedStart?: true
-  /** A few words for the one line of general advice, which replaces its findings that are hardening or expected downtime. Undefined: this one keeps its own line. */
+  /**
+   * A few words for the one line of general advice, which replaces its findings that are hardening or expected
+   * downtime. If undefined, this finding keeps its own line.
+   */
   advice?(facts: Facts): string | undefined
   readonly page: Page
   find(subject: Subject): Symptom<Facts> | undefined
-  /** How bad it is in one outcome; a proposal has to halve that. Left out: it is there or it is not. */
+  /**
+   * How bad it is in one outcome. A proposal has to halve that. If this is absent, the finding is either there or not.
+   */
   harm?(outcome: ServiceOutcome): Millis
   /** How much the harm varies between seeds. Default: 5 s. */
   readonly noise_ms?: Millis
-  /** While a service has it, a new task may start without its data: no change that replaces tasks is safe. */
+  /**
+   * Set if a new task of a service with this finding may start without its data, so that no change that replaces tasks
+   * is safe.
+   */
   readonly endangersData?: true
   /** What its fix guarantees for later changes: the service stays on its node, or keeps its data in a volume. */
   readonly settles?: "moving" | "renewing"
-  /** While a service has it, no update goes well: a change that replaces tasks waits for its remedy, or comes with it. */
+  /**
+   * Set if no update of a service with this finding goes well. A change that replaces tasks waits for its remedy, or
+   * comes with it.
+   */
   readonly spoilsUpdates?: true
   /** Findings with the same key share one sentence. Default: those with the same facts. */
   groupBy?(facts: Facts): string
@@ -51,7 +64,7 @@ export interface Rule<Facts = unknown> {
   ): { readonly text: string; readonly detail?: string | undefined }
 }
 
-/** For `--explain`, SARIF and docs/reference/findings.md. */
+/** A rule's documentation, for `--explain`, SARIF and docs/reference/findings.md. */
 export interface Page {
   readonly title: string
   /** What happens, and why. */
@@ -59,7 +72,7 @@ export interface Page {
   readonly remedy: string
   /** A file that has the finding, as the inside of a YAML flow mapping. A test checks it. */
   readonly example: string
-  /** The same for the version that it replaces. */
+  /** The example's previous version, in the same form. */
   readonly before?: string
 }
 
@@ -76,23 +89,26 @@ export interface Subject {
   readonly stackName: string | undefined
   readonly nodes: ReadonlyArray<RehearsedNode>
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
-  /** By service, the nodes of the user's swarm on which it runs now, if `--like` tells. */
+  /** The nodes of the user's swarm on which each service runs now, if `--like` shows that. */
   readonly runsOn: ReadonlyMap<string, ReadonlyArray<string>>
 }
 
 export interface Symptom<Facts = unknown> {
-  /** A problem fails the rehearsal; a note is how things are. A note whose proposal helps becomes a problem. */
+  /** A problem fails the rehearsal, while a note only informs. A note whose proposal helps becomes a problem. */
   readonly level: "problem" | "note"
-  /** It is a note only because something is unknown, such as what an image has. It fails a change that brings it to a service. */
+  /**
+   * Whether it is a note only because something is unknown, such as what an image has. It fails a change that
+   * introduces it to a service.
+   */
   readonly isDoubtful?: boolean
-  /** What has to be true for it to matter, from "if" or "unless" on. It makes the finding a note. */
+  /** What has to be true for it to matter, starting with "if" or "unless". It makes the finding a note. */
   readonly condition?: string | undefined
   /** Default: that of its rule. */
   readonly severity?: Severity
   /** The key of the service that leads to it: "deploy.replicas". */
   readonly key: string
   readonly facts: Facts
-  /** Those that show it, worst first. Left out: the file alone shows it. */
+  /** The outcomes that show it, worst first. Absent if the file alone shows it. */
   readonly outcomes?: ReadonlyArray<ScenarioOutcome>
   readonly proposal?: Draft | undefined
 }
@@ -104,27 +120,27 @@ export interface Proposal {
   readonly caveat?: string | undefined
   /** The findings of its service that have to be fixed first. */
   readonly after?: ReadonlyArray<string>
-  /** What is enough on Drydock, in place of the edits and the label of a node. Docker Swarm ignores it. */
+  /** The edits that suffice on Drydock, instead of `edits` and the label of a node. Docker Swarm ignores them. */
   readonly onDrydock?: ReadonlyArray<StackEdit>
-  /** A label that the node of a service needs first. `node`: in the user's swarm, if that is known. */
+  /** A label that the node of a service needs first. `node` is that node in the user's swarm, if that is known. */
   readonly nodeLabel?: { readonly label: string; readonly service: string; readonly node?: string }
 }
 
 /** A proposal as its rule makes it. */
 export interface Draft extends Proposal {
-  /** Each in words that follow "only if". They become part of the caveat. */
+  /** Conditions, each in words that follow "only if". They become part of the caveat. */
   readonly onlyIf?: ReadonlyArray<string>
 }
 
 /** A finding, after its proposal has been tested. */
 export interface Told<Facts> extends Pick<Symptom<Facts>, "level" | "isDoubtful" | "facts" | "outcomes"> {
   readonly service: string
-  /** Keys in the stack file that have to do with it. */
+  /** The keys in the stack file that it concerns. */
   readonly path: ReadonlyArray<string>
   readonly proposal?: Proposal | undefined
 }
 
-/** A variable's name may contain dots. */
+/** Splits a key into its path. A variable's name may contain dots. */
 export const pathOf = (key: string): ReadonlyArray<string> =>
   key.startsWith("environment.") ? ["environment", key.slice("environment.".length)] : key.split(".")
 
@@ -139,7 +155,10 @@ export const replacement = (service: ServiceProfile, key: string, replaces: stri
   replaces,
 })
 
-/** The driver of an external volume is unknown, so a finding that needs it to be local is a note, without a proposal. */
+/**
+ * Makes a finding conditional if its volume is external. The driver of such a volume is unknown, so a finding that
+ * needs it to be local is a note, without a proposal.
+ */
 export const ifLocal = ({ source }: ServiceProfile, volume: string) =>
   source.externalVolumes.includes(volume) && {
     condition: "if the external volume is local to each node",
@@ -152,7 +171,7 @@ export interface Words {
   readonly detail: string | undefined
 }
 
-/** In the text of a fault, stands for all services that have it. */
+/** The placeholder in the text of a fault for all services that have it. */
 export const them = "{services}"
 
 export const fault = (
@@ -181,17 +200,20 @@ export const faultRule = (
   words: ({ facts: { text, detail } }, group) => ({ text: text.replace(them, () => namesOf(group)), detail }),
 })
 
-/** What never comes back counts as an outage of this length; so does lost data. */
+/** A service that never comes back counts as an outage of this length, and so does lost data. */
 export const forGood: Millis = minutes(30)
 /** Shorter outages are not reported. */
 export const noticed: Millis = 500
 
 /** The harm of replicas that are missing in the end. */
 export const loss = (own: ServiceOutcome): Millis => (isWhole(own) ? 0 : forGood * (1 - own.running / own.desired))
-/** The same, and how long requests failed. */
+/** The harm of missing replicas, plus how long requests failed. */
 export const downtime = (own: ServiceOutcome): Millis => own.failed_ms + loss(own)
 
-/** The outcomes of these kinds of scenario that show something of a service, and the worst of them. Undefined: none does. */
+/**
+ * The outcomes of these kinds of scenario that show something of a service, and the worst of them. Undefined if none
+ * does.
+ */
 export function seenIn(
   { service, outcomes: all }: Subject,
   kinds: ReadonlyArray<Scenario["kind"]>,
@@ -216,14 +238,14 @@ export function seenIn(
 export const verb = (group: ReadonlyArray<unknown>, one: string, several: string): string =>
   group.length > 1 ? several : one
 
-/** "vote and result". */
+/** The names of a group's services: "vote and result". */
 export const namesOf = (group: ReadonlyArray<Told<unknown>>): string =>
   listed(
     group.map(({ service }) => service),
     "and",
   )
 
-/** "vote (3.3 s) and result (2 s)". */
+/** The names of a group's services with their times: "vote (3.3 s) and result (2 s)". */
 export const namesWithTimes = (group: ReadonlyArray<Told<{ readonly time_ms: Millis }>>): string =>
   listed(
     group.map(({ service, facts }) => `${service} (${duration(facts.time_ms)})`),

@@ -88,7 +88,10 @@ export const brokenCommand = faultRule(
   },
 )
 
-/** Whether its settings bind 0.0.0.0. That says nothing about the health check if they bind it for another port. */
+/**
+ * Whether a container's settings bind 0.0.0.0 for the port of its health check. Binding it for another port does not
+ * count.
+ */
 function bindsCheckedPortToIpv4(container: ContainerSpec): boolean {
   const settings = settingsOf(container)
   if (!settings.includes("0.0.0.0")) return false

@@ -31,7 +31,7 @@ export const splitVolume: Rule<{ readonly volume: string; readonly writer: strin
       if (hasHome(subject, writer) && (hasHome(subject, service) || !optsOut)) continue
       // Two labels may be on one node.
       if (own.length > 0 && theirs.length > 0) continue
-      // Where both write and neither is bound, loses-volume or spread-data tells of it.
+      // Where both write and neither is bound, loses-volume or spread-data reports it.
       if (theirs.length === 0 && writers.includes(service)) continue
       if (service.mode === "global" || (writer.isOnManagers ? fitting : nodes).length < 2) continue
       const found = { level: "problem", key: "volumes", facts: { volume, writer: writer.name } } as const

@@ -50,7 +50,10 @@ export const spreadData: Rule<string> = {
   }),
 }
 
-/** Several of a well-known database behind one name, with nothing in the file that joins them or tells them apart. */
+/**
+ * Whether there are several replicas of a well-known database behind one name, with nothing in the file that joins them
+ * or tells them apart.
+ */
 function hasSeparateCopies({ name, mode, replicas, known, state, container, spec }: ServiceProfile): boolean {
   const said = [name, commandOf(container), container.Hostname, ...(container.Env ?? [])].join(" ")
   return (

@@ -11,7 +11,10 @@ import { listed } from "../words.ts"
 import { hasHome } from "./conditions.ts"
 import { fault, faultRule, them } from "./rule.ts"
 
-/** Ignoring these changes nothing about how a container runs, or another finding says what it changes. */
+/**
+ * The keys that are harmless to ignore: that changes nothing about how a container runs, or another finding says what
+ * it changes.
+ */
 const harmless =
   /^(build|develop|attach|annotations|restart|container_name|expose|depends_on|links|pull_policy|platform|ports\..*)$/
 

@@ -32,7 +32,7 @@ export const tooLittleMemory: Rule<{ readonly limit: number; readonly why: strin
   }),
 }
 
-/** In MiB; 0: the file does not say. */
+/** A JVM's heap size in MiB, or 0 if the file does not set it. */
 function heapOf({ container }: ServiceProfile): number {
   const options = settingsOf(container).matchAll(/-Xm[sx](\d+)([mg])/gi)
   return Math.max(0, ...[...options].map(([, amount, unit = ""]) => Number(amount) * (/g/i.test(unit) ? 1_024 : 1)))

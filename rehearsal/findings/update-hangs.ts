@@ -10,7 +10,7 @@ interface Facts {
   readonly cluster: string | undefined
   /** The host ports that the new task waits for. */
   readonly ports?: ReadonlyArray<string>
-  /** Only the step from the deployed version hangs. */
+  /** Set if only the step from the deployed version hangs. */
   readonly isOnce?: true
 }
 

@@ -5,13 +5,16 @@ import { isStore } from "../stack/roles.ts"
 import { conditionsOfLeaving, conditionsOfMoving } from "./conditions.ts"
 import { type Draft, edit, type Proposal, type Subject } from "./rule.ts"
 
-/** Whether one task more can run on any cluster, even one of a single node: two must not write to one volume, or take one port or place. */
+/**
+ * Whether one more task can run on any cluster, even one of a single node: two must not write to one volume, or take
+ * one port or place.
+ */
 function mayDouble({ state, spec, replicas, hasHostPort, hasHostNetwork }: ServiceProfile): boolean {
   const places = spec.TaskTemplate.Placement?.MaxReplicas || Number.POSITIVE_INFINITY
   return state !== "stateful" && !hasHostPort && !hasHostNetwork && places > replicas
 }
 
-/** The same, unless its owner has written the default `stop-first` out, and so has a reason. */
+/** Like `mayDouble`, but false if the file spells out the default `stop-first`, since its author then has a reason. */
 export const mayOverlap = (service: ServiceProfile): boolean =>
   mayDouble(service) && service.spec.UpdateConfig?.Order !== "stop-first"
 
@@ -43,7 +46,9 @@ const rollsBack = (service: ServiceProfile): Proposal["edits"] =>
     ? []
     : [edit(service, "deploy.update_config.failure_action", "rollback")]
 
-/** With start-first where that is safe: the old tasks then serve until the rollback. */
+/**
+ * Proposes automatic rollbacks, with start-first where that is safe, so that the old tasks serve until the rollback.
+ */
 export function rollback(subject: Subject): Draft {
   const { service } = subject
   const overlap = service.isCalled ? startFirst(subject) : undefined
@@ -54,7 +59,7 @@ export function rollback(subject: Subject): Draft {
   }
 }
 
-/** With a rollback: until now the old task has outlived a bad release. */
+/** Proposes stop-first, together with rollbacks, because until now the old task has outlived a bad release. */
 export function stopFirst(service: ServiceProfile): Proposal {
   const { UpdateConfig, RollbackConfig } = service.spec
   const orders = Object.entries({ update_config: UpdateConfig, rollback_config: RollbackConfig })
@@ -63,7 +68,7 @@ export function stopFirst(service: ServiceProfile): Proposal {
   return { edits: [...orders, ...rollsBack(service)] }
 }
 
-/** On one host, `deploy.restart_policy` overrides `restart`. */
+/** The edit that makes a service restart. On one host, `deploy.restart_policy` overrides `restart`. */
 export const restartAlways = ({ service, file: { project } }: Subject): StackEdit =>
   project && !project.services.get(service.name)?.deploy?.restart_policy
     ? edit(service, "restart", "unless-stopped")

@@ -115,7 +115,10 @@ function* inAddresses(subject: Subject): Iterable<Symptom<Facts>> {
   }
 }
 
-/** A container with unknown ports accepts every connection, so weaker evidence has to decide: `likely`. Undefined: the port may be open. */
+/**
+ * Why a port is closed, or undefined if it may be open. A container with unknown ports accepts every connection, so the
+ * weaker evidence in `likely` has to decide.
+ */
 function whyClosed(
   { listener: { ports, possible, exposed }, spec }: ServiceProfile,
   port: number,

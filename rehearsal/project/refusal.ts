@@ -11,12 +11,12 @@ import { containerError, startError } from "../../sim/docker/engine/containers/c
 import { mountError } from "../../sim/docker/engine/volumes/mounts.ts"
 import { onSimulatedHost } from "../stack/windows-paths.ts"
 
-/** Whether an engine accepts these depends on its host, or on other containers. */
+/** The settings that an engine may or may not accept, depending on its host or on other containers. */
 const hostKeys = /^(Runtime|Device.*|StorageOpt|CpusetCpus|NanoCpus|Isolation|VolumesFrom|Links|(Ipc|Pid)Mode)$/
 
 /**
  * Why every engine refuses a container of the project. The simulated host cannot tell, because it gets only stand-ins.
- * `madeUp`: the keys with placeholder values, which are not the user's fault.
+ * `madeUp` are the keys with placeholder values, which are not the user's fault.
  */
 export function engineRefusal(project: Project, madeUp: Iterable<string> = []): ServiceError | undefined {
   for (const [name, service] of project.services) {

@@ -15,7 +15,7 @@ import { engineRefusal } from "./refusal.ts"
 import { SimulatedHost, serviceOf } from "./simulated-host.ts"
 import { simulatedProject } from "./stand-ins.ts"
 
-/** Longer than a restart takes, and than the slowest known server needs to start. */
+/** How long a scenario is watched: longer than a restart takes, and than the slowest known server needs to start. */
 const watch_ms = seconds(40)
 
 interface ProjectRun {
@@ -25,7 +25,10 @@ interface ProjectRun {
   readonly images?: ReadonlyArray<ImageBehaviour>
 }
 
-/** The project starts, all its services crash, and its host reboots. Then it is deployed over its previous version, if there is one. */
+/**
+ * Runs a project's scenarios. The project starts, all its services crash, and its host reboots. Then it is deployed
+ * over its previous version, if there is one.
+ */
 export async function runProject(options: ProjectRun, project: Project): Promise<ReadonlyArray<ScenarioOutcome>> {
   const { stack, previous, images = [], seed } = options
   const profiles = profilesOf(stack, images)
@@ -123,7 +126,10 @@ function culprit(error: unknown, profiles: ReadonlyArray<ServiceProfile>): strin
   return (longestFirst.find(isNamed) ?? profiles.find(hasImage) ?? profiles[0])?.name ?? ""
 }
 
-/** `up` stops at its first error. The services that it never started are not to blame. */
+/**
+ * Blames the failure of `up` on one service. It stops at its first error, so the services that it never started are not
+ * to blame.
+ */
 function blamed(outcome: ScenarioOutcome, error: unknown, profiles: ReadonlyArray<ServiceProfile>): ScenarioOutcome {
   const reason = messageOf(error)
   const programFails = error instanceof ServiceError && error.programFails

@@ -35,7 +35,7 @@ export const serviceOf = ({ Request }: SimulatedContainer): string => Request.la
 export class SimulatedHost {
   /** What has happened to its containers. */
   readonly events: Array<EngineMessage> = []
-  /** By service. */
+  /** The samples, by service. */
   readonly samples = new Map<string, Array<Sample>>()
   readonly #engine: Engine
   readonly #session: LiveSession
@@ -80,7 +80,7 @@ export class SimulatedHost {
     return this.#host.engine.containers()
   }
 
-  /** `compose up --detach`. Throws its error. */
+  /** Runs `compose up --detach`, and throws its error. */
   async up(project: Project): Promise<void> {
     this.#project = project
     const begun = this.now
@@ -160,13 +160,13 @@ export class SimulatedHost {
     this.run(seconds(1))
   }
 
-  /** The programs of all containers exit by themselves. */
+  /** Makes the programs of all containers exit, as if by themselves. */
   exitAll(exitCode: number): void {
     for (const { Id } of this.containers())
       this.#apply({ op: "fault", fault: { kind: "exit", containerId: Id, exitCode } })
   }
 
-  /** A clean shutdown, in which programs exit with 0, and a start. */
+  /** Shuts the host down cleanly, so that programs exit with 0, and starts it again. */
   reboot(): void {
     this.exitAll(0)
     this.#session.apply({ type: "crash", host: this.#host.name })

@@ -19,10 +19,13 @@ const kept = [
   "stop_grace_period",
 ] as const
 
-/** Simulated databases exit without a password. Whether the real ones get one is for a finding to say. */
+/** Passwords for simulated databases, which exit without one. A finding reports whether the real ones get one. */
 const passwords = new Map(["POSTGRES_PASSWORD", "MYSQL_ROOT_PASSWORD"].map((name) => [name, "rehearsal"]))
 
-/** A project that a simulated host can run. `standIns`: by service, the container that a rehearsal of a stack would run. */
+/**
+ * A project that a simulated host can run. `standIns` has the container that a rehearsal of a stack would run for each
+ * service.
+ */
 export function simulatedProject(
   project: Project,
   profiles: ReadonlyArray<ServiceProfile>,

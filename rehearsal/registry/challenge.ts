@@ -1,6 +1,6 @@
-/** One way in that a server names in WWW-Authenticate. */
+/** One authentication method that a server offers in WWW-Authenticate. */
 export interface Challenge {
-  /** In lower case: "basic", "bearer". */
+  /** The scheme in lower case, such as "basic" or "bearer". */
   readonly scheme: string
   readonly parameters: Readonly<Record<string, string>>
 }

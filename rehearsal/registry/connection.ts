@@ -7,29 +7,29 @@ import { proxyTo, tunnelTo } from "./proxy.ts"
 import { resolveName } from "./resolve-name.ts"
 import { authoritiesFor, isInsecure } from "./trust.ts"
 
-/** Larger answers are no manifest. */
+/** The size limit of a response. No manifest is larger. */
 const answer_bytes_max = 4 * 1024 * 1024
 const redirects_max = 5
 
 export interface RegistryAnswer {
   readonly status: number
-  /** WWW-Authenticate. */
+  /** The header WWW-Authenticate. */
   readonly challenge: string
   readonly text: string
 }
 
 interface Asked {
   readonly headers: Readonly<Record<string, string>>
-  /** Sent as an HTML form would be. */
+  /** A body that is sent like an HTML form. */
   readonly form?: URLSearchParams | undefined
 }
 
-/** The way to one registry, and to where it sends its clients. */
+/** Sends requests to one registry, and to the servers that it sends its clients to. */
 export class RegistryConnection {
   readonly #registry: string
   readonly #signal: AbortSignal
   readonly #lookup: NonNullable<RequestOptions["lookup"]>
-  /** Undefined until the registry has been asked for the first time. */
+  /** The registry's scheme and host. Undefined until it has been asked for the first time. */
   #origin: string | undefined
   #isInsecure = false
   #authorities: SecureContext | undefined
@@ -49,7 +49,7 @@ export class RegistryConnection {
     return this.#origin?.startsWith("https:") ?? true
   }
 
-  /** `target`: a path of the registry's, or a whole address. */
+  /** Sends a request. `target` is a path on the registry, or a whole URL. */
   async ask(
     target: string,
     headers: Readonly<Record<string, string>>,
@@ -60,13 +60,16 @@ export class RegistryConnection {
     if (this.#origin !== undefined) return this.#follow(`${this.#origin}${target}`, asked)
     this.#origin = `https://${this.#registry}`
     const url = new URL(this.#origin)
-    // Who has a proxy often cannot resolve what is behind it.
+    // A machine with a proxy often cannot resolve the names behind it.
     const addresses = proxyTo(url) ? [] : await resolveName(url.hostname, this.#signal)
     this.#isInsecure = isInsecure(this.#registry, addresses)
     return this.#isInsecure ? this.#try(target, asked) : this.#follow(`${this.#origin}${target}`, asked)
   }
 
-  /** Servers with a certificate refuse plain requests at once; others may wait for more when they hear a TLS client. */
+  /**
+   * Tries plain HTTP first, then HTTPS. A server with a certificate refuses a plain request at once, while a plain
+   * server may keep waiting when it gets a TLS handshake.
+   */
   async #try(target: string, asked: Asked): Promise<RegistryAnswer> {
     this.#origin = `http://${this.#registry}`
     const plain = await this.#follow(`${this.#origin}${target}`, asked).catch((error: unknown) => {
@@ -78,7 +81,8 @@ export class RegistryConnection {
   }
 
   async #follow(url: string, asked: Asked, redirects = 0): Promise<RegistryAnswer> {
-    // An encrypted registry has no business in what else this machine can reach, such as the services of its cloud.
+    // An encrypted registry must not redirect to whatever else this machine can reach, such as the services of its
+    // cloud.
     if (this.isEncrypted && !url.startsWith("https:"))
       throw new RegistryError(`${this.#registry} redirects to an unencrypted address`)
     const response = await this.#send(new URL(url), asked)
@@ -104,7 +108,7 @@ export class RegistryConnection {
       return await this.#request(url, asked)
     } catch (error) {
       if (!isUntrusted(error)) throw error
-      // Node knows only its own authorities by itself; companies have theirs in the system.
+      // By default Node only knows its own authorities, while companies install theirs in the system.
       if (this.#authorities === undefined) {
         this.#authorities = authoritiesFor(this.#registry)
         return this.#send(url, asked)
@@ -142,7 +146,7 @@ export class RegistryConnection {
   }
 }
 
-/** OpenSSL's errors for certificates that are untrusted, for another name, or expired. */
+/** Whether an error is OpenSSL's for a certificate that is untrusted, for another name, or expired. */
 const isUntrusted = (error: unknown): boolean =>
   /^(ERR_TLS_CERT_ALTNAME_INVALID|.*(CERT|CERTIFICATE|SIGNATURE|CRL)(_.*)?)$/.test(
     String((error as NodeJS.ErrnoException).code),

@@ -16,9 +16,9 @@ const defaultTimeout_ms = 4_000
 export interface LookUpOptions {
   /** An engine that may have the images. */
   readonly engine?: Engine | undefined
-  /** For an image's registry. */
+  /** Returns the credentials for an image's registry. */
   readonly credentials?: (image: string) => AuthConfig | undefined
-  /** By image, why it must not be looked up. */
+  /** The images that must not be looked up, with the reason. */
   readonly withheld?: ReadonlyMap<string, string>
   readonly timeout_ms?: number
 }
@@ -36,8 +36,8 @@ class Unknown {
 const unreachable = new Unknown("no registry could be reached")
 
 /**
- * Asks for each image whether it exists and what it says of itself: the engine, if there is one, then the image's registry. What nobody tells in a few
- * seconds is said in `assumed`.
+ * Looks up whether each image exists, and its configuration: first in the engine, if there is one, then in the image's
+ * registry. Whatever is still unknown after a few seconds is listed in `assumed`.
  */
 export async function lookUpImages(
   images: ReadonlyArray<string>,
@@ -109,7 +109,7 @@ function behavioursOf(image: string, config: ImageConfig | "missing"): ReadonlyA
     {
       // Its next releases will be like this one.
       repository: repositoryOf(image),
-      // Settings without a check tell that there is none.
+      // A configuration without a check means that there is none.
       ...(Object.keys(config).length > 0 && { healthcheck: Healthcheck ?? { Test: [] } }),
       ...(StopSignal && { stopSignal: StopSignal }),
       ...(ports.length > 0 && { ports }),

@@ -4,7 +4,10 @@ import type { Duplex } from "node:stream"
 import { contains, parseAddress, parseCidr } from "../../core/ip.ts"
 import { RegistryError } from "./error.ts"
 
-/** Whether NO_PROXY names a server: "*", a domain (with a dot before it: only what lies below), an address or a network, each with a port or without. */
+/**
+ * Whether NO_PROXY names a server. An entry is "*", a domain (with a leading dot, only its subdomains), an address or a
+ * network, each with or without a port.
+ */
 export function isDirect(noProxy: string, { hostname, port }: Pick<URL, "hostname" | "port">): boolean {
   const name = hostname.toLowerCase().replace(/^\[|\]$|\.$/g, "")
   const address = parseAddress(name)
@@ -27,7 +30,7 @@ export function isDirect(noProxy: string, { hostname, port }: Pick<URL, "hostnam
   )
 }
 
-/** The proxy to an HTTPS server, as HTTPS_PROXY and NO_PROXY say it. */
+/** The proxy for an HTTPS server, according to HTTPS_PROXY and NO_PROXY. */
 export function proxyTo(url: URL): URL | undefined {
   const { HTTPS_PROXY, https_proxy, NO_PROXY, no_proxy } = process.env
   const proxy = HTTPS_PROXY || https_proxy || ""
@@ -35,7 +38,10 @@ export function proxyTo(url: URL): URL | undefined {
   return new URL(proxy.includes("://") ? proxy : `http://${proxy}`)
 }
 
-/** A connection to an HTTPS server through the proxy that the environment names for it; undefined: there is none. Throws RegistryError when the proxy refuses. */
+/**
+ * Connects to an HTTPS server through the proxy that the environment names for it. Undefined if there is none. Throws
+ * RegistryError if the proxy refuses.
+ */
 export async function tunnelTo(url: URL, options: RequestOptions): Promise<Duplex | undefined> {
   const proxy = proxyTo(url)
   if (proxy === undefined) return undefined

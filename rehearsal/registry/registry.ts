@@ -29,7 +29,7 @@ interface Manifest {
   readonly config?: { readonly digest?: string }
 }
 
-/** Indexes may name indexes. */
+/** How deep indexes are followed. An index may name other indexes. */
 const depth_max = 3
 
 /** Looks up images in one registry. The signal aborts all requests. */
@@ -39,7 +39,10 @@ export class Registry {
   readonly #credentials: () => AuthConfig | undefined
   #authorization: string | undefined
 
-  /** `host`: as image names have it, with a port if it has one. `credentials`: asked only when the registry wants to know who asks. */
+  /**
+   * `host` is written as in image names, with a port if it has one. `credentials` is only called when the registry asks
+   * for authentication.
+   */
   constructor(host: string, signal: AbortSignal, credentials: () => AuthConfig | undefined = () => undefined) {
     this.#host = host
     this.#connection = new RegistryConnection(host === "docker.io" ? "registry-1.docker.io" : host, signal)
@@ -69,7 +72,7 @@ export class Registry {
     return this.#json<{ readonly config?: ImageConfig }>(answer).config ?? {}
   }
 
-  /** Authenticates when the registry requires it, with each scheme that it offers. */
+  /** Sends a GET. If the registry requires authentication, it tries each scheme that the registry offers. */
   async #get(path: string, repository: string): Promise<RegistryAnswer> {
     const ask = (): Promise<RegistryAnswer> =>
       this.#connection.ask(path, {
@@ -96,7 +99,10 @@ export class Registry {
     return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`
   }
 
-  /** A token from whom the registry names: without a password, the one that anybody gets. Undefined: there is none. */
+  /**
+   * Gets a token from the server that the registry names. Without a password it is an anonymous one. Undefined if there
+   * is none.
+   */
   async #token({ parameters }: Challenge, repository: string): Promise<string | undefined> {
     const { registrytoken, identitytoken } = this.#credentials() ?? {}
     if (registrytoken !== undefined) return `Bearer ${registrytoken}`
@@ -129,7 +135,10 @@ export class Registry {
   }
 }
 
-/** Of an index, the image for most machines; what has another system, or says "unknown" of itself, is none. */
+/**
+ * The digest of the image in an index that fits most machines. Entries for another system, or for "unknown", do not
+ * count.
+ */
 function preferred(manifests: NonNullable<Manifest["manifests"]>): string | undefined {
   const fitting = manifests.filter(({ platform }) => (platform?.os ?? "linux") === "linux")
   const usual = fitting.find(({ platform }) => platform?.architecture === "amd64")

@@ -23,8 +23,8 @@ export const addressesIn = (hosts: string, name: string): ReadonlyArray<Resolved
   })
 
 /**
- * The addresses of a name, as the system has them; none: nobody knows it. The system's own look-up cannot be given up and would keep the program from
- * ending, so it is used only once a name server has answered.
+ * The addresses of a name, as the system would resolve it. Empty if it is unknown. The system's own look-up cannot be
+ * cancelled and would keep the program from exiting, so it is used only once a name server has answered.
  */
 export async function resolveName(hostname: string, signal: AbortSignal): Promise<ReadonlyArray<ResolvedAddress>> {
   const name = hostname.toLowerCase().replace(/^\[|\]$|\.$/g, "")
@@ -44,7 +44,7 @@ export async function resolveName(hostname: string, signal: AbortSignal): Promis
   const answers = await Promise.all([ask("A"), ask("AAAA")])
   const found = answers.flatMap((answer) => answer.found)
   if (found.length > 0 || signal.aborted || !answers.every(({ isAnswered }) => isAnswered)) return found
-  // Search domains, and what no name server knows.
+  // The system also knows search domains, and names that no name server has.
   return new Promise((done) => lookup(name, { all: true }, (_, all = []) => done(all)))
 }
 

@@ -7,7 +7,7 @@ import type { ResolvedAddress } from "./resolve-name.ts"
 /** Where docker looks for the certificates of registries, and for its settings. */
 const dockerFolder = "/etc/docker"
 
-/** Where systems have the authorities that their owner trusts. Node has its own list. */
+/** Where systems keep their trusted certificate authorities. Node has its own list. */
 const bundles = [
   "/etc/ssl/certs/ca-certificates.crt",
   "/etc/pki/tls/certs/ca-bundle.crt",
@@ -15,7 +15,7 @@ const bundles = [
   "/etc/ssl/cert.pem",
 ]
 
-/** All whom the system and docker trust to vouch for a registry: "host:5000". */
+/** All certificate authorities that the system and docker trust for a registry, such as "host:5000". */
 export function authoritiesFor(registry: string): SecureContext {
   const own = join(dockerFolder, "certs.d", registry)
   const files = [
@@ -27,8 +27,8 @@ export function authoritiesFor(registry: string): SecureContext {
 }
 
 /**
- * Whether docker takes a registry as it is, with a certificate of its own or without any: those of this machine, and those that `insecure-registries`
- * in docker's settings names.
+ * Whether docker accepts a registry with a self-signed certificate or without any. It does for those on this machine,
+ * and those in `insecure-registries` of its settings.
  */
 export function isInsecure(
   registry: string,

@@ -8,12 +8,12 @@ export interface ReportDocument {
   /** What was rehearsed, as the user named it. */
   readonly name: string
   readonly headline: string
-  /** Worst first. */
+  /** The items, worst first. */
   readonly items: ReadonlyArray<Item>
-  /** The same with one for each service, for formats that tools read. Default: the items. */
+  /** The items split into one for each service, for formats that tools read. Default: the items. */
   readonly results?: ReadonlyArray<Item>
   readonly sections: ReadonlyArray<Section>
-  /** For JUnit. */
+  /** The test cases for JUnit. */
   readonly cases: ReadonlyArray<Case>
   readonly table?: { readonly head: ReadonlyArray<string>; readonly rows: ReadonlyArray<ReadonlyArray<Cell>> }
 }
@@ -24,7 +24,7 @@ export interface Item {
   readonly severity?: Severity
   /** The ID of the rule that has found it. */
   readonly id?: string
-  /** The service or the test: with the ID, it stays the same from one run to the next. */
+  /** The service or the test. Together with the ID, it identifies the item from one run to the next. */
   readonly subject: string
   readonly text: string
   readonly details: ReadonlyArray<string>
@@ -61,7 +61,7 @@ export interface Played {
   readonly text: string
 }
 
-/** Whether it has a problem of this severity or a worse one. */
+/** Whether a report has a problem of this severity or a worse one. */
 export const hasFailed = ({ items, results = items }: ReportDocument, least: Severity = "hardening"): boolean =>
   results.some(
     ({ verdict, severity = "cannot-work" }) =>
@@ -76,7 +76,7 @@ export const marks: Readonly<Record<Item["verdict"], string>> = {
   passed: "✓",
 }
 
-/** An item's own line, and one for each detail. `name`: that of its document. */
+/** An item's own line, and one for each detail. `name` is that of its document. */
 export function itemLines({ verdict, id, text, details, location }: Item, name: string): ReadonlyArray<string> {
   const where =
     location && (verdict === "problem" || verdict === "note")
@@ -85,7 +85,7 @@ export function itemLines({ verdict, id, text, details, location }: Item, name: 
   return [`${marks[verdict]} ${text}${where}${id ? ` [${id}]` : ""}`, ...details.map((detail) => `    ${detail}`)]
 }
 
-/** The whole report as plain text. `took`: how long it took, in words. */
+/** The whole report as plain text. `took` is how long it took, in words. */
 export function asText({ name, headline, items, sections }: ReportDocument, took: string): string {
   const found = items.flatMap((item) => itemLines(item, name))
   const rest = sections.flatMap(({ text, code }) => [

@@ -1,6 +1,7 @@
 /*
- * A stack may name any file of the machine that it is rehearsed on, and what is said of it may become a comment that everybody reads. A checkout
- * has secrets, too: environment files, the token in .git/config, credentials that an earlier step of the job has written.
+ * Keeps other files out of reports. A stack may name any file of the machine that it is rehearsed on, and the report
+ * may become a public comment. A checkout has secrets, too: environment files, the token in .git/config, credentials
+ * that an earlier step of the job has written.
  */
 
 import type { Caller } from "../../client/caller.ts"
@@ -12,9 +13,9 @@ import { basename, dirname, isAbsolute, join, resolve } from "../../core/platfor
 import type { OpenedRehearsal } from "../open.ts"
 import type { Report } from "../rehearse.ts"
 
-/** Which files belong to a rehearsal, by the files that the command line names. */
+/** Decides which files belong to a rehearsal, from the files that the command line names. */
 export class OwnFiles {
-  /** As the command line has them. */
+  /** The paths as the command line has them. */
   readonly paths: ReadonlyArray<string>
   readonly #cwd: string
   readonly #named: ReadonlyArray<string>
@@ -29,7 +30,10 @@ export class OwnFiles {
     this.#roots = named.map((path) => real(repositoryAround(dirname(path))))
   }
 
-  /** Whether its lines may be shown: it is named itself, or a YAML file in the repository. Links count as what they lead to. */
+  /**
+   * Whether a file's lines may be shown: it is named on the command line, or is a YAML file in the repository. A link
+   * counts as its target.
+   */
   has(path: string): boolean {
     const file = this.#real(path)
     if (!existsSync(file)) return true
@@ -37,7 +41,9 @@ export class OwnFiles {
     return isSource && !withSlashes(file).includes("/.git/") && this.#isBelowRoot(file)
   }
 
-  /** Whether a file of a Git repository has led out of it. Without Git, nothing tells where a project ends. */
+  /**
+   * Whether a file is outside the Git repository of the named files. Without Git, nothing shows where a project ends.
+   */
   isOutside(path: string): boolean {
     return !this.#isBelowRoot(this.#real(path)) && this.#roots.some((root) => existsSync(join(root, ".git")))
   }
@@ -52,7 +58,7 @@ export class OwnFiles {
   }
 }
 
-/** A report with the texts of files outside the repository left empty: so no change of theirs is shown or written. */
+/** Empties the texts of files outside the repository in a report, so that no change to them is shown or written. */
 export function withoutOutsideFiles(
   caller: Pick<Caller, "err">,
   own: OwnFiles,
@@ -77,7 +83,10 @@ const aboutFile = /^(no such|permission|is a|not a|too many|file name|nobody|not
 
 const hint = "invalid content (not shown, because the file may hold secrets)"
 
-/** An error message without what it quotes of files that are not the rehearsal's own. `read`: paths that it may name, whatever characters they have. */
+/**
+ * An error message without what it quotes of files that are not the rehearsal's own. `read` are paths that it may name,
+ * whatever characters they contain.
+ */
 export function unquoted(message: string, own: OwnFiles, read: ReadonlyArray<string>): string {
   const known = read.filter(isAbsolute).map((path) => `${path.replace(/\W/g, "\\$&")}(?=[ :)])|`)
   // "invalid env file (/a/b): variable '...", "failed to read /a/b: line 1: ...", "/a/b is no snapshot: ..."

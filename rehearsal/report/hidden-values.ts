@@ -5,18 +5,21 @@ import { type OwnFiles, unquoted } from "./foreign-files.ts"
 import { escaped } from "./junit.ts"
 import { plain } from "./markdown.ts"
 
-/** Shorter values reveal little, and would match words in every report. */
+/** The shortest value that is hidden. Shorter ones reveal little, and would match words in every report. */
 const length_min = 8
 const confidential = /pass|pwd|secret|token|key|cred|auth/i
-/** Where the shell stands and stood: a report names files there. */
+/**
+ * The variables with the shell's current and previous folder. They are not hidden, because a report names files there.
+ */
 const folders = new Set(["PWD", "OLDPWD"])
 
 type Output = Pick<Caller, "out" | "err">
 type Hide = (text: string) => string
 
 /**
- * Does something whose output others may read: reports become comments and pages. Values of variables that the files name, or that sound like
- * secrets, are shown as "${NAME}". `act` tells its `onRead` of each file.
+ * Runs `act` with secrets hidden from its output, because reports become comments and pages that others read. Values of
+ * variables that the files name, or that sound like secrets, are shown as "${NAME}". `act` must call its `onRead` for
+ * each file.
  */
 export async function withHiddenValues<A>(
   caller: Output & Pick<Caller, "env">,
@@ -44,7 +47,7 @@ export async function withHiddenValues<A>(
   try {
     return await act({ out: hidden(caller.out), err: hidden(caller.err), onRead }, hide)
   } catch (error) {
-    // What is wrong with a stack, also when a thread has found it, is no fault of this program.
+    // An error in a stack, even if a thread has found it, is not a defect of this program.
     const refusal = error instanceof Error && error.name === "StackError" ? new CliError(error.message) : error
     if (!(refusal instanceof CliError)) throw error
     const paths = read.map(({ path }) => path)
@@ -52,7 +55,10 @@ export async function withHiddenValues<A>(
   }
 }
 
-/** `texts` are public; `foreign` ones are not, and may set variables. Values are also found as JSON, HTML or Markdown has them. */
+/**
+ * Returns a function that hides the values of variables. `texts` are public. `foreign` texts are not, and may set
+ * variables. Values are also found in their JSON, HTML or Markdown form.
+ */
 export function hidingValues(
   texts: ReadonlyArray<string>,
   env: Caller["env"],
@@ -60,7 +66,7 @@ export function hidingValues(
 ): Hide {
   const named = namesIn([...texts, ...foreign])
   const assigned = foreign.flatMap(assignmentsIn)
-  // A set is walked with what is added meanwhile: one variable may be made of others.
+  // A Set iterates over what is added meanwhile, and one variable may be made of others.
   const used = namesIn(texts)
   for (const name of used)
     for (const inner of namesIn(assigned.flatMap(([one, value]) => (one === name ? value : [])))) used.add(inner)
@@ -84,7 +90,10 @@ export function hidingValues(
 const namesIn = (texts: ReadonlyArray<string>): Set<string> =>
   new Set(texts.flatMap((text) => [...text.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => name)))
 
-/** A value may be split at its colons, quoted for a shell, or put in lower case. Words and numbers stand in reports anyway. */
+/**
+ * The parts of a value that look random. A value may be split at its colons, quoted for a shell, or put in lower case.
+ * Plain words and numbers occur in reports anyway.
+ */
 const randomPartsOf = (value: string): ReadonlyArray<string> =>
   (value.match(/[A-Za-z\d]+/g) ?? [])
     .filter((part) => !/^([A-Z]?[a-z]+|[A-Z]+|\d+)$/.test(part))

@@ -12,7 +12,10 @@ ins { color: light-dark(#136c2e, #7ee29a); text-decoration: none }
 table { border-collapse: collapse; width: 100% } th, td { text-align: left; padding: .25rem .6rem; border-bottom: 1px solid var(--line) }
 td.bad { color: var(--bad); font-weight: 600 }`
 
-/** A page of its own: what was found, each with its explanation, and every scenario with what it did to every service. */
+/**
+ * A report as a standalone page: the findings, each with its explanation, and every scenario with what it did to every
+ * service.
+ */
 export function asHtml({ headline, items, sections, table }: ReportDocument): string {
   const rows = table && [
     table.head.map((text) => `<th>${escaped(text)}</th>`),

@@ -9,7 +9,7 @@ interface NodeLabel {
   readonly label: string
   readonly service: string
   readonly node: string
-  /** `node` is where the data was in the simulation. In the user's swarm it may be on another node. */
+  /** Set if `node` is where the data was in the simulation. In the user's swarm it may be on another node. */
   readonly isSimulated?: true
 }
 

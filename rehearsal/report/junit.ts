@@ -22,7 +22,7 @@ export function asJunit({ name, cases }: ReportDocument): string {
   ].join("\n")
 }
 
-/** For XML and HTML. Characters that XML does not have are left out. */
+/** Escapes a text for XML and HTML. Characters that XML does not allow are left out. */
 export const escaped = (text: string): string =>
   shownText(
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not be there

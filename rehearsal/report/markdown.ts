@@ -9,7 +9,7 @@ const marks: Readonly<Record<Item["verdict"], string>> = {
   passed: "✅",
 }
 
-/** For a comment of a pull request. */
+/** A report in Markdown, for a comment on a pull request. */
 export function asMarkdown({ headline, items, sections }: ReportDocument): string {
   const found = items.map(({ verdict, id, text, details, location }) => {
     const where =
@@ -26,11 +26,11 @@ export function asMarkdown({ headline, items, sections }: ReportDocument): strin
   return `${[`### ${plain(headline)}`, "", ...found, ...rest].join("\n")}\n`
 }
 
-/** A text in one line, without what Markdown or HTML would read. */
+/** Escapes a text, so that it is one line without Markdown or HTML syntax. */
 export const plain = (text: string): string =>
   shownLine(text).replace(/[&\\`*_~{}[\]<>#|]/g, (mark) => `&#${mark.charCodeAt(0)};`)
 
-/** A text as code. Its backquotes are fewer in a row than those around it. */
+/** A text as a code span, with more backquotes around it than it has in a row. */
 export function codeSpan(text: string): string {
   const line = shownLine(text)
   const longest = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length))
@@ -39,7 +39,7 @@ export function codeSpan(text: string): string {
   return `${fence}${room}${line}${room}${fence}`
 }
 
-/** Lines in a block of code that none of them ends. */
+/** A block of code, with a fence that none of its lines can end. */
 export function codeBlock(language: string, lines: ReadonlyArray<string>): ReadonlyArray<string> {
   const longest = Math.max(2, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map(([run]) => run.length)))
   const fence = "`".repeat(longest + 1)

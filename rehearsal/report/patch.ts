@@ -29,14 +29,17 @@ function hunksOf(before: string, after: string) {
   })
 }
 
-/** The changes to a file, each under its service and line. Empty: there are none. */
+/** The changes to a file, each under its service and line. Empty if there are none. */
 export const patchLines = (before: string, after: string): ReadonlyArray<string> =>
   hunksOf(before, after).flatMap(({ place, lines }) => [`@@ ${place} @@`, ...lines])
 
-/** A longer patch would push the findings off the screen. */
+/** The most lines of a short patch. A longer one would push the findings off the screen. */
 const lines_max = 40
 
-/** The same for a screen: a change that is made in several places is shown once, and of many changes the first. */
+/**
+ * Like `patchLines`, for a screen. A change that is made in several places is shown once, and of many changes only the
+ * first ones.
+ */
 export function shortPatch(before: string, after: string): ReadonlyArray<string> {
   const groups = new Map<string, { readonly at: Array<string>; readonly lines: ReadonlyArray<string> }>()
   for (const { place, lines } of hunksOf(before, after)) {

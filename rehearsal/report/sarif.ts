@@ -5,10 +5,13 @@ import { repositoryRoot } from "../git.ts"
 import type { ReportDocument } from "./document.ts"
 import { pageOf } from "./pages.ts"
 
-/** For what no rule has found: a test. */
+/** The rule for a failed test, which no other rule covers. */
 const other = { id: "rehearsal-failed", shortDescription: { text: "A rehearsal test failed" } }
 
-/** SARIF 2.1.0, which code scanning shows at the lines of a pull request. It reads paths from the repository's root. */
+/**
+ * A report in SARIF 2.1.0, which code scanning shows at the lines of a pull request. It reads paths from the
+ * repository's root.
+ */
 export function asSarif({ name, items, results = items }: ReportDocument, cwd: string): string {
   const described = rules.map((rule) => ({
     id: rule.id,

@@ -22,11 +22,11 @@ export interface Rehearsed
   > {
   /** Default: the names of the stack's files. */
   readonly name?: string | undefined
-  /** The safe changes are in the files by now (`--fix`). */
+  /** Whether the safe changes are in the files by now (`--fix`). */
   readonly isFixed?: boolean
 }
 
-/** Worst first, then the changes that help, then the limits of it all. */
+/** The report of a rehearsal's scenarios: the findings, worst first, then the changes that help, then its limits. */
 export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportDocument {
   const { findings, outcomes, unexamined } = report
   const { stack, nodes, assumed, baseline, name = stack.files.map(({ path }) => path).join(", ") } = rehearsed
@@ -68,7 +68,9 @@ export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportD
   }
 }
 
-/** The scheduler's reasons name volumes with the rehearsal's own stack name, which the user has never seen. */
+/**
+ * Removes the rehearsal's own stack name, which the user has never seen, from the volumes in the scheduler's reasons.
+ */
 function withVolumeKeys(statement: Statement, namespace: string): Statement {
   const { detail } = statement
   return detail && namespace
@@ -102,12 +104,15 @@ function itemOf({ level, text, detail, findings }: Statement): Item {
 
 const isFolded = ({ level, findings }: Statement): boolean => level !== "accepted" && isAdvice(findings[0])
 
-/** While there is such a problem, general advice is kept short. The JSON report always has all of it. */
+/**
+ * Whether a statement is a serious problem. While there is one, general advice is kept short. The JSON report always
+ * has all of it.
+ */
 const isSerious = ({ level, findings }: Statement): boolean => level === "problem" && !isAdvice(findings[0])
 
 const phraseOf = ({ findings: [{ id, facts }] }: Statement): string => ruleOf(id).advice?.(facts) ?? ""
 
-/** Advice that reads the same is shown once, so it also counts once. */
+/** Merges advice that reads the same, so that it is shown and counted once. */
 function withAdviceMerged(statements: ReadonlyArray<Statement>): ReadonlyArray<Statement> {
   const merged = new Map<string | Statement, Statement>()
   for (const statement of statements) {
@@ -143,7 +148,7 @@ function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
   })
 }
 
-/** What the safe changes achieve. `partly`: the problems that they fix for some services and not for others. */
+/** What the safe changes achieve. `partly` counts the problems that they fix for some services and not for others. */
 function fixedShare(whole: number, partly: number, all: number): string {
   const total = counted(all, "problem")
   if (whole === 0) return partly === 0 ? "no problem, but follow the notes" : `${partly} of ${total} in part`
@@ -205,7 +210,10 @@ function remedies(
   ]
 }
 
-/** One proposal of these findings, in the order in which it has to be done. `written`: the edits that are among the safe ones anyway. */
+/**
+ * The lines of these findings' proposal, in the order in which its steps have to be taken. `written` are the edits that
+ * are among the safe ones anyway.
+ */
 function decisionOf(group: readonly [Finding, ...Array<Finding>], written: ReadonlySet<string>): ReadonlyArray<string> {
   const [{ service, proposal }] = group
   if (proposal?.caveat === undefined) return []
@@ -243,7 +251,9 @@ const changesOf = (edits: Proposal["edits"], service: string, written: ReadonlyS
       return Array.isArray(value) ? `add to ${key}: ${value.join(", ")}` : `${key}: ${text}`
     })
 
-/** A scenario fails when it shows a problem. What the file alone shows is a case of its own. */
+/**
+ * The test cases of a report. A scenario fails when it shows a problem. What the file alone shows is a case of its own.
+ */
 function casesOf({ outcomes }: Report, statements: ReadonlyArray<Statement>): ReadonlyArray<Case> {
   const caseOf = (name: string, seconds: number, shows: (finding: Finding) => boolean): Case => {
     const told = (...levels: ReadonlyArray<Statement["level"]>): string | undefined =>
@@ -262,7 +272,7 @@ function casesOf({ outcomes }: Report, statements: ReadonlyArray<Statement>): Re
   ]
 }
 
-/** How long requests to the service failed, and what is left of it. */
+/** A cell of the table: how long requests to the service failed, or what is left of it. */
 function cellOf(own: ServiceOutcome | undefined): Cell {
   if (own === undefined) return { text: "" }
   const { running, desired, failed_ms, data, waiting } = own

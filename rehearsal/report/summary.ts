@@ -2,7 +2,7 @@ import { shownLine } from "../../core/shown-text.ts"
 import { counted, listed } from "../words.ts"
 import { asText, type Item, itemLines, type ReportDocument } from "./document.ts"
 
-/** A terminal of 24 rows also shows the command and the next prompt. */
+/** The height of a summary. A terminal of 24 rows also shows the command and the next prompt. */
 const rows_max = 22
 
 export interface Screen {
@@ -38,7 +38,7 @@ export function asSummary(document: ReportDocument, took: string, { columns, com
       .join("\n\n")}\n`
   }
 
-  // Notes make room first, then the last details, and then the mildest problems.
+  // Notes are dropped first, then the last details, and then the mildest problems.
   const problems = items.filter(({ verdict }) => verdict === "problem")
   const worst = (problems.length > 0 ? problems : items).slice(0, rows_max)
   const shorter = Array.from({ length: rows_max }, (_, dropped) => summaryOf(worst, rows_max - dropped))

@@ -4,7 +4,7 @@ import type { TestFailure, TestOutcome } from "../run-test.ts"
 import { duration } from "../words.ts"
 import { type Item, marks, type ReportDocument } from "./document.ts"
 
-/** Each test once, with its first failed run. `known`: the titles of those that fail in the baseline. */
+/** Each test once, with its first failed run. `known` are the titles of those that fail in the baseline. */
 function resultsOf(outcomes: ReadonlyArray<TestOutcome>, known: ReadonlySet<string>) {
   return [...new Set(outcomes.map(({ title }) => title))].map((title) => {
     const runs = outcomes.filter((one) => one.title === title)
@@ -20,7 +20,7 @@ function resultsOf(outcomes: ReadonlyArray<TestOutcome>, known: ReadonlySet<stri
   })
 }
 
-/** For a terminal. `file` has the tests; `paths` are all that the command line named. */
+/** The results of tests for a terminal. `file` has the tests, and `paths` are all files that the command line named. */
 export function testSummary(
   outcomes: ReadonlyArray<TestOutcome>,
   file: string,
@@ -46,7 +46,7 @@ const render = (
   ...events.map((event) => `      +${(event.after_ms / 1_000).toFixed(1).padStart(5)} s  ${event.text}`),
 ]
 
-/** To copy into a shell. */
+/** The command that replays a test, to copy into a shell. */
 export function replayCommand({ seed, title }: TestOutcome, ...paths: ReadonlyArray<string>): string {
   const files = paths.map((path) => `${paths.length > 1 ? "-f " : ""}${shellWord(path)}`).join(" ")
   const chance = seed === 1 ? "" : ` --seed ${quotedShellWord(String(seed))}`

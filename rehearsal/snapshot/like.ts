@@ -41,11 +41,12 @@ async function unlistedNetworks(
   )
 }
 
-/** A folder may be called like a docker context. */
+/** Whether a name is that of a file. A folder may have the same name as a docker context. */
 export const isSnapshotFile = (name: string): boolean => existsSync(name) && !statSync(name).isDirectory()
 
 /**
- * The swarm behind a docker context or an address, with the engine that told of it, or the one that `drydock snapshot` has written into a file.
+ * Loads a snapshot: of the swarm behind a docker context or an address, together with its engine, or from a file that
+ * `drydock snapshot` has written.
  */
 export async function snapshotFrom(
   caller: Pick<Caller, "env"> & ReadObserver,

@@ -1,6 +1,6 @@
 import { applets } from "../../sim/docker/files/image-files.ts"
 
-/** Stands where something was left out. */
+/** The placeholder for something that was left out. */
 export const removed = "REMOVED"
 
 /** Words of commands that affect a container's behaviour, and reveal nothing private. */
@@ -33,7 +33,10 @@ const isNumber = (word: string): boolean => /^[-+]?\d{1,5}(\.\d{1,3})?([a-z]{1,2
 const isAddress = (word: string): boolean => /^(\d{1,3}\.){3}\d{1,3}(\/\d{1,2})?$/.test(word)
 const isFlag = (word: string): boolean => /^(-[a-z0-9]|--[a-z]+([-.][a-z]+)*)$/i.test(word)
 const isVariable = (word: string): boolean => /^\$(\w+|\{\w+|[?$!#@*])$/.test(word)
-/** Keys and tokens may have slashes, too, but not for long without capitals or numbers. */
+/**
+ * Whether a word looks like a path. Keys and tokens may have slashes too, but they rarely go far without capitals or
+ * digits.
+ */
 const isPath = (word: string): boolean =>
   /^\.{0,2}\//.test(word) &&
   word.split("/").every((name) => name.length <= 40 && /^[a-z._-]*(\d{1,2}[a-z._-]*){0,2}$/.test(name))
@@ -41,14 +44,14 @@ const isFile = (word: string): boolean =>
   /^[a-z][a-z_-]{0,30}\.([cm]?[jt]s|py|rb|sh|jar|conf|cfg|ini|ya?ml|json|toml|php|pl|html|txt|log)$/.test(word)
 const isProgram = (word: string): boolean => isPath(word) || isFile(word) || /^[a-z][a-z_.-]{0,30}\d{0,2}$/.test(word)
 
-/** What follows these is not to be seen, whatever it is: `--token 1234`, `PASS=redis`, `-u ann:pw`. */
+/** The words after which a value is always hidden: `--token 1234`, `PASS=redis`, `-u ann:pw`. */
 const confiding = /pass|pwd|pw$|secret|token|key|pin$|auth|cred|user|salt|login|^-[apuw]$/i
 
 const isShell = (word = ""): boolean => /(^|\/)(ba|da|a|z|k)?sh$/.test(word)
 
 /**
- * A command, in which only what is known to be no secret is left: programs, options, numbers, paths, and hosts that are `hosts`. Everything else becomes
- * REMOVED: nobody can tell a password from a word.
+ * Keeps only those parts of a command that are known not to be secret: programs, options, numbers, paths, and the names
+ * in `hosts`. Everything else becomes REMOVED, because nobody can tell a password from a word.
  */
 export function plainWords(words: ReadonlyArray<string>, hosts: ReadonlySet<string>): ReadonlyArray<string> {
   const first = /^(CMD|CMD-SHELL)$/.test(words[0] ?? "") ? 1 : 0
@@ -60,7 +63,7 @@ export function plainWords(words: ReadonlyArray<string>, hosts: ReadonlySet<stri
   })
 }
 
-/** An address, with its host and a path that is no more than words; or the parts of a text between blanks, quotes and signs. */
+/** Matches a URL, a variable, or a part of a text between blanks, quotes and signs. */
 const part = /([a-z][a-z0-9+.-]*:\/\/[^\s"'`<>|;]+)|(\$\{?\w+)|[^\s"'`;|&()<>{}[\],=:@!]+/gi
 
 function plainText(text: string, hosts: ReadonlySet<string>, isScript: boolean): string {
@@ -69,12 +72,12 @@ function plainText(text: string, hosts: ReadonlySet<string>, isScript: boolean):
   let end = 0
   return text.replace(part, (word, url: string | undefined, variable: string | undefined, at: number) => {
     const between = text.slice(end, at)
-    // What is confided ends with a blank or a sign of the shell's: "--user ann:pw", "PASS=a,b cmd".
+    // A hidden value ends at a blank or a shell operator: "--user ann:pw", "PASS=a,b cmd".
     const isConfided = (confiding.test(before) && !/[;|&\n]/.test(between)) || (wasConfided && !/[\s;|&]/.test(between))
     const isCommand = isScript && (end === 0 || /[;|&({\n]/.test(between) || /^(exec|then|do|else)$/.test(before))
     wasConfided = isConfided
     end = at + word.length
-    // What a variable holds is not here.
+    // A variable's name does not reveal its value.
     before = variable === undefined ? word : ""
     if (variable !== undefined && isVariable(word)) return word
     if (isConfided) return removed

@@ -8,9 +8,9 @@ import { withoutSecrets } from "./without-secrets.ts"
 import { withoutShipments } from "./without-shipments.ts"
 
 /**
- * The swarm has filled in defaults, and a snapshot has removed values, so its specs cannot be deployed as the old version. Instead each service
- * of the file gets the parts in which the running one differs. `lists`: the swarm's complete specs, if it was queried. Undefined: the stack
- * does not run there.
+ * The stack's version that runs on the swarm, or undefined if there is none. The swarm has filled in defaults, and a
+ * snapshot has removed values, so its specs cannot be deployed as they are. Instead each service of the file gets the
+ * parts in which the running one differs. `lists` are the swarm's complete specs, if it was queried.
  */
 export function runningStack(snapshot: Snapshot, stack: StackSpecs, lists?: SwarmLists): StackSpecs | undefined {
   const own = ownServices(snapshot, stack)

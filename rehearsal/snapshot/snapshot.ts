@@ -27,7 +27,7 @@ export const Snapshot = Schema.Struct({
       availability: Schema.optionalKey(schemaOf(Availability)),
       NanoCPUs: Schema.optionalKey(Schema.Number),
       MemoryBytes: Schema.optionalKey(Schema.Number),
-      /** The engine's. */
+      /** The engine's labels. */
       labels: Schema.optionalKey(schemaOf(texts)),
       nodeLabels: Schema.optionalKey(schemaOf(texts)),
     }),
@@ -35,15 +35,15 @@ export const Snapshot = Schema.Struct({
   networks: Schema.Array(schemaOf(NetworkCreate)),
   secrets: Schema.Array(Schema.String),
   configs: Schema.Array(Schema.String),
-  /** Networks are named, not identified. */
+  /** The services, which refer to networks by name instead of ID. */
   services: Schema.Array(schemaOf(ServiceSpec)),
-  /** By service, the nodes on which it runs: they have its volumes. */
+  /** The nodes on which each service runs, and which therefore have its volumes. */
   places: Schema.optionalKey(Schema.Record(Schema.String, Schema.Array(Schema.String))),
 })
 export interface Snapshot extends Schema.Schema.Type<typeof Snapshot> {}
 
 type Named = { readonly Spec: { readonly Name: string; readonly Data?: string } }
-/** As GET /networks lists them. */
+/** A network as GET /networks lists it. */
 type ListedNetwork = Partial<NetworkSummary> & Pick<NetworkSummary, "Id" | "Name">
 
 /** The API's lists of a swarm's objects. */
@@ -56,7 +56,7 @@ export interface SwarmLists {
   readonly tasks?: ReadonlyArray<Pick<Task, "ServiceID" | "NodeID" | "Status">>
 }
 
-/** Throws if the lists are not what Docker's API answers. */
+/** Makes a snapshot from a swarm's lists. Throws if they are not in the form of Docker's API. */
 export function snapshotOf(lists: SwarmLists): Snapshot {
   return Schema.decodeUnknownSync(Snapshot)(withoutNulls(described(lists)))
 }
@@ -108,14 +108,14 @@ function described({ nodes, networks, secrets, configs, services, tasks = [] }: 
   }
 }
 
-/** As YAML, which begins with what was left out. */
+/** A snapshot as YAML, with a comment at the top that lists what was left out. */
 export const snapshotText = (snapshot: Snapshot, missing: ReadonlyArray<string> = []): string =>
   [
     ...(missing.length === 0 ? [] : ["# Left out where it may be secret:", ...missing.map((one) => `#   ${one}`), ""]),
     stringify(withoutNulls({ drydock: drydockVersion, ...snapshot }), { lineWidth: 0, aliasDuplicateObjects: false }),
   ].join("\n")
 
-/** Reads what `snapshotText` has written, in any release; or says why it is none. */
+/** Reads what `snapshotText` has written in any release, or returns why the text is no snapshot. */
 export function readSnapshot(text: string): Result.Result<Snapshot, string> {
   try {
     const json: unknown = parse(text, { logLevel: "error" })
@@ -131,7 +131,7 @@ function otherRelease(json: unknown): string {
   return ` (drydock ${writer} wrote it, and this is ${drydockVersion}: write it again with 'drydock snapshot')`
 }
 
-/** A placeholder: the contents are unknown. */
+/** A placeholder for a secret or config, whose contents are unknown. */
 const placeholder = (Name: string) => ({ Name, Data: Buffer.from(Name).toString("base64") })
 
 /**
@@ -164,7 +164,7 @@ export function ownServices(snapshot: Snapshot, stack: StackSpecs): ReadonlyArra
   return new Set(own.map(({ Labels }) => Labels?.[namespaceLabel])).size > 1 ? [] : own
 }
 
-/** By service of a stack, the nodes on which it runs in the swarm. */
+/** The nodes on which each service of a stack runs in the swarm. */
 export const placesIn = (snapshot: Snapshot, stack: StackSpecs): ReadonlyMap<string, ReadonlyArray<string>> =>
   new Map(
     ownServices(snapshot, stack).map(({ Name, Labels }) => [

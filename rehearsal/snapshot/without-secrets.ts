@@ -9,7 +9,10 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { isVolumePolicy } from "../../core/model/volume.ts"
 import { plainWords } from "./plain-words.ts"
 
-/** A service with only what is known to be no secret. `networks`: their names by their IDs. `hosts`: names of services. */
+/**
+ * A service's spec with only what is known not to be secret. `networks` has their names by ID, and `hosts` the names of
+ * services.
+ */
 export function withoutSecrets(
   spec: ServiceSpec,
   networks: ReadonlyMap<string, string>,
@@ -70,7 +73,7 @@ const plainDriver = ({ Name, Options }: Driver): Driver => ({
   ...(Options && { Options: keep(Options, (name) => harmlessOptions.test(name)) }),
 })
 
-/** Docker's own labels, and those that steer the managers; of all others, nothing but that they are there. */
+/** Keeps the values of Docker's own labels, and of those that steer the managers. All others keep only their names. */
 export function ownLabels(labels: Labels): Labels {
   // These two may hold secrets, and managers refuse them without a value.
   const { [containerLabel.name]: _keys, [hooksLabel.name]: _hooks, ...others } = labels
@@ -85,14 +88,14 @@ export function ownLabels(labels: Labels): Labels {
   )
 }
 
-/** Constraints ask for these, so that they stay as they are unless they look like something else. */
+/** Keeps the values of a node's labels, which constraints need, unless they look like secrets. */
 export const harmlessLabels = (labels: Labels): Labels =>
   keep(labels, (name, value) => !/pass|secret|token|key/i.test(name) && /^[\w.:/-]{0,24}$/.test(value))
 
 const keep = (values: Labels, isHarmless: (name: string, value: string) => boolean): Labels =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, isHarmless(name, value) ? value : ""]))
 
-/** Of a variable's value only the services that it names: "DB=postgres://admin:pw@db:5432/shop" is "DB=db". */
+/** Reduces a variable's value to the services that it names: "DB=postgres://admin:pw@db:5432/shop" becomes "DB=db". */
 function withHostsOnly(pair: string, hosts: ReadonlySet<string>): string {
   const at = pair.indexOf("=")
   if (at < 0) return pair

@@ -7,10 +7,13 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, imageLabel, stackNameOf } from "../../core/model/stack.ts"
 
-/** A name that the table of images does not know, because nothing is known about the content of a build. */
+/**
+ * The name of the stand-in for a built image. The table of images does not know it, because nothing is known about the
+ * content of a build.
+ */
 export const builtImage = (key: string): string => `built.invalid/${key.toLowerCase().replace(/[^a-z\d]+/g, "-")}-build`
 
-/** A snapshot has no layers. So a copy of the swarm has stand-ins for shipped images, and no project files. */
+/** Replaces a spec's shipped images with stand-ins, and removes its project files, because a snapshot has no layers. */
 export function withoutShipments(spec: ServiceSpec): ServiceSpec {
   const { ContainerSpec: container = {} } = spec.TaskTemplate
   const Image = isShipped(container.Image ?? "") && builtImage(descope(stackNameOf(spec) ?? "", spec.Name))

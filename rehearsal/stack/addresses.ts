@@ -8,17 +8,20 @@ export interface Address {
   readonly scheme?: string | undefined
   /** The key of the service that has it: "environment.DB_HOST", "command", "healthcheck", "volumes". */
   readonly key: string
-  /** The same for a person: "DB_HOST", "its command", "/etc/nginx/nginx.conf". */
+  /** The place in words for a person: "DB_HOST", "its command", "/etc/nginx/nginx.conf". */
   readonly where: string
-  /** False: this may not be a connection. The text may be the service's own public name, or only look like a service name. */
+  /**
+   * False if this may not be a connection. The text may be the service's own public name, or only look like a service
+   * name.
+   */
   readonly isSure: boolean
-  /** Its scheme or its variable says that it is a database or a queue. */
+  /** Whether its scheme or its variable says that it is a database or a queue. */
   readonly isStore?: boolean
-  /** The variables that have its port, user and database, where those are other ones. */
+  /** The variables that have its port, user and database, if those are separate ones. */
   readonly beside?: Readonly<Partial<Record<"port" | "user" | "database", string | undefined>>>
   /** The database that it opens. */
   readonly database?: string | undefined
-  /** Never shown. */
+  /** The credentials in it. They are never shown. */
   readonly login?: { readonly user: string; readonly password: string }
 }
 
@@ -48,9 +51,9 @@ const hostVariable = /(HOST(NAME|S)?|SERVERS?|ADDR(ESS)?|ENDPOINT|BROKERS?|UPSTR
 /** Variables that say how others reach the service, or whom it lets in. */
 const ownVariable =
   /^(SERVER_|APP_)?HOST(NAME)?$|VIRTUAL|VHOST|LETSENCRYPT|ALLOW|TRUST|BIND|LISTEN|ADVERTISE|PUBLIC|EXTERNAL|CORS|ORIGIN|REDIRECT|CALLBACK|ISSUER|NO_PROXY|ROOT_(HOST|URL)|(^|_)(SITE|FRONTEND|CLIENT)_URL|^(APP|BASE)_URL/i
-/** Build tools copy these variables into code that runs in a browser. */
+/** The variables that build tools copy into code that runs in a browser. */
 export const browserVariable = /^(NEXT_PUBLIC|NUXT_PUBLIC|REACT_APP|VUE_APP|VITE)_/
-/** Their values can match a service name without being a host: POSTGRES_USER=app. */
+/** The variables whose values can match a service name without being a host: POSTGRES_USER=app. */
 const plainVariable =
   /^(\w*(USER(NAME)?|PASS(WORD)?|SECRET|TYPE|ROLE|MODE|ENV|(DB|DATABASE|SERVICE|APP|PROJECT)_?NAME)|(POSTGRES(QL)?|MYSQL|MARIADB|MONGO\w*|DB)_(DB|DATABASE))$/i
 const hostOption =
@@ -63,7 +66,10 @@ export const isLoopback = (host: string): boolean => host === "localhost" || hos
 /** A service's name, without the prefix that asks for its tasks. */
 export const withoutTasks = (host: string): string => host.replace(/^tasks\./, "")
 
-/** Splits a text into words. "store{1...4}" stands for four hosts. Passwords may contain any separator, so they go first. */
+/**
+ * Splits a text into words. "store{1...4}" stands for four hosts. Passwords may contain any separator, so they are
+ * removed first.
+ */
 const wordsIn = (text: string): ReadonlyArray<string> =>
   text
     .replace(/([\w+:]{1,40}):\/\/([^\s,]*)@/g, (all, scheme: string, login: string) =>
@@ -85,7 +91,10 @@ const withUrls = (command: string): string =>
 
 type Found = Pick<Address, "host" | "port" | "scheme" | "isSure">
 
-/** `names`: those of the services. `isHost`: whether the place says that a word is a host, although no service has that name. */
+/**
+ * Finds the addresses in a text. `names` are those of the services. `isHost` returns whether a word's place makes it a
+ * host, even if no service has that name.
+ */
 function addressesIn(
   text: string,
   names: ReadonlySet<string>,
@@ -159,7 +168,7 @@ function addressesInFile({ path, key, text }: ContainerFile, names: ReadonlySet<
   })
 }
 
-/** `names`: every name that a service of the stack has. */
+/** Finds all addresses of a container. `names` has every name that a service of the stack has. */
 export function addressesOf(
   spec: ContainerSpec,
   names: ReadonlySet<string>,

@@ -3,7 +3,7 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { addressesOf, withoutTasks } from "./addresses.ts"
 import { takesNoRequests } from "./roles.ts"
 
-/** By service, the services that it needs to respond. */
+/** The services that each service needs in order to respond. */
 export type Calls = ReadonlyMap<string, ReadonlyArray<string>>
 
 /** The DNS names of a service. */

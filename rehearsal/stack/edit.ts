@@ -13,10 +13,10 @@ import {
 } from "yaml"
 import { entryOf, offsetOf, parseYaml, resolved } from "./locate.ts"
 
-/** A value to be put into a stack file: under these keys, or when it is a list, added to the one that is there. */
+/** A value to put into a stack file under these keys. A list is added to the one that is there. */
 export interface StackEdit {
   readonly path: ReadonlyArray<string>
-  /** Only this word of what is there is replaced, such as the host in a URL. */
+  /** If set, only this word of the present value is replaced, such as the host in a URL. */
   readonly replaces?: string
   readonly value:
     | string
@@ -135,7 +135,10 @@ function withValue(json: unknown, { path: [key, ...path], value }: StackEdit): u
   return { ...(isRecord(json) && json), [key]: withValue(at(json, [key]), { path, value }) }
 }
 
-/** `where`: what becomes of a value that comes from elsewhere. Undefined: it cannot be made. */
+/**
+ * The change to the text for one edit, or undefined if it cannot be made. `where` decides whether a value that comes
+ * from an anchor is changed there, or overridden in the service.
+ */
 function changeFor(text: string, document: Document, edit: StackEdit, where: "anchor" | "service"): Change | undefined {
   const { path, value } = edit
   if (!isMap(document.contents)) return undefined
@@ -179,7 +182,7 @@ const nested = (path: ReadonlyArray<string>, value: unknown): unknown =>
 
 const columnOf = (text: string, offset: number): number => offset - (text.lastIndexOf("\n", offset - 1) + 1)
 
-/** The end of the line on which the node's last character stands. */
+/** The end of the line that has the node's last character. */
 function endOfNode(text: string, [start, end]: readonly [number, number, number]): number {
   const last = start + text.slice(start, end).trimEnd().length
   const line = text.indexOf("\n", last)
@@ -194,7 +197,10 @@ const lines = (value: unknown, indent: number): string =>
 const flow = (value: unknown): string =>
   stringify(value, { collectionStyle: "flow", lineWidth: 0, flowCollectionPadding: true }).trimEnd()
 
-/** Adds right after the last item: a comma or a comment may stand between it and the closing bracket. */
+/**
+ * Adds items to a flow collection, right after its last one, because a comma or a comment may come before the closing
+ * bracket.
+ */
 function addToFlow(collection: YAMLMap | YAMLSeq, items: unknown): Change {
   const last = collection.items.at(-1)
   const node = (isPair(last) ? (last.value ?? last.key) : last) as Node | undefined
@@ -216,7 +222,7 @@ function append(text: string, list: YAMLSeq, value: ReadonlyArray<string>): Chan
   return [end, end, `\n${lines(value, columnOf(text, range[0]))}`]
 }
 
-/** Puts a value in the place of another one, which may be nothing at all, or begin on a later line. */
+/** Replaces a value, which may be empty, or begin on a later line. */
 function replace(text: string, map: YAMLMap, key: Node, there: Node | null, value: unknown): Change {
   const colon = text.indexOf(":", rangeOf(key)[1]) + 1
   const [start, end] = there === null ? [colon, colon] : rangeOf(there)

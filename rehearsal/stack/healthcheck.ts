@@ -1,18 +1,19 @@
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { commandOf, knownOf, variableOf } from "./known-images.ts"
 
-/** As a stack file has it. */
+/** A health check as a stack file has it. */
 export type HealthcheckEntry = Readonly<Record<"test" | "interval" | "timeout" | "start_period", string>>
 
 const quick = { interval: "5s", timeout: "10s", start_period: "1m" }
-/** A server that initializes, migrates or recovers its data must not be taken for a dead one. */
+/** The timing for a server that initializes, migrates or recovers its data, which must not be taken for a dead one. */
 const patient = { ...quick, start_period: "10m" }
-/** For commands that start their own runtime. */
+/** The timing for commands that start their own runtime. */
 const slow = { ...patient, interval: "30s", timeout: "30s" }
 
 /**
- * A health check that passes whenever the server responds, however it is configured: a wrong check would kill working containers. Undefined: none
- * is known. `ports`: the container's published ports. `isLiteral`: whether the file itself gives a variable's value.
+ * A health check that passes whenever the server responds, however it is configured: a wrong check would kill working
+ * containers. Undefined if none is known. `ports` are the container's published ports. `isLiteral` returns whether the
+ * file itself gives a variable's value.
  */
 export function healthcheckFor(
   spec: ContainerSpec,

@@ -4,10 +4,10 @@ import { factsOf, wellKnownName } from "../../sim/docker/images/look-up.ts"
 
 export const commandOf = ({ Command = [], Args = [] }: ContainerSpec): string => [...Command, ...Args].join(" ")
 
-/** The command of its health check; "" if it has none. */
+/** The command of a container's health check, or "" if it has none. */
 export const checkOf = ({ Healthcheck }: ContainerSpec): string => (Healthcheck?.Test ?? []).slice(1).join(" ")
 
-/** Its command and its variables, one per line. */
+/** A container's command and its variables, one per line. */
 export const settingsOf = (spec: ContainerSpec): string => [commandOf(spec), ...(spec.Env ?? [])].join("\n")
 
 export const variableOf = ({ Env = [] }: ContainerSpec, name: string): string | undefined =>
@@ -25,7 +25,10 @@ const servers =
 const clients =
   /^(pg_\w+|psql|(create|drop)(db|user)|mysql(dump|admin|import)?|mariadb(-dump|-admin)?|mongo(sh|dump|restore|import|export)?|(redis|valkey)-cli|rabbitmq(admin|ctl)|kafka-(topics|configs|acls)(\.sh)?|cqlsh|clickhouse-client|cypher-shell|etcdctl|influx|sqlcmd|mc|curl)$/
 
-/** Whether it runs a client that comes with a server's image. Its arguments may name the server: `pg_dump -U postgres`. */
+/**
+ * Whether a container runs a client that comes with a server's image. Its arguments may name the server:
+ * `pg_dump -U postgres`.
+ */
 export function runsClient(spec: ContainerSpec): boolean {
   const programs = programsIn(commandOf(spec))
   return programs.some((name) => clients.test(name)) && !programs.some((name) => servers.test(name))
@@ -37,7 +40,10 @@ export function runsServer(spec: ContainerSpec): boolean {
   return /^(-|$)/.test(command) || (servers.test(command) && !runsClient(spec))
 }
 
-/** Whether it runs a script of its own in a database's image, and names no server. That is how a client is often run. */
+/**
+ * Whether a container runs a script of its own in a database's image, and names no server. That is how a client is
+ * often run.
+ */
 export function mayRunClient(spec: ContainerSpec): boolean {
   const command = commandOf(spec)
   if (factsOf(spec.Image ?? "").clientPort === undefined || /^(-|$)/.test(command)) return false
@@ -45,7 +51,7 @@ export function mayRunClient(spec: ContainerSpec): boolean {
   return !startsServer && (runsClient(spec) || /\.sh\b/.test(command))
 }
 
-/** A Redis that is configured not to save anything. */
+/** Whether a container is a Redis that is configured not to save anything. */
 export function savesNothing({ Command = [], Args = [] }: ContainerSpec): boolean {
   const command = [...Command, ...Args].map((word) => word || '""').join(" ")
   return /--save (""|'')/.test(command) && !/appendonly"? "?yes|\.conf/.test(command)

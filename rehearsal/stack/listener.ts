@@ -7,13 +7,19 @@ import { hasOwnSettings } from "./storage.ts"
 export interface Listener {
   /** All its ports, if its image or its command shows them. Its simulated container then refuses the others. */
   readonly ports: ReadonlyArray<number> | undefined
-  /** Those that may be open too: the numbers in its settings, and its image's defaults if the settings may change them. */
+  /**
+   * The ports that may be open too: the numbers in its settings, and its image's defaults if the settings may change
+   * them.
+   */
   readonly possible: ReadonlyArray<number>
   /** Weaker evidence: the ports that its image exposes. */
   readonly exposed: ReadonlyArray<number> | undefined
 }
 
-/** `exposed`: the ports that the image's registry lists. Those of an unknown image are often left over from its base image. */
+/**
+ * Finds the ports on which a container listens. `exposed` are those that the image's registry lists, which for an
+ * unknown image are often left over from its base image.
+ */
 export function listenerOf(
   container: ContainerSpec,
   { files, hasUnknownEnv }: ServiceSource,

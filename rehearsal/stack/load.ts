@@ -64,7 +64,7 @@ export function loadCheckout(
   isDeploy = false,
 ): Checkout {
   const documents = files.flatMap((file) => Result.getOrUndefined(parse(file)) ?? [])
-  // Before validation, which takes long for a huge file.
+  // This is checked before validation, which takes long for a huge file.
   checkLimit(
     "services",
     new Set(documents.flatMap(({ root }) => [...mappingOf(nodeAt(root, ["services"])).keys()])).size,
@@ -144,7 +144,7 @@ function loadAs(
   })
 }
 
-/** What `docker stack deploy` does silently: it leaves unset variables empty, and ignores `.env`. In words. */
+/** Describes what `docker stack deploy` does silently: it leaves unset variables empty, and ignores `.env`. */
 function unsetInStack(
   documents: ReadonlyArray<Document>,
   env: Environment,

@@ -48,7 +48,7 @@ export const resolved = (document: Document, node: unknown): unknown => (isAlias
 
 const hasKey = ({ key }: Pair, name: string): boolean => isScalar(key) && (key.source ?? String(key.value)) === name
 
-/** The entry of a map with this key, and the map that it stands in: another one if `<<` brings it in. */
+/** The entry of a map with this key, and the map that contains it, which is another one if `<<` merges it in. */
 export function entryOf(
   document: Document,
   map: YAMLMap,
@@ -64,8 +64,8 @@ export function entryOf(
 }
 
 /**
- * Where a value begins, or its key in a mapping; also behind aliases. "NAME" also finds the item "NAME=value" of a list. `depth`: how much of the
- * path exists. `node`: the value there.
+ * Where a value begins, or its key in a mapping, following aliases. "NAME" also finds the item "NAME=value" of a list.
+ * `depth` is how much of the path exists, and `node` is the value there.
  */
 export function offsetOf(
   document: Document,
@@ -93,7 +93,10 @@ export interface Location {
   readonly position: Position
 }
 
-/** Tells where a value of a stack stands: in the file that has most of its path, and of those in the last, which overrides the others. */
+/**
+ * Returns a function that locates a value of a stack: in the file that has most of its path, and among those in the
+ * last, which overrides the others.
+ */
 export function locatorOf(files: ReadonlyArray<SourceFile>): (path: ReadonlyArray<string>) => Location {
   const parsed = files.map(({ path, text }) => {
     const lines = new LineCounter()

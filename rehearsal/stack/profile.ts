@@ -30,11 +30,11 @@ import {
 import { noSource, type ServiceSource } from "./source.ts"
 import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
 
-/** A stack, and what is said or guessed of its programs. */
+/** A stack, and what is declared or guessed about its programs. */
 export interface DescribedStack {
   readonly specs: StackSpecs
   readonly calls: Calls
-  /** By service. A stack that is read from a swarm has none. */
+  /** The source of each service. A stack that is read from a swarm has none. */
   readonly sources?: ReadonlyMap<string, ServiceSource>
   /** Set if docker compose runs it on one host. */
   readonly project?: Project | undefined
@@ -42,7 +42,10 @@ export interface DescribedStack {
   readonly workingDir?: string
   /** Only for `drydock deploy`: the mounted paths that it copies to the nodes. */
   readonly shippedPaths?: ReadonlyArray<string> | undefined
-  /** Services of which their owner says that any number may run at once, whatever they mount; or that they must not. */
+  /**
+   * The services of which the user has declared that any number may run at once, whatever they mount (`stateless`), or
+   * that they must not (`stateful`).
+   */
   readonly stateless?: ReadonlyArray<string>
   readonly stateful?: ReadonlyArray<string>
   /** Keys whose values are made up, since their variables are not set: "services.web.deploy.replicas". */
@@ -50,9 +53,9 @@ export interface DescribedStack {
 }
 
 export interface RehearsedStack extends DescribedStack {
-  /** Later ones override earlier ones. None: it is what runs on a swarm. */
+  /** The stack's files, of which later ones override earlier ones. Empty if it is what runs on a swarm. */
   readonly files: ReadonlyArray<SourceFile>
-  /** It was read by the Compose Specification. */
+  /** Whether it was read by the Compose Specification. */
   readonly isSpecFormat?: boolean
   /** What its loader warns about. */
   readonly warnings?: ReadonlyArray<string>
@@ -64,9 +67,9 @@ export interface RehearsedStack extends DescribedStack {
   readonly unreadValue?: (variable: string) => string | undefined
 }
 
-/** What a service is, as far as its spec and its image's name tell. */
+/** What a service is, as far as its spec and its image's name show. */
 export interface ServiceProfile {
-  /** As the stack file names it. */
+  /** Its name in the stack file. */
   readonly name: string
   readonly spec: ServiceSpec
   readonly container: ContainerSpec
@@ -74,38 +77,43 @@ export interface ServiceProfile {
   readonly source: ServiceSource
   /** When its container is restarted, with the default of its target. */
   readonly restarts: string
-  /** "job": also a service that is meant to end. */
+  /** "job" also covers a service that is meant to end. */
   readonly mode: "replicated" | "global" | "job"
   readonly replicas: number
-  /** That number stands for a variable that is not set. */
+  /** Whether that number stands in for a variable that is not set. */
   readonly areReplicasMadeUp: boolean
-  /** It is surely meant to run all the time: it has ports, a route, a health check, or others have its address. */
+  /**
+   * Whether it is surely meant to run all the time: it has ports, a route, a health check, or others have its address.
+   */
   readonly isServer: boolean
-  /** It has one task, and nothing says that it is meant to run all the time. */
+  /** Whether it has one task, and nothing says that it is meant to run all the time. */
   readonly mayEnd: boolean
-  /** The same, and it is written as jobs are, with `on-failure`. */
+  /** Whether it `mayEnd`, and also has `on-failure`, as jobs do. */
   readonly mayBeJob: boolean
-  /** It gets requests: it publishes ports, a proxy finds it by its labels, or another service calls it. */
+  /** Whether it gets requests: it publishes ports, a proxy finds it by its labels, or another service calls it. */
   readonly isCalled: boolean
-  /** Users are known to wait for its answers: it has a route or a web server's port, or is called and named like a part of an application. */
+  /**
+   * Whether users are known to wait for its answers: it has a route or a web server's port, or is called and named like
+   * a part of an application.
+   */
   readonly servesUsers: boolean
   /** The services that it calls. */
   readonly calls: ReadonlyArray<string>
   /** Its writable mounts that hold data. */
   readonly data: ReadonlyArray<WritableMount>
-  /** The named volumes that it reads or writes, and that are another on each node. */
+  /** The named volumes that it reads or writes, and of which each node has its own. */
   readonly localVolumes: ReadonlyArray<string>
-  /** Whether two of it may run at once. "unknown": nothing in the file is against it. */
+  /** Whether two of its tasks may run at once. "unknown" means that nothing in the file speaks against it. */
   readonly state: "stateful" | "stateless" | "unknown"
-  /** The user has declared that. */
+  /** Whether the user has declared it stateless. */
   readonly isSaidStateless: boolean
   /** The folder in which its image keeps data, when nothing is mounted there. */
   readonly unmountedData: string | undefined
-  /** Or its file says that there shall be none. */
+  /** Whether it has a health check, or its file disables that. */
   readonly hasHealthcheck: boolean
-  /** Its file has none, and it is unknown whether its image has. */
+  /** Whether its file has no health check, and it is unknown whether its image has one. */
   readonly mayHaveHealthcheck: boolean
-  /** It takes a port of its host: two of its tasks cannot run on one node. */
+  /** Whether it takes a port of its host, so that two of its tasks cannot run on one node. */
   readonly hasHostPort: boolean
   readonly hasHostNetwork: boolean
   readonly hasReservations: boolean
@@ -114,13 +122,13 @@ export interface ServiceProfile {
 }
 
 /**
- * A job, or a service that is one in all but name, since its tasks are started again after so long: it ends in good order, and nobody misses it in
- * between.
+ * Whether a service is a job, or acts as one because its restart delay is so long. Its tasks end normally, and nobody
+ * misses them in between.
  */
 export const isJob = (spec: ServiceSpec): boolean =>
   isJobMode(modeOf(spec)) || nanosToMillis(spec.TaskTemplate.RestartPolicy?.Delay ?? 0) >= minutes(5)
 
-/** Labels by which proxies find what they send requests to. */
+/** Labels by which proxies find their backends. */
 export const routeLabel = /^(traefik\.((http|tcp|udp)\.(routers|services)|frontend|port$)|caddy(_\d+)?(\.|$))/i
 
 export function profilesOf(
@@ -226,14 +234,14 @@ export function profilesOf(
   })
 }
 
-/** Whether there may be no place for one task more. */
+/** Whether there may be no room for one more task of a service. */
 export const needsRoom = ({ spec, hasHostPort, hasReservations }: ServiceProfile): boolean =>
   hasHostPort || hasReservations || Boolean(spec.TaskTemplate.Placement?.MaxReplicas)
 
 /** Whether one node alone may have a value for this key of a constraint. */
 export const isBinding = (key: string): boolean => /^(node\.hostname$|\w+\.labels\.)/i.test(key)
 
-/** Its constraints that may leave it one node, as the file has them. */
+/** The constraints that may leave a service only one node, as the file has them. */
 export function bindingOf({ spec: { TaskTemplate } }: ServiceProfile): ReadonlyArray<string> {
   const texts = TaskTemplate.Placement?.Constraints ?? []
   return constraintsOf(TaskTemplate).flatMap(({ key, equal }, at) => (equal && isBinding(key) && texts[at]) || [])
@@ -241,11 +249,11 @@ export function bindingOf({ spec: { TaskTemplate } }: ServiceProfile): ReadonlyA
 
 export const startsFirst = ({ spec }: ServiceProfile): boolean => spec.UpdateConfig?.Order === "start-first"
 
-/** Whether all its networks are internal. */
+/** Whether all of a service's networks are internal. */
 export const isPrivate = ({ spec, source }: ServiceProfile): boolean =>
   source.networkMode === undefined && networksOf(spec).every((network) => source.internalNetworks.includes(network))
 
-/** Whether it has its localhost in common with another container or the host. */
+/** Whether a service shares its localhost with another container or the host. */
 export const sharesNetwork = (service: ServiceProfile, stack: ReadonlyArray<ServiceProfile>): boolean =>
   service.hasHostNetwork ||
   /^(service|container):/.test(service.source.networkMode ?? "") ||

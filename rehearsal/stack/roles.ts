@@ -1,4 +1,4 @@
-// What the names of a service and of its image say of its work. They only ever keep a finding or a proposal back.
+// What the names of a service and of its image suggest about its work. They only ever suppress a finding or a proposal.
 
 import { repositoryOf } from "../../core/image-name.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
@@ -9,14 +9,14 @@ const anyOf = (words: string): RegExp => new RegExp(`(\\b|_)(${words})(\\b|_|\\d
 const preparing =
   "init|migrat\\w*|setup|seed\\w*|bootstrap|upgrader?|loaddata|create\\w*|(run)?once|oneshot|collectstatic|flyway|liquibase"
 const once = anyOf(preparing)
-/** Those that prepare something, and those that may be run again and again. */
+/** The names of programs that prepare something, and of those that may be run again and again. */
 const oneShot = anyOf(`${preparing}|init\\w+|provision\\w*|backup|dump|restore|prune|cleanup|job|certbot|mc|cli`)
 const background = anyOf("\\w*workers?|consumer|celery|sidekiq|horizon|beat|cron\\w*|scheduler|promtail|filebeat")
 const singleton = anyOf(
   "beat|cron\\w*|scheduler|\\w*scaler|bot|master|primary|leader|namenode|sentinel|all-in-one|zipkin|mail(hog|pit|dev|catcher)|eureka|hub|vpn|tailscale|wireguard|node.exporter|cadvisor|standalone",
 )
 
-/** Pages for a stack's operators. */
+/** The names of web consoles for a stack's operators. */
 const consoles = anyOf(
   "visualizer|viz|adminer|pgadmin4?|phpmyadmin|mongo-express|redis.?(insight|commander)|dozzle|flower|kafdrop|akhq|kafka.ui|karma|unsee|swagger.ui|swarmpit|portainer|cerebro|kibana",
 )
@@ -28,7 +28,7 @@ const daemon = anyOf(
   "\\w*exporter|agent|bot|service|svc|server|api|app|web|backend|frontend|proxy|gateway|daemon|listener|watch\\w*|queue|\\w*scaler|tunnel|cloudflared",
 )
 
-/** Their senders buffer and try again, and who polls them misses one sample. */
+/** The names of collectors. Their senders buffer and try again, and whoever polls them only misses one sample. */
 const collector = anyOf(
   "\\w*exporter|agent\\d?|otel\\w*|opentelemetry|collector|fluent\\w*|logstash|vector|alloy|telegraf|statsd",
 )
@@ -37,25 +37,25 @@ const application = anyOf(
 )
 const trial = anyOf("dev|develop|development|staging|stage|test|sandbox|preview")
 
-/** A name such as "dbMigration" is there as it is written, and word by word. */
+/** Spells a name such as "dbMigration" both as it is written and word by word. */
 const spelled = (name: string): string => `${name} ${name.replace(/(?<=[A-Za-z])(?=[A-Z][a-z])/g, "-")}`
 
 const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
   `${spelled(name)} ${repositoryOf(Image).split("/").at(-1)}`
 
-/** It does one thing and ends. */
+/** Whether its names suggest that it does one thing and ends. */
 export const isOneShot = (name: string, container: ContainerSpec): boolean => oneShot.test(namesOf(name, container))
 
-/** Its name says that it prepares something, once. */
+/** Whether its name suggests that it prepares something, once. */
 export const runsOnce = (name: string): boolean => once.test(spelled(name)) && !background.test(spelled(name))
 
-/** It ends with a command such as `npm run migrate`. */
+/** Whether it ends with a command such as `npm run migrate`. */
 export const preparesLast = (container: ContainerSpec): boolean =>
   /\b(\w+:)?(migrate|seed|loaddata|collectstatic|upgrade head)\b[^&;]*$/.test(
     commandOf(container).replace(/--\S+/g, ""),
   )
 
-/** Its command loops or waits forever. */
+/** Whether its command loops or waits forever. */
 export const staysUp = (container: ContainerSpec): boolean =>
   /\b(sleep (inf\w*|\d{3,}|\d+[mhd]|\$)|tail|while (true|:|sleep|\[ 1)|cron\w*)/.test(commandOf(container))
 
@@ -72,11 +72,11 @@ export const isDaemon = (name: string, container: ContainerSpec): boolean =>
   background.test(`${namesOf(name, container)} ${commandOf(container)}`) ||
   /\b(serve\w*|start|watch|listen|[gu]\w*corn)\b/.test(commandOf(container))
 
-/** It holds what others have given it. */
+/** Whether it seems to be a store, which holds what others have given it. */
 export const isStore = (name: string, container: ContainerSpec): boolean =>
   store.test(namesOf(name, container)) || (container.Env ?? []).some((pair) => keepsFile.test(pair))
 
-/** Its names are those of an application's own parts. */
+/** Whether its names are those of an application's own parts. */
 export const isApplication = (name: string, container: ContainerSpec): boolean =>
   application.test(namesOf(name, container))
 
@@ -84,27 +84,30 @@ export const isApplication = (name: string, container: ContainerSpec): boolean =
 export const mayPause = (name: string, container: ContainerSpec): boolean =>
   trial.test(name) || [collector, background].some((words) => words.test(namesOf(name, container)))
 
-/** It collects, or does work that others have queued. */
+/** Whether it seems to collect data, or to do work that others have queued. */
 export const isAgent = (name: string, container: ContainerSpec): boolean =>
   /exporter|cadvisor|visualizer|worker|consumer/.test(namesOf(name, container))
 
-/** A few seconds of downtime are harmless, and a second replica would not share its sessions. */
+/**
+ * Whether it is a web console. A few seconds of downtime are then harmless, and a second replica would not share its
+ * sessions.
+ */
 export const isConsole = (name: string, container: ContainerSpec): boolean => consoles.test(namesOf(name, container))
 
-/** The last command counts: many servers migrate first. */
+/** Whether a command line does one thing and ends. Only its last command counts, because many servers migrate first. */
 export const isOneShotCommand = (command: string): boolean => oneShot.test(command.split(/&&|;/).at(-1) ?? "")
 
 const client =
   /^(client|curl|wget|grpcurl|httpie|dig|nslookup|ab|wrk|hey|k6|newman|pytest|pgbench|\w+-benchmark|mosquitto_pub|kafka-console-producer)(\.\w+)?$/
 
-/** Its name, its image or its last program is that of a client, which sends its requests and exits. */
+/** Whether its name, its image or its last program is that of a client, which sends its requests and exits. */
 export function isClient(name: string, container: ContainerSpec): boolean {
   const image = repositoryOf(container.Image ?? "").replace(/.*\//, "")
   const program = programsIn(commandOf(container)).at(-1) ?? ""
   return [name, image, program].some((word) => client.test(word)) && !staysUp(container)
 }
 
-/** It fetches its work itself, or ends: who starts after it sends it no requests. */
+/** Whether it fetches its work itself, or ends, so that a service that starts after it sends it no requests. */
 export const takesNoRequests = (name: string, container: ContainerSpec): boolean =>
   isOneShot(name, container) || background.test(namesOf(name, container))
 
@@ -116,11 +119,14 @@ const jvm = anyOf(
 export const endsWithError = (name: string, container: ContainerSpec): boolean =>
   isJvm(name, container) || isDeaf(commandOf(container))
 
-/** As the first process these have no handler, and are killed: a shell that runs a list or a loop, and programs that only wait. */
+/**
+ * Whether a command ignores the stop signal as the first process, and gets killed: a shell that runs a list or a loop,
+ * or a program that only waits.
+ */
 const isDeaf = (command: string): boolean =>
   !/\b(trap|exec|tini|dumb-init)\b/.test(command) && /(^|[\s;&])(tail -f|sleep inf\w*)\b|\bdone["'\s]*$/.test(command)
 
-/** It ends with 143. */
+/** Whether it runs on a JVM, which exits with 143. */
 export const isJvm = (name: string, container: ContainerSpec): boolean =>
   (jvm.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
   /^(\S*\/)?java /.test(commandOf(container)) ||
@@ -133,10 +139,15 @@ const member = anyOf(
   "etcd|consul|raft|galera|patroni|repmgr|xtradb|sentinel|zookeeper|hazelcast|emqx|datanode|seaweedfs",
 )
 
-/** Each task has an identity, which its successor takes over: the two must not meet. */
+/**
+ * Whether it seems to be a member of a cluster. Each task then has an identity, which its successor takes over, so the
+ * two must not overlap.
+ */
 export const isClusterMember = (name: string, container: ContainerSpec): boolean =>
   (member.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
   (container.Env ?? []).some((pair) => /^\w*(NODE|BROKER|SERVER|MEMBER|MY)_?(ID|NAME)=.*\.Task\.Slot/.test(pair))
 
-/** A second one would do the work twice, or know half of what the first knows. */
+/**
+ * Whether it seems to be a singleton. A second one would do the work twice, or know only half of what the first knows.
+ */
 export const isSingleton = (name: string, container: ContainerSpec): boolean => singleton.test(namesOf(name, container))

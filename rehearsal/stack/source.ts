@@ -32,7 +32,7 @@ export interface ServiceSource {
   readonly composeNames: ReadonlyArray<string>
   /** The conditions of its `depends_on`, by service. Empty if the target ignores them. */
   readonly waitsFor: ReadonlyMap<string, string>
-  /** Only on one host. */
+  /** Its `network_mode`, which only applies on one host. */
   readonly networkMode?: string | undefined
   /** Published ports that the file binds to one address, such as 127.0.0.1. */
   readonly privatePorts: ReadonlyArray<number>
@@ -41,18 +41,18 @@ export interface ServiceSource {
   readonly internalNetworks: ReadonlyArray<string>
   /** Configs and secrets that come from a file, and whose names never change. */
   readonly fixedNames: ReadonlyArray<string>
-  /** A job that does not start with the project. */
+  /** Whether it is a job that does not start with the project. */
   readonly isTriggered?: boolean
-  /** `drydock deploy` has chosen the order of its updates, and not the file. */
+  /** Whether `drydock deploy`, and not the file, has chosen the order of its updates. */
   readonly hasDefaultOrder?: boolean
   readonly isBuilt?: boolean
-  /** One of its environment files is not in the checkout. */
+  /** Whether one of its environment files is not in the checkout. */
   readonly hasUnknownEnv?: boolean
-  /** Another service waits for it to complete. */
+  /** Whether another service waits for it to complete. */
   readonly isAwaited?: boolean
 }
 
-/** For a service that runs on a swarm, and has no file. */
+/** The source of a service that runs on a swarm, and has no file. */
 export const noSource: ServiceSource = {
   addresses: [],
   files: [],
@@ -71,7 +71,7 @@ export const noSource: ServiceSource = {
 export interface Loaded extends LoadedStack {
   readonly runner: Runner
   readonly specs: StackSpecs
-  /** Unless `docker stack` reads the files. */
+  /** Absent if `docker stack` reads the files. */
   readonly project?: Project | undefined
   /** The files before interpolation. */
   readonly written: ReadonlyArray<Node>
@@ -168,7 +168,10 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
 export const isFileObject = ({ config }: LoadedStack, path: string): boolean =>
   [...config.secrets.values(), ...config.configs.values()].some(({ file }) => file === path)
 
-/** Asks the loader's table of keys, which also has those that Docker ignores without a warning. */
+/**
+ * Finds the ignored keys below a node. It uses the loader's table of keys, which also has those that Docker ignores
+ * without a warning.
+ */
 function ignoredKeys(key: AnyKey, node: Node, runner: Runner, path: ReadonlyArray<string>): ReadonlyArray<string> {
   const { ignored, deprecated, inner = {} } = key.attributes
   // Defaults that the loader fills in are marked as silent for compose.
@@ -188,7 +191,7 @@ const configFile = /(\.(conf|cfg|ya?ml|toml|template)|Caddyfile)$/
 const filesInFolder_max = 100
 const fileBytes_max = 256 * 1024
 
-/** Its configs, and the config files that it mounts from the checkout. */
+/** A container's configs, and the config files that it mounts from the checkout. */
 function filesOf(
   container: ContainerSpec,
   { specs, workingDir }: Loaded,

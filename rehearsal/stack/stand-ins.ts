@@ -18,7 +18,7 @@ import { onSimulatedHost } from "./windows-paths.ts"
 const startup: Millis = seconds(1)
 const jobTime: Millis = seconds(5)
 
-/** The reference of a new release of an image which turns out so. */
+/** The reference of a new release of an image that behaves in this way. */
 export const releaseImage = (image: string, release: Release): string =>
   `${repositoryOf(image)}:${release === "missing" ? "nosuch-release" : `next-${release}`}`
 
@@ -26,7 +26,10 @@ const saidStartup = (image: string, said: ReadonlyArray<ImageBehaviour>): Millis
   said.findLast(({ repository, startup_ms }) => repository === repositoryOf(image) && startup_ms !== undefined)
     ?.startup_ms
 
-/** The behaviour of every image in a stack, and of its next releases. `said`: from the user and from registries. */
+/**
+ * The behaviour of every image in a stack, and of its next releases. `said` is what the user and registries have
+ * reported.
+ */
 export function releasesOf(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour> = []): ReadonlyArray<ImageBehaviour> {
   const tags = stack.services.map(({ TaskTemplate }) => familiarName(TaskTemplate.ContainerSpec?.Image ?? ""))
   return [...new Set(tags.map(repositoryOf))].flatMap((repository) => {
@@ -39,7 +42,7 @@ export function releasesOf(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour
         exists,
         ...(knownOf({ Image: repository }).hasCheck && { healthcheck: { Test: passing } }),
       },
-      // Which tags there are, only a registry knows.
+      // Only a registry knows which tags exist, so those in the file are assumed to.
       ...tags
         .filter((tag) => repositoryOf(tag) === repository && !/:no-?such/.test(tag))
         .map((tag) => ({ repository: tag })),
@@ -67,19 +70,27 @@ function isKnowable(command: string, services: ReadonlySet<string>): boolean {
 
 const lasting = ["sleep", "infinity"]
 
-/** Without a command an image is a server, unless it is a base image, whose shell would end at once. */
+/**
+ * Makes a container run as a server. Without a command an image is one, unless it is a base image, whose shell would
+ * exit at once.
+ */
 const asServer = (container: ContainerSpec): ContainerSpec =>
   wellKnownImages.some(({ repository, entrypoint }) => entrypoint && repository === repositoryOf(container.Image ?? ""))
     ? { ...container, Command: lasting }
     : container
 
-/** A job whose program is unknown works for as long as its image takes to start, and succeeds. */
+/**
+ * Makes a container run as a job. One whose program is unknown works for as long as its image takes to start, and
+ * succeeds.
+ */
 export const asJob = (container: ContainerSpec, said: ReadonlyArray<ImageBehaviour>): ContainerSpec =>
   ["", lasting.join(" ")].includes(commandOf(container))
     ? { ...container, Command: ["sleep", String((saidStartup(container.Image ?? "", said) ?? jobTime) / 1_000)] }
     : container
 
-/** By the full names of services, the ports that may be open. A service that is missing accepts connections on all. */
+/**
+ * The ports that may be open, by the full name of the service. A service that is missing accepts connections on all.
+ */
 export type OpenPorts = ReadonlyMap<string, ReadonlyArray<number>>
 
 export const openPortsOf = (profiles: ReadonlyArray<ServiceProfile>): OpenPorts =>
@@ -91,7 +102,7 @@ export const openPortsOf = (profiles: ReadonlyArray<ServiceProfile>): OpenPorts 
 
 interface StandInOptions {
   readonly ports?: OpenPorts | undefined
-  /** More services that exit. */
+  /** Additional services that exit. */
   readonly jobs?: ReadonlyArray<string>
   /** The services that commands can connect to. Default: those of `stack`. */
   readonly names?: ReadonlyArray<string>
@@ -123,7 +134,7 @@ export function withStandIns(
         "drydock.rehearsal": JSON.stringify([Command, Args, check, User, Groups, Dir, hooks]),
         [standInPortsLabel]: ports?.get(spec.Name)?.join() ?? "*",
       },
-      // An engine refuses a relative one, whatever the image has.
+      // An engine refuses a relative working directory, whatever the image has.
       ...(Dir && !/^(\/|unset-)/.test(Dir) && { Dir }),
       ...(isKept && { ...(Command && { Command }), ...(Args && { Args }) }),
       ...(Healthcheck && { Healthcheck: isChecked ? Healthcheck : { ...Healthcheck, Test: passing } }),
@@ -140,10 +151,13 @@ export function withStandIns(
   return { ...stack, services }
 }
 
-/** The engine lets no check pass before the server answers. */
+/** A health check that passes. The engine lets no check pass before the server answers. */
 const passing = ["CMD", standInCheck]
 
-/** The same for an image's own health check. An empty one means that it has none: an engine would run it, and it would never pass. */
+/**
+ * Replaces an image's own health check with one that passes. An empty one means that it has none, and is left out
+ * because an engine would run it, and it would never pass.
+ */
 const withPassingCheck = ({ healthcheck, ...image }: ImageBehaviour): ImageBehaviour =>
   healthcheck?.Test?.[0]?.startsWith("CMD") ? { ...image, healthcheck: { ...healthcheck, Test: passing } } : image
 

@@ -11,21 +11,27 @@ export interface WritableMount {
   /** A volume as the stack file names it, or a path of the host. */
   readonly source: string
   readonly target: string
-  /** Of a folder: where it is on the host, also if a volume's name stands for it. */
+  /** For a folder, its path on the host, even if it is mounted through a volume's name. */
   readonly path: string
-  /** A volume on each node; one for all nodes; a folder of the host, which may be either; one for each container. */
+  /**
+   * "local" is a volume on each node, "shared" one for all nodes, "folder" a folder of the host, which may be either,
+   * and "anonymous" one for each container.
+   */
   readonly kind: "local" | "shared" | "folder" | "anonymous"
-  /** Its volume's driver and options, to compare. */
+  /** Its volume's driver and options, for comparisons. */
   readonly driver: string
-  /** Each replica has its own: the name is a template. */
+  /** Whether each replica has its own, because the name is a template. */
   readonly isPerReplica: boolean
-  /** False: its path says that it has settings, logs or a cache. That is enough to raise no alarm, and too little to propose a second writer. */
+  /**
+   * False if its path suggests settings, logs or a cache. That is enough to raise no alarm, but not to propose a second
+   * writer.
+   */
   readonly isData: boolean
-  /** Each task has a new one, and its path does not say that this is meant so. */
+  /** Whether each task gets a new one, although its path does not suggest that this is intended. */
   readonly isLost: boolean
-  /** A folder that other hosts hardly share. */
+  /** Whether it is a folder that other hosts are unlikely to share. */
   readonly isOfOneHost: boolean
-  /** Its path names a network file system. */
+  /** Whether its path names a network file system. */
   readonly isOnNetwork: boolean
 }
 
@@ -34,7 +40,7 @@ const settings =
   /\.(conf|cnf|cfg|ini|ya?ml|toml|xml|properties|template)$|^(\/usr\/local)?\/etc\/|\/(conf(\.d)?|certs?|ssl|tls|provisioning)\/?$/
 /** Paths whose contents are recreated when they are lost. */
 const scratch = /(^|[/_.-])(logs?|cache|te?mp|node[_-]modules)([/_.-]|$)|\/(vendor|\.next)\/?$|^(\/var)?\/run(\/|$)/
-/** What comes from a checkout or an image, or is fetched again. */
+/** Paths whose contents come from a checkout or an image, or are fetched again. */
 const supplied = /\.(sh|sql|pem|crt|key|html|js|py|php|env)$|initdb|\/(staticfiles|certbot|clamav|sock(et)?s?)\/?$/
 
 export const writableMounts = (spec: ContainerSpec, namespace: string): ReadonlyArray<WritableMount> =>
@@ -70,7 +76,9 @@ export const writableMounts = (spec: ContainerSpec, namespace: string): Readonly
     ]
   })
 
-/** The paths that it mounts and that not every host has by itself, also those behind a volume's name. */
+/**
+ * The host paths that a container mounts and that not every host has by itself, including those behind a volume's name.
+ */
 export const hostPathsOf = ({ Mounts = [] }: ContainerSpec): ReadonlyArray<string> => [
   ...new Set(
     Mounts.filter((mount) => useOf(mount).kind !== "tmpfs" && kindOf(mount) === "folder")
@@ -89,7 +97,7 @@ export const isExpendable = ({ Mounts = [] }: ContainerSpec, volume: string): bo
   scratch.test(volume) ||
   Mounts.every(({ Source = "", Target = "" }) => !Source.endsWith(volume) || scratch.test(Target))
 
-/** Read-only ones too. */
+/** The local volumes that a container mounts, including read-only ones. */
 export const localVolumesOf = ({ Mounts = [] }: ContainerSpec, namespace: string): ReadonlyArray<string> =>
   Mounts.flatMap((mount) => (kindOf(mount) === "local" ? descope(namespace, mount.Source ?? "") : []))
 
@@ -97,7 +105,7 @@ function kindOf(mount: Mount): WritableMount["kind"] {
   const { type = "", o = "" } = mount.VolumeOptions?.DriverConfig?.Options ?? {}
   if (!mount.Source || type === "tmpfs") return "anonymous"
   if (useOf(mount).hostPath !== undefined || /\br?bind\b/.test(o)) return "folder"
-  // What an external volume is, only its name tells.
+  // Only its name shows what an external volume is.
   if (mount.VolumeOptions?.Labels?.[namespaceLabel] === undefined && network.test(mount.Source)) return "shared"
   return storeOf(useOf(mount)) === "volume" && !o.includes("addr=") ? "local" : "shared"
 }
@@ -117,16 +125,16 @@ export function mostFragile(
   return judged.find(({ isUploads }) => !isUploads) ?? judged[0]
 }
 
-/** As the file has it, as far as that is known. */
+/** A path as the file has it, as far as that is known. */
 export const pathName = (path: string): string => path.replace(unsetFolder, () => "$")
 
-/** The same, and relative if it is in the folder of the stack's files. */
+/** Like `pathName`, but relative if the path is in the folder of the stack's files. */
 export const shownPath = (path: string, workingDir: string | undefined): string =>
   workingDir && isIn(withSlashes(path), withSlashes(workingDir))
     ? `.${withSlashes(path).slice(workingDir.length)}`
     : pathName(path)
 
-/** "volume uploads", "folder /srv/db". */
+/** Names a mount's source: "volume uploads", "folder /srv/db". */
 export const mountName = (source: string): string =>
   `${/^[/.$]/.test(source) || isOnDrive(source) ? "folder" : "volume"} ${pathName(source)}`
 
@@ -138,10 +146,10 @@ export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: Cont
     ({ Source = "", Target = "" }) => !system.test(Source) && (settings.test(Target) || /config/.test(Target)),
   )
 
-/** Whatever the image is called. */
+/** The data folders of well-known databases, whatever the image is called. */
 const databaseFolder = /^\/(var\/lib\/(postgresql(\/data)?|mysql)|data\/db)$/
 
-/** Where a database keeps its data on its host, when that is a folder which other hosts hardly share. */
+/** Where a database keeps its data on its host, when that is a folder which other hosts are unlikely to share. */
 export function boundData(spec: ContainerSpec): string | undefined {
   const { data, state } = knownOf(spec)
   const isData = (target: string): boolean =>
@@ -154,7 +162,10 @@ export function boundData(spec: ContainerSpec): string | undefined {
 
 const network = /nfs|\bnas\b|gluster|gfs|ceph|\befs\b|cifs|smb/i
 
-/** File systems are mounted near the root. Further down, such a word is as likely part of the name of a checkout. */
+/**
+ * The first parts of a path. File systems are mounted near the root, and further down, a word such as "nfs" is as
+ * likely part of the name of a checkout.
+ */
 const headOf = (path: string, depth: number): string => path.split("/", depth + 1).join("/")
 
 const isOnNetwork = (path: string): boolean =>
@@ -167,12 +178,12 @@ const mayBeShared = (path: string): boolean =>
 
 const pathOf = ({ Source = "", VolumeOptions }: Mount): string => VolumeOptions?.DriverConfig?.Options?.device ?? Source
 
-/** A folder whose path does not suggest that hosts share it. */
+/** Whether a mount is a folder whose path does not suggest that hosts share it. */
 const isOfOneHost = (mount: Mount): boolean => kindOf(mount) === "folder" && !mayBeShared(pathOf(mount))
 
 const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`)
 
-/** The folder in which a server keeps its data, if no mount keeps it. `folders`: those that its image names. */
+/** The folder in which a server keeps its data, if no mount keeps it. `folders` are those that its image names. */
 export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<string>): string | undefined {
   const { needsExactMount, hasFixedData } = knownOf(spec)
   const [first] = folders
@@ -188,7 +199,7 @@ export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<stri
   const own = spec.Env?.map((pair) => /^PGDATA=(\/.*?)\/?$/.exec(pair)?.[1]).find(Boolean)
   if (own !== undefined && first.includes("postgresql"))
     return mounts.some(({ kind, target }) => kind !== "anonymous" && keeps(target, own)) ? undefined : own
-  // Also a mount that is read-only, or whose path does not look like data.
+  // Even a mount that is read-only, or whose path does not look like data, counts here.
   if (spec.Mounts?.some((one) => kindOf(one) !== "anonymous" && one.Target?.replace(/\/$/, "") === first))
     return undefined
   const told = settingsOf(spec).match(/(?<![\w./-])\/[\w./-]*/g) ?? []

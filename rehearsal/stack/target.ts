@@ -19,7 +19,7 @@ export interface Choice {
   readonly why: string
 }
 
-/** docker compose ignores or refuses these. */
+/** The keys that docker compose ignores or refuses. */
 const swarmKeys = [
   ...["placement", "update_config", "rollback_config", "mode", "endpoint_mode", "labels"].map(
     (key) => `services.deploy.${key}`,
@@ -28,12 +28,15 @@ const swarmKeys = [
   "secrets.external=true",
   "configs.external=true",
 ]
-/** A swarm ignores or refuses these. */
+/** The keys that a swarm ignores or refuses. */
 const hostKeys = ["services.restart", "services.container_name", "networks.driver=bridge"]
-/** Both use these, but stacks far more often. Beside them, a `restart` may be left over from a project. */
+/** The keys that both use, but stacks far more often. Next to them, a `restart` may be left over from a project. */
 const sharedKeys = ["services.deploy.replicas", "services.deploy.restart_policy"]
 
-/** `asked`: what the user chose. `cluster`: the option or setting that describes a cluster, if there is one. */
+/**
+ * Decides how to read the files. `asked` is what the user chose. `cluster` is the option or setting that describes a
+ * cluster, if there is one.
+ */
 export function chooseTarget(
   files: ReadonlyArray<SourceFile>,
   roots: ReadonlyArray<Node>,
@@ -70,7 +73,9 @@ export function chooseTarget(
   return { runners: hasProjectName ? ["compose", "stack"] : ["stack", "compose"], why }
 }
 
-/** "services.deploy.mode": whether any entry of a section has this key. "=value" also compares it. */
+/**
+ * Whether any entry of a section has a key, such as "services.deploy.mode". With "=value", the value is compared too.
+ */
 function hasKey(root: Node, text: string): boolean {
   const [keys = "", value] = text.split("=")
   const [section = "", ...path] = keys.split(".")
@@ -80,7 +85,7 @@ function hasKey(root: Node, text: string): boolean {
   })
 }
 
-/** What the loader's errors do not say: the file is not meant to be deployed as it is. */
+/** Likely causes that the loader's errors do not name: the file is not meant to be deployed as it is. */
 const causes: ReadonlyArray<readonly [pattern: RegExp, hint: string]> = [
   [
     /^[ \t-]*\u00a0|:\u00a0/m,
@@ -102,7 +107,7 @@ export function withCause(message: string, files: ReadonlyArray<SourceFile>): st
   return message
 }
 
-/** For an error about a service that no file gives an image or a build. */
+/** The hint for an error about a service that no file gives an image or a build. */
 export function overrideHint(
   error: string,
   roots: ReadonlyArray<Node>,
@@ -116,7 +121,7 @@ export function overrideHint(
   return `If this is an override file, pass its base file first: drydock rehearse -f BASE ${options}`
 }
 
-/** For files that only the Compose Specification accepts. */
+/** The hint for files that only the Compose Specification accepts. */
 export const specHint = (roots: ReadonlyArray<Node>): string =>
   [
     roots.some((root) => nodeAt(root, ["name"]) && hasKey(root, "networks.name"))

@@ -1,4 +1,4 @@
-// What Traefik's options say of where it looks for routes.
+// Reads from Traefik's options where it looks for routes.
 
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { commandOf } from "./known-images.ts"
@@ -6,14 +6,17 @@ import type { ServiceProfile } from "./profile.ts"
 
 export const isTraefik = ({ Image = "" }: ContainerSpec): boolean => /(^|\/)traefik([:@]|$)/.test(Image)
 
-/** Its options and variables, all in the form "providers.docker.swarmmode=true". */
+/** Traefik's options and variables, all in the form "providers.docker.swarmmode=true". */
 export const optionsOf = (container: ContainerSpec): ReadonlyArray<string> =>
   [
     ...commandOf(container).matchAll(/(?:^|[\s"'])--([\w.-]+)(=[^\s"']*)?/g),
     ...(container.Env ?? []).flatMap((pair) => [...pair.matchAll(/^TRAEFIK_(\w+)(=.*)/g)]),
   ].map(([, name = "", value = "=true"]) => `${name.replaceAll("_", ".")}${value}`.toLowerCase())
 
-/** Whose labels it reads: those of services, those of the containers on its own node. Neither, if its settings are in a file. */
+/**
+ * Whose labels Traefik reads: those of services, or those of the containers on its own node. Neither, if its settings
+ * are in a file.
+ */
 export function providersOf(container: ContainerSpec): { readonly services: boolean; readonly containers: boolean } {
   const has = (option: RegExp): boolean => optionsOf(container).some((one) => option.test(one))
   const isSwarmMode = has(/^(providers\.)?docker\.swarmmode=(?!false)/)
@@ -23,7 +26,7 @@ export function providersOf(container: ContainerSpec): { readonly services: bool
   }
 }
 
-/** Whether it asks another engine than that of its node, such as through a proxy of the socket. */
+/** Whether Traefik asks another engine than that of its node, such as through a proxy of the socket. */
 export const asksElsewhere = (container: ContainerSpec): boolean =>
   optionsOf(container).some((one) => /^(providers\.)?(docker|swarm)\.endpoint=(?!unix:)/.test(one))
 
@@ -42,7 +45,7 @@ export const hasRouter = (service: ServiceProfile): boolean =>
 export const routedBy = (proxy: ServiceProfile, stack: ReadonlyArray<ServiceProfile>): ReadonlyArray<ServiceProfile> =>
   isTraefik(proxy.container) ? stack.filter(hasRouter) : []
 
-/** Such a file takes the place of all options. */
+/** Whether Traefik has a settings file, which replaces all options. */
 export const hasSettingsFile = ({ Mounts = [], Configs = [] }: ContainerSpec): boolean =>
   [...Mounts.map(({ Target }) => Target), ...Configs.map(({ File }) => File?.Name)].some((path) =>
     /(^|\/)traefik(\.(ya?ml|toml))?\/?$/.test(path ?? ""),

@@ -5,7 +5,7 @@ import { checkOf, programsIn, variableOf } from "./known-images.ts"
 import type { ServiceProfile } from "./profile.ts"
 import { isTraefik, labelsOf } from "./traefik.ts"
 
-/** The port of its health check, unless that is probably a separate one for management. */
+/** The port of a service's health check, unless that is probably a separate one for management. */
 function checkedPort({ container, known }: ServiceProfile): number | undefined {
   const check = checkOf(container)
   const local = /(?:http:\/\/|(?:curl|wget) (?:\S+ )*?)(?:localhost|127\.0\.0\.1)(?::(\d+))?(?:\/\S*|["'\s]|$)/
