@@ -5,17 +5,17 @@ import type { TlsOptions } from "../nodes/engine/client/client.ts"
 /** The terminal or pipe on standard input, for a process elsewhere that reads from it. */
 export interface Console {
   readonly isTerminal: boolean
-  /** `isRaw`: every key at once, also ctrl-C, and nothing is echoed. */
+  /** Opens the input. With `isRaw`, every key is delivered at once, including ctrl-C, and nothing is echoed. */
   open(isRaw: boolean): Readable
   close(): void
   size(): { readonly rows: number; readonly columns: number }
-  /** Calls back whenever the terminal has another size, until the returned function is called. */
+  /** Calls back whenever the terminal is resized, until the returned function is called. */
   onResize(act: () => void): () => void
 }
 
 /** The signals of a real process. */
 export interface Signals {
-  /** Calls back instead of dying, until the returned function is called. */
+  /** Calls back on these signals instead of exiting, until the returned function is called. */
   on(names: ReadonlyArray<string>, act: (name: string) => void): () => void
   /** Ends the process at once, for a signal that nothing waits for. */
   exit(code: number): void
@@ -28,7 +28,7 @@ export interface Found {
 }
 
 export interface Playable extends Found {
-  /** Plays it again; the recording's first checkpoint is where it begins. */
+  /** Plays it again and returns the recording. It begins at the recording's first checkpoint. */
   readonly record: () => Promise<string>
 }
 
@@ -37,42 +37,42 @@ export interface Cli {
   readonly engine: Engine
   /** The address of the engine, as given. */
   readonly host: string
-  /** The addresses that were given after it. */
+  /** The further addresses that were given after `host`. */
   readonly others?: ReadonlyArray<string>
-  /** What --host said, if anything. */
+  /** The value of --host, if it was given. */
   readonly hostOption?: string
   /** The command's name in messages. Default: drydock. */
   readonly program?: string
   readonly tls?: TlsOptions | undefined
-  /** Bytes are written as they are: what a container prints need be no text. */
+  /** Writes to stdout. Bytes are written as they are, because what a container prints need not be text. */
   out(text: string | Uint8Array): void
   err(text: string | Uint8Array): void
-  /** Resolves when `out` and `err` can take more. Absent: they always can. */
+  /** Resolves when `out` and `err` can take more. If absent, they always can. */
   readonly drained?: (() => Promise<void>) | undefined
   /** Whether stdout is a terminal: progress is then redrawn in place. */
   readonly isTerminal: boolean
-  /** Columns of that terminal. */
+  /** The width of that terminal. */
   readonly columns: number
   /** Whether stderr is a terminal, where that may differ. */
   readonly isErrorTerminal?: boolean
   readonly env: Readonly<Record<string, string | undefined>>
   readonly cwd: string
-  /** All of it, or what there is until a little more than `limit` bytes have come. */
+  /** Reads all of stdin, or stops once more than `limit` bytes have arrived. */
   stdin(limit?: number): Promise<Buffer>
-  /** Where there is none, nobody types. */
+  /** Absent if there is no interactive input. */
   readonly console?: Console
   /** Milliseconds since the epoch. */
   now(): number
   sleep(milliseconds: number): Promise<void>
-  /** Calls back on SIGINT instead of dying, until the returned function is called. */
+  /** Calls back on SIGINT instead of exiting, until the returned function is called. */
   onInterrupt(act: () => void): () => void
   readonly signals?: Signals
   /** Calls back instead of exiting when the output cannot be written, until the returned function is called. */
   readonly onLostOutput?: (act: () => void) => () => void
   /** Waits until the output so far is written. From then on, the command does not fail if its reader closes the pipe. */
   readonly releaseReader?: () => Promise<void>
-  /** Hears of each file that a stack or project is read from. */
+  /** Called for each file that a stack or project is read from. */
   readonly onRead?: (path: string, bytes: Uint8Array) => void
-  /** Takes what was found, where it can be shown in more than words. */
+  /** Takes a rehearsal's findings, where they can be shown as more than text. */
   readonly offer?: (found: ReadonlyArray<Playable>) => void
 }

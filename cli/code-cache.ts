@@ -5,7 +5,7 @@ import { drydockVersion } from "../core/version.ts"
 
 const writableByOthers = 0o022
 const openToOthers = 0o077
-/** In such a folder, as in /tmp, only an entry's owner can replace it. */
+/** The sticky bit. In such a folder, as in /tmp, only an entry's owner can replace it. */
 const sticky = 0o1000
 
 /** Lets Node 22.8 and later keep the compiled code of the modules that are loaded from now on. Node itself ignores stale and damaged entries. */

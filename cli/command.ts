@@ -16,7 +16,7 @@ export interface Input<F extends FlagTable> {
   readonly flags: FlagValues<F>
   readonly changed: ReadonlySet<string>
   readonly args: ReadonlyArray<string>
-  /** `--` has ended the options. */
+  /** Set if `--` has ended the options. */
   readonly hasDashes?: true
 }
 

@@ -54,7 +54,7 @@ async function run(root: Group, argv: ReadonlyArray<string>, context: ProcessCon
   }
 }
 
-/** `compose -f FILE config` is `compose config -f FILE`. */
+/** Moves a group's options behind its command: `compose -f FILE config` becomes `compose config -f FILE`. */
 async function withGroupOptions(root: Group, words: ReadonlyArray<string>): Promise<ReadonlyArray<string>> {
   const [first = "", ...rest] = words
   const group = root.commands[first]
@@ -64,12 +64,12 @@ async function withGroupOptions(root: Group, words: ReadonlyArray<string>): Prom
   if (Result.isFailure(parsed) || parsed.success.args.length === 0) return words
   const { flags, changed, args } = parsed.success
   const [subcommand = "", ...after] = args
-  // Written out, since a letter may mean something else to the command.
+  // The long form is used, since a letter may mean something else to the command.
   const before = [...changed].flatMap((name) => [flags[name]].flat().map((value) => `--${name}=${value}`))
   return [first, subcommand, ...before, ...after]
 }
 
-/** The options before the first word. */
+/** Parses the options before the first word. */
 function parseGlobals(argv: ReadonlyArray<string>): ParsedArgs {
   const parsed = parseArgs(argv, rootFlags, false)
   if (Result.isSuccess(parsed)) return parsed.success

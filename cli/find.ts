@@ -46,7 +46,10 @@ function unknownCommand(root: Group, group: Group, path: ReadonlyArray<string>, 
   )
 }
 
-/** A word with a meaning of its own is no typo: `status` is not a misspelt `stats`. */
+/**
+ * The hint for an unknown command. A word with a meaning of its own is not treated as a typo: `status` is not a
+ * misspelt `stats`.
+ */
 function hintFor(root: Group, group: Group, path: ReadonlyArray<string>, word: string): string {
   const [program = "drydock", ...groups] = path
   const hints = hintsFor(root, groups, word).map(

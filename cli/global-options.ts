@@ -1,6 +1,6 @@
 import { bool, commaList, text } from "./args/flag.ts"
 
-/** Options that may stand anywhere; a command's own option of the same name comes first. */
+/** Options that may appear anywhere. A command's own option of the same name takes precedence. */
 export const globals = {
   host: commaList("Addresses of managers (default $DOCKER_HOST, the docker context, a local simulation or daemon)", {
     short: "H",

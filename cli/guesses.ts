@@ -22,7 +22,10 @@ const raft: Hints = [
   ["drydock history", "List the elections, among other events"],
 ]
 
-/** What people try, and what they are looking for. These are no aliases: each has several meanings. */
+/**
+ * Commands that people try, and what they are probably looking for. These are not aliases, because each has several
+ * meanings.
+ */
 const guesses: ReadonlyArray<readonly [tried: ReadonlyArray<string>, hints: Hints]> = [
   [["status", "state", "health", "cluster", "swarm status", "node status", "service status", "stack status"], status],
   [["node kill", "node crash", "node stop", "machine kill"], kill],
@@ -34,7 +37,7 @@ const guesses: ReadonlyArray<readonly [tried: ReadonlyArray<string>, hints: Hint
 
 /** The groups in which a command without its group is looked for, the likeliest first. */
 const groups = ["service", "stack", "node", "machine", "swarm", "compose"]
-/** People say either word for a host. */
+/** The groups that stand in for each other, because people use either word for a host. */
 const twins: Readonly<Record<string, string>> = { node: "machine", machine: "node" }
 
 /** The commands that somebody may mean by an unknown `word` after the words of `path`. */

@@ -77,7 +77,7 @@ export function commandHelp(leaf: CommandEntry, command: Command, path: Readonly
   return `${sections.join("\n\n")}\n`
 }
 
-/** The command with what it takes, as in error messages. */
+/** The command with its arguments, as in error messages. */
 const usageLine = (command: Command, path: ReadonlyArray<string>): string =>
   command.usage === "" ? path.join(" ") : `${path.join(" ")} ${command.usage}`
 

@@ -80,7 +80,7 @@ export const one = <A>(
   options: { readonly short?: string } = {},
 ): Flag<A | undefined> => ({ ...options, type, help, initial: undefined, set: read })
 
-/** 64 bits become a double: requests carry these numbers as JSON. */
+/** An option with an integer. Its 64 bits become a double, because requests carry these numbers as JSON. */
 const integer = (type: string, help: string, read: (text: string) => Result.Result<bigint, string>) =>
   one(type, help, (text) => Result.map(read(text), Number))
 

@@ -6,7 +6,7 @@ export interface ParsedArgs {
   readonly flags: Readonly<Record<string, unknown>>
   readonly changed: ReadonlySet<string>
   readonly args: ReadonlyArray<string>
-  /** `--` has ended the options. */
+  /** Set if `--` has ended the options. */
   readonly hasDashes?: true
 }
 
@@ -59,7 +59,7 @@ class Reader {
     return Result.succeed({ flags: this.#flags, changed: this.#changed, args })
   }
 
-  /** `--name`, `--name=value` or `--name value`; whether the next word was the value. */
+  /** Reads `--name`, `--name=value` or `--name value`. Returns whether the next word was the value. */
   long(word: string, next: string | undefined): boolean {
     const at = word.indexOf("=")
     const name = word.slice(2, at < 0 ? undefined : at)
@@ -73,7 +73,7 @@ class Reader {
     return true
   }
 
-  /** `-qf value`, `-fvalue`, `-f=value`, `-q=false`; whether the next word was the value. */
+  /** Reads `-qf value`, `-fvalue`, `-f=value` or `-q=false`. Returns whether the next word was the value. */
   shorts(word: string, next: string | undefined): boolean {
     let rest = word.slice(1)
     while (rest !== "") {

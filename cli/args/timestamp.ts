@@ -18,9 +18,12 @@ export function timestamp(value: string, now: number, flag?: string): string | u
   return `${Math.floor(at / 1000)}.${(fraction(value) ?? String(Math.floor(at) % 1000).padStart(3, "0")).padEnd(9, "0")}`
 }
 
-/** Go reads a date without a time, and an hour without minutes, in the zone of the machine; JavaScript would not. */
+/**
+ * Completes a date without a time, or an hour without minutes, so that JavaScript reads it in the machine's time zone,
+ * as Go does.
+ */
 const local = (value: string): string =>
   value.replace(/^(\d{4}-\d\d-\d\d)$/, "$1T00:00").replace(/^(\d{4}-\d\d-\d\dT\d\d)(Z?)$/, "$1:00$2")
 
-/** The digits of a date's second, of which Date keeps three. */
+/** The digits after a date's seconds, of which Date keeps only three. */
 const fraction = (value: string): string | undefined => /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.(\d{1,9})/.exec(value)?.[1]

@@ -25,7 +25,7 @@ export const command = define({
     ["drydock chaos --seed 42 --log", "Print all events of one run"],
   ],
   async run(cli, { flags, changed }) {
-    // The same words as `npm run chaos` takes, so that a printed replay works with both.
+    // These are the same arguments as `npm run chaos` takes, so that a printed replay works with both.
     const { parseArguments } = await import("../../sim/chaos/arguments.ts")
     const { runChaos } = await import("../../sim/chaos/runner.ts")
     const words = [...changed].flatMap((name) =>

@@ -2,7 +2,8 @@ import { type Completion, valueMark } from "./command-tree.ts"
 
 /**
  * The bash completion script. Completes file names where nothing else fits. Works with bash 3, which has no associative
- * arrays. Names are text of others, so nothing expands them (as `compgen -W` would), and they are offered in the quotes that are open.
+ * arrays. Names are untrusted, so they are never expanded (as `compgen -W` would), and they are escaped for whichever
+ * quote is open.
  */
 export const bashScript = (completions: ReadonlyArray<Completion>): string => `# bash completion for drydock
 _drydock_words() {

@@ -62,7 +62,10 @@ const optionsOf = (flags: FlagTable): ReadonlyArray<Word> =>
     }))
     .sort((a, b) => (a.word < b.word ? -1 : 1))
 
-/** Prints a field, or nothing if it has several lines: a shell reads a name from each. `\n` is a line end before the template is read, so the quotes are Go's raw ones. */
+/**
+ * A template that prints a field, or nothing if it has several lines, because a shell reads a name from each. `\n` is a
+ * line end before the template is read, so the quotes are Go's raw ones.
+ */
 const oneLine = (field: string): string => `{{if eq (len (split ${field} \`\\n\`)) 1}}{{${field}}}{{end}}`
 
 /** The commands that list names, by their word in a usage. Names are untrusted: the scripts must not let a shell evaluate them. */

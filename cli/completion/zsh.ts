@@ -41,7 +41,7 @@ _drydock() {
 if [[ "\${funcstack[1]}" == _drydock ]]; then _drydock "$@"; else compdef _drydock drydock; fi
 `
 
-/** "word:help" lines; a colon of the word itself would end it. */
+/** The words as "word:help" lines. A colon in the word itself would end it. */
 const linesOf = ({ words }: Completion): string =>
   words.map((word) => quoted(`${valueMark(word)}:${word.help}`)).join(" ")
 

@@ -21,7 +21,7 @@ export const composeCommand = <const F extends FlagTable>(
   own: Omit<Command<F>, "run"> & { run(cli: ComposeCli, input: Input<F> & Input<typeof projectFlags>): Promise<void> },
 ): Command => ({
   ...own,
-  // Its own come first for their letters, and last for their names.
+  // The command's own options take precedence for both letters, where the first wins, and names, where the last does.
   flags: { ...own.flags, ...projectFlags, ...own.flags },
   async run(cli, input: Input<F> & Input<typeof projectFlags>) {
     const { signals } = cli
@@ -47,12 +47,15 @@ export const composeCommand = <const F extends FlagTable>(
   },
 })
 
-/** The working directory by the links that the shell has followed. It names the project, and is in the hash of each bind mount. */
+/**
+ * The working directory as the shell has it, with its links unresolved. It names the project, and is in the hash of
+ * each bind mount.
+ */
 export function logicalDirectory({ cwd, env: { PWD } }: Pick<Cli, "cwd" | "env">): string {
   return PWD?.startsWith("/") && existsSync(PWD) && realpathSync(PWD) === cwd ? resolve(PWD) : cwd
 }
 
-/** An option that old scripts have: it is accepted, and not shown. */
+/** Hides an option that only old scripts use. It is still accepted. */
 export const hidden = <A>(flag: Flag<A>): Flag<A> => ({ ...flag, hidden: true })
 
 export const timeoutFlag = { timeout: { ...int("Specify a shutdown timeout in seconds"), short: "t" } }
@@ -82,7 +85,7 @@ async function ask(cli: Cli, question: string): Promise<boolean> {
   return isTrue(answer) || answer.toLowerCase() === "yes"
 }
 
-/** Takes one line, and leaves the rest for the next question, or for a container. */
+/** Reads one line, and leaves the rest for the next question, or for a container. */
 function readLine(input: ReturnType<NonNullable<Cli["console"]>["open"]>): Promise<string> {
   if (input.readableEnded) return Promise.resolve("")
   return new Promise((resolve) => {

@@ -24,9 +24,9 @@ export const separatorOf = ({ compatibility }: ProjectFlags, env: Environment): 
   compatibility || isTrue(env.COMPOSE_COMPATIBILITY) ? "_" : "-"
 
 interface OpenOptions {
-  /** false: services' env_files are not read, and not missed. For commands that create no container. */
+  /** If false, services' env_files are not read, and may be missing. For commands that create no container. */
   readonly resolveEnvironment?: boolean
-  /** false: the command works without one. */
+  /** False if the command works without an engine. */
   readonly usesEngine?: boolean
   readonly early?: EarlyEnvironment
 }
@@ -66,7 +66,7 @@ export async function openProject(
   }
 }
 
-/** The same for what needs no file: a project that is only named is read from its containers. */
+/** Like `openProject`, for commands that need no file. A project that is only named is read from its containers. */
 export async function openNamed(
   cli: Cli,
   flags: ProjectFlags,
@@ -74,7 +74,7 @@ export async function openNamed(
 ): Promise<OpenProject> {
   const early = earlyEnvironment(cli, choiceOf(flags))
   const { env } = early
-  // Whoever names a project and no file means no file that happens to lie here.
+  // A user who names a project and no file does not mean a file that happens to be in this folder.
   if (flags["project-name"] === "" || flags.file.length > 0) {
     try {
       return await openProject(cli, flags, services, { resolveEnvironment: false, early })
@@ -89,7 +89,10 @@ export async function openNamed(
   return { ...none, project, whole: project, env, directory: cli.cwd, progress: progressFor(cli, flags, env) }
 }
 
-/** The same for a command that works only on the engine's own containers, and would find none of a deployed project. */
+/**
+ * Like `openNamed`, for a command that works only on the engine's own containers, and would find none of a deployed
+ * project.
+ */
 export async function openOnEngine(
   cli: Cli,
   flags: ProjectFlags,

@@ -17,7 +17,7 @@ export interface OutputStyle {
   readonly noPrefix: boolean
   readonly hasColours: boolean
   readonly timestamps: boolean
-  /** What was written to standard error goes to standard output, too. */
+  /** Whether what was written to standard error goes to standard output, too. */
   readonly isMerged?: boolean
 }
 
@@ -26,9 +26,9 @@ export class LogPrinter implements LogOutput {
   readonly #cli: Cli
   readonly #project: EngineProject
   readonly #style: OutputStyle
-  /** In the order of their colours. */
+  /** The containers' short names, in the order of their colours. */
   readonly #names: Array<string>
-  /** By container and stream, the time of the last line: a log that is opened again may repeat it. */
+  /** The time of the last printed line, by container and stream. A log that is opened again may repeat it. */
   readonly #printed = new Map<string, string>()
   #width: number
 
@@ -40,7 +40,7 @@ export class LogPrinter implements LogOutput {
     this.#width = Math.max(0, ...this.#names.map(({ length }) => length))
   }
 
-  /** "web-1"; a container with a name of its own goes by that. */
+  /** A container's name without the project's, such as "web-1". One with a custom name keeps it. */
   shortName({ name, service, number }: LogSource): string {
     return name === scopedName(this.#project, service, number) ? name.slice(this.#project.name.length + 1) : name
   }
@@ -91,7 +91,10 @@ export class LogPrinter implements LogOutput {
     return (await unless([404, 409, 501], read())) || 0
   }
 
-  /** Prints a stream of logs or attach, which may have colours of its own. `isStamped`: each message begins with its time. */
+  /**
+   * Prints a stream of logs or attach, which may have colours of its own. With `isStamped`, each message begins with
+   * its time.
+   */
   async print(source: LogSource, body: AsyncIterable<Buffer>, isTerminal: boolean, isStamped: boolean): Promise<void> {
     const writerTo = (stream: "out" | "err") => {
       const key = `${source.id} ${stream}`

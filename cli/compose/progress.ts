@@ -6,7 +6,7 @@ import { bool, type FlagValues, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { drawn as drawing, withParts } from "../written.ts"
 
-/** How it is told what goes on, as docker compose has it. */
+/** The options for how progress is reported, as docker compose has them. */
 export const progressFlags = {
   ansi: text('Control when to print ANSI control characters ("never"|"always"|"auto")'),
   "dry-run": bool("Execute command in dry run mode"),
@@ -72,7 +72,10 @@ const marks = {
 
 const redraw_ms = 100
 
-/** A line for each object, drawn anew whenever something happens to one. Where they are too many, those that are done make room. */
+/**
+ * Draws a line for each object, and redraws whenever one changes. If there are too many, those that are done are
+ * dropped.
+ */
 function drawn(cli: Cli, isDry: boolean): Pick<Progress, "tell" | "during" | "leave"> {
   const rows = new Map<string, Row>()
   let lines = 0

@@ -9,20 +9,25 @@ import { converse } from "./converse.ts"
 export interface AttachOptions {
   readonly isTerminal: boolean
   readonly isInteractive: boolean
-  /** Signals end this command, and are not passed on. */
+  /** If set, signals end this command, and are not passed on. */
   readonly keepsSignals?: boolean
   readonly detachKeys?: string
-  /** The container is started, once nothing of it can be missed. */
+  /** Whether to start the container, once none of its output can be missed. */
   readonly starts?: boolean
-  /** The engine removes it at its end, which is waited for. */
+  /** Whether the engine removes the container at its end. The command then waits for that. */
   readonly autoRemove?: boolean
 }
 
-/** An engine may close the streams of a container shortly before it says that it has ended. */
+/**
+ * How long to wait for a container's exit. An engine may close its streams shortly before it reports that it has ended.
+ */
 const timeout_ms = 2000
 const pause_ms = 50
 
-/** Joins a container's process with this command's console and signals. Throws CliError with its exit code, unless that is 0. */
+/**
+ * Connects a container's process to this command's console and signals. Throws CliError with its exit code, unless that
+ * is 0.
+ */
 export async function attachTo(cli: Cli, id: string, options: AttachOptions): Promise<void> {
   const { engine } = cli
   const { isTerminal, isInteractive, starts, autoRemove } = options

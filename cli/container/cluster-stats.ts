@@ -32,7 +32,10 @@ const withNode: Listing = {
   columns: usageListing.columns.toSpliced(2, 0, "Node"),
 }
 
-/** A link carries 256 streams, and all requests may pass through the one to the leader. */
+/**
+ * The maximum number of nodes that are asked at a time. A link carries 256 streams, and all requests may pass through
+ * the one to the leader.
+ */
 const nodesAtOnce_max = 64
 /** With more services than this, a node measures all of its tasks. */
 const filteredServices_max = 100
@@ -150,6 +153,6 @@ class ClusterStats {
 
 interface Found {
   readonly tasks: ReadonlyArray<Task>
-  /** As the user named them. */
+  /** The containers, as the user named them. */
   readonly containers: ReadonlyArray<string>
 }

@@ -6,13 +6,16 @@ import type { Cli } from "../cli.ts"
 export interface Conversation {
   /** Whether the process has a terminal: its output is one stream then. */
   readonly isTerminal: boolean
-  /** Whether it hears what is typed. */
+  /** Whether it receives what is typed. */
   readonly isInteractive: boolean
   /** The API path that takes the terminal's size. */
   readonly resize: string
 }
 
-/** Joins a process in a container with the terminal or pipes of this command, until the process ends or is left. */
+/**
+ * Connects a process in a container to the terminal or pipes of this command, until the process ends or the user
+ * detaches.
+ */
 export async function converse(
   cli: Cli,
   stream: Duplex,
@@ -39,7 +42,9 @@ export async function converse(
   }
 }
 
-/** Runs a command in a container and returns its exit code. `isInteractive`: it gets this command's standard input. */
+/**
+ * Runs a command in a container and returns its exit code. With `isInteractive`, it gets this command's standard input.
+ */
 export function runOnConsole(
   cli: Cli,
   container: string,

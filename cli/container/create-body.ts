@@ -20,7 +20,10 @@ export function restartPolicyOf(option: string): object {
   return { Name, MaximumRetryCount: Number(retries) }
 }
 
-/** The engine takes a seccomp profile itself, not the name of a file on the client's host. */
+/**
+ * Replaces the file name in a seccomp option with its content, because the engine cannot read a file on the client's
+ * host.
+ */
 function securityOption(option: string, { cwd }: Cli): string {
   const [, file] = /^seccomp[=:](.*)$/s.exec(option) ?? []
   if (file === undefined || file === "unconfined" || file === "builtin") return option
@@ -31,7 +34,7 @@ function securityOption(option: string, { cwd }: Cli): string {
   }
 }
 
-/** Aliases belong to the first network, as in docker. */
+/** The container's networks. Aliases belong to the first one, as in docker. */
 function networksOf({ flags }: RunInput): { readonly mode: string; readonly endpoints?: object } {
   const names = [...flags.network, ...flags.net]
   const [mode = "default", ...others] = names
@@ -44,7 +47,7 @@ function networksOf({ flags }: RunInput): { readonly mode: string; readonly endp
   return { mode, endpoints: { [mode]: { Aliases }, ...Object.fromEntries(others.map((name) => [name, {}])) } }
 }
 
-/** The proxies of docker's configuration count unless the user sets the variable. */
+/** Adds the proxies of docker's configuration, unless the user sets the variable. */
 function withProxies(variables: ReadonlyArray<string>, cli: Cli): ReadonlyArray<string> {
   const names = new Set(variables.map((one) => cut(one)[0]))
   const proxies = proxyVariables(cli).filter(([name]) => !names.has(name))

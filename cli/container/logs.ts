@@ -55,7 +55,7 @@ type Found =
   | { readonly container: Awaited<ReturnType<typeof api.inspectContainer>> }
   | { readonly targets: ReadonlyArray<LogTarget> }
 
-/** A container comes first, and an unknown name gets docker's error. */
+/** Finds whose logs a name means. A container comes first, and an unknown name gets docker's error. */
 async function findLogs(cli: Cli, name: string): Promise<Found> {
   try {
     return { container: await api.inspectContainer(cli.engine, name) }
@@ -68,7 +68,7 @@ async function findLogs(cli: Cli, name: string): Promise<Found> {
   }
 }
 
-/** Unlike `exec`, this also finds a service whose tasks have all crashed. */
+/** Finds the services or tasks with a name. Unlike `exec`, it also finds a service whose tasks have all crashed. */
 async function findInSwarm({ engine }: Cli, name: string): Promise<ReadonlyArray<LogTarget>> {
   const orNone = (error: unknown): undefined => {
     if (!(error instanceof CliError)) throw error

@@ -32,7 +32,7 @@ export const command = define({
     try {
       const id = await createContainer(cli, input)
       if (flags.detach) {
-        // Before the start, as docker does: the container exists even if that fails.
+        // The ID is printed before the start, as docker does, because the container exists even if that fails.
         cli.out(`${id}\n`)
         return await cli.engine.post(at("containers", id, "/start"))
       }

@@ -18,7 +18,7 @@ export const statsFlags = {
 
 export type StatsFlags = FlagValues<typeof statsFlags>
 
-/** One table. `problems`: why values are missing in it. */
+/** One table. `problems` say why values are missing in it. */
 export interface StatsTable {
   readonly listing: Listing
   readonly rows: ReadonlyArray<Row>
@@ -41,7 +41,7 @@ export const engineStats = command({
     })),
 })
 
-/** All containers of the engine, except those with the given IDs. */
+/** Measures all containers of the engine, except those with the given IDs. */
 export async function measureContainers(
   cli: Cli,
   flags: StatsFlags,

@@ -27,7 +27,7 @@ export const usageListing: Listing = {
 export const measureContainer = async (cli: Cli, container: string): Promise<ContainerUsage> =>
   containerUsage(await api.getStats(cli.engine, container, { query: { stream: 0 } }))
 
-/** The same as a row. `container`: the name or ID that the user gave. */
+/** A container's usage as a row. `container` is the name or ID that the user gave. */
 export const usageOf = async (cli: Cli, container: string, isFull: boolean): Promise<Row> =>
   usageRow(await measureContainer(cli, container), container, isFull)
 

@@ -120,7 +120,7 @@ function hostPort(flag: string, text: string, port: number): HostPort {
   return parsed.host === "" ? { ...parsed, host: flag === "metrics-addr" ? "127.0.0.1" : "0.0.0.0" } : parsed
 }
 
-/** A shorter timeout would expire between two heartbeats of a busy leader. */
+/** The range of --election-timeout. A shorter one would expire between two heartbeats of a busy leader. */
 const electionTimeout_ms = { min: 300, max: 600_000 }
 
 function parseElectionTimeout(text: string): number {

@@ -101,7 +101,9 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   throw new CliError(`drydock daemon: ${error instanceof Error ? error.message : String(error)}`)
 }
 
-/** The first signal starts a clean shutdown, and a second one exits at once. SIGPWR says that the host shuts down too. */
+/**
+ * The first signal starts a clean shutdown, and a second one exits at once. SIGPWR means that the host shuts down too.
+ */
 const terminationSignal: Effect.Effect<string> = Effect.callback((resume) => {
   let isStopping = false
   for (const signal of ["SIGTERM", "SIGINT", "SIGPWR"] as const) {
@@ -111,7 +113,7 @@ const terminationSignal: Effect.Effect<string> = Effect.callback((resume) => {
       resume(Effect.succeed(signal))
     })
   }
-  // The terminal that it was started from may go.
+  // The terminal that the daemon was started from may be closed.
   process.on("SIGHUP", () => {})
 })
 
@@ -121,7 +123,10 @@ function describe(error: unknown): Parameters<Log["error"]>[1] {
   return { reason: String(error), ...state, ...(stack !== undefined && { stack }) }
 }
 
-/** Loaded on demand: a daemon beside a real engine runs none of the simulation's code. */
+/**
+ * Opens the simulated engine. It is loaded on demand, because a daemon beside a real engine runs none of the
+ * simulation's code.
+ */
 const openSimulated: OpenEngine = (options) =>
   Effect.flatMap(
     Effect.promise(() => import("../../sim/docker/daemon/open.ts")),

@@ -3,7 +3,10 @@ import { fstatSync } from "node:fs"
 import * as Effect from "effect/Effect"
 import type { Log } from "../../nodes/daemon/logging/log.ts"
 
-/** Lets `systemctl start` return, now that the API answers. It takes a program, because Node has no unix datagram sockets. */
+/**
+ * Lets `systemctl start` return, now that the API answers. It has to run a program, because Node has no unix datagram
+ * sockets.
+ */
 export function notifySystemd(log: Log): void {
   if (!process.env.NOTIFY_SOCKET) return
   execFile("systemd-notify", ["--ready"], (error) => {
@@ -11,7 +14,7 @@ export function notifySystemd(log: Log): void {
   })
 }
 
-/** Known only under systemd. */
+/** Whether the host is shutting down. That is only known under systemd. */
 export const isHostShuttingDown: Effect.Effect<boolean> = Effect.callback((resume) => {
   if (!process.env.NOTIFY_SOCKET) return resume(Effect.succeed(false))
   execFile("systemctl", ["is-system-running"], { timeout: 5_000 }, (_, state) =>

@@ -78,7 +78,10 @@ function isHealthyDuringImport(spec: ServiceSpec): boolean {
   return usesSocket && targets.some((target) => isWithin(target, initFolder))
 }
 
-/** Whoever asks again for a seeded or empty volume has to hear that it keeps its content. */
+/**
+ * Whether a path's treatment has to be reported. A user who asks again for a seeded or empty volume must learn that it
+ * keeps its content.
+ */
 const isNewPath = ({ earlier, treatment, by, withIgnored }: ProjectPath): boolean =>
   earlier?.treatment !== treatment || earlier.withIgnored !== withIgnored || (by === "flag" && treatment !== "ship")
 
@@ -96,7 +99,10 @@ function localFileRows({ name, source, kind, treatment, by }: ProjectPath): Read
   return [["files", `${name}: stays a volume, and your local files in it are not copied. ${choices}`]]
 }
 
-/** Servers may rely on the restart, so it stays. Adding `restart: "no"` changes no spec, so each deploy says this. */
+/**
+ * Warns that services restart despite `restart: "no"`. Servers may rely on the restart, so it stays. Adding that key
+ * changes no spec, so each deploy warns.
+ */
 function restartRows({ specs, namespace, loaded }: BuiltDeployment): ReadonlyArray<Row> {
   const restarted = specs.services
     .filter((spec) => kindOf(spec) === "service")
@@ -110,7 +116,7 @@ function restartRows({ specs, namespace, loaded }: BuiltDeployment): ReadonlyArr
   return rowFor("warning", restarted, text)
 }
 
-/** A deploy resumes only the jobs that it deploys. */
+/** Notes the schedules that stay paused. A deploy resumes only the jobs that it deploys. */
 function scheduleRows({ specs, deployed, retired }: BuiltDeployment): ReadonlyArray<Row> {
   const changed = [...specs.services.map(({ Name }) => Name), ...retired]
   const others = deployed.filter(({ Name }) => !changed.includes(Name)).map((Spec) => ({ Spec }))
@@ -206,7 +212,10 @@ function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyA
   )
 }
 
-/** Other users of a host folder do not follow several replicas, and would find an empty one. A job takes no constraint. */
+/**
+ * The advice on how to share a host folder. Its other users do not follow several replicas, and would find an empty
+ * one. A job takes no constraint.
+ */
 function sharingAdvice(spec: ServiceSpec, folder: string, { specs, namespace }: BuiltDeployment): string {
   const keysOf = (some: ReadonlyArray<ServiceSpec>): string =>
     some.map(({ Name }) => descope(namespace, Name)).join(", ")
@@ -365,7 +374,7 @@ function serviceRows(
   ]
 }
 
-/** A note begins with the name of its service. */
+/** Turns a note into a row. It begins with the name of its service. */
 function noteRow(note: string): Row {
   const [service = "", ...words] = note.split(" ")
   return ["note", note, { names: [service], text: `each ${words.join(" ")}` }]

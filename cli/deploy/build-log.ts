@@ -11,10 +11,10 @@ export class BuildLog {
   readonly #titles: ReadonlyMap<string, string>
   readonly #log: Array<string> = []
   readonly #writer = lineWriter((line) => this.#read(stripVTControlCharacters(line)))
-  /** The line of the build that has last begun a step. */
+  /** The line of the build that most recently began a step. */
   #current: string | undefined
 
-  /** `titles`: the line of each service that is built. */
+  /** `titles` has the line of each service that is built. */
   constructor(lines: LiveLines, titles: ReadonlyMap<string, string>) {
     this.#lines = lines
     this.#titles = titles
@@ -24,7 +24,7 @@ export class BuildLog {
 
   readonly write = (text: string | Uint8Array): void => this.#writer.write(Buffer.from(text))
 
-  /** The next steps are those of this service. */
+  /** Attributes the next steps to this service. */
   readonly turnTo = (service: string): void => {
     this.#current = this.#titles.get(service) ?? this.#current
   }

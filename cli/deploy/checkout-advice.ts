@@ -21,7 +21,7 @@ function inPlaceRows({ loaded, formerCheckout }: BuiltDeployment, checkout: Chec
   )
   const pinned = news.where(({ Labels }) => Labels?.[inPlaceLabel])
   return [
-    // Every plan has this row: whoever has edited a file would otherwise read only "no changes".
+    // Every plan has this row: a user who has edited a file would otherwise read only "no changes".
     ["in place", `${describeCheckout(checkout)}. After you edit a mounted file, run 'drydock compose restart'`],
     ...rowFor("files", names, "mounted from this folder. Rollbacks and drains leave these files alone"),
     ...rowFor("node", pinned, `runs only on ${checkout.Hostname}, and waits while that node is down or drained`),
@@ -38,7 +38,10 @@ function backupRows({ paths }: BuiltDeployment, { isComplete }: News): ReadonlyA
   ]
 }
 
-/** The cluster knows nothing of such a file, so any deploy may be the first after it was created or edited. */
+/**
+ * Names the `.env` files that are not shipped. The cluster knows nothing of such a file, so any deploy may be the first
+ * after it was created or edited.
+ */
 const ignoredEnvRows = ({ paths, contents }: BuiltDeployment): ReadonlyArray<Row> =>
   paths.flatMap(({ name, treatment, withIgnored }) => {
     const leftOut = treatment === "ship" && !withIgnored ? (contents.get(name)?.leftOut ?? []) : []

@@ -28,7 +28,7 @@ export async function diffProject(
   throw new CliError("")
 }
 
-/** A service from an earlier release lacks these labels, although its files have not changed. */
+/** The labels that a service from an earlier release lacks, even if its files have not changed. */
 const addedLabels = [containerNameLabel, sourcesLabel].map((label) => `Labels.${label}`)
 
 function isDifference(step: ShownStep): boolean {

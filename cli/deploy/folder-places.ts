@@ -4,7 +4,7 @@ import { type Row, rowFor } from "../stack/plan/rows.ts"
 
 const choice = "To choose the node, add the constraint node.hostname==NAME"
 
-/** Says which nodes have files in a host folder. */
+/** The rows that say which nodes have files in a host folder. */
 export const folderRows = (places: ReadonlyArray<FolderPlaces>): ReadonlyArray<Row> =>
   places.flatMap(({ key, folder, filled, unknown, excluded }) => {
     const row = (topic: Row[0], text: string) => rowFor(topic, [`${folder} of ${key}`], text)

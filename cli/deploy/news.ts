@@ -10,7 +10,7 @@ import type { Deployed, ShownStep } from "../../nodes/protocol/release.ts"
 import type { Change } from "../../scheduler/spec-diff.ts"
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 
-/** What earlier deploys have not said, judged by what they have left in the cluster. */
+/** Decides which advice is new. What earlier deploys have said is inferred from what they have left in the cluster. */
 export interface News {
   readonly isComplete: boolean
   /** What a function finds in the new specs, and not in the deployed ones. */
@@ -51,7 +51,10 @@ export function newsOf(
   }
 }
 
-/** What most deploys change: the image, the project's files, a variable, and with them the run of a job. */
+/**
+ * Whether a change is one that most deploys make: the image, the project's files, a variable, and with them the run of
+ * a job.
+ */
 function isRoutine({ path }: Change): boolean {
   const container = "TaskTemplate.ContainerSpec"
   if (path === `${container}.Image` || path.startsWith(`${container}.Env.`)) return true

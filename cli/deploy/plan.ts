@@ -59,7 +59,7 @@ export function projectPlanLines(
     : [...folded, "  Long lists are shortened. --no-trunc prints them whole"]
 }
 
-/** Deployed checks judge the release too, also if the command or the file does not name them. */
+/** The rows about checks. Deployed checks judge the release too, even if the command or the file does not name them. */
 function checkRows(
   { namespace, deployed, specs }: BuiltDeployment,
   { Steps }: Deployed,
@@ -84,7 +84,7 @@ function checkRows(
   ]
 }
 
-/** A group is named when it is new or grows. A split is named for as long as a command can end it. */
+/** The rows about groups. A group is named when it is new or grows, and a split for as long as a command can end it. */
 function groupRows(namespace: string, { Groups = [] }: Deployed, isComplete: boolean): ReadonlyArray<Row> {
   return Groups.flatMap(({ Services, IsNew, Split, Commands }): ReadonlyArray<Row> => {
     if (!isComplete && !IsNew && Commands === undefined) return []
@@ -133,7 +133,7 @@ function updateRows(built: BuiltDeployment, { Steps, Effects }: Deployed): Reado
     const lacksRoom = spec.Labels?.[mayStopFirstLabel] && Effects && stopsBeforeStart(Effects, spec.Name)
     if (reason || lacksRoom) stopping.push(`${key} (${reason ?? "no room for both"})`)
 
-    // Whoever has written "false" has decided.
+    // An explicit "false" in the file takes precedence.
     const labelled = { ...spec, Labels: { [overlapLabel]: "true", ...spec.Labels } }
     if (written.length > 0 && !renewsData && allowsOverlap(labelled) && !whyStopFirst(labelled))
       mayOverlap.push(`${key} (${written.join(", ")})`)

@@ -22,7 +22,7 @@ export interface PrintOptions {
 
 /** Prints a deploy to a terminal or a log. In a terminal, it also asks the deploy's questions. */
 export class DeployPrinter {
-  /** For other text, so that no line of progress is drawn over it. */
+  /** The output for other text, so that no line of progress is drawn over it. */
   readonly output: Output
   readonly listener: DeployListener
   readonly #options: PrintOptions

@@ -11,7 +11,7 @@ export interface Prompt {
   close(): void
 }
 
-/** Undefined if nobody types. */
+/** Returns a prompt, or undefined if there is no terminal. */
 export function promptOn({ isTerminal, console: terminal, out }: Output): Prompt | undefined {
   if (!isTerminal || !terminal?.isTerminal) return undefined
   let lines: AsyncIterator<string> | undefined

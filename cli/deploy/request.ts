@@ -16,7 +16,7 @@ import { foldUnsetVariables } from "../stack/plan/fold.ts"
 import { jobOptions, releaseFlags, timeoutOf } from "../stack/release-flags.ts"
 import type { PrintOptions } from "./printer.ts"
 
-/** Without the flag, the cluster's memory decides. */
+/** --in-place. Without the flag, what the cluster remembers decides. */
 const inPlaceFlag: Flag<boolean | undefined> = {
   ...bool("Bind-mount relative paths from this folder, which must be on a node. Remembered until --in-place=false"),
   initial: undefined,
@@ -65,7 +65,7 @@ export const printOptionsOf = (flags: DeployFlags): PrintOptions => ({
   noTrunc: flags["no-trunc"],
 })
 
-/** The values of --path. */
+/** Parses the values of --path. */
 export const parsePaths = (flags: ReadonlyArray<string>): NonNullable<DeployOptions["paths"]> =>
   flags.map((flag) => {
     const [, path = "", word = ""] = /^(.+)=(.*)$/s.exec(flag) ?? []
@@ -92,7 +92,7 @@ export async function readForDeploy(
   return Result.getOrThrowWith(read, (errors) => new CliError(renderErrors(errors, "config")))
 }
 
-/** Throws the error again. To Docker's words for a missing compose file, it adds what to do. */
+/** Rethrows an error, and adds advice to Docker's message for a missing compose file. */
 function explainNoProject({ cwd }: Pick<ProjectReader, "cwd">, args: ReadonlyArray<string>, error: unknown): never {
   if (!(error instanceof CliError) || error.message !== noFile) throw error
 

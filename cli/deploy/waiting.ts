@@ -10,14 +10,14 @@ export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): Re
   return [...(waits.length === 1 ? [sentences.join(" ")] : sentences), ...exportLines(waits)]
 }
 
-/** An export needs the name of a volume, which a path does not show. */
+/** An example of an export. It needs the name of a volume, which a path does not show. */
 function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
   const { key, unnamed } = waits.find((wait) => wait.unnamed) ?? {}
   if (unnamed === undefined) return []
   return [`For example, to back up ${unnamed.path} of ${key}: drydock volume export --output FILE ${unnamed.volume}`]
 }
 
-/** Nothing says which service is a database, so the advice has to be right for one. */
+/** The advice for these services. Nothing shows which of them is a database, so it has to be right for one. */
 function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
   const folders = [...new Set(waits.flatMap((wait) => wait.folders))]
   const names = isFolded ? foldedList(folders) : folders.join(", ")

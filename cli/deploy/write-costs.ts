@@ -2,7 +2,10 @@ import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { writeCosts } from "../../scheduler/volumes/project-files/write-costs.ts"
 import type { Row } from "../stack/plan/rows.ts"
 
-/** A path gets written between two deploys, and nothing records who has read about it. So each plan says it. */
+/**
+ * The rows about what written paths cost. A path gets written between two deploys, and nothing records who has seen the
+ * advice, so each plan repeats it.
+ */
 export function writeCostRows({ volumes, specs, deployed }: BuiltDeployment): ReadonlyArray<Row> {
   const unchanged = deployed.filter(({ Name }) => !specs.services.some((spec) => spec.Name === Name))
   return volumes.flatMap((volume) =>

@@ -3,10 +3,13 @@ export const pluginNames = ["drydock", "rehearse"] as const
 
 export type PluginName = (typeof pluginNames)[number]
 
-/** The path that this program was called by, links not followed. The archive's launcher passes its own in the place of Node's. */
+/**
+ * The path that this program was called by, with links unresolved. The archive's launcher passes its own instead of
+ * Node's.
+ */
 export const calledAs = (): string =>
   /(^|\/)(drydock|docker-\w+)$/.test(process.argv0) ? process.argv0 : (process.argv[1] ?? "")
 
-/** Plugins are links to the command, which knows them by their names. */
+/** The plugin that a path stands for. Plugins are links to the command, which recognises them by their names. */
 export const pluginAt = (path: string): PluginName | undefined =>
   pluginNames.find((name) => path.endsWith(`/docker-${name}`))

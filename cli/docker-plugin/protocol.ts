@@ -29,7 +29,10 @@ export async function runPlugin(name: PluginName, argv: ReadonlyArray<string>, o
   return main(commandLine(name, prefix, argv), context)
 }
 
-/** Docker passes its whole command line: `[OPTIONS] [help] NAME ...`. Called without docker, the name is missing. */
+/**
+ * Removes the plugin's name from the arguments. Docker passes its whole command line: `[OPTIONS] [help] NAME ...`. If
+ * the plugin is called without docker, the name is missing.
+ */
 function commandLine(name: string, prefix: ReadonlyArray<string>, argv: ReadonlyArray<string>): ReadonlyArray<string> {
   const words = Result.getOrUndefined(parseArgs(argv, rootFlags, false))?.args ?? argv
   const at = argv.length - words.length + (words[0] === "help" ? 1 : 0)
@@ -56,14 +59,19 @@ async function complete(typed: ReadonlyArray<string>, context: ProcessContext): 
   return lines.length === 0 ? withFiles : `${lines.join("\n")}\n${withoutFiles}`
 }
 
-/** Only plain names: Cobra's script for bash expands what it is given. */
+/**
+ * Lists the names to complete. Only plain ones are returned, because Cobra's script for bash expands what it is given.
+ */
 async function listNames(command: ReadonlyArray<string>, context: ProcessContext): Promise<ReadonlyArray<string>> {
   const printed: Array<string | Uint8Array> = []
   await main(command, { ...context, out: (text) => printed.push(text), err: () => {} })
   return printed.join("").match(/^\w[\w.:/@-]*$/gm) ?? []
 }
 
-/** Docker does not pass signals on. Without a terminal that would deliver them, it closes this socket instead. */
+/**
+ * Ends the plugin when docker ends. Docker does not pass signals on: without a terminal that would deliver them, it
+ * closes this socket instead.
+ */
 function endWithDocker(): void {
   const address = process.env.DOCKER_CLI_PLUGIN_SOCKET
   if (!address) return

@@ -11,11 +11,11 @@ interface InspectStyle {
   readonly type: string
   /** The fields a template may name although an object does not have them. */
   readonly fields?: ReadonlyArray<string>
-  /** Whether docker shows what the engine sent as it came, and looks for a template's fields there, too. */
+  /** Whether docker shows the engine's JSON unchanged, and also looks for a template's fields there. */
   readonly raw?: boolean
   /** Otherwise, the type in whose order it prints the fields. */
   readonly order?: GoType<unknown>
-  /** The exit code for a template that is none; 64 where nothing is said. */
+  /** The exit code for an invalid template. Default: 64. */
   readonly templateStatus?: number
 }
 

@@ -110,7 +110,7 @@ const headerRow = (listing: Listing): Row => ({
   Label: labelHeader,
 })
 
-/** The header over one label: the last part of its name. */
+/** The header of a label's column: the last part of its name. */
 function labelHeader(name: string): string {
   return (name.split(".").at(-1) ?? "").replace(/[-_]/g, " ")
 }

@@ -10,10 +10,10 @@ const localDate = (date: Date): string =>
 const localClock = (date: Date): string =>
   [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":")
 
-/** "2026-12-26 03:12:07", in the local time zone. */
+/** Formats a time as "2026-12-26 03:12:07", in the local time zone. */
 export const fullTime = (at: string): string => `${localDate(new Date(at))} ${localClock(new Date(at))}`
 
-/** "03:12:07", with the date unless that is today's. */
+/** Formats a time as "03:12:07", with the date unless that is today's. */
 export const shortTime = (at: string, now: number): string =>
   localDate(new Date(at)) === localDate(new Date(now)) ? localClock(new Date(at)) : fullTime(at)
 
@@ -21,12 +21,15 @@ export const shortTime = (at: string, now: number): string =>
 export const statementLine = (statement: Statement, now: number): string =>
   shownLine(sentence(statement, (at) => shortTime(at, now)))
 
-/** JSON.stringify leaves C1 control characters and changes of writing direction as they are. Escaped, they parse the same. */
+/**
+ * A value as JSON that is safe to show. JSON.stringify leaves C1 control characters and changes of writing direction as
+ * they are. Escaped, they parse the same.
+ */
 export const jsonText = (value: unknown): string => `${shownText(JSON.stringify(value, null, 2))}\n`
 
 const durations = /\.(Delay|Monitor|Window|Interval|Timeout|StartPeriod|StartInterval|StopGracePeriod)$/
 
-/** "TaskTemplate.ContainerSpec.Image: nginx:1.26 -> nginx:1.27" */
+/** Formats a change: "TaskTemplate.ContainerSpec.Image: nginx:1.26 -> nginx:1.27". */
 export function changeLine({ Path, Before, After }: SpecChange): string {
   const shown = (value: unknown): string => {
     if (typeof value === "number" && durations.test(Path)) return formatDuration(BigInt(Math.round(value)))

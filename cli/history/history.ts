@@ -46,7 +46,10 @@ function eventLines({ At, Changes = [], ...statement }: ShownEvent, now: number)
   return [`${time}  ${statementLine(statement, now)}\n`, ...Changes.map((change) => `${indent}${changeLine(change)}\n`)]
 }
 
-/** Does not choose among several revisions: after a rollback, the one before the present one is the one that failed. */
+/**
+ * The hint on how to roll back. It does not choose among several revisions, because after a rollback, the previous one
+ * is the one that failed.
+ */
 function rollbackHint(service: string, { Revisions = [] }: History): string {
   const [first] = Revisions
   if (first === undefined) return ""

@@ -45,7 +45,10 @@ async function listProblems(cli: Cli, asJson: boolean): Promise<void> {
   if (Problems.length > 0) throw new CliError("")
 }
 
-/** A schedule that a user has paused is no problem, and neither is a simulation's placeholder, but both are easily forgotten. */
+/**
+ * Collects the cluster's problems and notes. A schedule that a user has paused is no problem, and neither is a
+ * simulation's placeholder, but both are easily forgotten.
+ */
 async function surveyCluster({ engine, host }: Cli): Promise<Required<Why>> {
   const { fetchStatus } = await import("../watch/fetch.ts")
   const { readProblems } = await import("../../client/problems/read.ts")

@@ -14,14 +14,14 @@ import type { Cli } from "../cli.ts"
 export interface BuildContext {
   readonly body?: unknown
   readonly remote?: string
-  /** Its path in the context. Undefined: the default. */
+  /** The Dockerfile's path in the context. Undefined for the default. */
   readonly dockerfile?: string | undefined
 }
 
 /** The name of a Dockerfile that is not part of the context. */
 const addedName = ".dockerfile.drydock"
 
-/** `path`: a folder, a URL, or "-" for standard input. `file`: the value of --file. */
+/** Prepares a build's context. `path` is a folder, a URL, or "-" for standard input. `file` is the value of --file. */
 export async function buildContext(cli: Cli, path: string, file: string): Promise<BuildContext> {
   if (path === "-") return fromInput(cli, file)
   if (isRemote(path) && !existsSync(resolve(cli.cwd, path))) {
@@ -54,7 +54,7 @@ export async function buildContext(cli: Cli, path: string, file: string): Promis
 
 const cannotPrepare = (reason: string): CliError => new CliError(`unable to prepare context: ${reason}`)
 
-/** Standard input is an archive, or a Dockerfile that needs no files. */
+/** Reads the context from standard input: an archive, or a Dockerfile that needs no files. */
 async function fromInput(cli: Cli, file: string): Promise<BuildContext> {
   if (file === "-") throw new CliError("invalid argument: can't use stdin for both build context and dockerfile")
   const input = await cli.stdin()

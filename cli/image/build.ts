@@ -66,7 +66,7 @@ export const command = define({
   },
 })
 
-/** A build with BuildKit needs a session with the client, which only buildx implements. */
+/** Builds through buildx. BuildKit needs a session with the client, which only buildx implements. */
 async function buildWithBuildKit(cli: Cli, { flags, changed, args }: Input<BuildFlagTable>): Promise<void> {
   if (!hasBuildx(cli)) throw new CliError("DOCKER_BUILDKIT is set: install docker and its buildx plugin, or unset it")
   const options = Object.entries(flags)
@@ -89,7 +89,7 @@ function refuseBuildKitOptions({ secret, ssh, progress, platform }: BuildFlags):
     throw new CliError(`${option} needs BuildKit: install docker and its buildx plugin, and unset DOCKER_BUILDKIT`)
 }
 
-/** POST /build, with the first tag. */
+/** Builds with POST /build, and the first tag. */
 async function buildClassically(cli: Cli, path: string, flags: BuildFlags): Promise<void> {
   const { body, dockerfile, remote } = await buildContext(cli, path, flags.file)
   // An argument without a value, here or in the environment, keeps its default.

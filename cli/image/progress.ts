@@ -15,11 +15,11 @@ export function progressPrinter(write: Cli["out"], isTerminal: boolean): (messag
 
 const shown = ({ id = "", status = "" }: ProgressMessage): string => shownLine(`${id === "" ? "" : `${id}: `}${status}`)
 
-/** Where nothing can be drawn again, how far it is is left out. */
+/** A message for output that cannot be redrawn. Those that only report progress are left out. */
 const plainLine = (message: ProgressMessage): string =>
   (message.progressDetail?.current ?? 0) > 0 || (message.progressDetail?.total ?? 0) > 0 ? "" : `${shown(message)}\n`
 
-/** Each layer keeps its line. */
+/** Formats messages for a terminal, where each layer keeps its line. */
 function onTerminal(): (message: ProgressMessage) => string {
   const rows: string[] = []
   return (message) => {

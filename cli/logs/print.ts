@@ -7,7 +7,7 @@ import type { Cli } from "../cli.ts"
 export interface LogSource {
   readonly path: string
   readonly query: Query
-  /** The log of a terminal: bytes without frames. */
+  /** Whether it is the log of a terminal, whose bytes come without frames. */
   readonly tty: boolean
   /** Formats a line; by default it is printed unchanged. */
   readonly format?: (line: Buffer) => Promise<Uint8Array>
@@ -20,8 +20,8 @@ export const printLogs = (cli: Cli, source: LogSource): Promise<void> => printAl
 const poll_ms = 500
 
 /**
- * A source that fails does not hide the others. Its error is printed at once, and the command fails at the end.
- * `findNew` is called for as long as a source is open, and once more.
+ * Prints the logs of several sources. A source that fails does not hide the others. Its error is printed at once, and
+ * the command fails at the end. `findNew` is called for as long as a source is open, and once more.
  */
 export const printAllLogs = (
   cli: Cli,

@@ -10,7 +10,7 @@ export interface TaskLineStyle {
   readonly "no-resolve": boolean
   readonly "no-task-ids": boolean
   readonly "no-trunc": boolean
-  /** Digits of the highest slot: shorter ones are padded. */
+  /** The number of digits of the highest slot. Shorter ones are padded. */
   readonly digits: number
 }
 
@@ -57,7 +57,7 @@ export function taskLines(cli: Cli, style: TaskLineStyle): (line: Buffer) => Pro
   }
 }
 
-/** The time with its blank, the details, and the line itself. */
+/** Splits a log line into the time with its blank, the details, and the line itself. */
 function split(line: Buffer, timestamps: boolean): { before: string; details: string; rest: Buffer } {
   const blank = 0x20
   const start = timestamps ? line.indexOf(blank) + 1 : 0

@@ -13,7 +13,7 @@ import { taskLines } from "./task-lines.ts"
 export interface LogTarget {
   readonly path: string
   readonly tty: boolean
-  /** Of its highest slot. */
+  /** The number of digits of its highest slot. */
   readonly digits: number
 }
 
@@ -42,7 +42,7 @@ export async function printTaskLogs(
     stderr: 1,
     since: timestamp(flags.since, cli.now(), "since"),
     timestamps: flags.timestamps ? 1 : undefined,
-    // Which task a line is of stands in its details.
+    // A line's details name its task.
     details: flags.details || !flags.raw ? 1 : undefined,
     follow: flags.follow ? 1 : undefined,
   }

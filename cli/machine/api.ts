@@ -29,7 +29,10 @@ export const machines = (engine: Engine, host: string) => ({
   heal: () => asking(host, engine.post("/drydock/network/heal")),
 })
 
-/** An engine that is not a simulation does not know the path; other errors are the simulation's own words. */
+/**
+ * Explains the errors of a request. An engine that is not a simulation does not know the path, and other errors are the
+ * simulation's own messages.
+ */
 async function asking<A>(host: string, answer: Promise<A>): Promise<A> {
   try {
     return await answer

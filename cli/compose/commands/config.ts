@@ -59,7 +59,7 @@ type Listing = (loaded: LoadedProject, flags: Flags) => ReadonlyArray<string>
 
 const sortedKeys = (map: ReadonlyMap<string, unknown>): ReadonlyArray<string> => [...map.keys()].sort()
 
-/** The digests by which docker compose tells whether a service's containers are still what the file says. */
+/** The digests by which docker compose detects whether a service's containers still match the file. */
 const hashes: Listing = ({ project }, { hash }) =>
   (hash === "*" ? sortedKeys(project.services) : hash.split(",").sort()).map((name) => {
     const service = project.services.get(name)
@@ -67,7 +67,10 @@ const hashes: Listing = ({ project }, { hash }) =>
     return `${name} ${createHash("sha256").update(hashedService(service)).digest("hex")}`
   })
 
-/** What may be asked for in the place of the whole, and whether services may be named with it; the first that is asked for is answered. */
+/**
+ * The listings that can be printed instead of the whole project, and whether each takes names of services. The first
+ * one that is asked for is printed.
+ */
 const listings: ReadonlyArray<readonly [flag: keyof Flags, list: Listing, ofServices: boolean]> = [
   ["services", ({ project }) => selectedServices({ ...project, services: servicesIn(project) }), false],
   ["volumes", ({ project }) => sortedKeys(project.volumes), false],
@@ -111,7 +114,7 @@ export const config = composeCommand({
     const choices = {
       interpolate: !flags["no-interpolate"] && !flags.variables,
       allResources: flags["all-resources"],
-      // What a service's digest is made of has its env_files as files.
+      // A service's digest covers its env_files by path, so they are not resolved.
       resolveEnvironment: !flags["no-env-resolution"] && listing === undefined,
       normalise: !flags["no-normalize"] && !flags.compatibility,
       resolvePaths: !flags["no-path-resolution"],
@@ -142,7 +145,7 @@ export const config = composeCommand({
   },
 })
 
-/** The image with its registry and the digest that this has for it. */
+/** An image's full name, with the digest that its registry has for it. */
 const pinned = async (cli: Cli, image: string): Promise<string> => {
   const parsed = parseImage(image)
   if (Result.isFailure(parsed)) throw new CliError(parsed.failure)
@@ -156,7 +159,7 @@ const pinned = async (cli: Cli, image: string): Promise<string> => {
   return `${name}:${tag}@${found.Descriptor?.digest ?? ""}`
 }
 
-/** The project with all images pinned to digests. `only`: just the images, as an override file. */
+/** The project with all images pinned to digests. With `only`, it has just the images, as an override file. */
 const withDigests = async (cli: Cli, project: Project, only: boolean): Promise<Project> => {
   const services = new Map<string, Service>()
   for (const [name, service] of project.services) {

@@ -69,7 +69,7 @@ export const cp = composeCommand({
     const { progress } = opened
     const all = await copyTargets(cli, opened, service, flags)
     const options = { followLink: flags["follow-link"], keepOwners: flags.archive, sendOwners: true }
-    // What comes out comes from one container, what goes in goes to all.
+    // A copy out comes from one container, while a copy in goes to all.
     const chosen = from.owner === undefined ? all : all.slice(0, 1)
     if (chosen.length === 0) throw new CliError(`no container found for service ${JSON.stringify(service)}`)
     const archive = source === "-" ? await cli.stdin() : undefined

@@ -15,7 +15,7 @@ import { takeDownDeployed } from "../deployed/down.ts"
 import { findDeployed, isStillDeployed } from "../deployed/find.ts"
 import { notOnEngine, openNamed, openOnEngine } from "../open.ts"
 
-/** The user may have meant the deployed project, and would take it for gone. */
+/** Fails if the project is still deployed. The user may have meant that one, and would think that it is gone. */
 async function failIfDeployed(cli: Cli, opened: OpenProject, keys: ReadonlyArray<string>): Promise<void> {
   if (!(await isStillDeployed(cli, opened, keys))) return
   const { name } = opened.project

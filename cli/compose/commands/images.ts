@@ -16,7 +16,9 @@ import type { projectFlags } from "../project.ts"
 const bareParallel = { parallel: { ...progressFlags.parallel, implied: "-1" } }
 const withoutEffect = hidden(bool("Has no effect"))
 
-/** The project for `build` and `pull`. The number after their `--parallel` is optional, and so comes as an argument. */
+/**
+ * The project for `build` and `pull`. The number after their `--parallel` is optional, so it arrives as an argument.
+ */
 async function openForImages(
   cli: Cli,
   { flags, args, changed }: Input<typeof projectFlags>,

@@ -28,7 +28,10 @@ import {
 } from "../deployed/lifecycle.ts"
 import { notOnEngine, openNamed, openOnEngine } from "../open.ts"
 
-/** A job that another one depends on has left a container, which must not run again. */
+/**
+ * Removes the triggered jobs from a project. One that another depends on has left a container, which must not run
+ * again.
+ */
 function withoutJobs(opened: OpenProject, named: ReadonlyArray<string>): OpenProject {
   const jobs = triggeredJobs(opened.project)
   const job = named.find((key) => jobs.includes(key))

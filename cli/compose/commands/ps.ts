@@ -170,7 +170,7 @@ export const top = composeCommand({
   },
 })
 
-/** Where no engine measures anything, nobody waits for it. */
+/** The least time between two tables, for an engine that responds at once because it measures nothing. */
 const pause_ms = 500
 
 export const stats = composeCommand({
@@ -198,7 +198,7 @@ export const stats = composeCommand({
       for (;;) {
         const [text] = await Promise.race([Promise.all([picture(), cli.sleep(pause_ms)]), ended])
         if (text === undefined) return
-        // Each line over the old one, and nothing left below.
+        // Each line overwrites the old one, and everything below is cleared.
         cli.out(isRedrawn ? drawn(`\x1b[H${shownText(text).replaceAll("\n", "\x1b[K\n")}\x1b[J`) : text)
       }
     })

@@ -64,7 +64,7 @@ type RunInput = Input<typeof flags>
 
 const orFail = <A>(read: Result.Result<A, string>): A => Result.getOrThrowWith(read, (message) => new CliError(message))
 
-/** `-e` over `--env-from-file`, of which the first counts most. */
+/** The variables of `-e` and `--env-from-file`. `-e` takes precedence, and then the first file. */
 function environmentOf(cli: Cli, { env }: OpenProject, { flags }: RunInput): ReadonlyMap<string, string> {
   let found = new Map(Object.entries(withValues(assignments(flags.env, env))))
   for (const path of flags["env-from-file"])
@@ -75,7 +75,7 @@ function environmentOf(cli: Cli, { env }: OpenProject, { flags }: RunInput): Rea
   return found
 }
 
-/** "./src:/src:ro", "data:/data" */
+/** Parses a mount such as "./src:/src:ro" or "data:/data". */
 function mountOf(cli: Cli, spec: string): Mount {
   const { type = "volume", source, target = "", read_only = false, bind, volume } = orFail(parseVolume(spec))
   const selinux = /:(?:[^:]*,)?([zZ])(?:,[^:]*)?$/.exec(spec)?.[1]
@@ -101,7 +101,7 @@ function hasTerminal(cli: Cli, { flags, changed }: RunInput): boolean {
   return wish ?? (cli.isTerminal && canType)
 }
 
-/** "8080:80", "127.0.0.1:8080:80/udp", "80", ranges of them */
+/** Parses ports such as "8080:80", "127.0.0.1:8080:80/udp", "80", or ranges of them. */
 function portsOf(text: string): NonNullable<Service["ports"]> {
   return orFail(parsePorts(text)).map(({ ip, published, target, protocol }) => ({
     host_ip: ip,
@@ -111,7 +111,7 @@ function portsOf(text: string): NonNullable<Service["ports"]> {
   }))
 }
 
-/** A service as it is for one command: without its ports, its name and its restarts. */
+/** A service's settings for a one-off command: without its ports, its container name and its restart policy. */
 function oneOff(cli: Cli, opened: OpenProject, input: RunInput): Service {
   const {
     flags,
@@ -222,6 +222,8 @@ export const run = composeCommand({
   },
 })
 
-/** A path that begins with a slash is the engine's, and gets no drive on Windows. */
+/**
+ * Resolves the source of a bind mount. A path that begins with a slash is the engine's, and gets no drive on Windows.
+ */
 const bindSource = ({ cwd }: Cli, source: string): string =>
   source.startsWith("/") ? cleanPath(source) : resolve(cwd, source)

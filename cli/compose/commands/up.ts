@@ -15,7 +15,7 @@ import { refuseSecondCopy } from "../deployed/find.ts"
 import { openProject } from "../open.ts"
 import { LogPrinter } from "../output.ts"
 
-/** What `up` and `create` share. */
+/** The options that `up` and `create` share. */
 const upFlags = {
   build: bool("Build images before starting containers"),
   "force-recreate": bool("Recreate containers even if their configuration and image haven't changed"),
@@ -85,7 +85,7 @@ function checkFlags(flags: Flags): void {
   ])
 }
 
-/** The services whose output is shown. Throws CliError if an option names one that does not come up. */
+/** The services whose output is shown. Throws CliError if an option names one that is not started. */
 function attachedServices(project: Project, selection: Selection, flags: Flags): ReadonlyArray<string> {
   const chosen = selectedServices(project, selection)
   const from = flags["exit-code-from"]

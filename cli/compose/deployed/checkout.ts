@@ -26,10 +26,10 @@ function loadCheckout(deployed: Deployed, resolveEnvironment: boolean): Deployab
   return Result.getOrThrowWith(loaded, (errors) => new CliError(renderErrors(errors, "config")))
 }
 
-/** "new image": a run with the checkout's image. */
+/** What the command does with the services. "new image" is a run with the checkout's image. */
 type Use = "restart" | "run" | "new image"
 
-/** Says what of the checkout these services lack. It never fails the command. */
+/** Warns where the deployed services differ from the checkout. It never fails the command. */
 export async function noteDifferences(
   cli: Cli,
   deployed: Deployed,

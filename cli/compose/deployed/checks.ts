@@ -8,7 +8,10 @@ import type { Deployed } from "./find.ts"
 
 export const yesFlag = { yes: bool("Do not ask before acting on a deployed project", { short: "y" }) }
 
-/** A script that was written for one engine must not stop production. `action`: "stop web". */
+/**
+ * Asks for confirmation, because a script that was written for one engine must not stop production. `action` is a
+ * phrase such as "stop web".
+ */
 export async function askFirst(
   cli: ComposeCli,
   { stack, opened }: Deployed,
@@ -30,7 +33,10 @@ export function noteTimeout(cli: Cli, changed: ReadonlySet<string>): void {
   if (changed.has("timeout")) cli.err("--timeout is ignored: a deployed service stops within its stop_grace_period\n")
 }
 
-/** Earlier releases ignore the labels, or lack the requests. `nodeIds`: those that take part besides the managers. */
+/**
+ * Throws CliError if a node's release is too old, so that it would ignore the labels or lack the requests. `nodeIds`
+ * are the nodes that take part besides the managers.
+ */
 export async function requireUpgrade(
   cli: Cli,
   nodeIds: ReadonlyArray<string | undefined> = [],

@@ -15,7 +15,7 @@ import { chosenServices, type Deployed, keyOf } from "./find.ts"
 import { findVolumes, foldersAmong, removeVolumes } from "./volumes.ts"
 
 interface DownOptions {
-  /** None means the whole stack. */
+  /** The services to remove. None means the whole stack. */
   readonly keys: ReadonlyArray<string>
   readonly volumes: boolean
   readonly keepFolders: boolean

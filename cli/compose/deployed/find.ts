@@ -24,20 +24,23 @@ import type { Cli } from "../../cli.ts"
 export interface Deployed {
   readonly opened: OpenProject
   readonly stack: string
-  /** Sorted by name. */
+  /** The stack's services, sorted by name. */
   readonly services: ReadonlyArray<Service>
 }
 
 interface Purpose {
-  /** The command starts containers. */
+  /** Whether the command starts containers. */
   readonly starts?: boolean
-  /** The command removes containers, so it also means the engine's stopped ones. */
+  /** Whether the command removes containers, so that it also applies to the engine's stopped ones. */
   readonly removes?: boolean
-  /** A stack of which only volumes are left counts too. */
+  /** Whether a stack of which only volumes are left counts too. */
   readonly removesVolumes?: boolean
 }
 
-/** Undefined if the command is for the engine. Running containers of the project on the engine itself take precedence. */
+/**
+ * Finds the deployed project. Undefined if the command is for the engine. Running containers of the project on the
+ * engine itself take precedence.
+ */
 export async function findDeployed(
   cli: Cli,
   opened: OpenProject,
@@ -52,13 +55,18 @@ export async function findDeployed(
   return deployed
 }
 
-/** A project that only the engine has must also work without a quorum. */
+/**
+ * Finds a stack beside the engine's own containers. A project that only the engine has must also work without a quorum.
+ */
 async function findStackBeside(cli: Cli, opened: OpenProject): Promise<Deployed | undefined> {
   const tasks = await api.listContainers(cli.engine, { filters: [stackFilter(opened.project.name)] })
   return tasks.length > 0 ? findStack(cli, opened, {}) : ifAnswered(findStack(cli, opened, {}))
 }
 
-/** For a command that has acted only on the engine's containers. `keys`: the services that it names. */
+/**
+ * Whether the project is still deployed after a command has acted only on the engine's containers. `keys` are the
+ * services that the command names.
+ */
 export async function isStillDeployed(cli: Cli, opened: OpenProject, keys: ReadonlyArray<string>): Promise<boolean> {
   const deployed = await findStackBeside(cli, opened)
   return deployed?.services.some((service) => keys.length === 0 || keys.includes(keyOf(deployed, service))) ?? false
@@ -89,7 +97,7 @@ async function findStack(cli: Cli, opened: OpenProject, purpose: Purpose): Promi
 export const declaredVolumes = ({ whole }: OpenProject, isExternal = false): ReadonlyArray<string> =>
   [...whole.volumes].flatMap(([key, { external }]) => (Boolean(external) === isExternal ? volumeName(whole, key) : []))
 
-/** Stopped containers may have the volumes of a stack in Docker's own swarm. */
+/** Refuses to start stopped containers that have the volumes of a stack in Docker's own swarm. */
 async function refuseSecondWriter(cli: Cli, opened: OpenProject): Promise<void> {
   const { name } = opened.project
   const volumes = [...declaredVolumes(opened), ...declaredVolumes(opened, true)]
@@ -101,7 +109,7 @@ async function refuseSecondWriter(cli: Cli, opened: OpenProject): Promise<void> 
   )
 }
 
-/** For commands that create the project's containers on the engine. */
+/** Refuses to create a project's containers on the engine while it is deployed. */
 export async function refuseSecondCopy(cli: Cli, opened: OpenProject): Promise<void> {
   if ((await findDeployed(cli, opened, { starts: true })) === undefined) return refuseMissedData(cli, opened)
   throw new CliError(
@@ -109,7 +117,10 @@ export async function refuseSecondCopy(cli: Cli, opened: OpenProject): Promise<v
   )
 }
 
-/** After `down`, the cluster still has the project's data, and containers on the engine may not get it. */
+/**
+ * Refuses to start containers on the engine that would not get the project's data, which the cluster still has after
+ * `down`.
+ */
 export async function refuseMissedData(cli: Cli, opened: OpenProject): Promise<void> {
   const stack = opened.project.name
   const { ControlAvailable, NodeID: nodeId = "" } = (await api.getInfo(cli.engine)).Swarm ?? {}

@@ -1,4 +1,5 @@
-// Runs and cancels the jobs of a deployed project. The leader starts each run, so that none meets a scheduled one.
+// Runs and cancels the jobs of a deployed project. The leader starts each run, so that none overlaps with a scheduled
+// one.
 
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
@@ -11,7 +12,7 @@ import { isOnNode, isTerminal, stateRank } from "../../../core/model/task-state.
 import type { Cli } from "../../cli.ts"
 import { newestFirst, tasksOf } from "./tasks.ts"
 
-/** Prints the run's output, and throws its exit code. Ctrl-C cancels the run. */
+/** Runs a job, prints its output, and throws its exit code. Ctrl-C cancels the run. */
 export async function runJob(cli: Cli, job: Service, detach = false): Promise<void> {
   const { Name, TaskTemplate } = job.Spec
   const { Run = 0 } = await api.controlJob(cli.engine, job.ID, "run")
@@ -58,7 +59,9 @@ export async function runJob(cli: Cli, job: Service, detach = false): Promise<vo
 const currentRun = async (cli: Cli, { ID }: Service): Promise<number | undefined> =>
   (await api.inspectService(cli.engine, ID)).Runs?.Current?.Number
 
-/** Says what the task waits for. It also returns once the run is over. */
+/**
+ * Waits until the run's task is as wanted, and reports what the task waits for. It also returns once the run is over.
+ */
 async function awaitTask(
   cli: Cli,
   job: Service,
@@ -85,7 +88,7 @@ async function awaitTask(
   return poll(cli, look, { isLost: isTemporary, onLost: reportLoss(cli) })
 }
 
-/** Returns when the run no longer keeps the next one from starting. */
+/** Cancels a job's run. Returns when it no longer keeps the next one from starting. */
 export async function cancelJob(cli: Cli, job: Service): Promise<void> {
   const { Run } = await api.controlJob(cli.engine, job.ID, "cancel")
   if (Run === undefined) return cli.err(`${job.Spec.Name} is not running\n`)

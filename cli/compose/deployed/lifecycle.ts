@@ -83,7 +83,7 @@ export function withDependencies({ services }: Deployed, chosen: ReadonlyArray<S
   return [...found]
 }
 
-/** Each wave depends only on earlier ones. */
+/** Sorts services into waves, each of which depends only on earlier ones. */
 export function inWaves(services: ReadonlyArray<Service>): ReadonlyArray<ReadonlyArray<Service>> {
   const later = services.filter((service) => services.some((other) => dependsOn(service, other)))
   if (later.length === services.length) return [services]
@@ -124,7 +124,7 @@ export async function stopDeployed(plain: Cli, deployed: Deployed, services: Rea
   for (const wave of inWaves(services).toReversed()) await Promise.all(wave.map(stop))
 }
 
-/** Starts those that are stopped. The managers keep the order of `depends_on`. */
+/** Starts the services that are stopped. The managers keep the order of `depends_on`. */
 export async function startDeployed(
   cli: Cli,
   deployed: Deployed,
@@ -158,7 +158,10 @@ export async function resumeSchedules(
   }
 }
 
-/** Whoever starts a project again expects its backups to go on. `resumed`: the jobs that the command has resumed. */
+/**
+ * Names the schedules that stay paused, because a user who starts a project again expects its backups to continue.
+ * `resumed` are the jobs that the command has resumed.
+ */
 export function notePausedSchedules(cli: Cli, { services }: Deployed, resumed: ReadonlyArray<Service> = []): void {
   const lines = describePausedSchedules(services.filter((service) => !resumed.includes(service)))
   cli.err(linesOf(lines.map((line) => `Note: ${line}`)))
@@ -185,7 +188,7 @@ const forced = ({ TaskTemplate, ...spec }: ServiceSpec): ServiceSpec => ({
 export const restartService = (cli: Cli, service: Service, timeout_s?: number): Promise<void> =>
   startService(cli, service, forced, timeout_s)
 
-/** Those whose tasks have all exited for good, such as a script. */
+/** The services whose tasks have all exited for good, such as a script. */
 export async function finishedAmong(cli: Cli, services: ReadonlyArray<Service>): Promise<ReadonlyArray<Service>> {
   const finished: Array<Service> = []
   for (const service of services)
@@ -193,7 +196,10 @@ export async function finishedAmong(cli: Cli, services: ReadonlyArray<Service>):
   return finished
 }
 
-/** A service that 0.5.0 has deployed would lose its anonymous volumes with its containers. */
+/**
+ * Adds the label that keeps anonymous volumes. A service that 0.5.0 has deployed would otherwise lose them with its
+ * containers.
+ */
 async function keepVolumes(cli: Cli, { opened }: Deployed, services: ReadonlyArray<Service>): Promise<void> {
   const tasks = await Promise.all(services.map((service) => tasksOf(cli, service)))
   await requireUpgrade(

@@ -3,7 +3,7 @@ import { CliError } from "../../../client/errors.ts"
 import type { Cli } from "../../cli.ts"
 import { type Deployed, serviceNamed } from "./find.ts"
 
-/** Where the user reaches a port such as "80/tcp". `index`: a slot, which matters only in host mode. */
+/** Where the user reaches a port such as "80/tcp". `index` is a slot, which matters only in host mode. */
 export async function deployedAddress(
   cli: Cli,
   deployed: Deployed,

@@ -27,7 +27,7 @@ const placement_ms = 60_000
 interface RunOptions extends OneOff, ImageWish {
   readonly noDependencies: boolean
   readonly quiet: boolean
-  /** The command line changes the container. A job then runs as a copy too, whose result is not recorded. */
+  /** Whether the command line changes the container. A job then runs as a copy too, whose result is not recorded. */
   readonly hasOverrides: boolean
 }
 
@@ -47,7 +47,7 @@ export async function runDeployed(cli: Cli, deployed: Deployed, key: string, opt
     )
 
   await requireUpgrade(cli, [], wantsNewImage ? "run-images" : "compose-commands")
-  // A project on the engine has no need of the code of a deploy.
+  // Loaded on demand, because a project on the engine does not need the code of a deploy.
   const { noteDifferences, withNewImage } = await import("./checkout.ts")
   await noteDifferences(cli, deployed, [service], wantsNewImage ? "new image" : "run")
   const { isDry } = deployed.opened.progress
@@ -112,7 +112,7 @@ async function watchJob(cli: Cli, ID: string, signal: AbortSignal, isWanted: (ta
 const hasStarted = ({ Status: { State, Err } }: Task): boolean =>
   State === "running" || State === "complete" || (State === "failed" && /non-zero exit/.test(Err ?? ""))
 
-/** Returns the exit code. The container starts only when none of its output can be missed. */
+/** Attaches to a task and starts it, so that none of its output is missed. Returns the exit code. */
 async function attachAndStart(
   cli: Cli,
   task: Task,

@@ -25,7 +25,7 @@ export const tasksOf = (cli: Cli, { ID }: Pick<Service, "ID">): Promise<Readonly
 
 export const newestFirst = (a: Task, b: Task): number => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt)
 
-/** By slot. `index`: only that slot. Throws CliError if there is none. */
+/** A service's running tasks, sorted by slot. With `index`, only that slot's. Throws CliError if there is none. */
 export async function runningTasks(
   cli: Cli,
   deployed: Deployed,
@@ -50,7 +50,10 @@ export interface PlacedContainer extends ContainerSummary {
   readonly Slot?: number
 }
 
-/** A task whose node does not answer gets an empty row, because scripts take no rows for a stopped project. */
+/**
+ * The processes of a task. One whose node does not respond gets an empty row, because scripts take the lack of rows for
+ * a stopped project.
+ */
 export async function processesOfTask(cli: Cli, { Id, Node, NodeID = "" }: PlacedContainer): Promise<NodeProcesses> {
   const listed = await ifAnswered(api.listNodeProcesses(cli.engine, NodeID, Id))
   if (listed === undefined)
@@ -98,7 +101,7 @@ export async function deployedContainers(cli: Cli, deployed: Deployed): Promise<
   )
 }
 
-/** A job that has never run is listed as a container that was only created. */
+/** The task of a job's latest run. A job that has never run is listed as a container that was only created. */
 function latestRun(job: Service, tasks: ReadonlyArray<Task>): Task {
   const { ID, Version, CreatedAt, UpdatedAt, Spec, JobStatus } = job
   const task = slotsOf(job, tasks)[0]?.find(({ JobIteration }) => JobIteration?.Index === JobStatus?.JobIteration.Index)
@@ -129,7 +132,7 @@ function slotsOf({ ID, Spec }: Service, tasks: ReadonlyArray<Task>): ReadonlyArr
   return [...slots.values()]
 }
 
-/** `last`: the slot's latest task that had a container. */
+/** A task's state as that of a container. `last` is the slot's latest task that had a container. */
 function stateOf(
   { Status, Spec }: Task,
   last: Task | undefined,

@@ -18,11 +18,14 @@ const settle_ms = 30_000
 
 interface Survey {
   readonly copies: ReadonlyArray<NodeVolume & { readonly node: Node }>
-  /** Of the nodes that have not answered. */
+  /** The errors of the nodes that have not answered. */
   readonly errors: ReadonlyArray<string>
 }
 
-/** `waiter`: for the nodes that are up. After a restart or an election, they need a moment to reconnect. */
+/**
+ * Lists the volumes of all nodes. `waiter` is used for the nodes that are up, which need a moment to reconnect after a
+ * restart or an election.
+ */
 async function survey(cli: Cli, waiter: Cli = cli): Promise<Survey> {
   const copies: Array<Survey["copies"][number]> = []
   const errors: Array<string> = []
@@ -41,7 +44,7 @@ async function survey(cli: Cli, waiter: Cli = cli): Promise<Survey> {
 const volumeMounts = (services: ReadonlyArray<Service>): ReadonlyArray<Mount> =>
   services.flatMap(({ Spec }) => namedVolumesOf(Spec))
 
-/** The stack's volumes that only `leaving` services use. `isWhole`: also those that no service uses any more. */
+/** The stack's volumes that only `leaving` services use. With `isWhole`, also those that no service uses any more. */
 export async function findVolumes(
   cli: Cli,
   { stack, opened }: Deployed,
@@ -116,7 +119,7 @@ export async function removeVolumes(plain: Cli, names: ReadonlyArray<string>): P
     await cli.engine.post(at("drydock/volumes", Name, "/forget"))
   }
 
-  // The next deploy must not wait for data that the managers still believe in.
+  // The next deploy must not wait for data that the managers still have on record.
   const areGone = async () =>
     (await api.listClusterVolumes(cli.engine)).Volumes.every(({ Name }) => !names.includes(Name)) || undefined
   if (!(await poll(cli, areGone, { limit: limitAfter(cli, settle_ms) })))

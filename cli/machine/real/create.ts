@@ -66,7 +66,7 @@ interface Situation {
   readonly backup: CheckedBackup | undefined
 }
 
-/** The steps follow from what the host has, so an interrupted run needs no record. */
+/** Sets up a real server. The steps follow from what the host has, so an interrupted run needs no record. */
 export async function createServer(cli: Cli, name: string, options: CreateOptions): Promise<void> {
   const ssh = `ssh://${options.ssh.replace(/^ssh:\/\//, "")}`
   if (!/^ssh:\/\/[^/,]+$/.test(ssh)) throw new CliError("--ssh takes [USER@]HOST[:PORT]")
@@ -112,7 +112,10 @@ async function readBackup(cli: Cli, options: CreateOptions): Promise<CheckedBack
   return checkBackup(cli, restore, await passphraseIn(cli, passphraseFile, passphraseFile !== ""))
 }
 
-/** What a host has after its first boot, in which cloud-init may install Docker. A node needs no packages. */
+/**
+ * Reads a host's facts after its first boot has finished, in which cloud-init may install Docker. A host that is a node
+ * needs no packages, so nothing is waited for.
+ */
 async function readSettledFacts(cli: Cli, server: Server): Promise<Facts> {
   const facts = await readFacts(server)
   if (facts.isNode) return facts
@@ -120,7 +123,7 @@ async function readSettledFacts(cli: Cli, server: Server): Promise<Facts> {
   return readFacts(server)
 }
 
-/** A host that is a node already is saved as it is. An empty context adopts the cluster of a manager. */
+/** Checks a host that is already a node, which is saved as it is. An empty context adopts the cluster of a manager. */
 async function checkMember({ server, facts, cluster, view }: Situation, { role }: CreateOptions): Promise<void> {
   const { name } = server
   if (!facts.isRunning)

@@ -12,12 +12,15 @@ import type { Row } from "../../format/listing.ts"
 /** The real servers that a command is about. */
 export interface RealMachines {
   rows(): Promise<ReadonlyArray<Row>>
-  /** Of its API. Throws CliError for an unknown name. */
+  /** The address of a server's API. Throws CliError for an unknown name. */
   address(name: string): string
   forget(name: string): void
 }
 
-/** Undefined if there are none, or if the command is aimed at a node in a container or at a TCP address, where simulations listen. */
+/**
+ * The saved servers. Undefined if there are none, or if the command is aimed at a node in a container or at a TCP
+ * address, where simulations listen.
+ */
 export function realMachines(cli: Cli): RealMachines | undefined {
   const cluster = savedCluster(cli.env, cli.hostOption)
   if (cluster.servers.length === 0 || !/^(ssh|unix|npipe):/.test(cli.host) || relayOf(cli.host)) return undefined
@@ -41,7 +44,7 @@ export function serverNamed({ servers }: SavedCluster, name: string): SavedServe
   )
 }
 
-/** It also saves changed roles, so that the context has today's managers. */
+/** Lists the servers. It also saves changed roles, so that the context has the current managers. */
 async function listRows(cli: Cli, cluster: SavedCluster): Promise<ReadonlyArray<Row>> {
   const { nodes } = await viewCluster(cluster).catch((error: unknown) => {
     if (!(error instanceof CliError)) throw error

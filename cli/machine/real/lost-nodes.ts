@@ -16,7 +16,7 @@ const unreachableManagers = (nodes: ReadonlyArray<Node>): ReadonlyArray<Node> =>
 
 export const namesOf = (nodes: ReadonlyArray<Node>): string => shownLine(nodes.map(nameOf).sort().join(", "))
 
-/** The role of a new server. A manager may only be rebooting, so it takes the user's word to replace one. */
+/** The role of a new server. A manager may only be rebooting, so replacing one needs the user's confirmation. */
 export async function chooseRole(
   cli: Cli,
   name: string,

@@ -37,7 +37,7 @@ export interface MembershipOptions {
 const managerPort = 2377
 export const listenAddr = `0.0.0.0:${managerPort}`
 
-/** `nodes`: none for the first host. */
+/** Plans a new host's address and data path. `nodes` is empty for the first host. */
 export async function planPeer(
   server: Server,
   role: Role,
@@ -85,7 +85,7 @@ export async function checkPorts(cli: Cli, own: Peer, cluster: SavedCluster, vie
   if (blocked.length > 0) throw new CliError(describeBlocked(blocked))
 }
 
-/** The token travels only in the bodies of requests. */
+/** Creates or joins the cluster. The token travels only in the bodies of requests. */
 export async function enterCluster(own: Peer, view: ClusterView | undefined): Promise<void> {
   const addresses = { ListenAddr: listenAddr, AdvertiseAddr: own.address }
   if (view === undefined) return void (await api.initSwarm(own.server.engine, { body: addresses }))

@@ -22,7 +22,10 @@ export function readPackage(cli: Cli, path: string, architecture: string): Buffe
   throw new CliError(`${path} is not a Debian package`)
 }
 
-/** The package includes the running Node, so it fits only hosts like this one. It is kept until the source changes. */
+/**
+ * Builds the package. It includes the running Node, so it fits only hosts like this one. It is kept until the source
+ * changes.
+ */
 function buildPackage(cli: Cli, architecture: string): string {
   const name = `drydock_${drydockVersion}_${architecture}.deb`
   const advice = `download ${name} from the release, and name it with --package`

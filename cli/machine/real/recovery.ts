@@ -16,7 +16,7 @@ import { listenAddr } from "./membership.ts"
 
 const serverNames = (answers: ReadonlyArray<Answer>): ReadonlyArray<string> => answers.map(({ server }) => server.name)
 
-/** Like `viewCluster`, but its error says how to go on. */
+/** Like `viewCluster`, but its error says what to do next. */
 export async function viewOrAdvise(cluster: SavedCluster): Promise<ClusterView> {
   try {
     return await viewCluster(cluster)
@@ -26,7 +26,7 @@ export async function viewOrAdvise(cluster: SavedCluster): Promise<ClusterView> 
   }
 }
 
-/** The way back that loses least: unlock a manager, go on from one that is left, or restore a backup. */
+/** Advises the recovery that loses least: unlock a manager, continue from one that is left, or restore a backup. */
 export function adviseOn({ context, servers }: SavedCluster, answers: ReadonlyArray<Answer>): string {
   const on = ({ server }: Answer): string => `  drydock -H ${shellWord(apiAddress(server))}`
   const locked = answers.filter(({ state }) => state === "locked")

@@ -44,7 +44,7 @@ interface Upgrade {
   readonly unlockKey: string
 }
 
-/** `names`: none for all servers. No host restarts before all of them have the package. */
+/** Upgrades the named servers, or all if `names` is empty. No host restarts before all of them have the package. */
 export async function upgradeServers(cli: Cli, names: ReadonlyArray<string>, options: UpgradeOptions): Promise<void> {
   const cluster = savedCluster(cli.env, cli.hostOption)
   if (cluster.servers.length === 0)
@@ -78,7 +78,9 @@ export async function upgradeServers(cli: Cli, names: ReadonlyArray<string>, opt
     cli.err(`${nameOf(node)} was left out. Add it with: drydock machine create --ssh USER@HOST ${nameOf(node)}\n`)
 }
 
-/** Debian writes 1.0.0-rc.1 as 1.0.0~rc.1, and a rebuilt package may have a suffix. */
+/**
+ * The release of a package's version. Debian writes 1.0.0-rc.1 as 1.0.0~rc.1, and a rebuilt package may have a suffix.
+ */
 const releaseOf = ({ version }: Target): string => version.replace(/[+-].*/, "").replace("~", "-")
 
 const isUpgraded = (target: Target, nodes: ReadonlyArray<Node>): boolean =>
@@ -121,7 +123,7 @@ function planUpgrade(
   return outdated.length === 0 ? [] : [...saves, { title, run: () => installInTurn(upgrade, outdated) }]
 }
 
-/** Each turn chooses again, because restarts move the leadership. */
+/** Upgrades one server after the other. The next is chosen anew each time, because restarts move the leadership. */
 async function installInTurn(upgrade: Upgrade, targets: ReadonlyArray<Target>): Promise<void> {
   const { nodes } = await retry(upgrade.cli, () => viewCluster(upgrade.cluster))
   const rank = (target: Target): number => upgradeRank(memberOf(target, nodes))
@@ -163,8 +165,8 @@ async function unlock(server: Server, UnlockKey: string): Promise<void> {
 }
 
 /**
- * The managers know the key, but the user needs it after an interruption, and for the saved data. This also unlocks
- * the managers that an interrupted run has left locked.
+ * Asks for the unlock key. The managers know it, but the user needs it after an interruption, and for the saved data.
+ * This also unlocks the managers that an interrupted run has left locked.
  */
 async function askUnlockKey(cli: Cli, cluster: SavedCluster, targets: ReadonlyArray<Target>): Promise<string> {
   const ask = (): Promise<string> => readHidden(cli, "Enter unlock key: ")
