@@ -25,14 +25,14 @@ export interface ProcessContext {
   setWithoutReader?(action: WithoutReader): void
   /** What the user types to call it, if not `drydock`. */
   readonly program?: string
-  /** The cluster where nothing names one, if not this host's daemon or the simulated one. */
+  /** The cluster to use when none is named, instead of this host's daemon or the simulated cluster. */
   readonly defaultHost?: string
 }
 
 let withoutReader: WithoutReader = "finish"
 /** Streams whose reader has gone. They never drain. */
 const unread = new Set<NodeJS.WriteStream>()
-/** Of commands that have to clean up before they fail for their output. */
+/** The listeners of commands that have to clean up before they fail because of lost output. */
 const lostOutputListeners = new Set<() => void>()
 
 /** The real process: its streams, environment, signals and clock. */
@@ -48,7 +48,7 @@ export const processContext: ProcessContext = {
   },
   connect(flag, options = {}) {
     const env = withOptions(process.env, flag, options)
-    // Asked for only by commands that talk to a cluster: others do not care whether there is a docker context.
+    // Resolved only for commands that talk to a cluster. The others do not depend on a docker context.
     let endpoint: Endpoint | undefined
     let engine: Engine | undefined
     const { err } = this
@@ -100,7 +100,7 @@ export const processContext: ProcessContext = {
 
 const pausedNotice = "waiting, because the simulation is paused: press space on its screen, or in 'drydock watch'\n"
 
-/** A command about one host uses only the first address. */
+/** Connects to an endpoint. A command about one host uses only the first address. */
 function engineAt({ host, others = [], tls }: Endpoint, anyManager: boolean, err: Cli["err"]): Engine {
   let wasPaused = false
   const onPaused = (): void => {
@@ -132,7 +132,10 @@ export function endWithNpm(): void {
   timer.unref()
 }
 
-/** A command whose output cannot be written fails. If only its reader has gone (`| head -1`, a closed terminal), the command decides. */
+/**
+ * Makes a command fail if its output cannot be written. If only the reader has gone (`| head -1`, a closed terminal),
+ * the command decides.
+ */
 export function endWithOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
@@ -149,7 +152,7 @@ export function endWithOutput(): void {
   }
 }
 
-/** Writes to stderr. What cannot be written is lost: a log is no reason to end. */
+/** Writes to stderr. What cannot be written is dropped, because a failing log is no reason to exit. */
 export function writeError(text: string): void {
   try {
     writeSync(2, text)
@@ -158,7 +161,10 @@ export function writeError(text: string): void {
   }
 }
 
-/** Writes to a pipe do not block, so without this a slow reader would make the output pile up in memory. */
+/**
+ * Waits until the output has drained. Writes to a pipe do not block, so without this a slow reader would make the
+ * output pile up in memory.
+ */
 async function drained(): Promise<void> {
   for (const stream of [process.stdout, process.stderr])
     if (stream.writableNeedDrain && !unread.has(stream)) await drainOrError(stream)
@@ -195,7 +201,7 @@ const ownConsole: Console = {
   },
   close: () => {
     if (process.stdin.isTTY) process.stdin.setRawMode(false)
-    // A pipe that somebody still writes to would keep this process.
+    // A pipe that somebody still writes to would keep this process alive.
     process.stdin.destroy()
   },
   size: () => ({ rows: process.stdout.rows ?? 24, columns: process.stdout.columns ?? 80 }),

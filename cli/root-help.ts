@@ -1,6 +1,6 @@
 // How `drydock --help` groups the commands. A test checks that each has exactly one place here.
 
-/** Listed with their summaries. */
+/** The commands that are listed with their summaries. */
 export const commandsByTask: Readonly<Record<string, ReadonlyArray<string>>> = {
   "Start here": ["sim", "deploy", "watch", "why", "rehearse", "machine"],
   "Run a cluster": ["up", "down", "daemon", "migrate"],
@@ -9,7 +9,7 @@ export const commandsByTask: Readonly<Record<string, ReadonlyArray<string>>> = {
   "Set up the command line": ["completion", "install-plugins"],
 }
 
-/** Their readers know them, so the names are enough. */
+/** The commands that docker has too. Readers know them, so the names are enough. */
 export const commandsOfDocker: Readonly<Record<string, ReadonlyArray<string>>> = {
   swarm: ["stack", "service", "task", "node", "swarm", "secret", "config"],
   objects: ["compose", "container", "image", "network", "volume", "system"],

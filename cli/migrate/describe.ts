@@ -7,7 +7,7 @@ import { defaultStopGracePeriod } from "../../core/model/defaults.ts"
 import type { Simulated } from "../../rehearsal/migration.ts"
 import { alignColumns } from "../format/tabwriter.ts"
 
-/** The plan, with what each stack will feel. */
+/** Describes the plan, with its effect on each stack. */
 export function describePlan(plan: SwarmMigration, inventory: Inventory, simulated: Simulated | undefined): string {
   const effect = (move: ServiceMove): string => {
     const service = inventory.services.find(({ ID }) => ID === move.id)

@@ -7,7 +7,7 @@ const pairs = (form: string, help: string) =>
     return name && given ? Result.succeed([name, given]) : Result.fail(`it is ${form}`)
   })
 
-/** Those that go into the plan. */
+/** The flags that affect the plan. */
 export const planFlags = {
   "any-host": commaList("Services whose volumes and host ports may be on any host"),
   context: text("Docker context of a manager (default: the current one)"),

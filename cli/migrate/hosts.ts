@@ -21,7 +21,10 @@ export function connector(env: Cli["env"]): Connect {
   }
 }
 
-/** A node of Docker's swarm chooses its own name, which must not pass for an address: secrets go there. */
+/**
+ * Returns `name` if a docker context has that name. A node of Docker's swarm chooses its own name, which must not be
+ * taken for an address, because secrets are sent there.
+ */
 function contextNamed(env: Cli["env"], name: string): string | undefined {
   if (name.includes(":")) return undefined
   try {
@@ -31,7 +34,10 @@ function contextNamed(env: Cli["env"], name: string): string | undefined {
   }
 }
 
-/** Where a daemon with default options is, beside an engine; undefined where the way to the engine leads to nothing else. */
+/**
+ * Returns the address of a daemon with default options on an engine's host. Undefined if the engine's address gives no
+ * way to reach it.
+ */
 export function daemonBeside(env: Cli["env"], engine: string): string | undefined {
   const address = namedEndpoint(engine, env).host
   const ssh = /^ssh:\/\/[^/]+/.exec(address)?.[0]
@@ -39,9 +45,9 @@ export function daemonBeside(env: Cli["env"], engine: string): string | undefine
   return [dockerSocket, "unix:///run/docker.sock"].includes(address) ? localDaemon : undefined
 }
 
-/** How the user says that hosts are reached. */
+/** How to reach the hosts, as the user has specified it. */
 export interface HostAccess {
-  /** Of the manager that is asked. */
+  /** The engine of the manager that is asked. */
   readonly engine: string
   readonly daemon?: string | undefined
   /** "ENGINE" or "ENGINE,DAEMON", by host name. */
@@ -49,7 +55,10 @@ export interface HostAccess {
   readonly sshUser?: string | undefined
 }
 
-/** The hosts of a swarm, the asked manager first. Only contexts with a host's name are taken: the others may lead anywhere. */
+/**
+ * Lists the hosts of a swarm, the asked manager first. It uses only contexts that are named after a host, because
+ * others may lead anywhere.
+ */
 export function locateHosts(
   env: Cli["env"],
   nodes: ReadonlyArray<Node>,

@@ -28,7 +28,7 @@ import { daemonBeside, locateHosts } from "./hosts.ts"
 import { projectTools } from "./project.ts"
 import { isSnapshot, parseSnapshot } from "./snapshot.ts"
 
-/** Plans a migration, or takes up the one in the journal, and takes it as far as the options say. */
+/** Plans a migration, or resumes the one in the journal, and runs it as far as the options say. */
 export async function migrate(
   cli: Cli,
   connect: Connect,
@@ -85,7 +85,7 @@ function textOf(path: string): string {
   return Result.getOrElse(decodeText(bytes), () => "")
 }
 
-/** As docker chooses: other commands fall back on a simulated cluster. */
+/** The host that docker would choose. Other commands fall back on a simulated cluster. */
 const chosenHost = (cli: Cli, flags: MigrateFlags): string | undefined =>
   flags.context || cli.hostOption || cli.env.DOCKER_HOST || currentContext(cli.env)
 

@@ -6,7 +6,7 @@ import type { SnapshotObjects } from "../../client/migrate/from-snapshot.ts"
 import { readSnapshot } from "../../rehearsal/snapshot/snapshot.ts"
 import { SnapshotFiles } from "../system/snapshot.ts"
 
-/** No compose file has this key. */
+/** Whether a text is a snapshot. No compose file has the key `nodes`. */
 export const isSnapshot = (text: string): boolean => /^nodes:/m.test(text)
 
 export function parseSnapshot(text: string): SnapshotObjects {

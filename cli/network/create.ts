@@ -58,7 +58,7 @@ export const command = define({
   },
 })
 
-/** Ranges, gateways and auxiliary addresses go to the subnet they lie in. */
+/** Builds the IPAM settings. Ranges, gateways and auxiliary addresses are assigned to the subnet that contains them. */
 function ipam(given: FlagValues<typeof flags>): Ipam {
   const { subnet: subnets, "ip-range": ranges, gateway: gateways } = given
   if (subnets.length < ranges.length || subnets.length < gateways.length) {
@@ -96,7 +96,7 @@ function checkOverlaps(subnets: ReadonlyArray<string>): void {
   })
 }
 
-/** Which address belongs to which subnet; one each. */
+/** Maps each subnet to the address that lies in it. A subnet may have only one. */
 function assign(
   subnets: ReadonlyArray<string>,
   addresses: ReadonlyArray<string>,

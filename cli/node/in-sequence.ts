@@ -3,7 +3,10 @@ import { isOutOfSequence } from "../../client/errors.ts"
 import type { Node } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 
-/** A node is also written when it reconnects, which says nothing against the change. */
+/**
+ * Runs `act`, and retries it if the node's version has changed. A node is also written when it reconnects, which does
+ * not conflict with the change.
+ */
 export async function inSequence<A>(
   cli: Cli,
   node: Node,

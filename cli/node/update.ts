@@ -62,7 +62,7 @@ export const update = define({
       return {
         ...node.Spec,
         Labels: labels,
-        // The engine judges the words.
+        // The engine validates these values.
         ...(changed.has("role") && { Role: flags.role as NodeSpec["Role"] }),
         ...(changed.has("availability") && { Availability: flags.availability as NodeSpec["Availability"] }),
       }

@@ -6,7 +6,7 @@ import { localVolumes, writtenFolders } from "../../scheduler/data/holdings.ts"
 import { looseFolders, policiesOf } from "../../scheduler/data/moves.ts"
 import type { Cli } from "../cli.ts"
 
-/** One warning for each. */
+/** The warnings about data that stays on a node, one for each volume or folder. */
 interface LeftOnNode {
   readonly volumes: ReadonlyArray<string>
   readonly folders: ReadonlyArray<string>

@@ -11,7 +11,10 @@ const types: Readonly<Record<string, string>> = {
   ".svg": "image/svg+xml",
 }
 
-/** Answers a request for a file of the built page, compressed if the browser can read that. False: there is none of this name. */
+/**
+ * Answers a request for a file of the built page, compressed if the browser can read that. Returns false if there is no
+ * such file.
+ */
 export function serveFile(folder: string, request: IncomingMessage, response: ServerResponse): boolean {
   const path = decoded((request.url ?? "/").replace(/[?#].*$/, ""))
   if (path === undefined || (request.method !== "GET" && request.method !== "HEAD")) return false

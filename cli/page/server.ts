@@ -16,17 +16,16 @@ export interface PageServer {
 
 /** A cluster with several managers, of which any one that answers is used. */
 export interface ClusterSource {
-  /** Of the manager in use. */
+  /** The address of the manager in use. */
   address(): Promise<Address>
   /** Rejects if no manager answers. */
   status(): Promise<unknown>
 }
 
 /**
- * Serves the page on loopback, and under /api/ the engine's API to whoever has the token: other pages in this machine's browser do not.
- *
- * @example
- * const { url } = await serveCluster("dist/web", { socketPath: "/var/run/docker.sock" }, 0)
+ * Serves the page on loopback, and the engine's API under /api/. The API needs the token, which other pages in this
+ * machine's browser do not have.
+ *  @example const { url } = await serveCluster("dist/web", { socketPath: "/var/run/docker.sock" }, 0)
  */
 export async function serveCluster(
   folder: string,
@@ -43,7 +42,7 @@ export async function serveCluster(
   })
   const close = () => {
     server.close()
-    // Events have no end: the page would keep this process.
+    // The event stream never ends, so the page would keep this process alive.
     server.closeAllConnections()
   }
   return { url: `http://127.0.0.1:${await listen(server, port)}/#live=${token}`, close }
@@ -71,7 +70,10 @@ async function listen(server: Server, port: number): Promise<number> {
 const isSame = (a: string, b: string): boolean =>
   a.length === b.length && timingSafeEqual(Buffer.from(a, "latin1"), Buffer.from(b, "latin1"))
 
-/** Headers that are about the connection, or that would give the page away: the API serves none. */
+/**
+ * The headers that are not forwarded: those about the connection, and those that reveal a browser, since the API serves
+ * no web pages.
+ */
 const own = /^(host|origin|referer|cookie|connection|x-drydock-token|sec-.*|accept-encoding)$/
 
 function passOn(address: Address, request: IncomingMessage, response: ServerResponse): void {
@@ -86,7 +88,7 @@ function passOn(address: Address, request: IncomingMessage, response: ServerResp
   })
   outgoing.on("response", (answer) => {
     response.writeHead(answer.statusCode ?? 502, answer.headers)
-    // An answer that breaks off must not look like one that goes on.
+    // An answer that breaks off must not look as if it were still arriving.
     pipeline(answer, response, () => {})
   })
   outgoing.on("error", (error) => fail(response, error))

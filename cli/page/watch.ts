@@ -27,7 +27,7 @@ export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<v
   cluster.close()
 }
 
-/** Throws if the address is malformed. Connects only when the page asks. */
+/** Returns the cluster that the page shows. Throws if the address is malformed. Connects only when the page asks. */
 export async function clusterAt(cli: Pick<Cli, "host" | "others" | "tls">): Promise<ClusterSource & { close(): void }> {
   const { managers, status } = connectScreen(cli)
   for (const host of managers.named) await addressOf(exactHost(host), cli.tls)

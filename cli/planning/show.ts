@@ -22,7 +22,7 @@ export const leftFolderLines = ({ LeftFolders = [] }: Plan): ReadonlyArray<strin
     (one) => `not copied: ${taskName(one)} on ${one.Node}: folder ${one.Folder} stays on ${one.Nodes.join(", ")}`,
   )
 
-/** `verb`: "will" if the command goes on to make the change. */
+/** Returns the lines of a plan. `verb` is "will" if the command goes on to make the change. */
 export function planLines(plan: Plan, verb: "would" | "will" = "would"): ReadonlyArray<string> {
   const { Steps, Unplaced, Services, Moves = [], Duration_ms } = plan
   const lines = Services.map(({ Name, Change }) => `service ${Name}: ${Change}`)

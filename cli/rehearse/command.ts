@@ -140,7 +140,10 @@ export const command = declare({
   },
 })
 
-/** The files of this folder's project. Others have to be named, because reports quote them and --fix changes them. */
+/**
+ * Returns the files of this folder's project. Files elsewhere have to be named, because reports quote them and --fix
+ * changes them.
+ */
 function filesInFolder(cli: Cli): ReadonlyArray<string> {
   const paths = defaultFiles(cli).map((path) => relative(cli.cwd, path))
   if (paths.length === 0 || paths.some((path) => path.startsWith("..") || isAbsolute(path)))
@@ -155,12 +158,12 @@ interface Invocation {
   readonly own: OwnFiles
 }
 
-/** Its scenarios take a few seconds, so a thread would only add its startup. */
+/** Whether a rehearsal is small. Its scenarios then take a few seconds, so a thread would only add its startup time. */
 const isSmall = ({ nodes, stack: { specs }, others }: OpenedRehearsal): boolean =>
   Math.max(nodes.length, specs.services.length) <= 12 &&
   [...specs.services, ...(others?.services ?? [])].reduce((sum, spec) => sum + replicasOf(spec), 0) <= 100
 
-/** Undefined: there is a recording, and no report. */
+/** Runs the rehearsal. Returns undefined if it has made a recording instead of a report. */
 async function play(invocation: Invocation, sources: Sources): Promise<Played | undefined> {
   const { cli, flags } = invocation
   const opened = await prepare(cli, flags, sources, (path) => fileReader(cli)(path))
@@ -233,11 +236,13 @@ async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, pl
   }
 }
 
-/** Not after --fix, whose report says what was written, and what deploying that does. */
+/**
+ * Whether to print only a summary. Never after --fix, whose report says what was written, and what deploying that does.
+ */
 const wantsSummary = ({ isTerminal }: Cli, { details, fix, json, markdown }: Flags): boolean =>
   isTerminal && !details && !fix && !json && !markdown
 
-/** Repeats the options that decide what a report finds. */
+/** Returns the command that prints the details. It repeats the options that decide what a report finds. */
 function commandForDetails({ flags, paths }: Invocation): string {
   const options = (["as", "like", "baseline", "managers", "workers", "seed", "registry"] as const).flatMap((name) =>
     [flags[name] ?? ""].flat().flatMap((value) => (value === "" ? [] : [`--${name}`, shellWord(`${value}`)])),

@@ -6,7 +6,10 @@ interface Progress {
   readonly stop: () => void
 }
 
-/** On a terminal one line that goes away, elsewhere a line every ten seconds. It has a timer, because one run may take minutes. */
+/**
+ * Shows progress: on a terminal as one line that is erased at the end, elsewhere as a line every ten seconds. It uses a
+ * timer, because one run may take minutes.
+ */
 export function showProgress(cli: Pick<Cli, "isTerminal" | "err">): Progress {
   const interval_s = cli.isTerminal ? 1 : 10
   let elapsed_s = 0

@@ -23,7 +23,7 @@ import {
   uint,
 } from "../args/flag.ts"
 
-/** Makes options whose value is a field of the task template, in its part of type T at this path. */
+/** Creates options that set a field of the task template, in the part of type T at this path. */
 const fieldOf =
   <T>(...path: ReadonlyArray<string>) =>
   <K extends keyof T & string, A extends T[K]>(
@@ -118,7 +118,7 @@ const withField = (part: object, [name = "", ...rest]: ReadonlyArray<string>, va
   [name]: rest.length === 0 ? value : withField(Reflect.get(part, name) ?? {}, rest, value),
 })
 
-/** The task template with the fields whose options were given. */
+/** Returns the task template with the fields set whose options were given. */
 export const withFieldOptions = (task: TaskSpec, flags: ServiceFlagValues, changed: ReadonlySet<string>): TaskSpec =>
   Object.entries(serviceFlags).reduce<TaskSpec>(
     (spec, [name, flag]) =>

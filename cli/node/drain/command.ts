@@ -49,7 +49,7 @@ export const command = define({
     const plan = await inSequence(cli, node, planDrain)
     const idle = plan ? await idleVolumesOn(cli, node) : []
     if (flags["dry-run"] && plan) return cli.out(renderPlan(plan) + idle.map((line) => `${shownLine(line)}\n`).join(""))
-    // A folder may be one that all nodes share, so it is only named.
+    // A folder may be shared by all nodes, so it is only mentioned.
     const { volumes: leftBehind, folders } = plan
       ? { volumes: [...leftBehindLines(plan), ...idle], folders: leftFolderLines(plan) }
       : await dataLeftOn(cli, node.ID, nodeName(node))
@@ -91,7 +91,10 @@ export const command = define({
   },
 })
 
-/** Among equally good nodes the scheduler chooses at random, so a task may run on another node than the plan named. */
+/**
+ * Updates the plan with the nodes that the tasks really went to. The scheduler chooses at random among equally good
+ * nodes, so these may differ from the plan.
+ */
 function asHappened(plan: Plan, drain: DrainProgress): Plan {
   const placed = <A extends Omit<LeftBehind, "Volume">>(one: A): A => ({
     ...one,
@@ -101,7 +104,10 @@ function asHappened(plan: Plan, drain: DrainProgress): Plan {
   return { ...plan, LeftBehind: LeftBehind.map(placed), LeftFolders: LeftFolders.map(placed) }
 }
 
-/** Volumes stay behind. That is harmless only if no task uses them, or if each node is meant to have its own. */
+/**
+ * Returns why a drain that leaves volumes behind is refused when nobody can be asked. Leaving them is harmless only if
+ * no task uses them, or if each node is meant to have its own.
+ */
 async function refusalInScript(cli: Cli, plan: Plan | undefined): Promise<string | undefined> {
   if (plan === undefined) return `${withoutData}\nTo drain the node anyway, pass --force.`
 
@@ -121,7 +127,7 @@ const setDrain = (cli: Cli, { ID, Version, Spec }: Node): Promise<unknown> =>
     body: { ...Spec, Availability: "drain" },
   })
 
-/** Undefined on Docker's swarm. */
+/** Asks for the plan of a drain. Returns undefined on Docker's swarm. */
 async function planDrain(cli: Cli, node: Node): Promise<Plan | undefined> {
   const dryRun = recording(cli)
   await setDrain(dryRun.cli, node)

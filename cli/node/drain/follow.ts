@@ -13,7 +13,10 @@ const poll_ms = 500
 const tasksOn = (cli: Cli, node: Node): Promise<ReadonlyArray<Task>> =>
   api.listTasks(cli.engine, { filters: [["node", node.ID]] })
 
-/** A filter that names a removed service is an error, so the services are looked up first. */
+/**
+ * Lists the tasks of these services. A filter that names a removed service is an error, so the services are looked up
+ * first.
+ */
 async function tasksOf(cli: Cli, serviceIds: ReadonlyArray<string>): Promise<ReadonlyArray<Task>> {
   const wanted = new Set(serviceIds)
   const services = wanted.size === 0 ? [] : (await api.listServices(cli.engine)).filter(({ ID }) => wanted.has(ID))
@@ -33,7 +36,7 @@ export async function beforeDrain(cli: Cli, node: Node): Promise<DrainProgress> 
 }
 
 async function observe(cli: Cli, node: Node, serviceIds: ReadonlyArray<string>): Promise<Observation> {
-  // Before the tasks, so that a move which is over has its task at the new home.
+  // Read before the tasks, so that a finished move already has its task at the new home.
   const volumes = (await volumesIfKnown(cli))?.Volumes ?? []
   const nodes = await api.listNodes(cli.engine)
   const here = nodes.some(({ ID }) => ID === node.ID) ? await tasksOn(cli, node) : []
@@ -54,7 +57,7 @@ export async function followDrain(cli: Cli, node: Node, drain: DrainProgress, ti
     try {
       last = drain.see(await observe(cli, node, drain.serviceIds))
     } catch (error) {
-      // It waits for a manager until its timeout.
+      // The command waits for a manager until its timeout.
       if (!isTemporary(error)) throw error
       const problem = `the state of the drain is unknown: ${error.message}`
       last = { news: last.open[0] === problem ? [] : [problem], open: [problem] }

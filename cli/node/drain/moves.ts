@@ -4,20 +4,20 @@ import { MoveNews } from "../../volume/move-news.ts"
 
 export interface MovesProgress {
   readonly news: ReadonlyArray<string>
-  /** Moves that go on. */
+  /** Moves that are in progress. */
   readonly open: ReadonlyArray<string>
   /** Volumes that should leave the node and do not. */
   readonly failed: ReadonlyArray<string>
 }
 
-/** The managers keep trying, but the command gives up. */
+/** The command gives up after this many failures of a move. The managers keep trying. */
 const failures_max = 3
 
 /** Follows the volumes that leave a drained node. */
 export class DrainMoves {
   readonly #nodeId: string
   readonly #news = new MoveNews()
-  /** Those that were at home on the node, and have not arrived elsewhere. */
+  /** The volumes whose home was the node, and that have not arrived elsewhere. */
   readonly #leaving = new Set<string>()
 
   constructor(nodeId: string) {

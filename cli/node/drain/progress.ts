@@ -8,12 +8,15 @@ import { waitsForFolder } from "../../../scheduler/folders/advice.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import { DrainMoves } from "./moves.ts"
 
-/** What the managers say at one moment. `tasks`: those on the node, and all of the services that had to leave it. */
+/**
+ * What the managers report at one moment. `tasks` has those on the node, and all tasks of the services that had to
+ * leave it.
+ */
 export interface Observation {
   readonly now: Instant
   readonly nodes: ReadonlyArray<Node>
   readonly tasks: ReadonlyArray<Task>
-  /** Only Drydock knows them. */
+  /** Only Drydock reports volumes. */
   readonly volumes?: ReadonlyArray<ShownVolume>
 }
 
@@ -34,7 +37,7 @@ interface Replica {
   readonly earlier: ReadonlySet<string>
   readonly failed: Set<string>
   said: string
-  /** Since when it has been in the state that was said last. */
+  /** When it entered the state that was last reported. */
   since: Instant
   /** The node on which it was last seen running. */
   runsOn?: string | undefined
@@ -59,7 +62,7 @@ export class DrainProgress {
   /** The tasks that were last seen on the node, with their names. */
   #present = new Map<string, string>()
 
-  /** `tasks`: before the drain, those of every service that has or had a task on the node. */
+  /** `tasks` are the tasks, before the drain, of every service that has or had a task on the node. */
   constructor(node: Node, services: ReadonlyArray<Service>, tasks: ReadonlyArray<Task>, now: Instant) {
     this.#nodeId = node.ID
     this.#moves = new DrainMoves(node.ID)
@@ -171,7 +174,10 @@ function slotsOf(tasks: ReadonlyArray<Task>): ReadonlyMap<string, ReadonlyArray<
   return slots
 }
 
-/** The slot's task that serves on the node. If the node is already drained or down, also one that has no successor yet. */
+/**
+ * Returns the slot's task that serves on the node. If the node is already drained or down, a task that has no successor
+ * yet counts too.
+ */
 function leavingTask(node: Node, slot: ReadonlyArray<Task>): Task | undefined {
   const here = slot.findLast(({ NodeID }) => NodeID === node.ID)
   if (here?.Status.State === "running" && here.DesiredState === "running") return here

@@ -9,7 +9,9 @@ import type { Cli } from "../../cli.ts"
 
 const pullsAtOnce = 4
 
-/** Lets the plan's targets pull. In the plan that it returns, a task whose image no node can get finds no node. */
+/**
+ * Pulls the images on the plan's target nodes. In the returned plan, a task is unplaced if no node can pull its image.
+ */
 export async function pullOnTargets(deadline: Deadline<Cli>, drained: Node, plan: Plan): Promise<Plan> {
   const { caller: cli } = deadline
   const startsOf = ({ Spec }: Service) =>

@@ -8,11 +8,11 @@ import { type Problem, quotedLines } from "../../../nodes/protocol/problem.ts"
 /** What a running task has logged. */
 export interface Testimony {
   readonly service: string
-  /** It ran before the scenario, so it may hold an old connection or address. */
+  /** Whether it ran before the scenario, and so may hold an old connection or address. */
   readonly isSurvivor: boolean
-  /** Since the scenario began. */
+  /** Its log since the scenario began. */
   readonly whole: Quote | undefined
-  /** During the last runs of the checks. */
+  /** Its log during the last runs of the checks. */
   readonly recent: Quote | undefined
 }
 
@@ -39,7 +39,10 @@ const describe = (problem: Problem): string => [problem.Cause, ...quotedLines(pr
 export const recentErrorOf = ({ recent }: Testimony): string | undefined =>
   recent?.IsError ? recent.Line : recent?.RepeatedError
 
-/** The strongest kind of line comes first. An error that has ceased may only have been part of the restart. */
+/**
+ * The kinds of log lines that may explain a failure, the strongest first. An error that has ceased may only have been
+ * part of the restart.
+ */
 const errorKinds: ReadonlyArray<(testimony: Testimony) => string | false | undefined> = [
   ({ whole, recent }) => whole?.IsNew && whole.IsError && recent?.IsError && recent.Line,
   recentErrorOf,

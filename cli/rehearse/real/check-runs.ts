@@ -14,10 +14,10 @@ import { type Mode, modeVariable } from "./mode.ts"
 import { nodeNames } from "./project.ts"
 
 export interface RunResult {
-  /** "not run": the check itself had no container, or has lost it. */
+  /** "not run" means that the check itself had no container, or has lost it. */
   readonly verdict: "passed" | "failed" | "not run"
   readonly reason?: string
-  /** Without secrets. */
+  /** Its output, without secrets. */
   readonly output?: ReadonlyArray<string>
 }
 

@@ -82,7 +82,10 @@ export async function withRealCluster<A>(
   })
 }
 
-/** Nothing in the result leads to the cluster or the builder that the user's shell names. */
+/**
+ * Returns a `Cli` for the rehearsal's nodes. Nothing in it leads to the cluster or the builder that the user's shell
+ * names.
+ */
 function connectedTo(folder: StateFolder, cli: Cli): Cli {
   const [host = "", ...others] = nodeNames.map((name) => folder.host(name))
   const managers = new Managers({ hosts: [host, ...others], connect: (to) => httpEngine(to, "drydock-rehearse") })

@@ -1,4 +1,4 @@
-// Reads why a project does not work.
+// Collects evidence of why a project does not work.
 
 import * as api from "../../../client/api/index.ts"
 import { ifAnswered } from "../../../client/errors.ts"
@@ -45,7 +45,7 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
     const newestFirst = tasks
       .filter(({ ServiceID, Status }) => ServiceID === serviceId && Status.ContainerStatus?.ContainerID)
       .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt))
-    // After a rollback or in a crash loop, the newest task has nothing to say.
+    // After a rollback or in a crash loop, the newest task has no useful log.
     const crashed = newestFirst.filter(
       ({ Status }) => Status.State === "failed" && Status.ContainerStatus?.ExitCode !== lostCode,
     )
@@ -81,7 +81,7 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
   }
 }
 
-/** Call it while the checks pass. */
+/** Records the errors that services log in normal operation. Call it while the checks pass. */
 export async function noteUsualErrors(watched: Watched, since: Instant): Promise<void> {
   const { engine } = watched.cli
   const filters = [stackFilter(watched.stack)]
@@ -93,7 +93,7 @@ export async function noteUsualErrors(watched: Watched, since: Instant): Promise
   }
 }
 
-/** It ran at `since`, has exited with 0, and has no next task. */
+/** Whether a service ran at `since`, has exited with 0, and has no next task. */
 export function hasExited({ ID, Spec, JobStatus }: Service, tasks: ReadonlyArray<Task>, since: Instant): boolean {
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID)
   if (JobStatus || isCheck(Spec) || !own.every(({ Status }) => isTerminal(Status.State))) return false
@@ -105,7 +105,7 @@ export function hasExited({ ID, Spec, JobStatus }: Service, tasks: ReadonlyArray
   )
 }
 
-/** A time of this computer, by the clock of the nodes. */
+/** Converts a time on this computer to the clock of the nodes. */
 const onNodes = ({ cli }: Watched, time: Instant): string =>
   new Date(time + (cli.engine.clockOffset_ms ?? 0)).toISOString()
 

@@ -8,7 +8,7 @@ import { errorLineOf } from "../../../core/error-line.ts"
 import type { RunResult } from "./check-runs.ts"
 import { type Mode, modeVariable } from "./mode.ts"
 
-/** Without a mode, it is a plain run. */
+/** Runs a check. Without a mode, it is a plain run. */
 type RunCheck = (mode?: Mode) => Promise<RunResult>
 
 export interface Recall {
@@ -34,7 +34,10 @@ export function worstOf(recalls: ReadonlyArray<Recall | undefined>): Recall | un
 const failuresNeeded = 3
 const attempts_max = 9
 
-/** "not run" if there is no telling, because the plain runs fail too. */
+/**
+ * Runs a check in a mode until it passes or its failure is confirmed. Returns "not run" if that cannot be decided,
+ * because the plain runs fail too.
+ */
 async function confirm(run: RunCheck, mode: Mode): Promise<RunResult> {
   let failures = 0
   for (let attempt = 0; attempt < attempts_max; attempt++) {
@@ -42,7 +45,7 @@ async function confirm(run: RunCheck, mode: Mode): Promise<RunResult> {
     if (result.verdict === "passed") return result
     if (result.verdict === "not run") continue
 
-    // The gaps grow, or a broken replica that gets every second request would get all runs of one kind.
+    // The gaps grow. Otherwise a broken replica that gets every second request would get all runs of one kind.
     failures++
     for (let plain = 0; plain < failures; plain++) if ((await run()).verdict !== "passed") failures = 0
     if (failures === failuresNeeded) return result
@@ -63,7 +66,10 @@ export class Memory {
     this.#run = run
   }
 
-  /** Call it whenever the project works. It writes at the first call, and again after a loss. */
+  /**
+   * Checks whether the data is still there. Call it whenever the project works. It writes at the first call, and again
+   * after a loss.
+   */
   async recall(): Promise<Recall> {
     const before = this.#written
     if (before === undefined) return this.#write()
@@ -77,7 +83,7 @@ export class Memory {
     return recall
   }
 
-  /** Verifies at once, so that no scenario is blamed for a check that can never pass. */
+  /** Writes the data and verifies it at once, so that no scenario is blamed for a check that can never pass. */
   async #write(): Promise<Recall> {
     const written = await this.#ask("write", "broken")
     this.#written = written.state === "kept" ? await this.#ask("verify", "broken") : written

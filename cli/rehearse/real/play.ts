@@ -44,7 +44,7 @@ interface Findings {
 }
 
 interface Playing extends Stage {
-  /** Also those that are stuck. */
+  /** All checks, including those that are stuck. */
   readonly allChecks: ReadonlyArray<RunningCheck>
 }
 
@@ -60,7 +60,7 @@ export async function playScenarios(
   try {
     await explained({ ...empty, checks: [] }, empty.deploy([]))
   } catch (error) {
-    // With 1, the project was refused or could not be built.
+    // Exit code 1 means that the project was refused or could not be built.
     if (!(error instanceof CliError) || error.exitCode === 1) throw error
     // Throws if that error was an interrupt.
     await cli.sleep(0)
@@ -96,7 +96,10 @@ export async function playScenarios(
 const stillBroken = "the project did not work"
 const noTask = "it has no running task"
 
-/** The output of a failed release offers commands, which would reach the user's own cluster. So the leader is asked. */
+/**
+ * Returns why a deploy has failed. It asks the leader, because the output of a failed release suggests commands that
+ * would reach the user's own cluster.
+ */
 async function reasonOf({ cli, stack }: Pick<Stage, "cli" | "stack">, error: CliError): Promise<string> {
   if (error.exitCode === 1) return error instanceof NotStarted ? error.fact : error.message
   const { Releases = [] } = (await ifAnswered(api.listReleases(cli.engine, stack))) ?? {}
@@ -159,7 +162,10 @@ async function playAll(
   }
 }
 
-/** The worst that the checks say about their data. `isInDoubt`: a check for which that holds is asked only if it passes. */
+/**
+ * Returns the worst result that the checks report about their data. A check for which `isInDoubt` holds is asked only
+ * if it passes.
+ */
 async function recallAll(
   { allChecks, progress, stuck, cli }: Playing,
   earlier: Recall | undefined,

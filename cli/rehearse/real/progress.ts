@@ -8,7 +8,7 @@ const silence_ms_max = seconds(10)
 
 /** Says what a rehearsal waits for, and adds up how long. */
 export class Progress {
-  /** By what was awaited. */
+  /** The time spent waiting, by what was awaited. */
   readonly waits_ms: Record<string, Millis> = {}
   readonly #cli: Pick<Cli, "err" | "now">
   readonly #causes = new Set<string>()
@@ -36,13 +36,13 @@ export class Progress {
     this.#print(`  ${text}`)
   }
 
-  /** Each cause is printed once in a scenario. */
+  /** Prints a cause, at most once in a scenario. */
   sayCause(cause: string): void {
     if (!this.#causes.has(shapeOf(cause))) this.say(cause)
     this.#causes.add(shapeOf(cause))
   }
 
-  /** Ends the wait before it. */
+  /** Starts a wait, and ends the previous one. */
   waitFor(what: string, detail = ""): void {
     this.endWait()
     this.#awaited = { what, detail, since: this.#cli.now() }
@@ -55,7 +55,7 @@ export class Progress {
     this.#awaited = undefined
   }
 
-  /** Breaks a long silence. */
+  /** Prints what is awaited, if nothing has been printed for a long time. */
   tick(): void {
     const now = this.#cli.now()
     if (this.#awaited === undefined || now - this.#printedAt < silence_ms_max) return

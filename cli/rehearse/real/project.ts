@@ -27,7 +27,10 @@ export function builderOf(project: Project, key: string): string | undefined {
   )
 }
 
-/** The loader gives a `pre_start` step the name of its service's image, which the nodes get under another name. */
+/**
+ * Returns a service's `pre_start` steps, without the image if it is the service's own. The loader fills that in, but
+ * the nodes get it under another name.
+ */
 export const stepsOf = (service: Service): NonNullable<Service["pre_start"]> =>
   (service.pre_start ?? []).map(({ image, ...step }) => (image && image !== service.image ? { ...step, image } : step))
 
@@ -76,7 +79,7 @@ function pinOf({ deploy }: Service): string | undefined {
   return constraints?.find((text) => /^(node\.(hostname|id)|(node|engine)\.labels\..+)==/i.test(text))
 }
 
-/** Services with the same pin get the same node. */
+/** Returns the node that a service is pinned to. Services with the same pin get the same node. */
 function pinnedNode({ services }: Project, service: Service): string | undefined {
   const pins = [...new Set([...services.values()].flatMap((other) => pinOf(other) ?? []))]
   return nodeNames[pins.indexOf(pinOf(service) ?? "") % nodeNames.length]
@@ -96,7 +99,10 @@ export function assumptionsOf(project: Project): ReadonlyArray<string> {
   return [...placed, ...(external.length > 0 ? [`nothing else runs on ${listed(external, "and")}`] : [])]
 }
 
-/** A release changes what the project builds. If it builds nothing, it changes the services without volumes, or else all. */
+/**
+ * Returns the services that a release changes: those that the project builds, or else those without volumes, or else
+ * all.
+ */
 export function releasedServices(project: Project): ReadonlyArray<string> {
   const all = [...project.services].filter(([, service]) => !isCheckService(service))
   const built = all.filter(([key]) => builderOf(project, key))

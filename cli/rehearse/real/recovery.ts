@@ -23,7 +23,7 @@ import { passesSince } from "./timeline.ts"
 export interface Watched {
   readonly cli: Cli
   readonly stack: string
-  /** Without those that are stuck. */
+  /** The checks, without those that are stuck. */
   readonly checks: ReadonlyArray<RunningCheck>
   /** The services and checks that no restart has repaired. Nothing waits for them, or blames them again. */
   readonly stuck: Set<string>
@@ -50,17 +50,20 @@ export const timeoutOf = ({ checks }: Watched): Millis =>
 interface Look {
   /** What does not run as it should. */
   readonly missing: ReadonlyArray<string>
-  /** The services among that. */
+  /** The names of the services in `missing`. */
   readonly services?: ReadonlyArray<string>
-  /** All of that is on its way. */
+  /** Whether everything in `missing` is starting. */
   readonly isStarting: boolean
-  /** Of the largest service. */
+  /** The number of replicas of the largest service. */
   readonly replicas: number
-  /** A task has only just started. */
+  /** Whether a task has only just started. */
   readonly isYoung?: boolean
 }
 
-/** Two kills in a row look like a crash loop, after which a task has to prove itself for a minute or more. */
+/**
+ * Leaves out the tasks that the rehearsal has killed, once their service runs again. Two kills in a row look like a
+ * crash loop, after which a task has to prove itself for a minute or more.
+ */
 export function withoutKilled<T extends Pick<Task, "ID" | "ServiceID" | "Status">>(
   tasks: ReadonlyArray<T>,
   killed: ReadonlySet<string>,
@@ -125,8 +128,8 @@ export const unwellServices = async (watched: Watched): Promise<ReadonlyArray<st
   (await look(watched)).services ?? []
 
 /**
- * Returns undefined once all services run and every check keeps passing, and otherwise what is still wrong at the timeout.
- * `isBrief`: nothing has happened to the project, so one pass is enough.
+ * Returns undefined once all services run and every check keeps passing, and otherwise what is still wrong at the
+ * timeout. `isBrief` means that nothing has happened to the project, so one pass is enough.
  */
 export async function awaitRecovery(
   watched: Watched,

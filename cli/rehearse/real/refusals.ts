@@ -59,7 +59,9 @@ export function checkProject(loaded: ProjectToDeploy): void {
   if (!all.some((service) => isCheckService(service) && replicasOf(service) > 0)) throw new CliError(howToCheck)
 }
 
-/** The scripts that have the variable with a single $. They change if the files are read with another value. */
+/**
+ * Finds the scripts that write the mode variable with a single $. They change if the files are read with another value.
+ */
 function* scriptsWithoutMode({ project, input }: ProjectToDeploy): Generator<KeyPath> {
   if (input === undefined) return
   const other = loadDeployable({ ...input, env: { ...input.env, [modeVariable]: "another" } })
@@ -74,7 +76,10 @@ function* scriptsWithoutMode({ project, input }: ProjectToDeploy): Generator<Key
     if (content !== project.configs.get(key)?.content) yield ["configs", key, "content"]
 }
 
-/** Without a tag, the lists and mappings of a second file are added to those of the first. */
+/**
+ * Returns advice on how to remove a key. Without a tag, the lists and mappings of a second file are added to those of
+ * the first.
+ */
 function howToRemove(key: string): string {
   const values: Record<string, string> = { privileged: "false", driver_opts: "!reset {}", gpus: "!reset []" }
   const line = `${key}: ${values[key] ?? "!override [what you keep]"}`
@@ -83,7 +88,7 @@ function howToRemove(key: string): string {
 
 const kernelFileSystems = ["devtmpfs", "proc", "sysfs"]
 
-/** These act on the whole kernel, such as its clock. */
+/** The capabilities that act on the whole kernel, such as on its clock. */
 const hostCapabilities = /^(CAP_)?(ALL|SYS_MODULE|SYS_RAWIO|SYS_TIME|SYS_BOOT)$/i
 
 function* hostAccessOf(service: Service): Generator<readonly [KeyPath, string]> {
@@ -101,7 +106,7 @@ function* hostAccessOf(service: Service): Generator<readonly [KeyPath, string]> 
     if (type === "bind" && reachesHost(source, read_only)) yield [["volumes", i], `a mount of ${source}`]
 }
 
-/** All other paths of a node are its own. */
+/** Whether a mount of this path reaches the user's computer. All other paths belong to the node. */
 function reachesHost(path: string, isReadOnly: boolean): boolean {
   if (!path.startsWith("/")) return false
   const [, top = ""] = containerPath(path).split("/")

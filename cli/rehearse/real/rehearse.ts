@@ -38,8 +38,9 @@ import { summarize, type Terminal } from "./summary.ts"
 const terminated = 143
 
 /**
- * With a `terminal`, a long report is shortened. `least`: the mildest problem that fails the command.
- * `interrupt`: the report is of the scenarios before it. Throw it once that is printed.
+ * Runs a real rehearsal. With a `terminal`, a long report is shortened. `least` is the mildest problem that fails the
+ * command. If the result has an `interrupt`, the report covers the scenarios before it: print the report, then throw
+ * it.
  */
 export async function rehearseReal(
   caller: Cli,
@@ -152,7 +153,10 @@ async function pullImages(cli: Cli, outer: OuterEngine, project: Project): Promi
   return pulled
 }
 
-/** The nodes share the emulators of their engine's kernel. No engine says which it has. */
+/**
+ * Warns of images that need emulation. The nodes share the emulators of their engine's kernel, and no engine reports
+ * which it has.
+ */
 async function warnOfEmulation(
   cli: Cli,
   { engine, info }: OuterEngine,
@@ -170,7 +174,7 @@ async function warnOfEmulation(
   }
 }
 
-/** Progress is dropped. If `act` fails, the error has what it has written to standard error. */
+/** Runs `act` and discards its progress. If it fails, the error includes what it has written to standard error. */
 async function quietly(cli: Cli, act: (log: Output) => Promise<unknown>): Promise<void> {
   let output = ""
   const err = (text: string | Uint8Array): void => {

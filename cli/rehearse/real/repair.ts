@@ -8,7 +8,7 @@ import { listed } from "../../../rehearsal/words.ts"
 import { awaitRecovery, timeoutOf } from "./recovery.ts"
 import { restart, runningOn, type Stage, servicesOf } from "./scenarios.ts"
 
-/** A wrong guess costs this much, apart from the time in which tasks start. */
+/** How long a wrong guess is waited for, apart from the time in which tasks start. */
 export const guess_ms = seconds(20)
 
 export interface Repairable {
@@ -20,11 +20,11 @@ export interface Repairable {
   /** Restarts a service, and returns whether it has started. */
   restarts(key: string): Promise<boolean>
   recovers(timeout_ms?: Millis): Promise<boolean>
-  /** Whatever the state of the services. */
+  /** Whether the checks pass, whatever the state of the services. */
   checksPass(): Promise<boolean>
 }
 
-/** Returns what it has restarted, if that has helped. */
+/** Restarts services until the project works. Returns what it has restarted, if that has helped. */
 export async function repair(stage: Stage, blamed: string | undefined): Promise<string | undefined> {
   const project: Repairable = {
     order: stage.order.filter((key) => !stage.stuck.has(key)),
@@ -73,7 +73,10 @@ export async function restartUntilWell(project: Repairable, blamed: string | und
   return (await recovers()) ? "all services and jobs" : undefined
 }
 
-/** A check may fail for another reason than the service that does not start, and would be given up with it. */
+/**
+ * Restarts the services that do not depend on one that fails to start. A check may fail for another reason than that
+ * service, and would otherwise be given up with it.
+ */
 async function restartBeside(
   { dependenciesOf, restarts, checksPass }: Repairable,
   unstarted: string,

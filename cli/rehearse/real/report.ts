@@ -14,21 +14,21 @@ import type { Outage } from "./timeline.ts"
 
 export interface RealOutcome extends Outage {
   readonly title: string
-  /** Those that ran on the scenario's node. */
+  /** The services that ran on the scenario's node. */
   readonly services: ReadonlyArray<string>
   readonly lasted_ms: Millis
   readonly note?: string
   /** Why it was not run. */
   readonly skipped?: string
-  /** `hasRecovered`: the project works, and only its data is wrong. */
+  /** `hasRecovered` means that the project works, and only its data is wrong. */
   readonly failure?: Evidence & { readonly reason: string; readonly hasRecovered?: true }
-  /** Unless the checks have found all that they wrote. */
+  /** Absent if the checks have found all that they wrote. */
   readonly data?: Recall
   /** What had to be restarted after the failure. */
   readonly repairedBy?: string
   /** The services and checks that no restart has repaired after the failure, if the rest of the project works. */
   readonly stuck?: ReadonlyArray<string>
-  /** Those that were stuck when it began. */
+  /** The services and checks that were stuck when the scenario began. */
   readonly without?: ReadonlyArray<string>
 }
 
@@ -48,7 +48,7 @@ interface Rehearsed {
   /** The services whose files could not be read. */
   readonly unread?: ReadonlyArray<string>
   readonly waits_ms?: Readonly<Record<string, Millis>>
-  /** An outage that ends is a problem too. */
+  /** Whether an outage that ends counts as a problem too. */
   readonly countsOutages?: boolean
   readonly isInterrupted?: boolean
 }
@@ -72,7 +72,7 @@ function gistOf({ failure, data, repairedBy, stuck = [], without = [] }: RealOut
   if (repairedBy) lines.push(`It worked again after a restart of ${repairedBy}`)
   if (stuck.length > 0) lines.push(`No restart repaired ${listed(stuck, "and")}, but the rest of the project worked`)
   if (data?.state === "lost" && !failure.hasRecovered) lines.push(`By then, data was lost: ${data.reason}`)
-  // What a restart has repaired did not need them.
+  // A failure that a restart has repaired was not caused by the stuck services.
   const suspects = data?.state === "lost" ? [...without, ...stuck] : repairedBy ? [] : without
   if (suspects.length > 0) lines.push(`A possible cause is that ${listed(suspects, "and")} did not work at the time`)
   return lines

@@ -11,14 +11,14 @@ import { Memory, type Recall } from "./memory.ts"
 import type { Mode } from "./mode.ts"
 import type { Run } from "./timeline.ts"
 
-/** A script's next container takes a while to start anyway. */
+/** The pause between runs. A script's next container takes a while to start anyway. */
 const pause_ms = { watching: seconds(1), script: 250 }
 
 /** Runs one of the project's checks again and again. */
 export class RunningCheck {
   readonly name: string
   readonly service: Service
-  /** The plain ones. */
+  /** The plain runs, those without a mode. */
   readonly runs: Array<Run> = []
   readonly #cluster: RealCluster
   readonly #canMove: boolean
@@ -30,7 +30,7 @@ export class RunningCheck {
   /** The run that was asked for last. */
   #queue: Promise<unknown> = Promise.resolve()
 
-  /** `canMove`: no volume, network or constraint ties it to a node. */
+  /** `canMove` means that no volume, network or constraint ties the check to a node. */
   constructor(cluster: RealCluster, name: string, service: Service, canMove: boolean) {
     this.#cluster = cluster
     this.name = name
@@ -40,7 +40,7 @@ export class RunningCheck {
     this.#memory = this.#kind === "script" ? new Memory(name, (mode) => this.#enqueue(mode)) : undefined
   }
 
-  /** Among its last few runs, since only some requests may fail. */
+  /** The latest failure among its last few runs, since only some requests may fail. */
   get lastFailure(): Run | undefined {
     return this.runs.slice(-3).findLast(({ verdict }) => verdict === "failed")
   }
@@ -53,7 +53,7 @@ export class RunningCheck {
     return this.#memory !== undefined
   }
 
-  /** Returns after `stop`. */
+  /** Runs the check repeatedly. Returns after `stop`. */
   async repeat(): Promise<void> {
     while (!this.#isStopped) {
       if (!this.#isRecalling) await this.#enqueue()
@@ -71,7 +71,7 @@ export class RunningCheck {
     }
   }
 
-  /** Runs take turns, because each removes the job of the one before. */
+  /** Queues a run. Runs take turns, because each removes the job of the one before. */
   #enqueue(mode?: Mode): Promise<RunResult> {
     const result = this.#queue.then(() => this.#run(mode))
     this.#queue = result
@@ -121,7 +121,9 @@ export class RunningCheck {
     return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement } }
   }
 
-  /** A script may wait for ever for a node that was killed, while the next run would pass. */
+  /**
+   * The timeout of a plain run. A script may wait for ever for a node that was killed, while the next run would pass.
+   */
   #timeout(): Millis {
     const first = this.runs.find(({ verdict }) => verdict === "passed")
     return first ? Math.max(seconds(30), 4 * (first.endedAt - first.startedAt)) : checkTimeoutOf(this.service.Spec)

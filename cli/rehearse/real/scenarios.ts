@@ -23,7 +23,7 @@ export interface Stage extends RealCluster, Watched {
   dependenciesOf(key: string): ReadonlyArray<string>
   /** Runs a command of drydock on the cluster. Throws CliError with its output if it fails. */
   command(command: Command, ...args: ReadonlyArray<string>): Promise<void>
-  /** Likewise `drydock deploy`, with a new version of these services. */
+  /** Runs `drydock deploy` in the same way, with a new version of these services. */
   deploy(released: ReadonlyArray<string>): Promise<void>
 }
 
@@ -33,11 +33,11 @@ export interface RealScenario {
   readonly node?: string
   /** The one service that it restarts. */
   readonly service?: string
-  /** Its steps end only once the tasks that they replace run. */
+  /** Whether its steps end only once the replacements of their tasks run. */
   readonly waitsForTasks?: true
-  /** `running`: the services that run on that node, or else in the cluster. */
+  /** Whether the scenario applies. `running` are the services that run on its node, or else in the cluster. */
   readonly applies?: (running: ReadonlyArray<string>) => boolean
-  /** The project has to recover after each. One may return a note for the report. */
+  /** The project has to recover after each step. A step may return a note for the report. */
   readonly steps: ReadonlyArray<(stage: Stage) => Promise<unknown>>
 }
 
@@ -79,7 +79,10 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
   return [...restarts, ...drains, ...kills, { title: "all nodes are killed and restarted", steps: [killAll] }, release]
 }
 
-/** A program that is stopped in good order saves what it has in memory. After that, a kill would lose nothing. */
+/**
+ * Moves the scenario that kills all nodes to the front. A program that is stopped cleanly saves what it has in memory,
+ * and after that a kill would lose nothing.
+ */
 export function withKillFirst(scenarios: ReadonlyArray<RealScenario>): ReadonlyArray<RealScenario> {
   const kills = scenarios.filter(({ steps }) => steps.includes(killAll))
   return [...new Set([...kills, ...scenarios])]
@@ -130,7 +133,10 @@ export async function restart(stage: Stage, key: string, timeout_s?: number): Pr
   )
 }
 
-/** A service may be meant to wait for its node, so a drain that cannot finish is only noted. */
+/**
+ * Drains a node, and makes it active again. A service may be meant to wait for its node, so a drain that cannot finish
+ * is only noted.
+ */
 async function drain(stage: Stage, node: string): Promise<string | undefined> {
   stage.progress.waitFor("the drain")
   try {
@@ -149,7 +155,7 @@ async function drain(stage: Stage, node: string): Promise<string | undefined> {
   }
 }
 
-/** Their IDs, on one node or on all. */
+/** Returns the IDs of the running tasks, on one node or on all. */
 async function runningTasks(stage: Stage, node?: string): Promise<ReadonlyArray<string>> {
   const filters = [
     stackFilter(stage.stack),
@@ -160,7 +166,7 @@ async function runningTasks(stage: Stage, node?: string): Promise<ReadonlyArray<
   return tasks.flatMap(({ ID, Status }) => (Status.State === "running" ? ID : []))
 }
 
-/** It stays down until the managers have noticed, so that its tasks are replaced. */
+/** Kills a node and restarts it. It stays down until the managers have noticed, so that its tasks are replaced. */
 async function kill(stage: Stage, node: string): Promise<void> {
   const isDown = async () => (await api.inspectNode(stage.cli.engine, node)).Status.State === "down"
   stage.progress.waitFor("the managers to notice")

@@ -1,4 +1,4 @@
-// A deploy leaves it to the nodes to pull the image of a `pre_start` step. Those of a rehearsal reach no registry.
+// A deploy leaves it to the nodes to pull the image of a `pre_start` step. The nodes of a rehearsal reach no registry.
 
 import { Readable } from "node:stream"
 import { at } from "../../../client/engine-client.ts"
@@ -24,7 +24,7 @@ export function copyToNodes({ id, cli, folder, machines }: RealCluster, image: s
     for (const node of nodeNames) {
       const body = Readable.from(machines.engine.stream(at("images", name, "/get"), { signal }))
       const answer = folder.engine(node).stream("/images/load", { method: "POST", body, signal })
-      // An error is one of the messages.
+      // An error arrives as one of the messages.
       for await (const _ of progressOf(answer));
     }
   })

@@ -1,4 +1,4 @@
-// What no restart repairs is set aside, so that it hides neither lost data nor the failures of later scenarios.
+// Sets aside what no restart repairs, so that it hides neither lost data nor the failures of later scenarios.
 
 import { noteUsualErrors } from "./evidence.ts"
 import { awaitRecovery, unwellServices } from "./recovery.ts"
@@ -14,7 +14,7 @@ export interface Unrepaired {
   worksWithout(names: ReadonlyArray<string>): Promise<boolean>
 }
 
-/** What the project works without. Undefined if no check is left that passes. */
+/** Returns the services and checks without which the project works. Undefined if no check is left that passes. */
 export async function findStuck(project: Unrepaired): Promise<ReadonlyArray<string> | undefined> {
   // A check may fail only because the repair has just restarted what it uses, so the first try keeps all of them.
   for (const givesUpChecks of [false, true]) {
@@ -55,7 +55,7 @@ export async function setAsideStuck(stage: Stage): Promise<ReadonlyArray<string>
   return found
 }
 
-/** The stuck services that a scenario needs. `affected`: the services whose tasks it ends. */
+/** The stuck services that a scenario needs. `affected` are the services whose tasks it ends. */
 export function neededBy(
   { service, node, waitsForTasks }: RealScenario,
   affected: ReadonlyArray<string>,

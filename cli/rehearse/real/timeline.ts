@@ -1,4 +1,4 @@
-// What follows from the runs of the checks. Each list has the runs of one check, the oldest first.
+// Draws conclusions from the runs of the checks. Each list has the runs of one check, the oldest first.
 
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { RunResult } from "./check-runs.ts"
@@ -9,13 +9,13 @@ export interface Run extends RunResult {
 }
 
 export interface Outage {
-  /** While at least one check failed. */
+  /** The time in which at least one check failed. */
   readonly failed_ms: Millis
-  /** While none failed, but one could not run. */
+  /** The time in which no check failed, but one could not run. */
   readonly unchecked_ms: Millis
 }
 
-/** A run's verdict holds from its start to the start of the next. */
+/** Measures the outage between two times. A run's verdict holds from its start to the start of the next. */
 export function outageBetween(checks: ReadonlyArray<ReadonlyArray<Run>>, from: Instant, to: Instant): Outage {
   const starts = checks.flat().flatMap(({ startedAt }) => (startedAt > from && startedAt < to ? startedAt : []))
   const moments = [from, ...starts.sort((a, b) => a - b)]

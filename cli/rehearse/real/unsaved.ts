@@ -12,7 +12,7 @@ export interface UnsavedFolder {
   /** The path of the database's file, or else of the largest. */
   readonly example: string
   readonly database?: string
-  /** The image has files there too, which a volume would keep from being updated. */
+  /** Whether the image has files there too, which a volume would keep from being updated. */
   readonly isShared: boolean
 }
 
@@ -36,21 +36,24 @@ function databaseOf({ path, head }: WrittenFile): string | undefined {
   return signatures.find(([, offset, bytes]) => head.startsWith(bytes, offset))?.[0]
 }
 
-/** Caches and installed packages. They can have very many files, so they are not even read. */
+/**
+ * Whether a path belongs to a cache or to installed packages. These can have very many files, so they are not even
+ * read.
+ */
 export const isCache = (path: string): boolean =>
   /\/(\.?caches?|__pycache__|\.npm|node_modules|(site|dist)-packages)\/|^\/(var\/)?lib\/(apt|dpkg|apk)\//.test(path)
 
-/** A database's own log has a number for a name, as in 000003.log. */
+/** Whether a path is a log file. A database's own log is not: it has a number for a name, as in 000003.log. */
 const isLog = (path: string): boolean => /\/logs?\/|\.log([.-][\d-]+)?(\.gz)?$/.test(path) && !/\/\d+\.log$/.test(path)
 
 const isTemporary = (path: string): boolean => /\/te?mp\/|^(\/var)?\/(run|lock)\/|\.(pid|lock|tmp|pyc)$/.test(path)
 
-/** Entrypoints edit their image's configuration at each start. */
+/** Whether a file is a changed setting. Entrypoints edit their image's configuration at each start. */
 const isEditedSetting = ({ path, isNew }: WrittenFile): boolean => !isNew && path.startsWith("/etc/")
 
 const isIn = (folder: string, path: string): boolean => belowInContainer(folder, path) !== undefined
 
-/** The outermost comes first. The root is left out. */
+/** Lists the folders above a path, the outermost first, without the root. */
 function foldersAbove(path: string): ReadonlyArray<string> {
   const parent = posix.dirname(path)
   return parent === "/" ? [] : [...foldersAbove(parent), parent]
