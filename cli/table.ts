@@ -3,7 +3,7 @@ import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
 
 /**
- * What a command does when nobody reads its output any more. Most finish their work, so that the exit code is true.
+ * What a command does when nobody reads its output any more. Most finish their work, so that the exit code is accurate.
  * An endless log stops. A command that passes on an archive or a container's output fails, unless it is detached.
  */
 export type WithoutReader = "stop" | "finish" | "fail"
@@ -11,7 +11,7 @@ export type WithoutReader = "stop" | "finish" | "fail"
 /** An entry of the command table. Its name is its key in the group; `load` imports the module when it is needed. */
 export interface CommandEntry {
   readonly summary: string
-  /** It is about the cluster and not one host, so it continues on another manager if its own fails. */
+  /** The command is about the cluster and not one host, so it continues on another manager if its own fails. */
   readonly anyManager?: true
   /** Default: never. Only for entries of the root. */
   readonly usesServers?: ServerUse
@@ -23,7 +23,7 @@ export interface CommandEntry {
 
 export interface Group {
   readonly summary: string
-  /** For all its commands. */
+  /** Applies to all its commands. */
   readonly anyManager?: true
   readonly usesServers?: ServerUse
   /** Options that may stand before the subcommand as well as after it. */

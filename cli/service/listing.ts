@@ -60,7 +60,7 @@ interface PortRange {
   readonly target: readonly [first: number, last: number]
 }
 
-/** Ports of the routing mesh, neighbours drawn together: "*:80-81->80-81/tcp". */
+/** Formats the ports of the routing mesh, with consecutive ports as ranges: "*:80-81->80-81/tcp". */
 function publishedPorts(ports: ReadonlyArray<PortConfig>): string {
   const ordered = [...ports]
     .sort((a, b) => compareText(a.Protocol ?? "", b.Protocol ?? "") || (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0))
@@ -88,7 +88,7 @@ const rangeOf = ({
   target: [target, target],
 })
 
-/** The range with one more port, if that continues it on both sides, or goes to the one target that the range has. */
+/** Extends a range by a port, if the port continues it on both sides, or goes to the range's only target. */
 function grow(range: PortRange, port: PortConfig): PortRange | undefined {
   const { PublishedPort: published = 0, TargetPort: target = 0 } = port
   const isRange = range.target[0] !== range.target[1]

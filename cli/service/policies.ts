@@ -4,7 +4,7 @@ import type { Healthcheck, RestartPolicy, UpdateConfig } from "../../core/model/
 import type { ServiceFlagValues } from "./flags.ts"
 import { omitEmpty } from "./options/key-value.ts"
 
-/** The word as the API's own; whether it is one of them, the engine decides. */
+/** Casts a text to one of the API's values. The engine checks whether it is valid. */
 const word = <A extends string>(text: string): A => text as A
 
 /**

@@ -113,7 +113,7 @@ function containerLines(container: ContainerSpec): Lines {
   ]
 }
 
-/** Every word with a blank behind it. */
+/** Joins words, with a space after each. */
 const spaced = (words: Lines | undefined): string | undefined =>
   words === undefined || words.length === 0 ? undefined : words.map((word) => `${word} `).join("")
 
@@ -166,7 +166,10 @@ function ports({ Endpoint: endpoint }: Service): Lines {
   return lines.length === 0 ? [] : ["Ports:", ...lines.slice(0, -1), `${lines.at(-1)} `]
 }
 
-/** The rest of the text. Docker's template starts it in the middle of a line when there are ports, and ends the text with a newline. */
+/**
+ * Formats the health check, which is the end of the text. Docker's template starts it in the middle of a line when
+ * there are ports, and ends the text with a newline.
+ */
 function healthcheck({ Healthcheck: check }: ContainerSpec): string {
   if (check === undefined) return "\n"
   const lines = [

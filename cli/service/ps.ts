@@ -29,7 +29,7 @@ export const command = define({
   },
 })
 
-/** The IDs of services named by full ID, by name, or by the only ID that begins so. */
+/** Finds the IDs of services that are named by full ID, by name, or by a unique prefix of the ID. */
 async function findServices(cli: Cli, refs: ReadonlyArray<string>) {
   const list = (key: string) => api.listServices(cli.engine, { filters: refs.map((ref) => [key, ref] as const) })
   const byId = await list("id")

@@ -44,7 +44,7 @@ function readSpecifier(specifier: string): { readonly name: string; readonly rep
   )
 }
 
-/** Returns the service as it was. */
+/** Scales a service, and returns it as it was before. */
 async function scale(cli: Cli, name: string, text: string): Promise<Service> {
   const count = Result.map(parseInteger("ParseUint", text), Number)
   if (Result.isFailure(count)) throw new CliError(`invalid replicas value ${text}: ${count.failure}`)
@@ -65,7 +65,7 @@ function scaledMode(service: Service, count: number) {
   throw new CliError("scale can only be used with replicated or replicated-job mode")
 }
 
-/** The message of what went wrong, if anything did. */
+/** Runs `act`, and returns its error message if it fails. */
 async function attempt(act: () => Promise<void>): Promise<string | undefined> {
   try {
     await act()

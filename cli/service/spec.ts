@@ -111,7 +111,7 @@ function buildContainer({ flags, image, args, env }: SpecInput): ContainerSpec {
   }
 }
 
-/** The endpoint's mode is the engine's to judge. */
+/** Builds the endpoint. The engine validates its mode. */
 const buildEndpoint = (flags: CreateFlagValues): EndpointSpec => ({
   Mode: (flags["endpoint-mode"] === "" ? "vip" : flags["endpoint-mode"].toLowerCase()) as "vip",
   ...omitEmpty({ Ports: flags.publish.flat() }),

@@ -197,7 +197,7 @@ function changeEndpoint(endpoint: EndpointSpec | undefined, change: Change): End
   const { flags } = change
   return {
     ...endpoint,
-    // The engine judges the word.
+    // The engine validates this value.
     ...when(change.has("endpoint-mode"), () => ({ Mode: flags["endpoint-mode"] as "vip" })),
     ...when(change.has("publish-add", "publish-rm"), () => ({
       Ports: editPorts(endpoint?.Ports ?? [], flags["publish-add"].flat(), flags["publish-rm"].flat()),

@@ -72,7 +72,7 @@ function refuseOthers(changed: ReadonlySet<string>): void {
     throw new CliError("other flags may not be combined with --rollback")
 }
 
-/** Networks, secrets and configs as the options leave them. */
+/** Applies the options for networks, secrets and configs. */
 async function withReferences(cli: Cli, spec: ServiceSpec, change: Change): Promise<ServiceSpec> {
   const { flags } = change
   const container = spec.TaskTemplate.ContainerSpec

@@ -25,7 +25,7 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
   const report = async (service: Service, tasks: ReadonlyArray<Task>): Promise<void> => {
     for (const cause of quiet ? [] : await causes.read(service, tasks)) {
       const text = sentence(cause)
-      // On a terminal the progress lines start again below it. Elsewhere stdout stays as docker's.
+      // On a terminal the progress lines start again below it. Elsewhere stdout stays the same as docker's.
       if (cli.isTerminal) cli.out(drawn(display.show({ id: "", text })))
       else cli.err(`${shownLine(text)}\n`)
     }

@@ -6,7 +6,10 @@ import { cutImportWarning } from "../../scheduler/data/first-imports.ts"
 import { warningText } from "../../scheduler/folders/advice.ts"
 import type { Cli } from "../cli.ts"
 
-/** Call it before these services are removed. The cluster's own warning goes with its service, but the data stays. */
+/**
+ * Warns of imports that removing these services interrupts. Call it before they are removed. The cluster's own warning
+ * disappears with its service, but the data stays.
+ */
 export async function warnOfCutImports(
   cli: Cli,
   stack: string,

@@ -102,7 +102,7 @@ export const command = define({
   },
 })
 
-/** The web page begins with a detached deploy, and does not load these for it. */
+/** Loads the code that prints progress. The web page begins with a detached deploy, which does not need it. */
 async function loadPrinter(
   cli: Cli,
   stack: string,

@@ -67,7 +67,10 @@ export const command = define({
   },
 })
 
-/** Whether the files are for `drydock deploy`: that has deployed the stack, or a service has a build and no image. */
+/**
+ * Whether the files are meant for `drydock deploy`: that command has deployed the stack, or a service has a build and
+ * no image.
+ */
 async function isProject(cli: Cli, choice: ChoiceFlags): Promise<boolean> {
   const filters = [stackFilter(choice["project-name"])]
   const services = (await ifAnswered(api.listServices(cli.engine, { filters }))) ?? []
@@ -88,7 +91,7 @@ function manualLines(step: ShownStep): ReadonlyArray<string> {
   return paths.length > 0 ? [`    overwrites a manual change of ${paths.join(", ")}`] : []
 }
 
-/** Which tasks an update replaces, and because of what. */
+/** Says which tasks an update replaces, and why. */
 async function restartLines(cli: Cli, step: ShownStep): Promise<ReadonlyArray<string>> {
   const { Kind, Action, Name, ID = "", Changes: changes = [] } = step
   if (Kind !== "service" || Action !== "update") return []

@@ -31,7 +31,7 @@ export interface LoadOptions {
   readonly profiles?: ReadonlyArray<string>
   readonly envFiles?: ReadonlyArray<string>
   readonly skipInterpolation?: boolean
-  /** errors as JSON on stdout */
+  /** Print errors as JSON on stdout. */
   readonly asJson?: boolean
 }
 
@@ -77,7 +77,7 @@ export async function loadFiles(cli: Cli, options: LoadOptions): Promise<LoadedS
   return loaded.success
 }
 
-/** `.env`, profiles, include and the rest: as `docker compose` reads files, then as a stack. */
+/** Loads files as `docker compose` does, with `.env`, profiles, include and the rest, and converts them to a stack. */
 async function loadBySpec(cli: Cli, options: LoadOptions): Promise<LoadedStack> {
   const { readProject } = await import("../../client/compose/read-project.ts")
   const { loadProject } = await import("../../compose/spec/load.ts")
@@ -108,5 +108,5 @@ async function readSource(cli: Cli, path: string): Promise<Result.Result<SourceF
   })
 }
 
-/** A little more than any compose file may have, so that more is noticed. */
+/** A little more than any compose file may have, so that a longer input is noticed. */
 const stdinMax = 17 * 1024 * 1024

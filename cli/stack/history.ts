@@ -41,7 +41,7 @@ const listing: Listing = {
   columns: ["Release", "Time", "Action", "Outcome", "Commit", "User", "Changes"],
 }
 
-/** A terminal has little room. A pipe gets whole cells, because scripts search them. */
+/** The listing for a terminal, which has little room. A pipe gets whole cells, because scripts search them. */
 const narrowListing: Listing = {
   ...listing,
   columns: [
@@ -101,7 +101,7 @@ export async function readHistory(cli: Cli, stack: string): Promise<StackHistory
   return history
 }
 
-/** A narrow table names new images only if they fit. */
+/** Describes what a release has changed. A narrow table names new images only if they fit. */
 function describeChanges(
   stack: string,
   release: ShownRelease,

@@ -7,7 +7,10 @@ import { descope } from "../../core/model/stack.ts"
 
 const accessKeys = ["devices", "ipc", "network_mode", "pid", "privileged", "shm_size", "userns_mode"] as const
 
-/** All of `build` is named as ignored, and the conversion honours or names each `tmpfs`. */
+/**
+ * Keys that are reported elsewhere. All of `build` is reported as ignored, and the conversion honours or reports each
+ * `tmpfs`.
+ */
 const namedElsewhere = ["build.shm_size", "tmpfs"]
 
 const noFixedAddress = "a task has no fixed address, so use the service's name"
@@ -26,7 +29,7 @@ export function silentlyIgnored({ documents, source }: LoadedStack): ReadonlyArr
     .map((entry) => ({ ...entry, reason: reasons[entry.key] ?? "it needs --compat spec" }))
 }
 
-/** What a failed service was deployed without. The warnings about it have scrolled away by then. */
+/** Lists the keys that a failed service was deployed without. The warnings about them have scrolled away by then. */
 export function describeIgnoredKeys(loaded: LoadedStack, specs: StackSpecs, name: string): ReadonlyArray<string> {
   const service = descope(specs.namespace, name)
   const config = loaded.config.services.get(service)

@@ -25,15 +25,18 @@ const isOver = ({ state }: Line): boolean => state === "done" || state === "fail
 
 /** One line for each build, upload and service. A terminal redraws them in place; a log gets what is worth keeping. */
 export class LiveLines<O extends Output = Output> {
-  /** For all other output. It ends the block: finished lines stay above it, and the others return below it. */
+  /**
+   * Use this for all other output. Writing to it ends the block: finished lines stay above the output, and the others
+   * return below it.
+   */
   readonly cli: O
   readonly #raw: Output
   readonly #isQuiet: boolean
   readonly #isDrawn: boolean
   readonly #lines = new Map<string, Line>()
-  /** The last text of each line that has been printed for good. */
+  /** The last text of each line that has been printed permanently. */
   readonly #printed = new Map<string, string>()
-  /** A crash loop would otherwise repeat its lines in a log. */
+  /** The lines that have been logged. A crash loop would otherwise repeat its lines in a log. */
   readonly #logged = new Set<string>()
   #height = 0
   #drawnAt = 0
@@ -78,7 +81,7 @@ export class LiveLines<O extends Output = Output> {
     if (this.#lines.delete(id) && this.#isDrawn) this.#draw(this.#visible())
   }
 
-  /** Keeps the lines moving during work that may be silent for long. */
+  /** Keeps the lines animated during work that may be silent for a long time. */
   startTicking(): void {
     this.#timer ??= setInterval(() => {
       for (const [id, line] of this.#lines) if (!isOver(line)) this.set(id, line.text, line.state)
@@ -101,7 +104,10 @@ export class LiveLines<O extends Output = Output> {
     }
   }
 
-  /** The cursor cannot return to a line that has scrolled away, so finished lines make room. */
+  /**
+   * Returns the lines that fit on the screen. The cursor cannot return to a line that has scrolled away, so finished
+   * lines make room.
+   */
   #visible(): ReadonlyArray<readonly [string, Line]> {
     const room = Math.max(1, (this.#raw.console?.size().rows || 24) - 2)
     let excess = this.#lines.size - room

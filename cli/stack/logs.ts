@@ -47,7 +47,7 @@ export const command = define({
   },
 })
 
-/** Each call of the result returns the services that the stack has gained since the last. */
+/** Returns a function that lists the services that the stack has gained since its last call. */
 function watchServices(
   cli: Cli,
   stack: string,
@@ -64,7 +64,7 @@ function watchServices(
       isFailing = false
       return added.map(({ Spec }) => Spec)
     } catch (error) {
-      // The open logs outlast an election, so this does too.
+      // The open logs survive an election, so this does too.
       if (signal.aborted || !(error instanceof CliError)) throw error
       if (!isFailing) cli.err(`cannot look for new services at the moment: ${error.message}\n`)
       isFailing = true

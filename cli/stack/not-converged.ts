@@ -22,7 +22,7 @@ export const servicesOf = ({ services }: ClusterStatus, stack: string): Readonly
 export const lastReleaseOf = ({ releases = [] }: ClusterStatus, stack: string): ReleaseView | undefined =>
   releases.filter(({ Stack }) => Stack === stack).sort((a, b) => b.Number - a.Number)[0]
 
-/** Its node's clock may be ahead of the managers'. */
+/** Since when a task has been running. Its node's clock may be ahead of the managers'. */
 export const runningSince = ({ Status, UpdatedAt }: Task): number =>
   Math.min(fromRfc3339(Status.Timestamp), fromRfc3339(UpdatedAt))
 
@@ -31,7 +31,7 @@ function isUnrunCheck(service: Service, condition: ServiceCondition<Task>): bool
   return check?.state === "not run" && check.gap === undefined
 }
 
-/** Why a stack is not well, or not at rest, as far as the managers know. */
+/** Lists why a stack is unhealthy or still changing, as far as the managers know. */
 export function* notConvergedIn(status: ClusterStatus, stack: string): Generator<NotConverged> {
   const services = servicesOf(status, stack)
   const specs = services.map(({ Spec }) => Spec)
@@ -62,7 +62,10 @@ export function* notConvergedIn(status: ClusterStatus, stack: string): Generator
     if (Move && specs.some((spec) => Services.includes(spec.Name))) yield { text: `volume ${Name} is moving` }
 }
 
-/** Asks the nodes themselves: the managers list a lost node's tasks as running until its heartbeats are overdue. */
+/**
+ * Asks the nodes themselves whether the tasks run. The managers list a lost node's tasks as running until its
+ * heartbeats are overdue.
+ */
 export async function unconfirmedIn(
   engine: Engine,
   status: ClusterStatus,

@@ -5,7 +5,7 @@ import type { Deployed, ShownStep } from "../../nodes/protocol/release.ts"
 import type { Cli } from "../cli.ts"
 import { renderPlan } from "../planning/show.ts"
 
-/** A step as a deploy announces it, in docker's words where it has some. */
+/** Describes a step as a deploy announces it, in docker's words where docker has any. */
 function stepLines({ Action, Kind, Name, ID }: ShownStep): ReadonlyArray<string> {
   switch (Action) {
     case "create":

@@ -13,10 +13,10 @@ import { errorOf, type Line } from "../service/progress/line.ts"
 import { drawn } from "../written.ts"
 import type { LineState, LiveLines } from "./live-lines.ts"
 
-/** Shows how the services of a release get on. */
+/** Shows the progress of a release's services. */
 export interface Progress {
   show(service: WatchedService, seen: Observation): void
-  /** `isRoutine`: it waits for a dependency with which nothing is wrong. */
+  /** `isRoutine` means that the service waits for a dependency with which nothing is wrong. */
   showWait(service: WatchedService, text: string, isRoutine: boolean): void
   showVerdict(service: WatchedService, verdict: DeployVerdict): void
   showCauses(causes: ReadonlyArray<ShownEvent>): void
@@ -25,13 +25,13 @@ export interface Progress {
   showWaitCauses(report: string): void
 }
 
-/** Why a service does not get further. */
+/** Why a service makes no progress. */
 const obstacleOf = ({ condition }: WatchedService, { tasks }: Observation): string | undefined =>
   condition?.reasons[0] && errorOf(tasks)
 
 const isCount = ({ id }: Line): boolean => id === "overall progress" || id === "job progress"
 
-/** In the words of `docker stack deploy`. */
+/** Shows progress in the words of `docker stack deploy`. */
 export class StackProgress implements Progress {
   readonly #cli: Cli
   #display: Display | undefined
@@ -89,7 +89,7 @@ export class StackProgress implements Progress {
   }
 }
 
-/** One live line for each service that changes. Any other gets one only if it is not well. */
+/** Shows one live line for each service that changes. Other services get a line only if they are unhealthy. */
 export class ProjectProgress implements Progress {
   readonly #lines: LiveLines
   readonly #stack: string

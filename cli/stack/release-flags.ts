@@ -18,5 +18,5 @@ export const jobOptions = (
   ...(flags["stop-migrations"] && { stopMigrations: true }),
 })
 
-/** Milliseconds, from the nanoseconds of the flag. */
+/** Converts the flag's nanoseconds to milliseconds. */
 export const timeoutOf = (flag: number | undefined): number => (flag === undefined ? timeout_ms_default : flag / 1e6)

@@ -8,13 +8,13 @@ import type { Progress } from "./progress.ts"
 
 interface Options {
   readonly stack: string
-  /** None with --quiet. */
+  /** Undefined with --quiet. */
   readonly progress: Progress | undefined
   /** Lines to print after the report of a service that has failed. */
   readonly hintsFor?: (service: string) => ReadonlyArray<string>
 }
 
-/** Prints how a release gets on: what went wrong on stderr, the rest on stdout. */
+/** Prints the progress of a release: what went wrong on stderr, the rest on stdout. */
 export function releasePrinter(cli: Output, { stack, progress, hintsFor }: Options): OnReleaseEvent {
   const printed = new Set<string>()
   return (event) => {

@@ -1,11 +1,11 @@
-// A release in words, for the history and the screen.
+// Describes a release, for the history and the screen.
 
 import { descope, type Release } from "../../core/model/stack.ts"
 import { listed } from "../watch/words.ts"
 
 export const actionOf = ({ Action, Restores }: Release): string => (Restores ? `rollback to ${Restores}` : Action)
 
-/** Drydock 0.5.0 has recorded only failures. */
+/** The outcome of a release. Drydock 0.5.0 recorded only failures. */
 export const outcomeOf = ({ Outcome, Failed }: Release): string => Outcome?.State ?? (Failed ? "failed" : "")
 
 export const shortCommit = ({ Commit = "" }: Release): string => Commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,}/, "$1")
@@ -13,7 +13,7 @@ export const shortCommit = ({ Commit = "" }: Release): string => Commit.replace(
 export const userOf = ({ Undoes, User, By }: Release): string =>
   Undoes ? "(automatic)" : (User ?? By?.Name ?? By?.Address ?? By?.Via ?? "")
 
-/** `noteOn`: what to add to a service's name. */
+/** Describes what a release has changed. `noteOn` returns what to add to a service's name. */
 export function changesOf(stack: string, release: Release, noteOn: (name: string) => string = () => ""): string {
   if (release.Action === "found") return "as other commands had left it"
   const groups = Object.entries({ created: release.Created, updated: release.Updated, removed: release.Removed })

@@ -82,11 +82,14 @@ async function stackObjects(cli: Cli, stack: string): Promise<ReadonlyArray<Stac
   ]
 }
 
-/** Engines let go of a network a little after the last task on it has ended. */
+/**
+ * How long to retry removing an object that is in use. Engines release a network a little after the last task on it has
+ * ended.
+ */
 const inUseMaxMs = 10_000
 
 /**
- * Removes one object and prints it. Returns false if that fails, and prints the error. `retry`: objects in use are
+ * Removes one object and prints it. Returns false if that fails, and prints the error. With `retry`, objects in use are
  * tried again for a while.
  */
 async function remove(cli: Cli, { kind, id, name }: StackObject, retry = false): Promise<boolean> {
@@ -106,7 +109,10 @@ async function remove(cli: Cli, { kind, id, name }: StackObject, retry = false):
   })
 }
 
-/** Throws if the stack is deployed again meanwhile: its networks, secrets and configs are needed then. */
+/**
+ * Waits until the stack's tasks have stopped. Throws if the stack is deployed again meanwhile, because its networks,
+ * secrets and configs are needed then.
+ */
 async function waitOnTasks(cli: Cli, stack: string, removed: ReadonlyArray<StackObject>): Promise<void> {
   const wait = new RemovalWait(
     cli,

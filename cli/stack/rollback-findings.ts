@@ -12,11 +12,14 @@ import { mountPath } from "./plan/changes.ts"
 
 export interface DataWarnings {
   readonly warnings: ReadonlyArray<string>
-  /** A service would find other data than it has now, so the user has to agree. */
+  /** Whether a service would find other data than it has now, so that the user has to agree. */
   readonly needConsent: boolean
 }
 
-/** Nobody has written the edit that a rollback makes, so it asks whatever is at stake. */
+/**
+ * Returns a rollback's warnings about data. Nobody has written the edit that a rollback makes, so it asks for consent
+ * whatever is at stake.
+ */
 export async function rollbackWarnings(engine: Engine, stack: string, plan: Deployed): Promise<DataWarnings> {
   const findings = plan.Findings ?? (await findForOlderLeader(engine, stack, plan))
   const taken = findings.filter(takesData).map((finding) => describeTaken(finding, descope(stack, finding.Service)))

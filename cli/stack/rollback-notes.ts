@@ -15,7 +15,7 @@ export interface DeployedJobs {
   readonly services: ReadonlyArray<ServiceSpec>
 }
 
-/** `isComplete`: also repeat what earlier deploys have said. */
+/** Returns the rows about a later rollback. With `isComplete`, they also repeat what earlier deploys have said. */
 export function rollbackRows(
   { namespace, services }: DeployedJobs,
   { RollbackNotes = [] }: Pick<Deployed, "RollbackNotes">,
@@ -25,7 +25,7 @@ export function rollbackRows(
   const notes = RollbackNotes.filter(({ IsNew }) => IsNew || isComplete)
   const rows = notes.map(({ Service, Text }): Row => ["rollback", `${descope(namespace, Service)}: ${Text}`])
 
-  // Any manager may be the leader when a rollback comes.
+  // Any manager may be the leader at the time of a rollback.
   const older = services.some(rollbackChoiceOf) ? nodes.filter(isOlderManager) : []
   if (older.length === 0) return rows
   const names = older.map(({ Description }) => Description.Hostname).join(", ")

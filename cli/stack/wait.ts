@@ -31,7 +31,7 @@ export const command = define({
     Deadline.within(cli, timeoutOf(flags.timeout), (deadline) => wait(deadline, stack, flags.quiet)),
 })
 
-/** Without a status, no manager has answered. */
+/** The result of one poll. It has no status if no manager has answered. */
 interface Look {
   readonly status?: ClusterStatus
   readonly waitsFor: ReadonlyArray<NotConverged>
@@ -44,7 +44,7 @@ async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): P
   await api.getVersion(cli.engine)
   let shown: ReadonlyArray<string> = []
   const judge = async (): Promise<ClusterStatus | undefined> => {
-    // It waits for a manager until its timeout.
+    // The command waits for a manager until its timeout.
     const { status, waitsFor } = await look(cli, stack).catch((error: unknown): Look => {
       if (isNoManager(error) || !isTemporary(error)) throw error
       return { waitsFor: [{ text: error.message }] }

@@ -4,7 +4,7 @@ import { one, text } from "../args/flag.ts"
 
 const listenDefault = { host: "0.0.0.0", port: "2377" }
 
-/** "host", "host:port" or ":port", each part that is missing being what Swarm listens on. */
+/** Parses "host", "host:port" or ":port". A missing part defaults to what Swarm listens on. */
 function parseNodeAddress(value: string): Result.Result<string, string> {
   const bare = value.trim().replace(/^tcp:\/\//, "")
   if (value.includes("://") && !value.trim().startsWith("tcp://"))

@@ -75,7 +75,10 @@ function printTrustRoot(cli: Cli, { TLSInfo }: Swarm): void {
   cli.out(`${root}\n`)
 }
 
-/** Waits until every node has a certificate of the new root and trusts nothing else; false when the user has waited enough. */
+/**
+ * Waits until every node has a certificate of the new root and trusts nothing else; returns false if the user
+ * interrupts.
+ */
 async function rotated(cli: Cli, quiet: boolean): Promise<boolean> {
   let lastText = ""
   let isInterrupted = false

@@ -54,7 +54,7 @@ export const joinToken = define({
       await cli.engine.post("/swarm/update", { query, body: Spec })
       if (!flags.quiet) cli.out(`Successfully rotated ${role} join token.\n\n`)
     }
-    // Once more: its tokens may have changed just now.
+    // Read the swarm again, because its tokens may have just changed.
     const { JoinTokens } = await getSwarm(cli)
     if (flags.quiet) return cli.out(`${role === "worker" ? JoinTokens.Worker : JoinTokens.Manager}\n`)
     const info = await api.getInfo(cli.engine)

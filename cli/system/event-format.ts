@@ -4,7 +4,7 @@ import type { TemplateFunction } from "../../core/go/template/functions.ts"
 import { goJson, sorted } from "../../core/go/template/go-json.ts"
 import { localRfc3339 } from "../../core/go/time.ts"
 
-/** An event as the engine tells it; nanoseconds are more than a number holds. */
+/** An event as the engine reports it. Its nanoseconds do not fit in a number. */
 interface EventMessage {
   readonly status?: string
   readonly id?: string
@@ -52,7 +52,7 @@ export async function eventPrinter(format: string): Promise<(line: string) => st
   }
 }
 
-/** Go's names of the fields. */
+/** An event's fields under their names in Go. */
 const fieldsOf = (event: EventMessage) => ({
   Status: event.status ?? "",
   ID: event.id ?? "",
@@ -65,7 +65,7 @@ const fieldsOf = (event: EventMessage) => ({
   TimeNano: event.timeNano ?? 0n,
 })
 
-/** In the order of Go's fields, what is empty left out where Go does. */
+/** Formats an event as JSON, with the fields in Go's order. Empty fields are omitted where Go omits them. */
 function eventJson(event: EventMessage): string {
   const { status, id, from, Type = "", Action = "", Actor, scope, time, timeNano } = event
   const fields = {

@@ -6,7 +6,10 @@ import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
 
-/** Kinds of objects in the order in which a name is looked for; those of the swarm only where a manager answers. */
+/**
+ * The kinds of objects, in the order in which a name is looked up. Swarm objects are looked up only if a manager
+ * answers.
+ */
 const kinds: ReadonlyArray<{ readonly name: string; readonly swarm?: true; readonly path: (ref: string) => string }> = [
   { name: "container", path: (ref) => at("containers", ref, "/json") },
   { name: "image", path: (ref) => api.imagePath(ref, "/json") },
@@ -55,7 +58,7 @@ export const command = define({
   },
 })
 
-/** The object; undefined where there is none of this kind, unless that is to be an error. */
+/** Returns the object. If there is none of this kind, it returns undefined, or throws with `strict`. */
 async function find(
   cli: Cli,
   kind: (typeof kinds)[number],

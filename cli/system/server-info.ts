@@ -123,7 +123,7 @@ const linuxLines = (info: Info): Lines => [
   ...section(" Security Options:", (info.SecurityOptions ?? []).flatMap(securityLines)),
 ]
 
-/** "name=seccomp,profile=default" as the name, and the profile under it. */
+/** Formats "name=seccomp,profile=default" as the name, with the profile below it. */
 function securityLines(option: string): Lines {
   const pairs = option.split(",").map((part) => part.split("="))
   const name = pairs.find(([key]) => key === "name")?.[1] ?? option

@@ -27,7 +27,7 @@ export const command = declare({
   },
 })
 
-/** What only a complete snapshot has. Secrets are without their data. */
+/** What only a complete snapshot has. It does not include the data of secrets. */
 export const SnapshotFiles = Schema.Struct({
   files: Schema.optionalKey(
     Schema.Struct({ secrets: Schema.Array(schemaOf(SecretSpec)), configs: Schema.Array(schemaOf(ConfigSpec)) }),

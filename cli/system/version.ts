@@ -48,7 +48,7 @@ async function renderer(format: string): Promise<(versions: Versions) => string>
   const template = compile(format, { name: "version" })
   if (Result.isFailure(template)) throw new CliError(`template parsing error: ${template.failure}`, 64)
   return (versions) => {
-    // A template has Go's name of the field, JSON that of the wire.
+    // A template uses the field's name in Go, and JSON its name in the API.
     const Server = versions.Server && { ...versions.Server, APIVersion: versions.Server.ApiVersion }
     const data = { ...versions, Server }
     const onWire = new Map<unknown, unknown>([
@@ -66,7 +66,7 @@ async function renderer(format: string): Promise<(versions: Versions) => string>
   }
 }
 
-/** An engine of old tells of itself at the top only. */
+/** Adds the Engine component if it is missing. An old engine describes itself only in the top-level fields. */
 function withEngine(server: api.ServerVersion): api.ServerVersion {
   const components = server.Components ?? []
   if (components.some((component) => component.Name === "Engine"))
@@ -126,7 +126,7 @@ function componentLines({ Name: name, Version: version, Details }: api.Component
   ]
 }
 
-/** "Thu May  4 09:31:00 2023" (Go's time.ANSIC) for an RFC 3339 time; what is none stays as it is. */
+/** Formats an RFC 3339 time as "Thu May  4 09:31:00 2023" (Go's time.ANSIC). Any other text is returned unchanged. */
 function buildTime(time: string): string {
   if (!/^\d{4}-\d\d-\d\dT/.test(time) || Number.isNaN(Date.parse(time))) return time
   const [, date = "", clock = ""] = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)/.exec(time) ?? []

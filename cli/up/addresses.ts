@@ -9,7 +9,10 @@ import type { Machine, State, StateFolder } from "./state.ts"
 export const nodePort = 2377
 const sharedHost = "127.0.0.1"
 
-/** Below the ports that a swarm publishes (30000), and those that the system gives to clients. */
+/**
+ * The first port for daemons. Their range is below the ports that a swarm publishes (30000), and those that the system
+ * gives to clients.
+ */
 const port_min = 20_000
 const portCount = 10_000
 
@@ -22,7 +25,10 @@ export function addressOf(folder: StateFolder, { machines }: State, name: string
 
 export const sharesAddress = ({ machines }: State): boolean => machines.some(({ port }) => port !== undefined)
 
-/** Only one daemon can listen on a port of a shared address. A temporary cluster's ports are forwarded instead. */
+/**
+ * Whether a daemon opens published ports. Only one daemon can listen on a port of a shared address. A temporary
+ * cluster's ports are forwarded instead.
+ */
 export const opensPorts = (state: State, name: string): boolean =>
   !state.isTemporary && (!sharesAddress(state) || name === state.machines[0]?.name)
 
@@ -34,7 +40,8 @@ export async function withPortsIfNeeded(
   const errors = await Promise.all(machines.map((_, index) => listenError({ host: folder.address(index), port: 0 })))
   if (!errors.some((error) => error?.endsWith(notOwnAddress))) return machines
 
-  // Each folder begins elsewhere, so that a cluster is unlikely to take the ports of one that is stopped or starting.
+  // Each folder starts at another port, so that a cluster is unlikely to take the ports of one that is stopped or
+  // starting.
   const first = createHash("sha256").update(folder.path).digest().readUInt32BE()
   let tried = 0
   async function nextFreePort(): Promise<number> {

@@ -9,7 +9,7 @@ import { joinSwarm } from "./join.ts"
 import { isDaemonOf, lastLinesOf, startDaemon } from "./process.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
 
-/** How long a daemon may take until it answers, and a node until it is in. */
+/** How long a daemon may take to answer, and a node to join. */
 const timeout_ms = 30_000
 
 /** The daemons of a local cluster. */
@@ -17,7 +17,7 @@ export class Cluster {
   readonly #cli: Cli
   readonly #folder: StateFolder
   #state: State
-  /** Whether files are there to be looked into when this fails: not those of a cluster that never was one. */
+  /** Whether the files are kept for inspection after a failure. Those of a cluster that has never started are not. */
   readonly #keepsFiles: boolean
   #abandoned = false
 
@@ -48,7 +48,7 @@ export class Cluster {
     return started
   }
 
-  /** Nothing is noted any more, and nothing waited for. */
+  /** Stops recording state and waiting for daemons. */
   abandon(): void {
     this.#abandoned = true
   }

@@ -44,7 +44,7 @@ export const command = declare({
       workers,
       engine: flags.engine,
       where: flags["state-dir"] === "" ? "" : ` --state-dir ${shellWord(flags["state-dir"])}`,
-      // Without a word of its size, what is there is what is wanted.
+      // If no size is given, an existing cluster is accepted as it is.
       sized: changed.has("managers") || changed.has("workers") || changed.has("engine"),
     }
     async function start(caller: Cli, chosen: UpOptions): Promise<void> {

@@ -25,13 +25,15 @@ export const command = declare({
   },
 })
 
-/** `down` does not follow DOCKER_HOST, although the commands before it did. */
+/**
+ * Warns if DOCKER_HOST names another cluster. `down` does not follow DOCKER_HOST, although the commands before it did.
+ */
 async function checkChoice(cli: Cli, folder: string): Promise<void> {
   const named = upFolderOf((cli.hostOption || cli.env.DOCKER_HOST)?.split(",")[0] ?? "")
   const exists = hasCluster(folder)
   if (named === undefined || (exists && realpathSync(named) === realpathSync(folder))) return
 
-  // A test's teardown must not take the cluster of whoever runs the test.
+  // A test's teardown must not remove the cluster of whoever runs the test.
   if (exists && existsSync(join(named, `${temporarySocket}.sock`)))
     throw new CliError(
       `nothing was removed: DOCKER_HOST names a cluster that ends with its command. To remove the default cluster: drydock down --state-dir ${shellWord(folder)}`,

@@ -11,7 +11,7 @@ import { readContainerState } from "./containers/state.ts"
 import { isDaemonOf } from "./process.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
 
-/** How long a daemon may take to stop in good order. */
+/** How long a daemon may take to stop cleanly. */
 const timeout_ms = 10_000
 
 /** Stops all daemons of a cluster, removes their objects from the engine, and deletes the state directory. */
@@ -33,7 +33,7 @@ export async function down(cli: Cli, folder: StateFolder, options: { readonly vo
   cli.out(`Removed a cluster of ${state.machines.length} nodes\n`)
 }
 
-/** Workers first: a manager that goes would only make them look for another. */
+/** Stops all daemons, the workers first. Stopping a manager first would only make them look for another. */
 async function stopAll(cli: Cli, folder: StateFolder, state: State): Promise<void> {
   const runs = ({ name, pid }: Machine) => pid !== undefined && isDaemonOf(pid, folder.dataDir(name))
   const signal = (name: NodeJS.Signals) => {
@@ -69,11 +69,11 @@ async function networksOf(folder: StateFolder, { machines }: State): Promise<Rea
 interface Leftovers {
   /** IDs of the swarm's networks. */
   readonly networks: ReadonlyArray<string>
-  /** Volumes go, too. */
+  /** Whether to remove volumes too. */
   readonly volumes: boolean
 }
 
-/** Containers of the cluster's nodes, and the bridges that stood for its networks. */
+/** Removes the containers of the cluster's nodes, and the bridges that stood in for its networks. */
 async function cleanUp(cli: Cli, state: State, { networks, volumes }: Leftovers): Promise<void> {
   const engine = httpEngine(state.engine, "drydock-down")
   const nodeIds = state.machines.flatMap(({ nodeId }) => (nodeId === undefined ? [] : [nodeId]))

@@ -2,7 +2,10 @@ import { CliError } from "../../client/errors.ts"
 import type { Cli } from "../cli.ts"
 import { withParts } from "../written.ts"
 
-/** Fails with the shell's code for it when somebody ends the command; ending it otherwise would leave the daemons running. */
+/**
+ * Runs `act`, and throws with the shell's exit code for the signal if one ends the command. Exiting directly would
+ * leave the daemons running.
+ */
 export async function untilInterrupted<A>(cli: Cli, act: () => Promise<A>): Promise<A> {
   let forget = () => {}
   const interrupted = new Promise<never>((_, reject) => {
@@ -15,7 +18,7 @@ export async function untilInterrupted<A>(cli: Cli, act: () => Promise<A>): Prom
   }
 }
 
-/** Calls back with the exit code of whom a signal ends, until the returned function is called. */
+/** Calls `act` with the exit code for a terminating signal, until the returned function is called. */
 export function onEnd(cli: Cli, act: (code: number) => void): () => void {
   const forget = cli.onInterrupt(() => act(130))
   const term = () => act(143)
@@ -28,7 +31,7 @@ export function onEnd(cli: Cli, act: (code: number) => void): () => void {
 }
 
 /**
- * For work that must clean up after itself. No signal ends the process before `act` has returned. Instead, the `sleep`
+ * Runs work that must clean up after itself. No signal ends the process before `act` has returned. Instead, the `sleep`
  * of its Cli throws from then on, and its `onInterrupt` calls back.
  */
 export async function withInterrupts<A>(caller: Cli, act: (cli: Cli) => Promise<A>): Promise<A> {

@@ -6,14 +6,14 @@ import type { Machine, StateFolder } from "./state.ts"
 
 /** Daemons that answer at their sockets in the state folder. */
 export interface Daemons {
-  /** With the port. */
+  /** A daemon's address, with the port. */
   addressOf(name: string): string
   /** Repeats an attempt until it succeeds. Throws CliError, which says that the node did not do `what`. */
   waitUntil(name: string, what: string, attempt: (engine: Engine) => Promise<unknown>): Promise<void>
   onActive?(name: string, nodeId: string): void
 }
 
-/** Brings those into the swarm that are in none: the first manager begins it. */
+/** Joins the nodes that are in no swarm. The first manager creates the swarm. */
 export async function joinSwarm(
   folder: StateFolder,
   machines: ReadonlyArray<Machine>,
@@ -44,7 +44,7 @@ export async function joinSwarm(
   }
 }
 
-/** With autolock, managers that were restarted wait for the key, which only the user has. */
+/** Throws if a manager is locked. With autolock, restarted managers wait for the key, which only the user has. */
 async function checkUnlocked(folder: StateFolder, machines: ReadonlyArray<Machine>): Promise<void> {
   const commands: Array<string> = []
   for (const { name } of machines) {

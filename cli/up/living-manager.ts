@@ -4,7 +4,10 @@ import { StateFolder } from "./state.ts"
 
 const timeout_ms = 2_000
 
-/** "manager2 at unix://…": one of these nodes that answers as a manager. Each is asked, because roles can change. */
+/**
+ * Finds one of these nodes that answers as a manager, and returns "manager2 at unix://…". Each is asked, because roles
+ * can change.
+ */
 export async function findLivingManager(
   folder: StateFolder,
   names: ReadonlyArray<string>,

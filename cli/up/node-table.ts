@@ -8,7 +8,7 @@ import type { Machine, State, StateFolder } from "./state.ts"
 const table = (rows: ReadonlyArray<ReadonlyArray<string>>): string =>
   alignColumns(rows.map((cells) => `${cells.join("\t")}\n`).join(""), { minWidth: 0, padding: 2 })
 
-/** A node may have been promoted or demoted since it joined. */
+/** Asks a node for its role, since it may have been promoted or demoted since it joined. */
 async function roleOf(folder: StateFolder, { name, role }: Machine): Promise<Machine["role"]> {
   const info = await ifAnswered(api.getInfo(folder.engine(name), { signal: AbortSignal.timeout(2_000) }))
   if (info === undefined) return role

@@ -19,7 +19,7 @@ No Docker here? 'drydock sim' simulates a whole cluster. To try only the daemons
   }
 }
 
-/** Checks that managers can keep their log: their daemons would refuse to begin a swarm. */
+/** Checks that managers can keep their log: their daemons would otherwise refuse to create a swarm. */
 export function checkSqlite(): void {
   prepareSqlite()
   const lacking = missingSqlite()

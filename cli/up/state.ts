@@ -26,7 +26,7 @@ export const State = Schema.Struct({
   format: Schema.Literal(1),
   release: Schema.optionalKey(Schema.String),
   engine: Schema.String,
-  /** It belongs to one command, and its published ports get free numbers on this host. */
+  /** Whether the cluster belongs to one command. Its published ports then get free numbers on this host. */
   isTemporary: Schema.optionalKey(Schema.Literal(true)),
   machines: Schema.Array(Machine),
 })
@@ -40,7 +40,7 @@ export class StateFolder {
     this.path = resolve(path)
   }
 
-  /** Undefined when no cluster is there. Throws a CliError when there is something else. */
+  /** Reads the state. Returns undefined if there is no cluster, and throws CliError if there is something else. */
   read(): State | undefined {
     try {
       const advice = `Stop the remaining daemons, and remove ${this.path}`
@@ -50,17 +50,17 @@ export class StateFolder {
     }
   }
 
-  /** Nothing is there yet. */
+  /** Whether the folder is missing or empty. */
   isFree(): boolean {
     return !existsSync(this.path) || readdirSync(this.path).length === 0
   }
 
-  /** Makes it; returns the folders that this made, the outermost first. */
+  /** Creates the folder. Returns the folders that it has created, the outermost first. */
   make(): ReadonlyArray<string> {
     const made: Array<string> = []
     for (let path = this.path; !existsSync(path) && path !== dirname(path); path = dirname(path)) made.unshift(path)
     try {
-      // One by one: Node's own way of doing that does not end in some places (/proc).
+      // One by one, because Node's recursive mkdir never returns in some places (/proc).
       for (const path of made) mkdirSync(path, { mode: 0o700 })
     } catch (error) {
       throw new CliError(`cannot create the state directory: ${messageOf(error)}`)
@@ -68,7 +68,7 @@ export class StateFolder {
     return made
   }
 
-  /** Removes what `make` made, as far as nothing else is in it. */
+  /** Removes the folders that `make` created, as long as they are empty. */
   removeFolders(made: ReadonlyArray<string>): void {
     try {
       for (const path of [...made].reverse()) if (existsSync(path)) rmdirSync(path)
@@ -108,7 +108,7 @@ export class StateFolder {
     return join(this.path, `${machine}.log`)
   }
 
-  /** A daemon's own address in 127.0.0.0/8. It follows from the folder, so that two clusters do not meet. */
+  /** A daemon's own address in 127.0.0.0/8. It is derived from the folder, so that two clusters do not collide. */
   address(index: number): string {
     const [a = 0, b = 0] = createHash("sha256").update(this.path).digest()
     return `127.${1 + (a % 250)}.${b}.${index + 1}`

@@ -13,7 +13,7 @@ export interface UpOptions {
   readonly managers: number
   readonly workers: number
   readonly engine: string
-  /** Somebody said how large the cluster is to be. */
+  /** Whether the user has specified the cluster's size or engine. */
   readonly sized: boolean
   readonly isTemporary?: true
   /** The option that other commands need for this cluster: " --state-dir X", or "". */
@@ -48,7 +48,7 @@ export async function up(cli: Cli, options: UpOptions): Promise<void> {
   if (before && started.length === 0) cli.out("The cluster is already running.\n")
   else if (before) cli.out(`Restarted: ${started.join(", ")}.\n`)
   showCluster(cli, state, options)
-  // Scripts take the socket from standard output, which must not have others.
+  // Scripts read the socket from standard output, which must not list other sockets.
   if (!state.isTemporary) cli.err(`\n${await daemonTable(folder, cluster.state)}`)
 }
 
@@ -75,14 +75,14 @@ interface Failure {
   readonly error: unknown
 }
 
-/** Ends a cluster that failed to start; one that existed before is left for its owner to look at. */
+/** Removes a cluster that failed to start. One that existed before is left for its owner to inspect. */
 async function rollBack(cli: Cli, options: UpOptions, { before, cluster, made, error }: Failure): Promise<never> {
   cluster.abandon()
   if (before) {
     const hint = `Run 'drydock up${options.where}' to try again, or 'drydock down${options.where}' to remove the cluster.`
     throw error instanceof CliError ? new CliError(`${error.message}\n\n${hint}`, error.exitCode) : error
   }
-  // A second ctrl-C must not leave half of it.
+  // A second ctrl-C must not leave half of the cluster behind.
   const forget = onEnd(cli, () => {})
   try {
     const { down } = await import("./down.ts")

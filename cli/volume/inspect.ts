@@ -4,7 +4,7 @@ import { inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
 
-/** Only for the order of its members. */
+/** This type is used only for the order of its members. */
 const order = struct("volume.Volume", {
   ClusterVolume: struct("volume.ClusterVolume", {}),
   CreatedAt: text,

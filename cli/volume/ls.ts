@@ -53,7 +53,7 @@ export const command = define({
   },
 })
 
-/** Lists the volumes that pass the filters; `isShown`: and their names. */
+/** Lists the volumes that pass the filters, and whose names pass `isShown`. */
 export async function showVolumes(
   cli: Cli,
   filters: Filters,

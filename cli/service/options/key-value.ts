@@ -23,14 +23,14 @@ type Present<A> = { [K in keyof A]?: Exclude<A[K], undefined> }
 /** Removes empty values: undefined, "", 0, false, [] and {}. */
 export function omitEmpty<A extends object>(fields: A): Present<A> {
   const kept = Object.entries(fields).filter(([, value]) => !isEmpty(value))
-  // The entries kept are A's own, so the object has A's types.
+  // The remaining entries are A's own, so the object has A's types.
   return Object.fromEntries(kept) as Present<A>
 }
 
 /** Removes empty lists, which the API represents by missing fields. */
 export function omitEmptyLists<A extends object>(fields: A): A {
   const kept = Object.entries(fields).filter(([, value]) => !Array.isArray(value) || value.length > 0)
-  // Lists are optional wherever they are edited, so that what is left is an A still.
+  // Lists are optional wherever they are edited, so the result is still an A.
   return Object.fromEntries(kept) as A
 }
 

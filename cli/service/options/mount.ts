@@ -20,7 +20,7 @@ const withTmpfs = (mount: Mount, fields: Mount["TmpfsOptions"]): Mount => ({
   TmpfsOptions: { ...mount.TmpfsOptions, ...fields },
 })
 
-/** A setter for yes and no. */
+/** Creates a setter for a boolean value. */
 const onBool =
   (set: (mount: Mount, on: boolean) => Mount): Setter =>
   (mount, value) => {

@@ -35,7 +35,7 @@ export class Convergence {
     return this.#converged
   }
 
-  /** First of the two: what the service itself says of its update. */
+  /** The first step of an observation: reads the service's own update status. */
   seeService(service: Service, now: number): ProgressUpdate {
     if (hasTriggers(service.Spec)) return { lines: [], outcome: {} }
     const monitor = service.Spec.UpdateConfig?.Monitor ?? 0
@@ -51,7 +51,7 @@ export class Convergence {
     return { lines: [...lines, verified, ...(this.#lastWord === undefined ? [] : [this.#lastWord])], outcome: {} }
   }
 
-  /** Second: its tasks that have the present spec, and the nodes. */
+  /** The second step of an observation: reads the tasks that have the current spec, and the nodes. */
   seeTasks(service: Service, tasks: ReadonlyArray<Task>, nodes: ReadonlyArray<Node>, now: number): ProgressUpdate {
     const activeNodes = new Set(nodes.filter((node) => node.Status.State !== "down").map((node) => node.ID))
     const progress = this.#updater?.update({ service, tasks, activeNodes, rollback: this.#rollback })
@@ -99,7 +99,10 @@ export class Convergence {
   }
 }
 
-/** The managers end an update when the nodes have confirmed its tasks. With a long delay, that is too late to wait for. */
+/**
+ * Whether to keep waiting for the end of an update. The managers end an update when the nodes have confirmed its tasks.
+ * With a long delay, that is too late to wait for.
+ */
 const awaitsNodes = ({ UpdateStatus, Spec }: Service, monitorMs: number): boolean =>
   UpdateStatus?.State === "updating" && (Spec.UpdateConfig?.Delay ?? 0) / 1e6 < monitorMs
 

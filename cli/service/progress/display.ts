@@ -11,7 +11,7 @@ export const plainDisplay: Display = {
   show: (line) => (line.bar === undefined ? `${textOf(line)}\n` : ""),
 }
 
-/** Without its bar. */
+/** The text of a line, without its bar. */
 const textOf = ({ id, text }: Line): string => shownLine(`${id === "" ? "" : `${id}: `}${text}`)
 
 /** Progress on a terminal `columns` wide. Lines with the same ID are updated in place. */
@@ -26,7 +26,7 @@ export function terminalDisplay(columns: number): Display {
       const isNew = !rows.includes(line.id)
       if (isNew) rows.push(line.id)
       const up = rows.length - rows.indexOf(line.id)
-      // A line that wraps would not be found again.
+      // A line that wraps could not be updated in place.
       const text = textOf(line).slice(0, Math.max(20, columns - 2))
       const content = `${text} ${bar(line, columns)}`
       return `${isNew ? "\n" : ""}\x1b[${up}A\x1b[2K\r${content}\r\x1b[${up}B`

@@ -23,7 +23,7 @@ export interface Updater {
 
 /** A replicated service has converged when all its replicas are running. */
 export class ReplicatedUpdater implements Updater {
-  /** Slots on a row without gaps, in the order they were first seen. */
+  /** The row of each slot. Rows have no gaps, and are in the order in which the slots were first seen. */
   readonly #rows = new Map<number, number>()
   #started = false
   #done = false

@@ -22,7 +22,7 @@ import { foldedList, foldRepeats } from "./fold.ts"
 export const shownImage = (image: string): string =>
   image === unbuiltImage ? "(not built)" : withShortImages(displayName(image))
 
-/** A secret or config without the suffix of its version. */
+/** The name of a secret or config without its version suffix. */
 export const withoutVersion = (name: string): string => name.replace(/\.[0-9a-f]{12}$/, "")
 
 export const overwritesNote = "(overwrites a manual change)"
@@ -35,7 +35,7 @@ export function describeChanges(step: ShownStep, isRollback: boolean, isFolded =
   const groups = (step.Changes ?? []).map((change) => ({ change, variables: [variableOf(change) ?? ""] }))
   const shown = foldRepeats(
     groups,
-    // What overwrites a manual change is always named.
+    // A change that overwrites a manual one is always named.
     ({ change }) => (isFolded && variableOf(change) && !isManual(step, change) ? verbOf(change) : undefined),
     (alike, first) => ({ ...first, variables: alike.flatMap(({ variables }) => variables) }),
   )
@@ -46,7 +46,7 @@ export function describeChanges(step: ShownStep, isRollback: boolean, isFolded =
     return phrase ?? []
   })
   if (phrases.length > 0) return [...new Set(phrases)]
-  // Labels that usually follow from another change are all that differs.
+  // The only differences are in labels that usually follow from another change.
   const labels = (step.Changes ?? []).map((change) =>
     bookkeeping.test(change.path) ? "Drydock's own labels changed" : describeSetting(change),
   )
@@ -65,7 +65,7 @@ const fieldOf = ({ path }: Change): string => path.replace(/^TaskTemplate\.(Cont
 
 const variableOf = (change: Change): string | undefined => /^Env\.(.*)/s.exec(fieldOf(change))?.[1]
 
-/** Undefined for Drydock's own bookkeeping. */
+/** Describes one change. Returns undefined for Drydock's own bookkeeping. */
 function describeChange(change: Change, isRollback: boolean): string | undefined {
   const { path, before, after } = change
   const field = fieldOf(change)
@@ -102,14 +102,14 @@ function describeFile(change: Change, isRollback: boolean): string {
   return typeof name === "string" ? `${kind} ${withoutVersion(name)} ${verbOf(change)}` : describeSetting(change)
 }
 
-/** Has the target of a mount, and the field that changes unless the whole mount is added or removed. */
+/** Captures the target of a mount, and the field that changes unless the whole mount is added or removed. */
 export const mountPath: RegExp = /^TaskTemplate\.ContainerSpec\.Mounts\.\[(.*?)\](?:\.(.*))?$/s
 
 function describeMount(change: Change): string | undefined {
   const [, target = "", field] = mountPath.exec(change.path) ?? []
   if (target.startsWith(`${anchorFolder}/`)) return undefined
   const [from, to] = [change.before, change.after].map((value) => volumeIn(field, value))
-  // A copy of shipped files that becomes writable is no other volume.
+  // A copy of shipped files that becomes writable does not count as another volume.
   const becomesShared = field?.endsWith(sharedPathLabel) && !(from && to)
   if (from !== to && !becomesShared) return `volume at ${target}: ${from ?? "none"} -> ${to ?? "none"}`
   if (field?.endsWith(filesLabel)) return `files at ${target} changed`

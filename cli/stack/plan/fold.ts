@@ -31,7 +31,7 @@ export function foldRepeats<A>(
   })
 }
 
-/** Docker compose has one warning for each variable that is not set. */
+/** Folds the warnings about unset variables, of which docker compose has one for each variable. */
 export function foldUnsetVariables(warnings: ReadonlyArray<string>): ReadonlyArray<string> {
   const variableIn = (warning: string): string | undefined => /^The "(.*)" variable is not set\./.exec(warning)?.[1]
   return foldRepeats(

@@ -20,11 +20,14 @@ export function rollbackLines(
   ]
 }
 
-/** The `to` that commits a previewed rollback. To name a release would also undo what the leader's rollback has kept. */
+/**
+ * Returns the `to` that commits a previewed rollback. Naming a release would also undo what the leader's rollback has
+ * kept.
+ */
 export const targetOf = ({ Restores, AlreadyUndone }: Deployed): number | undefined =>
   AlreadyUndone === undefined ? Restores : undefined
 
-/** A confirmation holds only for the plan that was shown. */
+/** Throws if the plan has changed, because a confirmation holds only for the plan that was shown. */
 export function checkUnchanged(shown: Deployed, present: Deployed): void {
   const essence = ({ Restores, Steps }: Deployed): string => JSON.stringify([Restores, Steps.filter(changesStack)])
   if (essence(shown) !== essence(present))

@@ -16,7 +16,7 @@ export type Row = readonly [topic: string, text: string, summary?: Summary]
 interface Summary {
   readonly names: ReadonlyArray<string>
   readonly text: string
-  /** The text is about the names as a group, so no other row's names may join them. */
+  /** Whether the text is about the names as a group, so that no other row's names may join them. */
   readonly isGroup?: boolean
 }
 
@@ -61,7 +61,7 @@ export function planLines(title: string, changes: ReadonlyArray<Row>, notes: Rea
 
 const signs = { create: "+", update: "~", replace: "~", retry: "~", remove: "-", keep: " " } as const
 
-/** `specs`: those that would be deployed, as far as they are known. */
+/** Returns the rows for a plan's changes. `specs` are those that would be deployed, as far as they are known. */
 export function changeRows(
   stack: string,
   { Steps, Restores }: Pick<Deployed, "Steps" | "Restores">,

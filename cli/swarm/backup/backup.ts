@@ -54,7 +54,10 @@ export const command = define({
   },
 })
 
-/** The file is replaced by renaming, which must not happen to a device, a link or a file such as the passphrase's. */
+/**
+ * Checks that the backup may be written to this path. The file is replaced by renaming, which must not happen to a
+ * device, a link or a file such as the passphrase's.
+ */
 function checkTarget(cli: Cli, path: string): void {
   if (path === "" || path === "-") throw new CliError("name a file: a backup is not written to standard output")
   const existing = Result.getOrUndefined(Result.try(() => lstatSync(resolve(cli.cwd, path))))

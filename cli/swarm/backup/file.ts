@@ -13,7 +13,7 @@ import { readUserFile } from "./passphrase.ts"
 
 const ageHead = Buffer.from("age-encryption.org/v1\n")
 
-/** Whether a file that starts with these bytes may be a backup. Of an encrypted file, no more can be known. */
+/** Whether a file that starts with these bytes may be a backup. Nothing more can be known about an encrypted file. */
 export function startsLikeBackup(head: Buffer): boolean {
   if (head.subarray(0, ageHead.length).equals(ageHead)) return true
   const content = Result.try(() => gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }))

@@ -32,11 +32,11 @@ export class LoopbackPorts {
   readonly #folder: StateFolder
   readonly #machines: ContainerMachines
   readonly #tunnels: Tunnels
-  /** Such a port stays open, so that it keeps its number. */
+  /** Whether to listen on any free local ports. Such a port stays open, so that it keeps its number. */
   readonly #takesFreePorts: boolean
   readonly #servers = new Map<number, Server>()
   #nodes: ReadonlyArray<NodeContainer> = []
-  /** These are open on every node. Without a quorum, the last known ones stay. */
+  /** The ingress ports, which are open on every node. Without a quorum, the last known ones stay. */
   #ingress: ReadonlyArray<number> = []
   /** By node: the ports that its engine has published. */
   readonly #local = new Map<string, ReadonlyArray<number>>()
@@ -82,7 +82,7 @@ export class LoopbackPorts {
       )
   }
 
-  /** A port that another program has is tried again at the next update. */
+  /** Opens a port. If another program has it, it is tried again at the next update. */
   async #open(port: number): Promise<void> {
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => void this.#forward(client, port))
     await once(server.listen(this.#takesFreePorts ? 0 : port, "127.0.0.1"), "listening").then(

@@ -22,7 +22,7 @@ async function relay(folder: StateFolder): Promise<void> {
   const tunnels = new Tunnels(machines)
   const ports = new LoopbackPorts(folder, machines, tunnels, state.isTemporary)
 
-  /** A manager to use while this node is down. Only running nodes are asked, and those ask nobody in turn. */
+  /** A manager to use while this node is down. Only running nodes are asked, and they do not ask others. */
   async function replacementFor(node: string): Promise<string | undefined> {
     const running = ((await ifAnswered(machines.list())) ?? []).flatMap(({ name, isRunning }) =>
       isRunning ? name : [],

@@ -7,7 +7,10 @@ import { drydockVersion } from "../../../core/version.ts"
 import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../../nodes/daemon/files/private-file.ts"
 import { State, type StateFolder } from "../state.ts"
 
-/** It has a file of its own, because the `down` of Drydock 0.7.0 would delete the folder and leave the containers. */
+/**
+ * The state of a cluster in containers. It has a file of its own, because the `down` of Drydock 0.7.0 would delete the
+ * folder and leave the containers.
+ */
 const ContainerState = Schema.Struct({
   ...State.fields,
   id: Schema.NonEmptyString,

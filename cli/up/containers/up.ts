@@ -26,7 +26,7 @@ interface Options extends UpOptions {
   readonly baseImage: string
 }
 
-/** Starts a cluster of containers, or what does not run of an existing one. */
+/** Starts a cluster of containers, or the stopped nodes of an existing one. */
 export async function upInContainers(cli: Cli, options: Options): Promise<void> {
   checkPlatform()
   const { folder, where } = options
@@ -100,7 +100,7 @@ async function restart(cli: Cli, state: ContainerState, options: Options): Promi
   cli.out(started.length === 0 ? "The cluster is already running.\n" : `Restarted: ${started.join(", ")}.\n`)
 }
 
-/** Returns the names of the nodes that did not run. */
+/** Starts the relay and the stopped nodes, and returns the names of those nodes. */
 async function start(
   cli: Cli,
   folder: StateFolder,

@@ -27,7 +27,7 @@ export class AnyManager {
   #choosing: Promise<void> | undefined
   #timer: NodeJS.Timeout | undefined
 
-  /** `names`: of all nodes, since a test may promote any. */
+  /** `names` are those of all nodes, since a test may promote any of them. */
   constructor(folder: StateFolder, names: ReadonlyArray<string>) {
     this.host = folder.host(temporarySocket)
     this.#folder = folder
@@ -64,7 +64,9 @@ export class AnyManager {
     return this.#choosing
   }
 
-  /** Without a quorum, a manager that runs can at least say so. */
+  /**
+   * Chooses a manager, preferably one with a quorum. Without a quorum, a manager that runs can at least report that.
+   */
   async #best(): Promise<string> {
     const own = [this.#current]
     for (const probe of [hasQuorum, isManager]) {

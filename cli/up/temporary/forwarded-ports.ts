@@ -10,8 +10,8 @@ import { writeError } from "../../../nodes/daemon/api/proxy/write-error.ts"
 import type { StateFolder } from "../state.ts"
 
 /**
- * Opens the published TCP ports of simulated engines at free local ports, when a client asks where they are. The daemons
- * open none, because two clusters may have to share 127.0.0.1. Returns how to close them.
+ * Opens the published TCP ports of simulated engines at free local ports, when a client asks where they are. The
+ * daemons open none, because two clusters may have to share 127.0.0.1. Returns a function that closes them.
  */
 export async function serveForwardedPorts(folder: StateFolder, host: string): Promise<() => void> {
   const caller = { engine: httpEngine(host, "drydock-up"), err: () => {} }

@@ -21,7 +21,7 @@ interface Options {
   readonly start: (cli: Cli, folder: StateFolder) => Promise<void>
 }
 
-/** Returns the command's exit code. Standard output is the command's alone. */
+/** Runs a command with a temporary cluster, and returns its exit code. Only the command writes to standard output. */
 export async function runWithCluster(caller: Cli, { command, names, start }: Options): Promise<number> {
   const path = createSocketFolder()
   if (path === undefined) throw new CliError("cannot create a temporary folder for the nodes' sockets")
@@ -37,7 +37,7 @@ export async function runWithCluster(caller: Cli, { command, names, start }: Opt
     if (folder.read()) closePorts = await serveForwardedPorts(folder, managers.host)
     return await runCommand(cli, command, managers.host)
   } finally {
-    // A second ctrl-C must not leave half of it.
+    // A second ctrl-C must not leave half of the cluster behind.
     const forget = onEnd(cli, () => {})
     closePorts()
     managers.close()
@@ -51,7 +51,7 @@ export async function runWithCluster(caller: Cli, { command, names, start }: Opt
   }
 }
 
-/** Removes the cluster also if this process is killed, which closes the pipe. Returns how to call that off. */
+/** Removes the cluster also if this process is killed, which closes the pipe. Returns a function that cancels this. */
 function removeAtExit({ path }: StateFolder): () => void {
   const { npm_lifecycle_event: _, ...env } = process.env
   const remove = [process.execPath, drydockProgram, "down", "--volumes", "--state-dir", path]

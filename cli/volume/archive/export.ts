@@ -55,7 +55,10 @@ export const command = define({
 /** An archive ends with two empty blocks, padding up to a record of 128 blocks, and the checksum. */
 const ending_bytes = (2 + 128 + 1) * block
 
-/** Tar closes its input at the empty blocks. That is no failure once the export is known to be complete. */
+/**
+ * Writes an archive to standard output. Tar closes its input at the empty blocks. That is no failure once the export is
+ * known to be complete.
+ */
 async function print(cli: Cli, archive: AsyncIterable<Uint8Array>): Promise<void> {
   let ending: Buffer = Buffer.alloc(0)
   for await (const bytes of archive) {
@@ -83,7 +86,7 @@ class Download {
     this.progress = new TransferProgress(cli)
   }
 
-  /** Throws unless the archive ends with its checksum, which the manager sends once the node has vouched for it. */
+  /** Throws unless the archive ends with its checksum, which the manager sends once the node has confirmed it. */
   async *read(response: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     try {
       for await (const bytes of response) {

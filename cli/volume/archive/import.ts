@@ -11,7 +11,10 @@ import { command as define, exactly } from "../../command.ts"
 import { openTar } from "./plain-tar.ts"
 import { TransferProgress } from "./progress.ts"
 
-/** Without the variable and the option, a Mac's tar adds "._" files and Apple's attributes. */
+/**
+ * The command that packs a folder. Without the variable and the option, a Mac's tar adds "._" files and Apple's
+ * attributes.
+ */
 const packCommand = (folder: string): string => `COPYFILE_DISABLE=1 tar --no-xattrs -cf - -C ${shellWord(folder)} .`
 
 export const command = define({

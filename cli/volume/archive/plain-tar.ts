@@ -28,7 +28,7 @@ async function peek(source: Bytes): Promise<{ readonly first: Buffer; readonly a
   return { first, all: prepended(first, reader.upTo(Number.POSITIVE_INFINITY)) }
 }
 
-/** An error breaks off the upload, so the manager discards what it has. */
+/** Decompresses an archive. An error aborts the upload, so the manager discards what it has. */
 async function* decompress(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let lengthWithoutPadding = 0
   async function* measured(): AsyncGenerator<Uint8Array> {

@@ -3,9 +3,9 @@ import { progressBar } from "../../image/progress.ts"
 
 const redraw_ms = 100
 
-/** One line on standard error, if that is a terminal. */
+/** Shows progress as one line on standard error, if that is a terminal. */
 export class TransferProgress {
-  /** 0 is unknown. */
+  /** 0 means unknown. */
   total = 0
   bytes = 0
   readonly #cli: Cli
