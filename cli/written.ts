@@ -14,7 +14,8 @@ export const writesText =
     write(typeof text === "string" ? shownText(text) : text)
 
 /**
- * Commands print what the cluster says. Where a person reads it, it is text and nothing else; a pipe gets it as it is, as docker's commands give it.
+ * Keeps control characters from the cluster off the terminal. Output that a person reads is plain text. A pipe gets it
+ * unchanged, as from docker's commands.
  */
 export const guardedOutput = (cli: Cli): Cli =>
   withParts(cli, { out: cli.isTerminal ? writesText(cli.out) : cli.out, err: writesText(cli.err) })

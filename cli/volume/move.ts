@@ -51,7 +51,7 @@ export const command = define({
       await request(plan.cli)
       return showPlanOf(cli, plan)
     }
-    // The same command again follows the move that it has started.
+    // Repeating the command follows the move that it has started.
     const running = before?.Move?.State === "waiting" ? undefined : before?.Move
     if (running === undefined || flags.verify || (node ?? running.To) !== running.To) {
       if (before?.HostFolder) await warnOfWriters(cli, before)
@@ -62,7 +62,7 @@ export const command = define({
   },
 })
 
-/** What a service writes to its host folder after the user has copied that stays behind. */
+/** Warns if services still write to a host folder. What they write after the user has copied it stays behind. */
 async function warnOfWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }: ShownVolume): Promise<void> {
   const path = cleanPath(HostFolder)
   const writing = (await api.listTasks(cli.engine)).filter(
@@ -82,7 +82,7 @@ async function warnOfWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }: S
   await confirmOrWarn(cli, warning)
 }
 
-/** `earlier`: when the volume's last move before this one ended. */
+/** Follows a move until it ends. `earlier` is when the volume's previous move ended. */
 async function follow(cli: Cli, name: string, earlier: string | undefined): Promise<void> {
   const start = cli.now()
   const news = new MoveNews()

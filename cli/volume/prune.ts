@@ -16,7 +16,7 @@ export const command = define({
   },
   examples: [["drydock volume prune --all", "Remove all unused volumes, including named ones"]],
   async run(cli, { flags }) {
-    // Until 1.41 an engine takes named volumes along, and knows no filter that would say so.
+    // Up to API 1.41, an engine also removes named volumes, and has no filter for that.
     const { ApiVersion: level = "" } = await api.getVersion(cli.engine)
     const takesAll = isOlder(level, "1.42")
     if (flags.all && takesAll) {

@@ -26,7 +26,10 @@ export const command = define({
     }),
 })
 
-/** Only for an unused volume without copies: whoever means to remove a copy must not be sent to the data itself. */
+/**
+ * Returns the other node that has a volume, but only if the volume is unused and has no copies. A user who means to
+ * remove a copy must not be sent to the data itself.
+ */
 async function otherNodeWith(cli: Cli, name: string): Promise<string | undefined> {
   const volume = await findVolume(cli, name)
   if (!volume || volume.IsMissing || volume.Services.length > 0 || volume.Copies.length > 0) return undefined

@@ -64,7 +64,7 @@ export const command = define({
 export const powerOffWarning = ({ Service, Node, Data }: ShownHolder): string =>
   `${Service} may still run on ${Node}, and a second server on ${Data} would destroy its data. Power ${Node} off first.`
 
-/** Nothing where the cluster will refuse, or where nothing is given up. */
+/** Says what using this node's copy gives up. Empty if the cluster will refuse, or if nothing is given up. */
 export function consequences(volume: ShownVolume, host: string, isEmpty: boolean, now: number): Array<string> {
   const { Name, Home, Copies, Policy, IsUnconfirmed, IsMissing, Status } = volume
   const copy = Copies.find(({ Node }) => Node === host)

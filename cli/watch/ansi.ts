@@ -43,7 +43,7 @@ function paint(part: Span, depth: ColourDepth): string {
   return codes === "" ? part.text : `\u001b[${codes}m${part.text}\u001b[0m`
 }
 
-/** A line as a terminal takes it. Spaces at its end are left out where they show no colour. */
+/** Formats a line for a terminal. Trailing spaces are left out unless they have a background colour. */
 function ansiLine(line: Line, depth: ColourDepth): string {
   let end = line.length
   while (end > 0 && line[end - 1]?.bg === undefined && line[end - 1]?.text.trim() === "") end--

@@ -70,7 +70,7 @@ function nodeChanges(previous: ClusterStatus, next: ClusterStatus): string[] {
     const old = before.get(ID)
     const name = nodeName(node)
     const lines: string[] = []
-    // A node is let in before it says what it is called: that it joined is told when it has.
+    // A node is admitted before it reports its name, so its joining is announced only then.
     const isNamed = Description.Hostname !== ""
     if (isNamed && !old?.Description.Hostname) lines.push(`${name} joined as ${Spec.Role}`)
     const state = old?.Status.State ?? (isNamed ? undefined : "unknown")

@@ -37,8 +37,8 @@ export interface ClusterView {
 }
 
 /**
- * A manager's row. `vote` is the name of the manager it voted for, "" for none. `behind`: it has not applied all
- * committed entries.
+ * A manager's row. `vote` is the name of the manager it voted for, "" for none. `behind` means that it has not applied
+ * all committed entries.
  */
 export interface ManagerRow extends Omit<ManagerView, "vote" | "host"> {
   readonly vote: string

@@ -1,11 +1,14 @@
-/** A colour as each kind of terminal and the SVG picture know it: xterm's 256, the first 16 (SGR foreground), and RGB. */
+/** A colour for each kind of terminal and for SVG: in xterm's 256, in the first 16 (SGR foreground), and in RGB. */
 export interface Ink {
   readonly xterm: number
   readonly basic: number
   readonly rgb: string
 }
 
-/** Bright enough to be told apart on a dark ground and to carry black text. Red means failure, so nothing here is near it. */
+/**
+ * The colours of services. They are bright enough to be told apart on a dark background, and to carry black text. Red
+ * means failure, so none is near it.
+ */
 const servicePalette = {
   sky: { xterm: 75, basic: 94, rgb: "#5fafff" },
   orange: { xterm: 215, basic: 33, rgb: "#ffaf5f" },

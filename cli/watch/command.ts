@@ -133,7 +133,7 @@ async function watchRecording(path: string, args: WatchArgs, io: WatchIo): Promi
   await showing.done
 }
 
-/** A view as a picture: what a screen of this size shows. */
+/** The screen size with which a view is drawn as a picture. */
 const pictureSize = { columns: 120, rows: 34 }
 
 /** The source of a picture: the present, or an earlier moment. */

@@ -1,6 +1,6 @@
 import type { EventFacts, StatusEvent } from "../../nodes/protocol/status.ts"
 
-/** What followed the name in the events of releases before 0.5.0. Today's wording may differ. */
+/** The words that followed the name in the events of releases before 0.5.0. Today's wording may differ. */
 const olderWords: ReadonlyArray<readonly [words: string, facts: EventFacts]> = [
   ["assigned", { state: "assigned" }],
   ["pending", { state: "pending" }],

@@ -9,12 +9,12 @@ import type { HistoryPosition, HistorySnapshot } from "./app/history.ts"
 /** How the screen and the dashboard appear in the history. */
 export const userAgent = `Drydock-Watch/${drydockVersion}`
 
-/** A manager that has not answered by then is not going to. */
+/** A manager that has not answered in this time is assumed not to answer at all. */
 export const timeout_ms = 5_000
 
 /**
  * Reads the cluster's status from a manager. Rejects with CliError if it cannot be reached, does not answer, or is not
- * a Drydock manager. `inFull`: with Raft's recent messages, what each log entry did, and the nodes' use.
+ * a Drydock manager. `inFull` adds Raft's recent messages, what each log entry did, and the nodes' resource usage.
  */
 export async function fetchStatus(engine: Engine, host: string, inFull = false): Promise<ClusterStatus> {
   const notDrydock = `${host} answers, but not as a Drydock manager: it has no /drydock/status`

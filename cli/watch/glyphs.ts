@@ -21,7 +21,7 @@ export interface Glyphs {
   readonly nodeDrained: string
   readonly nodePaused: string
   readonly health: Readonly<Record<"good" | "warn" | "bad", string>>
-  /** Marks what is chosen in a list. */
+  /** Marks the selected row of a list. */
   readonly chosen: string
   readonly committed: string
   /** The full and the empty cell of a gauge. */

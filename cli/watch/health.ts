@@ -7,13 +7,13 @@ import { failingCheckState, withoutDataState } from "./service-condition.ts"
 import type { ServiceRow } from "./services.ts"
 import { counted, type Level } from "./words.ts"
 
-/** The one line that says how a cluster is. The screen and the dashboard both start with it. */
+/** The line that sums up a cluster's health. The screen and the dashboard both start with it. */
 export interface ClusterHealth {
   readonly level: Level
   readonly text: string
 }
 
-/** The worst problems come first, because a narrow screen cuts the line off. */
+/** Sums up a cluster's health. The worst problems come first, because a narrow screen cuts the line off. */
 export function clusterHealth(
   status: ClusterStatus,
   quorum: Quorum,
@@ -59,7 +59,10 @@ export function clusterHealth(
   return { level: isFailing ? "bad" : "warn", text: [...failures, ...changes].join(", ") }
 }
 
-/** That processes run does not show that they serve. Only the user's own checks do, each for its stack. */
+/**
+ * The summary when nothing is wrong. Running processes do not prove that they serve requests. Only the user's own
+ * checks do, each for its stack.
+ */
 function claimOf(services: ReadonlyArray<ServiceRow>): string {
   if (services.length === 0) return "no services"
   const checked = new Set(services.filter(({ isPassing }) => isPassing).map(({ stack }) => stack))

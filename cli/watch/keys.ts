@@ -7,7 +7,7 @@ interface Keypress {
   readonly sequence?: string | undefined
 }
 
-/** How long an escape may be the beginning of another key. Readline's own half a second is felt. */
+/** How long to wait after an escape for the rest of a key. Readline's default of half a second is noticeable. */
 const escape_ms = 50
 
 const names: Readonly<Record<string, string>> = {
@@ -51,7 +51,10 @@ export function readKeys(
 
 const esc = "\u001b"
 
-/** A terminal says alt-x as escape and x: no key here has alt, so that whoever types the two fast is understood. */
+/**
+ * Converts a key press to key names. A terminal sends alt-x as escape and x. No key here uses alt, so these count as
+ * two keys that were typed fast.
+ */
 function keysOf({ name = "", sequence = "" }: Keypress): ReadonlyArray<string> {
   const isNamed = sequence.length > 2 && sequence.startsWith(esc)
   if (isNamed) return names[name] === undefined ? [] : [names[name]]

@@ -12,7 +12,7 @@ export interface LatestEvent {
   readonly level: Level
 }
 
-/** The events for an overview, newest first: the history with its causes, and the little that it leaves out. */
+/** The events for an overview, newest first: the history with its causes, and the few events that it leaves out. */
 export function latestEvents({ history = [], events: all, problems = [] }: ClusterStatus): ReadonlyArray<LatestEvent> {
   // The error of a task that waits for its volume can name a command that gives up data. Its problem has better advice.
   const waiting = new Set(problems.flatMap(({ LastResort, Services }) => (LastResort ? Services : [])))
@@ -27,12 +27,14 @@ export function latestEvents({ history = [], events: all, problems = [] }: Clust
   return [...machines, ...history.map(fromHistory), ...others].sort((a, b) => a.at - b.at).reverse()
 }
 
-/** A task that starts this soon after the history has named it is the replacement that the history means. */
+/**
+ * A task that starts this soon after the history has named it is taken to be the replacement that the history mentions.
+ */
 const replacement_ms = 60_000
 
 /**
- * Faults of simulated hosts, networks, and for each service its last start of a task or why one has no node. More starts
- * would push the causes off a small screen.
+ * Selects the events that the history lacks: faults of simulated hosts, network events, and for each service its last
+ * start of a task or why one has no node. More starts would push the causes off a small screen.
  */
 function notInHistory(
   events: ReadonlyArray<StatusEvent>,

@@ -13,7 +13,7 @@ export interface PageOptions {
   readonly hint?: ReadonlyArray<string>
 }
 
-/** A page is not bound to a screen's height; it shows this many events. */
+/** The number of events on a page, which is not limited by a screen's height. */
 const pageEvents_max = 12
 const pageRows = 200
 
@@ -31,7 +31,7 @@ export interface FollowOptions extends PageOptions {
   readonly interval_ms?: Millis
   /** How long the first picture waits for the cluster to settle. */
   readonly timeout_ms?: Millis
-  /** Told when a status could not be had, once until the next that could. */
+  /** Called when a status cannot be read, and not again until one has been read. */
   readonly onError?: (error: unknown) => void
 }
 

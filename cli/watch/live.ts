@@ -16,13 +16,13 @@ import { runShell, type ShellTarget } from "./shell.ts"
 import { openScreen, type Terminal } from "./terminal.ts"
 
 const interval_ms_min = 100
-/** Frames follow each other no faster than this: twenty a second. */
+/** The shortest time between frames: twenty a second. */
 const frame_ms = 50
 /** The share of a core that the screen aims for. It polls a large cluster less often, to stay below a tenth. */
 const workShare_max = 0.09
 /** Keys and garbage collection slow the polling down by at most this factor, so that the picture never stands still. */
 const slowdown_max = 3
-/** Beyond this, a fresh picture matters more than the share of a core. */
+/** The longest pause between polls. Beyond it, a fresh picture matters more than the share of a core. */
 const pause_ms_max = 10_000
 /** An older picture shows its age. */
 const fresh_ms_max = 3_000

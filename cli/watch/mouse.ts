@@ -1,6 +1,6 @@
 const csi = "\u001b["
 
-/** No report is longer, so input that only looks like one cannot swallow the keys after it. */
+/** The longest mouse report. With this limit, input that only looks like one cannot swallow the keys after it. */
 const report_max = 20
 
 /**
@@ -10,7 +10,7 @@ const report_max = 20
 export class MouseReader {
   readonly #onKey: (key: string) => void
   readonly #onClick: (column: number, row: number) => void
-  /** What has come of a report "ESC [ < button ; column ; row M". A release ends in "m". */
+  /** The part of a report "ESC [ < button ; column ; row M" that has arrived. A release ends in "m". */
   #report: string | undefined
   /** A terminal without that form sends "ESC [ M" and three characters, which are dropped: they are not keys. */
   #toDrop = 0

@@ -13,7 +13,7 @@ export interface NodeRow {
   readonly name: string
   readonly role: "manager" | "worker"
   readonly leader: boolean
-  /** As `shownState` words it. */
+  /** The result of `shownState`. */
   readonly state: string
   readonly outage: Outage | undefined
   readonly availability: string

@@ -7,7 +7,7 @@ import { taskCells } from "./task-cells.ts"
 import { beside, blank, clip, type Line, lineWidth, type Picture, type Style, sized, span } from "./text.ts"
 import { widthOf } from "./width.ts"
 
-/** How the nodes are laid out: in how many blocks side by side, and how wide the columns before the tasks are. */
+/** The layout of the nodes: the number of blocks side by side, and the widths of the columns before the tasks. */
 interface Grid {
   readonly blocks: number
   readonly blockWidth: number
@@ -19,7 +19,7 @@ interface Grid {
 
 const narrowestBlock = 56
 const linesPerNode_max = 4
-/** More nodes than any screen has lines: then nothing is left over for second lines. */
+/** More nodes than any screen has lines, so that no node gets a second line. */
 const manyNodes = 200
 const faint: Style = { fg: "faint" }
 
@@ -83,7 +83,7 @@ function heading({ name, role, status }: Grid): Line {
   ]
 }
 
-/** One below the other; lines that are left over go to the nodes, in order, whose tasks do not fit into one. */
+/** Draws nodes one below the other. Spare lines go, in order, to the nodes whose tasks do not fit into one line. */
 function stack(nodes: ReadonlyArray<NodeRow>, grid: Grid, room: number, glyphs: Glyphs): Line[] {
   let spare = Math.max(0, room - nodes.length)
   return nodes.flatMap((node) => {

@@ -11,7 +11,7 @@ export interface ScreenIo {
   readonly stdout: Output
   readonly stdin: NodeJS.ReadStream
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Stops the process until somebody goes on with it; the usual way unless said otherwise. */
+  /** Stops the process until it is continued. The default does what ctrl-Z does. */
   readonly suspend?: () => Promise<void>
 }
 
@@ -24,7 +24,10 @@ export interface WatchIo extends ScreenIo {
 }
 
 export interface StartOptions {
-  /** The cluster now. Asked anew for each redraw; a failure after the first is shown, and asked again. */
+  /**
+   * Returns the cluster's status. It is called for each redraw. If a call after the first fails, that is shown, and it
+   * is called again.
+   */
   readonly status: () => ClusterStatus | Promise<ClusterStatus>
   /** Executes the screen's actions, and reads logs. A recording has none. */
   readonly engine?: {
@@ -37,22 +40,25 @@ export interface StartOptions {
   readonly isReadOnly?: boolean
   /** The first view guides a new user through the first experiment. */
   readonly isDemo?: boolean
-  /** Shows the cluster as it was, where one can go back. */
+  /** Reads earlier states of the cluster, if it has a history. */
   readonly readHistory?: ReadHistory
   /** `status` is the end of a recording, and this is where the screen begins in it. */
   readonly replay?: { readonly snapshot: HistorySnapshot; readonly playing: boolean }
   /** Hints for the bottom of the screen, the most important first. */
   readonly hint?: ReadonlyArray<string>
-  /** Between two looks; a screen is redrawn ten times a second at most. */
+  /** The time between two polls. A screen polls at most ten times a second. */
   readonly interval_ms?: Millis
   /** Without a terminal: how long the first picture waits for the cluster to settle. */
   readonly timeout_ms?: Millis
-  /** The user leaves: a key, a signal, or a closed pipe. Not called by stop(). */
+  /** Called when the user leaves by a key, a signal or a closed pipe, but not by stop(). */
   readonly onQuit?: () => void
 }
 
 export interface ScreenOptionsWithSource {
-  /** Settles when nothing is shown any more, and the terminal is as it was. Fails only when lines could not go on. */
+  /**
+   * Settles when nothing is shown any more, and the terminal is restored. Rejects only if the output of lines cannot
+   * continue.
+   */
   readonly done: Promise<void>
   stop(): void
 }

@@ -4,7 +4,9 @@ import { type ClusterStatus, hostOutagesOf } from "../../nodes/protocol/status.t
 /** What is wrong with a host. It is known before the managers mark its node as down. */
 export type Outage = "crashed" | "cut off" | "unreachable"
 
-/** By node ID. A simulation knows every outage at once; a real leader only those of other managers. */
+/**
+ * Returns the outages by node ID. A simulation knows every outage at once, a real leader only those of other managers.
+ */
 export function outagesOf(status: ClusterStatus): ReadonlyMap<string, Outage> {
   const { nodes, simulation } = status
   const { down, isolated = [], cutFromLeader = [] } = hostOutagesOf(status) ?? {}

@@ -53,7 +53,7 @@ function linesOf(problem: Problem, form: Form, width: number, glyphs: Glyphs): P
   ]
 }
 
-/** The lines that the list would like to have, without a heading. */
+/** The list's preferred number of lines, without a heading. */
 export const problemsHeight = (problems: ReadonlyArray<Problem>, width: number, glyphs: Glyphs): number =>
   problems.slice(0, measured_max).reduce((sum, problem) => sum + linesOf(problem, full, width, glyphs).length, 0)
 

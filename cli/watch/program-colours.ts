@@ -30,7 +30,10 @@ function nearestStep(value: number): number {
   return distances.indexOf(Math.min(...distances))
 }
 
-/** What follows 38 or 48: "5, index" or "2, red, green, blue". The form with colons may have a colour space before the red. */
+/**
+ * Parses what follows 38 or 48: "5, index" or "2, red, green, blue". The form with colons may have a colour space
+ * before the red.
+ */
 function extendedInk([mode, ...values]: ReadonlyArray<number>): Ink | undefined {
   if (mode === 5) return palette[values[0] ?? -1]
   if (mode !== 2 || values.length < 3) return undefined

@@ -32,7 +32,7 @@ export function programLine(output: string, unicode: boolean): Line {
 
 const textOf = (line: Line): string => line.map(({ text }) => text).join("")
 
-/** As `slice` of the line's text. */
+/** Slices a line as `slice` does its text. */
 function sliceLine(line: Line, start: number, end = Number.POSITIVE_INFINITY): Line {
   const parts: Array<Span> = []
   let offset = 0

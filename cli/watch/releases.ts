@@ -2,7 +2,7 @@ import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { ClusterStatus, ReleaseView } from "../../nodes/protocol/status.ts"
 
 export interface ReleaseRow extends ReleaseView {
-  /** Its stack is at this release. */
+  /** Whether its stack is at this release. */
   readonly isLatest: boolean
 }
 

@@ -107,7 +107,10 @@ async function replayed(path: string, recording: Recording): Promise<Playable> {
   return { recording: { options, entries: run.entries, end: run.end }, replay, note }
 }
 
-/** A world that has gone all the way, and stood at each mark where it stood when it was recorded; or where it first stood elsewhere. */
+/**
+ * Replays a recording to its end. Returns the replay if it has matched the recording at every mark, or else the
+ * position in the file where it first differed.
+ */
 async function differenceIn(path: string, recording: Recording): Promise<Replay | string> {
   const replay = replayRecording(recording)
   let position = path

@@ -95,7 +95,7 @@ export const serviceColumns = (glyphs: Glyphs): ReadonlyArray<Column<ServiceRow>
 export const reasonCell = ({ condition: { level, reason } }: ServiceRow): Line =>
   reason === "" ? [] : [span(reason, level === "bad" ? {} : faint)]
 
-/** "3 ok 1 starting 1 unhealthy": troubles of which there are none are left out. */
+/** Formats health as "3 ok 1 starting 1 unhealthy". The last two are left out if they are 0. */
 function healthCell(health: ServiceRow["health"]): Line {
   if (health === undefined) return []
   const { healthy, starting, unhealthy } = health

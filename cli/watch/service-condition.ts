@@ -11,7 +11,7 @@ import type { ServiceCondition, ServiceState } from "../../scheduler/condition/c
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { counted, type Level } from "./words.ts"
 
-/** How a service is, in a word, and why. `reason` is "" if there is nothing to explain. */
+/** A service's state in a word, and the reason for it. `reason` is "" if there is nothing to explain. */
 export interface Condition {
   readonly level: Level
   readonly state: string
@@ -83,7 +83,7 @@ function progressOf(service: Service, condition: ServiceCondition<Task>): string
   const { state, reasons, slots } = condition
   if (reasons[0]) return describeReason(reasons[0])
   if (isCheck(service.Spec)) return describeCheck(service, condition)
-  // Nothing tells a script that is done from a server that has quit, so this is said but is no problem.
+  // A finished script cannot be told from a server that has quit, so this is reported, but not as a problem.
   if (state === "completed" && !service.JobStatus && slots.every(({ next }) => next === undefined))
     return "exited with code 0, and is not restarted"
 

@@ -105,7 +105,7 @@ function earlierImages({
   return found
 }
 
-/** What runs comes first, since a narrow column cuts off the end. */
+/** Lists a service's images. The earlier ones that still run come first, since a narrow column cuts off the end. */
 function imageText({ Spec }: Service, earlier: ReadonlySet<string> | undefined, glyphs: Glyphs): string {
   const images = [...(earlier ?? []), Spec.TaskTemplate.ContainerSpec?.Image ?? ""]
   return withShortImages([...new Set(images.map(withoutDigest))].join(` ${glyphs.arrow} `))
@@ -135,7 +135,10 @@ export function isConverged(status: ClusterStatus): boolean {
   return led && [...countTasks(status).conditions].every(isWell)
 }
 
-/** A task runs only once its container is healthy. Without a check of the service's own an image may still have one: then something shows while it fails. */
+/**
+ * Counts a service's tasks by health. A task runs only once its container is healthy. If the service defines no health
+ * check, its image may still have one, which then shows only while it fails.
+ */
 function healthOf(service: Service, { running, slots }: ServiceCondition<Task>): Health | undefined {
   if (checkKindOf(service.Spec) === "watching") {
     const results = slots.flatMap(({ state, task }) => (state === "running" && task.Status.Check) || [])
@@ -150,7 +153,7 @@ function healthOf(service: Service, { running, slots }: ServiceCondition<Task>):
   return isChecked ? { healthy: running - spared, starting, unhealthy } : undefined
 }
 
-/** Docker's swarm says so only in its error. */
+/** Whether a task has failed its health check. Docker's swarm says so only in the error. */
 const wasUnhealthy = ({ Status }: Task): boolean =>
   Status.Failure?.Type === "unhealthy" || /unhealthy/.test(Status.Err ?? "")
 

@@ -12,7 +12,7 @@ export interface ShellTarget {
   readonly name: string
 }
 
-/** Bash where the image has it. */
+/** Runs bash if the image has it, or else sh. */
 const Cmd = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"]
 
 /**

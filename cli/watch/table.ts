@@ -26,7 +26,7 @@ export interface Column<Row> {
   readonly least?: number
   /** Its cells end in a name. It exceeds `maxWidth` where there is room, and otherwise the name keeps its end. */
   readonly isName?: boolean
-  /** Left out while it says nothing. */
+  /** The column is left out while all its cells are empty. */
   readonly optional?: boolean
   /** The last column takes all the width that is left, which its cells are given. */
   readonly fills?: boolean
@@ -35,7 +35,7 @@ export interface Column<Row> {
 
 interface Measured<Row> extends Column<Row> {
   readonly width: number
-  /** That of its longest cell. */
+  /** The width of its longest cell. */
   readonly widest: number
 }
 
@@ -93,7 +93,7 @@ export function listing<Row>(
 export const listRow = (line: Line, isSelected: boolean, target: Target, glyphs: Glyphs): Line =>
   clickable(isSelected ? marked(line, glyphs) : line, target)
 
-/** A row's group: the heading stands over the first row of it. */
+/** A row's group. Its heading is shown above the group's first row. */
 interface GroupOf {
   readonly key: string
   readonly heading: Line
@@ -132,7 +132,7 @@ function position(count: number, shown: number, chosen: number): Line {
   return [span(chosen < 0 ? ` ${count - shown} more ` : ` ${chosen + 1}/${count} `, { fg: "faint" })]
 }
 
-/** The titles over a body's lines. Which columns there are, and how wide, the shown rows decide. */
+/** Draws the column titles above a body's lines. The shown rows decide which columns there are, and how wide. */
 function drawn<Row>(
   width: number,
   glyphs: Glyphs,
@@ -167,7 +167,10 @@ function entriesOf<Row>(rows: ReadonlyArray<Row>, groupOf: (row: Row) => GroupOf
   })
 }
 
-/** Where the window begins in the middle of a group, its heading takes the place of the first row, unless that is the chosen one. */
+/**
+ * If the window begins in the middle of a group, replaces its first row by the group's heading, unless that row is
+ * selected.
+ */
 function withTopHeading<Row>(
   window: ReadonlyArray<Entry>,
   rows: ReadonlyArray<Row>,
@@ -258,7 +261,9 @@ function choose<Row>(width: number, columns: ReadonlyArray<Measured<Row>>): Read
   }
 }
 
-/** Names get the spare cells first, from left to right. `room`: what the last column has before that. */
+/**
+ * Gives the spare cells to the name columns first, from left to right. `room` is the last column's width before that.
+ */
 function withWiderNames<Row>(
   columns: ReadonlyArray<Measured<Row>>,
   spare: number,

@@ -3,7 +3,7 @@ import type { Glyphs } from "./glyphs.ts"
 import { clip, type Line, lineWidth, type Span, type Style, span } from "./text.ts"
 import { widthOf } from "./width.ts"
 
-/** A sign, one letter and a space. */
+/** The narrowest cell of a task: a symbol, one letter and a space. */
 const narrowest = 3
 
 /**
@@ -39,7 +39,10 @@ export function taskCells(
   return [...kept, [...clip(fitting, width - 2), span(` ${glyphs.ellipsis}`, { fg: "faint" })]]
 }
 
-/** A running task is a block of its service's colour; anything else is drawn in outline, so that what is not right stands out. */
+/**
+ * Draws a task. A running one is a block in its service's colour. Any other has no background, so that problems stand
+ * out.
+ */
 const chip = (cell: Cell, label: string): Span => span(`${cell.glyph}${label}`, chipStyle(cell))
 
 function chipStyle({ condition, colour }: Cell): Style {

@@ -27,7 +27,10 @@ export const isDesiredRunning = ({ DesiredState }: Task): boolean => isToRun(Des
 
 export const hasFailed = ({ Status }: Task): boolean => Status.State === "failed" || Status.State === "rejected"
 
-/** A task that should have kept running ended with exit code 0, as nginx does when it is stopped for being unhealthy. */
+/**
+ * Whether a task that should have kept running ended with exit code 0, as nginx does when it is stopped for being
+ * unhealthy.
+ */
 export const hasExited = ({ Status, DesiredState, JobIteration }: Task): boolean =>
   Status.State === "complete" && DesiredState !== "complete" && JobIteration === undefined
 
@@ -60,7 +63,7 @@ export function countTasks(status: ClusterStatus): TaskCounts {
   return { conditions, onNode, waiting, down, outages }
 }
 
-/** A job keeps the tasks of its earlier runs. Once they have ended, they say nothing about its present state. */
+/** Leaves out the ended tasks of a job's earlier runs, which say nothing about its present state. */
 function withoutEarlierRuns({ services, tasks }: ClusterStatus): ReadonlyArray<Task> {
   const runs = new Map<string, number>()
   for (const { ID, JobStatus } of services) if (JobStatus) runs.set(ID, JobStatus.JobIteration.Index)

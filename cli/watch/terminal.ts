@@ -13,7 +13,7 @@ const mouseOff = `${csi}?1006l${csi}?1000l`
 /** Restores the terminal. */
 export const leaveScreen = `${mouseOff}${csi}0m${csi}?7h${csi}?25h${csi}?1049l`
 
-/** Terminals that know synchronized output show the frame at once; others ignore the two. */
+/** These enclose a frame. Terminals with synchronized output show it at once, and others ignore them. */
 const begin = `${csi}?2026h`
 const end = `${csi}?2026l`
 
@@ -48,11 +48,11 @@ export interface Terminal {
   show(lines: ReadonlyArray<string>): void
   /** While the mouse is on, the terminal does not select text with it. */
   useMouse(isOn: boolean): void
-  /** Gives the terminal back as it was; once, whoever calls. Nothing is drawn after. */
+  /** Restores the terminal, only at the first call. Nothing is drawn afterwards. */
   leave(): void
 }
 
-/** The terminal's size, or that of the classic one where it is not known. */
+/** The terminal's size, or 80 by 24 if that is unknown. */
 const sizeOf = ({ columns, rows }: Output): Size => ({ columns: columns || 80, rows: rows || 24 })
 
 /**

@@ -1,7 +1,9 @@
 import type { Colour, Ink } from "./colours.ts"
 import { takeWidth, widthOf } from "./width.ts"
 
-/** The screen's own colours have names. An ink is the choice of a program whose log is shown. */
+/**
+ * The style of a text. The screen's own colours have names. An ink is a colour chosen by a program whose log is shown.
+ */
 export interface Style {
   readonly fg?: Colour | Ink
   readonly bg?: Colour | Ink

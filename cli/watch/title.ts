@@ -97,7 +97,7 @@ export function titleLine(cluster: ClusterView, width: number, glyphs: Glyphs, o
   }
 }
 
-/** What stands in place of the cluster's health while no manager answers. */
+/** Shown in place of the cluster's health while no manager answers. */
 export const staleHealth = (at: Instant): ClusterHealth => ({
   level: "bad",
   text: `no manager answers: last seen ${localTime(at).replace("T", " ")} ${zoneName(at)}`,

@@ -1,11 +1,11 @@
 /**
- * What a text takes of a terminal's line. Texts come from outside (host names, error messages), so they are made printable first: no
- * control character may reach the terminal, and every code point that stays has a known width.
+ * Measures the width of text on a terminal. Texts come from outside (host names, error messages), so they are made
+ * printable first: no control character may reach the terminal, and every code point that stays has a known width.
  */
 const unprintable = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Zl}\p{Zp}]/gu
-/** Terminals disagree on the width of what these follow. */
+/** Terminals disagree on the width of the characters that these marks follow. */
 const emojiMarks = /\p{Variation_Selector}|\p{Me}/gu
-/** More marks than any script puts on one letter would be drawn over other lines. */
+/** The most marks on one letter. No script needs more, and more would be drawn over other lines. */
 export const marks_max = 4
 const strayMarks = new RegExp(String.raw`^\p{Mn}+|(?<=\p{Mn}{${marks_max}})\p{Mn}+`, "gu")
 const combining = /\p{M}/gu
@@ -61,7 +61,7 @@ const wide: ReadonlyArray<readonly [number, number]> = [
 ]
 
 const isWide = (code: number): boolean => {
-  // The signs that the picture itself draws with; looked up a thousand times a frame.
+  // A shortcut for the symbols that the screen itself draws, which are looked up a thousand times a frame.
   if (code < 0x1100 || (code >= 0x2500 && code <= 0x25fc)) return false
   return wide.some(([low, high]) => code >= low && code <= high)
 }

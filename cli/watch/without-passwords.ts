@@ -16,10 +16,13 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
  */
 const freeFields = ["Env", "Command", "Args", "Cmd", "Test", "Labels", "Options", "DriverOpts"]
 
-/** Drydock and Docker write these themselves, from such names. */
+/** Whether a label is one that Drydock or Docker generates from such names. */
 const isGenerated = (label: string): boolean => /^(drydock|com\.docker)\./.test(label) && label !== hooksLabel.name
 
-/** The status with all its fields, and `***` for what the quotes of logs would hide too, and after a flag with a secret's name. */
+/**
+ * Returns the status with all its fields, but with `***` for whatever quotes from logs would hide too, and after a flag
+ * with a secret's name.
+ */
 export const withoutPasswords = (status: ClusterStatus): ClusterStatus => ({
   ...status,
   services: status.services.map(({ Spec, PreviousSpec, ...service }) => ({
@@ -62,7 +65,10 @@ function redactSpec(spec: ServiceSpec): ServiceSpec {
   return JSON.parse(JSON.stringify(spec), hideField)
 }
 
-/** What a flag or a variable calls a secret. It may appear again without that name, as in `redis-cli -a value`. */
+/**
+ * Lists the values that a flag or a variable names as secrets. They may appear again without that name, as in
+ * `redis-cli -a value`.
+ */
 function namedSecretsOf({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> {
   const { Command = [], Args = [], Env = [], Healthcheck } = TaskTemplate.ContainerSpec ?? {}
   const { PreStart = [], PostStart = [], PreStop = [] } = hooksOf(TaskTemplate)

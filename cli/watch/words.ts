@@ -1,6 +1,6 @@
 export { counted, listed } from "../../core/counted.ts"
 
-/** How well something is. Also the name of its colour. */
+/** The health of something. It is also the name of its colour. */
 export type Level = "good" | "warn" | "bad"
 
 /** Formats bytes: 512M, 1.5G. */

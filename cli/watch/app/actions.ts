@@ -76,7 +76,7 @@ export function setAvailability(state: State, node: Named | undefined, to: Avail
   return propose(state, { type: "availability", id: node.id, name: node.name, to })
 }
 
-/** Without `to`, the node gets the other role. */
+/** Proposes a node's new role. Without `to`, the node gets the other role. */
 export function setRole(state: State, node: Named | undefined, to?: Role): Transition {
   if (node === undefined) return showMessage(state, "select a node first (view 1 or 2)")
   const present = modelOf(state.status, state.unicode).nodes.get(node.id)?.Spec.Role

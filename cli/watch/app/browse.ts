@@ -146,7 +146,7 @@ function action(state: State, key: string): Transition {
   }
 }
 
-/** The keys of the clock mean the past's while that is shown. */
+/** Handles a key while the past is shown. The clock's keys then control the playback. */
 function inPast(state: State, past: Past, key: string): Transition {
   switch (key) {
     case " ":
@@ -165,7 +165,7 @@ function inPast(state: State, past: Past, key: string): Transition {
   }
 }
 
-/** Going back in time, and forth. */
+/** Handles the keys that move back and forward in time. */
 function travel(state: State, key: string): Transition {
   switch (key) {
     case "[":
@@ -213,18 +213,18 @@ function toggleFaulty(state: State): Transition {
   return still(withPosition(state, { ...top, filter: faultyWord }))
 }
 
-/** The logs that are not shown any more are not followed any more. */
+/** Stops following the logs if the new state no longer shows them. */
 function leaving(before: State, after: State): Transition {
   const hadLogs = before.pages.some(({ type }) => type === "logs")
   const hasLogs = after.pages.some(({ type }) => type === "logs")
   return hadLogs && !hasLogs ? doing(after, { type: "unfollow" }) : still(after)
 }
 
-/** First the filter goes, then the page. */
+/** Goes back one step: clears the filter, or else closes the page. */
 function back(state: State): Transition {
   if (positionOf(state).filter !== "")
     return still(withPosition(state, { ...beginningOf(pageOf(state), state), filter: "" }))
-  // Then the past.
+  // With no page open, it returns to the present.
   if (state.pages.length === 0 && state.past !== undefined && !isRecorded(state)) return toNow(state)
   return leaving(state, { ...state, pages: state.pages.slice(0, -1) })
 }
@@ -239,7 +239,7 @@ export function select(state: State, index: number, first?: number): Transition 
 export const move = (state: State, by: number): Transition =>
   select(state, selectionOf(state, itemsOf(state)).index + by)
 
-/** The first view has several lists, and stays in the one that has the selection. */
+/** Selects the first or last row. The first view has several lists, and the selection stays in its own. */
 function toEnd(state: State, end: "first" | "last"): Transition {
   const items = itemsOf(state)
   const type = items[selectionOf(state, items).index]?.type

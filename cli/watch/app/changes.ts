@@ -16,7 +16,7 @@ export type Change = { readonly id: string; readonly name: string } & (
   | { readonly type: "rollback" }
   | { readonly type: "stack rollback"; readonly to: number | undefined }
   | { readonly type: "remove"; readonly kind: "services" | "nodes" }
-  /** `usedBy`: names of services. `node`: where a volume or a local network is. */
+  /** `usedBy` has names of services. `node` is where a volume or a local network is. */
   | {
       readonly type: "remove resource"
       readonly kind: ResourceView

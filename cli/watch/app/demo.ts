@@ -6,7 +6,7 @@ import { isLeadership, type State } from "./state.ts"
 
 const style: Style = { fg: "gold", bold: true }
 
-/** The demo's guide: it invites the first experiment, and says what came of it. Its height is constant. */
+/** The demo's guide: it invites the first experiment, and reports its result. Its height is constant. */
 export function demoLines(state: State): Picture {
   if (!state.isDemo || state.size.rows < 16) return []
   const { columns } = state.size

@@ -87,7 +87,7 @@ function serviceFacts(row: ServiceRow, { services }: Model, { status }: State): 
   ]
 }
 
-/** "data on worker1 (follow), ..." */
+/** Describes volumes: "data on worker1 (follow), ..." */
 const describeVolumes = ({ volumes = [] }: State["status"], isShown: (volume: ShownVolume) => boolean): string =>
   volumes
     .filter(isShown)

@@ -1,10 +1,10 @@
-/** Shorter texts would match random IDs. */
+/** The shortest text that is matched against IDs. Shorter ones would match random IDs. */
 const idPrefix_min = 6
 
 /** In a filter, this word stands for the rows that need attention. The key f types it. */
 export const faultyWord = "is:faulty"
 
-/** "a|b". An empty alternative is one that is still being typed, and "\|" is the character itself. */
+/** Splits "a|b". An empty alternative is one that is still being typed, and "\|" is the character itself. */
 function alternativesOf(text: string): ReadonlyArray<string> {
   const parts = text.split(/(?<!\\)\|/).map((part) => part.replaceAll("\\|", "|"))
   return (parts.length > 1 ? parts.map((part) => part.trim()) : parts).filter((part) => part !== "")

@@ -29,7 +29,7 @@ export interface Past {
   readonly end: Moment
   /** The position that is being loaded. */
   readonly requested: HistoryPosition | undefined
-  /** Time passes in the past, so many times as fast as on the wall. */
+  /** Whether time passes in the past, at `speed` times real time. */
   readonly playing: boolean
   readonly speed: number
 }

@@ -77,7 +77,9 @@ export function chosenItem(state: State): Item | undefined {
   return items[selectionOf(state, items).index]
 }
 
-/** The last list of a model, and what else it was made from. A key then costs little, also with thousands of rows. */
+/**
+ * Caches the last list of a model, with its other inputs. A key press then costs little, even with thousands of rows.
+ */
 const lastItems = new WeakMap<
   Model,
   { readonly sources: ReadonlyArray<unknown>; readonly items: ReadonlyArray<Item> }

@@ -2,7 +2,10 @@ import type { Glyphs } from "../glyphs.ts"
 import { clip, type Line, lineWidth, type Picture, type Style, sized, span, withHeight } from "../text.ts"
 import type { State } from "./state.ts"
 
-/** Title and tabs above, one line below; one row of the terminal stays free, since writing into the last may scroll. */
+/**
+ * The rows around the body: the title and tabs above, one line below, and a free last row, since writing into that may
+ * scroll.
+ */
 const frameRows = 4
 
 /** Height of the area between tabs and status line. */

@@ -110,7 +110,10 @@ const usageColumn = (state: State, title: string, text: (usage: ContainerUsage) 
   },
 })
 
-/** A lost task has no time of its own. Its host's outage has, if that is among the events. */
+/**
+ * How long a task has been lost. It has no time of its own, so this uses its host's outage, if that is among the
+ * events.
+ */
 function lostFor({ events, status }: State, host: string): string {
   let since: number | undefined
   for (const event of events) {
@@ -122,7 +125,7 @@ function lostFor({ events, status }: State, host: string): string {
   return since === undefined ? "-" : elapsed(status.now - since)
 }
 
-/** The agent may know more than Docker's error says, such as the output of a health check. */
+/** Describes a task's error. The agent may know more than Docker's error says, such as the output of a health check. */
 const errorOf = ({ Status: { Failure, Err = "" } }: Task): string => {
   if (Failure === undefined) return Err
   // The node has a column of its own.
@@ -130,7 +133,10 @@ const errorOf = ({ Status: { Failure, Err = "" } }: Task): string => {
   return describeIncident(incident).replace(/^it /, "")
 }
 
-/** Docker calls a task "complete" if it exits with 0 when it is stopped for being unhealthy. That is no success. */
+/**
+ * Whether a task has failed. Docker calls a task "complete" if it exits with 0 when it is stopped for being unhealthy.
+ * That is no success.
+ */
 const isFailure = (task: Task): boolean => hasFailed(task) || (hasExited(task) && task.Status.Failure !== undefined)
 
 export const taskGlyph = (task: Task, glyphs: Glyphs): string =>

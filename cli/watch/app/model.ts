@@ -19,7 +19,7 @@ export interface Amount {
 /** Data derived from a status. Computed once for each status, however often it is drawn. */
 export interface Model {
   readonly cluster: ClusterView
-  /** The services, those of a stack together; those of none come last. */
+  /** The services, grouped by stack. Those without a stack come last. */
   readonly grouped: ReadonlyArray<ServiceRow>
   readonly glyphs: Glyphs
   readonly quorum: Quorum

@@ -2,7 +2,10 @@ import { type Line, type Picture, span, wrap } from "../text.ts"
 import { printable } from "../width.ts"
 import type { State } from "./state.ts"
 
-/** The simulation's notes, such as what it has assumed. They take at most a third of the screen, and each keeps a line while there is room. */
+/**
+ * The simulation's notes, such as what it has assumed. They take at most a third of the screen, and each gets at least
+ * a line while there is room.
+ */
 export function noteLines({ status, size, unicode }: State): Picture {
   const room = Math.floor(size.rows / 3)
   const notes = (status.simulation?.notes ?? [])

@@ -12,7 +12,7 @@ export function yamlLines(object: unknown): ReadonlyArray<string> {
   return text.trimEnd().split("\n")
 }
 
-/** A value as JSON would have it. */
+/** Converts a value to what it would be in JSON. */
 function printable(value: unknown): Printable {
   if (value === null || value === undefined) return null
   if (typeof value === "number") return Number.isInteger(value) ? value : new Float(value)
@@ -23,7 +23,7 @@ function printable(value: unknown): Printable {
   return Object.fromEntries(entries.map(([key, inner]) => [key, printable(inner)]))
 }
 
-/** One long path must not push every value off a screen of 80 columns. */
+/** The widest column of paths. One long path must not push every value off a screen of 80 columns. */
 const aligned_max = 38
 
 /** An API object as one line for each value, with its path. */

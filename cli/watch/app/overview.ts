@@ -24,7 +24,7 @@ const problemRows_max = 12
 interface Panel {
   readonly title: string
   readonly hasSelection: boolean
-  /** The lines that it would like to have, including its heading. */
+  /** Its preferred number of lines, including its heading. */
   readonly preferred: number
   draw(width: number, height: number): Picture
 }

@@ -111,7 +111,7 @@ const followStack = (state: State, stack: string): Transition => followLogs(stat
 function followLogs(state: State, name: string, subject: LogSubject): Transition {
   const stream = state.requests + 1
   const page: Page = { type: "logs", name: `${name} logs`, stream, position: bottom, ...emptyLog(subject) }
-  // Only one log is followed at a time, so an earlier one would stand still.
+  // Only one log is followed at a time, so an earlier one would stop updating.
   const pages = state.pages.filter(({ type }) => type !== "logs")
   return doing(open({ ...state, pages, requests: stream }, page), { type: "logs", subject, stream })
 }

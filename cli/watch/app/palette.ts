@@ -27,7 +27,7 @@ export interface PaletteCommand {
   readonly simulated?: true
   /** Only where one can go back in time. */
   readonly past?: true
-  /** An abbreviation that also fits another command means that one. */
+  /** An abbreviation that also fits another command stands for that other one. */
   readonly yields?: true
 }
 

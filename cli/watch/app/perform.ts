@@ -114,7 +114,10 @@ export class Performer {
 
 const attempts_max = 5
 
-/** An object's status can change, and with it its version, between reading it and sending the update. */
+/**
+ * Retries an update that is out of sequence. An object's status can change, and with it its version, between reading it
+ * and sending the update.
+ */
 async function retriedIfOutdated<A>(readAndWrite: () => Promise<A>): Promise<A> {
   for (let attempt = 1; ; attempt++) {
     try {

@@ -118,7 +118,7 @@ async function prepareStackRollback(engine: Engine, stack: string, to: number | 
   const send = async (manager: Engine, query: ReleaseOptions & { to?: number | undefined }): Promise<Deployed> => {
     const answer = await api.rollBackStack(manager, stack, { query: { to, after, ...query } })
     const [refusal] = answer.Refusals
-    // Without a target, the managers have found no release to return to by default.
+    // Without a target, the managers have found no default release to return to.
     const hint = answer.Restores === undefined && to === undefined ? ". Here, select a release in the list" : ""
     if (refusal) throw new CliError(refusal.Message + hint)
     return answer
@@ -176,7 +176,7 @@ const shortened = (line: DryRunLine): DryRunLine =>
 
 function differences(before: ServiceSpec, after: ServiceSpec): ReadonlyArray<string> {
   const shown = (value: unknown): string => (value === undefined ? "(none)" : JSON.stringify(value))
-  // The comparison is that of `stack diff`, which goes by the stack's label for the image.
+  // The comparison is that of `stack diff`, which uses the stack's label for the image.
   const others = diffSpecs(before, after, (id) => id).filter(({ path }) => !path.endsWith("ContainerSpec.Image"))
   return [
     ...imageDifference(before.TaskTemplate.ContainerSpec?.Image, after.TaskTemplate.ContainerSpec?.Image),

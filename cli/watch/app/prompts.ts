@@ -39,7 +39,10 @@ export function answerPrompt(state: State, prompt: Prompt, key: string): Transit
 
 const scrollKeys: Readonly<Record<string, number>> = { j: 1, down: 1, k: -1, up: -1, pagedown: 10, pageup: -10 }
 
-/** Only y confirms, and only once the dry run is on the screen: an enter too many must not remove a service. */
+/**
+ * Handles a key below a dry run. Only y confirms, and only once the dry run is on the screen, because one extra enter
+ * must not remove a service.
+ */
 function answerChange(state: State, prompt: ChangePrompt, key: string): Transition {
   const closed: State = { ...state, prompt: undefined }
   const { change, request, dryRun } = prompt
@@ -52,7 +55,7 @@ function answerChange(state: State, prompt: ChangePrompt, key: string): Transiti
   return still({ ...state, prompt: { ...prompt, scroll } })
 }
 
-/** The text after a key; undefined when what is empty is erased. */
+/** The text after a key. Undefined after a backspace in an empty text. */
 function edited(state: State, prompt: TextPrompt, key: string): string | undefined {
   const { type, text } = prompt
   const isChosen = type === "scale" && prompt.untouched
@@ -63,11 +66,11 @@ function edited(state: State, prompt: TextPrompt, key: string): string | undefin
   return isChosen ? key : text + key
 }
 
-/** A list is filtered while one types. */
+/** Applies a filter. Lists are filtered while the user types. */
 const filtered = (state: State, filter: string): State =>
   withPosition(state, { ...beginningOf(pageOf(state), state), filter })
 
-/** What the first view does not have may be a task. */
+/** Keeps a filter. If it finds nothing in the first view, the tasks are searched. */
 function keepFilter(state: State, filter: string): Transition {
   const next = filtered(state, filter)
   if (!findsNothing(next)) return still(next)
@@ -83,7 +86,7 @@ function submit(state: State, prompt: TextPrompt): Transition {
   return run(state, prompt.text.trim())
 }
 
-/** A line of the palette. */
+/** Runs a command of the palette. */
 function run(state: State, line: string): Transition {
   if (line === "") return still(state)
   const [word = "", ...operands] = line.split(/\s+/)
@@ -155,7 +158,7 @@ const harmless = new Set(["why", "node", "service", "goto", "now", "freeze", "go
 
 function onNode(state: State, command: string, takes: "node" | "machine", name: string): Transition {
   const row = modelOf(state.status, state.unicode).cluster.nodes.find((node) => node.name === name || node.id === name)
-  // A host may run that is no node yet.
+  // A running host may not be a node yet.
   const node = row ?? (takes === "machine" && name !== "" ? { id: "", name } : act.selectedNode(state))
   if (name !== "" && row === undefined && takes === "node") return showMessage(state, `no such node: ${name}`, "bad")
   switch (command) {

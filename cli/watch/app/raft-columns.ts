@@ -52,7 +52,7 @@ const timerColumn = ({ glyphs }: Model): Column<ManagerRow> => ({
   },
 })
 
-/** Which of the other managers nothing passes to. */
+/** The column of the other managers that a manager cannot reach. */
 const cutColumn = ({ status }: State): Column<ManagerRow> => ({
   title: "CUT OFF",
   rank: 2,
@@ -96,7 +96,7 @@ function leaderColumns(state: State, model: Model): ReadonlyArray<Column<Manager
   ]
 }
 
-/** The leader of the highest term: one that is cut off may still believe that it leads. */
+/** The leader with the highest term. One that is cut off may still believe that it leads. */
 function leaderOf({ status }: State): State["status"]["managers"][number] | undefined {
   const leading = status.managers.filter(({ followers }) => followers !== undefined)
   return leading.sort((a, b) => b.term - a.term)[0]

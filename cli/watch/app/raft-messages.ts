@@ -28,7 +28,7 @@ export function messageLines(state: State, height: number): Picture {
   return [hidden > 0 ? [...heading, span(`  ${hidden} more in flight`, faint)] : heading, ...shown, ...space]
 }
 
-/** Messages take some milliseconds: whoever wants to see them has to slow time down. */
+/** Says how to see messages. They take only milliseconds, so time has to be slowed down. */
 const hint = ({ past, status }: State): string =>
   past !== undefined || (status.simulation?.speed ?? 0) < 0.1 ? "" : ": space pauses time, . steps one event"
 

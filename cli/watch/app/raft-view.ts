@@ -93,7 +93,10 @@ function logLines({ glyphs }: Model, managers: ReadonlyArray<ManagerRow>, column
   return [heading, ...rows]
 }
 
-/** Entries of one index and term are the same entry. Where logs disagree, each version is named with its term. */
+/**
+ * Summarizes the entries at one index. Entries of one index and term are the same entry. Where logs disagree, each
+ * version is named with its term.
+ */
 function rowSummary(entries: ReadonlyArray<LogEntryView | undefined>): string {
   const byTerm = new Map(entries.flatMap((entry) => (entry ? [[entry.term, entry] as const] : [])))
   return [...byTerm.values()]

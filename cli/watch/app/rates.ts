@@ -9,7 +9,7 @@ export interface Rates {
   readonly counted: ReadonlyMap<string, SentView>
 }
 
-/** Over less than this a rate says little: heartbeats go out every 150 ms. */
+/** The shortest time over which a rate is measured. Less would say little, since heartbeats go out every 150 ms. */
 const window_ms = 1_000
 
 /** Updates the rates from a new status. */
@@ -22,7 +22,7 @@ export function measured(before: Rates | undefined, { now, managers }: ClusterSt
   const perSecond = new Map<string, SentView>()
   for (const [name, sent] of fresh) {
     const earlier = before.counted.get(name)
-    // A process that began anew counts from nothing again.
+    // A restarted process counts from zero again.
     if (earlier === undefined || earlier.heartbeats > sent.heartbeats || earlier.appends > sent.appends) continue
     perSecond.set(name, {
       appends: (sent.appends - earlier.appends) / span_s,

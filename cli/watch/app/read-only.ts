@@ -1,9 +1,9 @@
 import type { State } from "./state.ts"
 
-/** A shell counts, since anything can be done in it. */
+/** The keys that change the cluster. A shell counts, since anything can be done in it. */
 export const changingKeys: ReadonlySet<string> = new Set([..."DPAMSRriUXKcsxh", "ctrl-k"])
 
-/** They set a simulation's clock for everybody, unless the past is shown. */
+/** The keys that set a simulation's clock for everybody, unless the past is shown. */
 const clockKeys: ReadonlySet<string> = new Set([..." .,+=-", "space"])
 
 export const isLocked = ({ isReadOnly, past }: State, key: string): boolean =>

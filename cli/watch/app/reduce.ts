@@ -37,7 +37,7 @@ export type ScreenEvent =
   | { readonly type: "resized"; readonly size: Size }
   | { readonly type: "told"; readonly message: Message }
   | { readonly type: "log lines"; readonly stream: number; readonly lines: ReadonlyArray<ReceivedLine> }
-  /** An earlier moment that was asked for; `isLast`: nothing else was asked for since. */
+  /** An earlier moment that was requested. `isLast` means that nothing else was requested since. */
   | { readonly type: "past"; readonly snapshot: HistorySnapshot; readonly isLast: boolean }
   | { readonly type: "no past"; readonly text: string }
   /** Wall-clock time has passed. */
@@ -115,7 +115,7 @@ function onKey(state: State, key: string): Transition {
   return inLog ? still(inLog) : browse(fresh, key)
 }
 
-/** The picture itself says what is where. A click selects a row, and a second one opens it. */
+/** Handles a click, with the targets in the rendered picture. A click selects a row, and a second one opens it. */
 function onClick(state: State, column: number, row: number): Transition {
   const target = targetAt(render(state)[row] ?? [], column)
   // While the user types, a click on a tab must not type its digit.

@@ -36,7 +36,7 @@ export function servicesView(state: State, items: ReadonlyArray<Item>): Picture 
   return hasReasons ? [...list, [], ...reasonLines(rows[chosen.index], state.size.columns, model)] : list
 }
 
-/** The table has room for the beginning of a reason at most. */
+/** Shows the selected service's reason. The table has room for its beginning at most. */
 function reasonLines(row: ServiceRow | undefined, width: number, { glyphs }: Model): Picture {
   if (row === undefined || row.condition.reason === "") return []
   const { level, reason } = row.condition
@@ -81,7 +81,7 @@ function heading({ name, services, done, desired, busy, unhealthy }: Stack): Lin
   ]
 }
 
-/** "updating 3/5": so many tasks of the new version run. */
+/** "updating 3/5", which counts the running tasks of the new version. */
 function updateCell(row: ServiceRow, cell: Line, model: Model): Line {
   const service = model.services.get(row.id)
   if (row.update === "" || service === undefined) return cell

@@ -5,7 +5,7 @@ type Keys<Row> = Readonly<Record<string, (row: Row) => string | number>>
 
 const age = (timestamp = ""): number => -Date.parse(timestamp) || 0
 
-/** In the order of the columns. */
+/** The sort keys, in the order of the columns. */
 const keys: { readonly [Type in Item["type"]]?: Keys<Extract<Item, { type: Type }>> } = {
   node: {
     name: ({ node }) => node.name,
@@ -36,12 +36,12 @@ const keys: { readonly [Type in Item["type"]]?: Keys<Extract<Item, { type: Type 
   },
 }
 
-/** Whoever sorts by these looks for the largest. */
+/** The columns that sort the largest first. */
 const amounts = ["CPU", "memory", "tasks", "replicas"]
 
 export const canBeSorted = (type: Item["type"]): boolean => type in keys
 
-/** Undefined after the last column, for the list's usual order. */
+/** Sorts by the next column. After the last one it returns undefined, which means the list's usual order. */
 export function byNextColumn(type: Item["type"], present: Sorting | undefined): Sorting | undefined {
   const columns = Object.keys(keys[type] ?? {})
   const column = columns[present?.type === type ? columns.indexOf(present.column) + 1 : 0]
@@ -53,7 +53,9 @@ export const reversed = (type: Item["type"], present: Sorting | undefined): Sort
     ? { ...present, isDescending: !present.isDescending }
     : { type, column: "name", isDescending: true }
 
-/** With padded numbers, web.2 comes before web.10 by a plain comparison, which is many times faster than a natural one. */
+/**
+ * Pads numbers, so that web.2 comes before web.10 in a plain comparison, which is many times faster than a natural one.
+ */
 const comparable = (key: string | number): string | number =>
   typeof key === "number" ? key : key.replace(/\d+/g, (digits) => digits.padStart(12, "0"))
 

@@ -17,7 +17,7 @@ import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
 
-/** The releases of each stack, and below them how the selected one is getting on. */
+/** The releases of each stack, and below them the progress of the selected one. */
 export function stacksView(state: State, items: ReadonlyArray<Item>): Picture {
   const model = modelOf(state.status, state.unicode)
   const rows = items.flatMap((item) => (item.type === "release" ? [item.release] : []))
@@ -99,7 +99,7 @@ function detailLines({ size, unicode }: State, model: Model, release: ReleaseRow
   ]
 }
 
-/** During a rollout, only the tasks of the new version count. */
+/** Counts a service's ready tasks. During a rollout, only those of the new version count. */
 function readyTasks({ id, done, update }: ServiceRow, { services, tasksOfService, down }: Model): number {
   const service = services.get(id)
   if (service === undefined || isJobMode(modeOf(service.Spec)) || (update === "" && !service.Hold)) return done

@@ -19,7 +19,7 @@ export type Effect =
   /** Carry out the change whose dry run was shown. */
   | { readonly type: "apply"; readonly change: Change; readonly request: number }
   | { readonly type: "scale"; readonly service: string; readonly name: string; readonly replicas: number }
-  /** A request to a simulated cluster; `done` is what to say when it was taken. */
+  /** A request to a simulated cluster; `done` is the message for when it has succeeded. */
   | { readonly type: "drydock"; readonly path: string; readonly body?: unknown; readonly done: string }
   /** Follow logs: their lines come as events that carry `stream`. */
   | { readonly type: "logs"; readonly subject: LogSubject; readonly stream: number }
@@ -28,7 +28,7 @@ export type Effect =
   | { readonly type: "why"; readonly id: string; readonly request: number }
   /** Give the terminal to a shell in a task, until that exits. */
   | { readonly type: "shell"; readonly task: string; readonly name: string }
-  /** Show an earlier moment; what is still on its way is not wanted any more. */
+  /** Show an earlier moment. This supersedes a request that is still pending. */
   | { readonly type: "look back"; readonly ask: HistoryPosition }
 
 /**
@@ -68,7 +68,7 @@ export type Page =
 export interface LogPage extends Log {
   readonly type: "logs"
   readonly name: string
-  /** Which logs these are: lines of others that come late are not theirs. */
+  /** Identifies this log's stream, so that late lines of other logs are ignored. */
   readonly stream: number
   /** A log has no selection: `id` is the line at the top, and `index` the first visible row of that line. */
   readonly position: ListPosition
@@ -82,7 +82,7 @@ export type Prompt =
       readonly service: string
       readonly name: string
       readonly text: string
-      /** The text is how many there are, and the first key writes over it. */
+      /** Whether the text is still the present number of replicas, which the first key replaces. */
       readonly untouched: boolean
     }
   | { readonly type: "image"; readonly service: string; readonly name: string; readonly text: string }

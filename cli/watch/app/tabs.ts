@@ -11,7 +11,7 @@ const fullName = (view: View): string => view.charAt(0).toUpperCase() + view.sli
 
 interface Form {
   readonly name: (view: View, isOpen: boolean) => string
-  /** Two spaces between tabs, and not one. */
+  /** Two spaces between tabs instead of one. */
   readonly isSpaced?: true
   /** Tabs that are not open show only their key. */
   readonly isBare?: true

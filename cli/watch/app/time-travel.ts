@@ -48,7 +48,7 @@ export function byEvents(state: State, count: number): Transition {
   return goToPast(state, { event: from + count })
 }
 
-/** The time that is asked for, else the one on the screen: keys that come before an answer add up. */
+/** The requested time, or else the one on the screen. Keys that are pressed before an answer arrives add up. */
 function requestedTime(state: State): Instant {
   const requested = state.past?.requested
   return requested && "at" in requested ? requested.at : here(state).at

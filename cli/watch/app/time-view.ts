@@ -51,7 +51,7 @@ function speedLine({ past, status }: State): Line {
   return speed === 0 ? [span("paused", { fg: "warn", bold: true })] : [span(`${speed}x real time`, { fg: "good" })]
 }
 
-/** The whole way as a bar, and how one moves on it. */
+/** The whole history as a bar, with the keys that move along it. */
 function timeline(state: State): Picture {
   if (!canGoBack(state)) return []
   const { glyphs } = modelOf(state.status, state.unicode)

@@ -4,10 +4,10 @@ import type { Task } from "../../../core/model/task.ts"
 import { timeout_ms } from "../fetch.ts"
 import type { ScreenEvent } from "./reduce.ts"
 
-/** A measurement itself takes about a second. */
+/** The pause between measurements. A measurement itself takes about a second. */
 const pause_ms = 2_000
 
-/** The route takes no more in one request. */
+/** The most tasks that the route accepts in one request. */
 const tasks_max = 100
 
 /** Measures the CPU and memory of the tasks that are on the screen, and of no others. */

@@ -11,5 +11,5 @@ export type View = (typeof views)[number]
 
 export const isResourceView = (view: View): view is ResourceView => resourceViews.some((one) => one === view)
 
-/** The digits in the order of the keyboard, which ends with 0. */
+/** A view's key: a digit in the order of the keyboard, which ends with 0. */
 export const keyOf = (view: View): string => String((views.indexOf(view) + 1) % 10)

@@ -29,7 +29,7 @@ export function openWhy(state: State, subject: Named | undefined): Transition {
     .map(({ at, text }) => `${clock(at)}  ${text}`)
   const known = events.length > 0 ? events : ["no recent events"]
   const page = { type: "text", name: `${name} why`, position: top } as const
-  // Nobody can be asked about the past.
+  // The leader cannot be asked about the past.
   if (state.past !== undefined) return still(open(state, { ...page, lines: known }))
   const request = state.requests + 1
   const asking = { ...page, request, lines: ["Asking the leader. Recent events:", ...known] }

@@ -10,7 +10,7 @@ import type { LogSubject, ReceivedLine } from "./log.ts"
 
 const query = { stdout: 1, stderr: 1, follow: 1, tail: 200, timestamps: 1, details: 1 }
 
-/** Lines are passed on together, so that a busy log does not change the screen's state for each. */
+/** How long lines are batched, so that a busy log does not change the screen's state for each line. */
 const batch_ms = 30
 
 /** How often to look for a stack's new services. */
@@ -50,7 +50,7 @@ export async function followLog(
   }
 }
 
-/** A service whose log fails does not hide the others. */
+/** Reads the logs of a stack's services. A service whose log fails does not hide the others. */
 async function readStack(reader: Reader, stack: string): Promise<void> {
   const { engine, signal, add } = reader
   const known = new Set<string>()
@@ -89,7 +89,7 @@ async function read({ engine, signal, add }: Reader, { path, tty }: Omit<LogTarg
   }
 }
 
-/** "TIME key=value,key=value TEXT". Anything else is the manager's error. */
+/** Parses "TIME key=value,key=value TEXT". Anything else is the manager's error. */
 function parseEntry(entry: string): ReceivedLine {
   const [prefix, time = "", details = ""] = /^(\d{4}-\S+Z) (\S+) /.exec(entry) ?? []
   if (prefix === undefined) return { text: `! ${entry}` }

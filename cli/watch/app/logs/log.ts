@@ -3,7 +3,7 @@ import type { Line, Span } from "../../text.ts"
 /** Whose log is followed. */
 export interface LogSubject {
   readonly type: "task" | "service" | "stack"
-  /** Of a stack, its name. */
+  /** For a stack, this is its name. */
   readonly id: string
 }
 
@@ -34,7 +34,7 @@ export interface Log {
   readonly lines: ReadonlyArray<LogLine>
   /** How many lines have arrived, including those that were dropped. */
   readonly received: number
-  /** Why no more come; undefined while they may. */
+  /** Why the log has ended. Undefined while more lines may arrive. */
   readonly ended: string | undefined
   readonly wraps: boolean
   readonly showsTime: boolean

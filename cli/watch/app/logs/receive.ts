@@ -33,7 +33,7 @@ function withLines(state: State, page: LogPage, more: ReadonlyArray<ReceivedLine
   return { ...page, lines: lines.slice(-lines_max), received: page.received + added.length }
 }
 
-/** Lines are named when they arrive, because they outlive their tasks. */
+/** Returns a function that names a line's task. Lines are named when they arrive, because they outlive their tasks. */
 function sourceNamer({ status, unicode }: State, subject: LogSubject): (line: ReceivedLine) => Span {
   const model = modelOf(status, unicode)
   const colours = coloursOf(status.services)

@@ -52,7 +52,7 @@ export class LogWindow {
     return rows.slice(top.row, top.row + this.height)
   }
 
-  /** The position so many rows further down. Whoever scrolls down to the end follows the log again. */
+  /** Returns the position this many rows further down. Scrolling down to the end follows the log again. */
   scrolled(rows: number): Partial<ListPosition> {
     const place = this.#moved(this.#top(), rows)
     const follow = rows > 0 && !isBefore(place, this.#lastTop())
