@@ -18,7 +18,7 @@ export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): R
     Advice: advice,
   }))
 
-/** For a database that does not start on an empty folder, on a copy, or beside another server. */
+/** Diagnoses a database that does not start on an empty folder, on a copy, or beside another server. */
 export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): ProblemOrConsequence {
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`

@@ -15,7 +15,7 @@ import type { LogEntry } from "../protocol/log-entry.ts"
  * reply to its `start`. An exit caused by `stop` is reported only in that command's reply.
  */
 export type EngineCommand =
-  /** `auth`: registry credentials, as in the X-Registry-Auth header (base64url of JSON). */
+  /** `auth` has the registry credentials, as in the X-Registry-Auth header (base64url of JSON). */
   | {
       readonly op: "pull"
       readonly image: string
@@ -32,15 +32,18 @@ export type EngineCommand =
   | { readonly op: "create"; readonly container: ContainerRequest }
   /** Sets the times of the project's files that a container mounts, before its start or while it runs. */
   | { readonly op: "retime"; readonly containerId: string; readonly mounts: ReadonlyArray<MountTimes> }
-  /** `mayImport`: first finds out whether it is a database that will run its init scripts. */
+  /** With `mayImport`, it first finds out whether the container is a database that will run its init scripts. */
   | { readonly op: "start"; readonly containerId: string; readonly mayImport?: true }
   /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
   /** Makes the engine refuse every later start of a container, unless that runs. Its logs and files stay readable. */
   | { readonly op: "fence"; readonly containerId: string }
-  /** `keepsVolumes`: its anonymous volumes stay. */
+  /** With `keepsVolumes`, its anonymous volumes stay. */
   | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
-  /** Reads what a container's health check has printed. `afterExits`: the answer follows the events of all containers that have exited. */
+  /**
+   * Reads what a container's health check has printed. With `afterExits`, the answer follows the events of all
+   * containers that have exited.
+   */
   | { readonly op: "health"; readonly containerId: string; readonly afterExits?: true }
   /** Asks whether a user's `exec` runs a command in an unhealthy container. An idle shell does not count. */
   | { readonly op: "activity"; readonly containerId: string }
@@ -86,7 +89,7 @@ export interface ContainerRequest {
   readonly hostname?: string
   /** The container's swarm networks, and the local ones that its spec names. Absent: the engine's default bridge. */
   readonly networks?: ReadonlyArray<ContainerNetwork>
-  /** Those published in host mode. */
+  /** The ports that are published in host mode. */
   readonly ports?: ReadonlyArray<PortConfig>
   readonly secrets?: ReadonlyArray<SecretFile>
   readonly configs?: ReadonlyArray<ConfigFile>
@@ -103,9 +106,9 @@ export interface ContainerRequest {
 export interface KeptVolumes {
   /** Those that the managers have recorded. */
   readonly volumes: ReadonlyArray<TaskVolume>
-  /** Begins the names of new anonymous volumes. Without it they are disposable. */
+  /** The prefix for the names of new anonymous volumes. Without it they are disposable. */
   readonly prefix?: string
-  /** For new volumes. */
+  /** The labels of new volumes. */
   readonly labels: Readonly<Record<string, string>>
   /** The targets of named volumes that stand for folders of the project. */
   readonly dataFolders: ReadonlyArray<string>
@@ -161,7 +164,7 @@ export type EngineReply =
   | { readonly op: "pull-stop" }
   | { readonly op: "unpack" }
   | { readonly op: "retime" }
-  /** `volumes`: those that the spec does not name. Unless they are kept, they may come only with the start. */
+  /** `volumes` are those that the spec does not name. Unless they are kept, they may come only with the start. */
   | { readonly op: "create"; readonly containerId: string; readonly volumes?: ReadonlyArray<TaskVolume> }
   /**
    * `health` is "starting" if the spec or the image has a health check; the results follow as events. `ports`: the host
@@ -188,11 +191,11 @@ export type EngineReply =
       /** The last five, the oldest first. */
       readonly runs?: ReadonlyArray<HealthRun>
     }
-  /** `failures`: of its health check, in a row. `retries`: how many make it unhealthy. */
+  /** `failures` counts the consecutive failures of its health check. `retries` is how many make it unhealthy. */
   | { readonly op: "activity"; readonly runsCommand: boolean; readonly failures: number; readonly retries: number }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
-  /** `isCut`: the log goes on, and another command has to read the rest. */
+  /** `isCut` means that the log goes on, and another command has to read the rest. */
   | { readonly op: "logs"; readonly isCut?: true }
   | { readonly op: "logs-pause" }
   | { readonly op: "logs-stop" }
@@ -247,10 +250,10 @@ export const isNoSuchImage = (error: string): boolean => error.startsWith("No su
 
 /** Recognize the engine's errors for a missing container and for a name conflict. */
 export const isNoSuchContainer = (error: string): boolean => error.startsWith("No such container")
-/** How it refuses to start a container that is removed or being removed, or whose network is. */
+/** Whether an error says that a container cannot start because it, or its network, is removed or being removed. */
 export const isPruned = (error: string): boolean =>
   isNoSuchContainer(error) || /marked for removal|(^|: )network \S+ not found$/.test(error)
-/** How it refuses a network whose subnet another one has. */
+/** Whether an error says that another network has the subnet. */
 export const isSubnetTaken = (error: string): boolean =>
   // For a network with an IP range, the engine notices that only later, and in other words.
   /Pool overlaps|networks have overlapping IPv|failed to allocate gateway .*already in use/.test(error)

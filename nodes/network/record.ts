@@ -31,7 +31,7 @@ export interface Peer {
   readonly nodeId: string
   /** The node's own address in the network, in CIDR form. */
   readonly address: string
-  /** Its IPv6 address, where the network has such. */
+  /** Its IPv6 address, if the network has IPv6. */
   readonly address6?: string
   /** The IP address at which other nodes reach the node. */
   readonly dataPathAddr: string
@@ -108,7 +108,7 @@ export interface Endpoint {
 export const mayGetConnections = ({ isActive, isStarting, lost }: Endpoint): boolean =>
   isActive || isStarting === true || lost !== undefined
 
-/** What became of the networks that a node is on. Applied in this order. */
+/** Changes of the networks that a node is on. They are applied in this order. */
 export interface RecordChanges {
   /** IDs of networks that the node is not on any more. */
   readonly leave: ReadonlyArray<string>
@@ -119,7 +119,7 @@ export interface RecordChanges {
 
 export const noChanges: RecordChanges = { leave: [], drop: [], put: [] }
 
-/** Changes one after the other as one; undefined when there are none. */
+/** Merges consecutive changes into one. Returns undefined if there are none. */
 export function joined(changes: ReadonlyArray<RecordChanges>): RecordChanges | undefined {
   if (changes.length < 2) return changes[0]
   const leave = new Set<string>()
@@ -157,7 +157,7 @@ export function arePortsEqual(a: ReadonlyArray<PublishedPort> = [], b: ReadonlyA
   return a === b || (a.length === b.length && a.every(isInBoth))
 }
 
-/** The network's ID is its second word. */
+/** Returns a record's key, whose second word is the network's ID. */
 export function keyOf(record: NetworkRecord): string {
   switch (record.kind) {
     case "network":

@@ -20,10 +20,10 @@ import type { LogBatchMessage, LogOrder } from "./log-broker.ts"
  * until it is confirmed.
  */
 
-/** Characters of what a node says of its engine, at most. */
+/** The longest engine error that a node reports, in characters. */
 export const engineError_max = 256
 
-/** How that begins if the engine answers, but its description exceeds a limit. */
+/** The beginning of that error if the engine answers, but its description exceeds a limit. */
 export const undescribed = "its labels, plugins or resources exceed a limit"
 
 /** Where a manager is reached. */
@@ -58,7 +58,7 @@ export type AgentMessage =
       readonly addr: string
       /** "ip:port" of its manager, if it has or gets one. */
       readonly managerAddr?: string
-      /** Digests of what the node has been told of its networks, by ID: what is the same need not be told again. */
+      /** Digests of what the node knows of its networks, by ID. What is unchanged need not be sent again. */
       readonly networks?: Readonly<Record<string, string>>
       /** The same for the tasks that it was assigned: see task-digest.ts. */
       readonly tasks?: string
@@ -77,7 +77,7 @@ export type AgentMessage =
       readonly problems?: ReadonlyArray<NodeProblem>
       /** For `NodeStatus.Answering`. Managers before 0.12.0 ignore it. */
       readonly answering?: ReadonlyArray<string>
-      /** Absent while its disk is well. */
+      /** Absent while its disk is healthy. */
       readonly disk?: DiskReport
       /** The marks on its disk, after each registration and until acknowledged. Managers before 0.6.0 ignore them. */
       readonly marks?: ReadonlyArray<MarkedVolume>
@@ -89,7 +89,10 @@ export type AgentMessage =
       /** The daemon stops, and its containers keep running. It is acknowledged once that is committed. */
       readonly stopping?: boolean
     }
-  /** Confirms assignment messages up to this number. `applied`: how far the host's networks are as they say; absent: as far. */
+  /**
+   * Confirms assignment messages up to this number. `applied` is the last one that the host's networks reflect. If
+   * absent, it is the same number.
+   */
   | {
       readonly type: "assigned"
       readonly session: string
@@ -131,7 +134,7 @@ export interface TaskReport {
   readonly status: TaskStatus
 }
 
-/** A container that somebody has made, or is about to make, on a node, and that is to be on an attachable network. */
+/** A container that exists or is about to be created on a node, and that is to be on an attachable network. */
 export interface AttachmentRequest {
   /** Chosen by the node. */
   readonly id: string
@@ -145,7 +148,7 @@ export interface AttachmentRequest {
   readonly address?: string
 }
 
-/** What changed in such containers of a node; `drop`: IDs of those that are gone. Both may be said again. */
+/** The changes of a node's attached containers. `drop` has the IDs of those that are gone. Both may be repeated. */
 export interface AttachmentChanges {
   readonly put: ReadonlyArray<AttachmentRequest>
   readonly drop: ReadonlyArray<string>
@@ -187,7 +190,7 @@ export type DispatchMessage =
   | { readonly type: "drained"; readonly session: string; readonly tasks: ReadonlyArray<string> }
   /** The reports of this batch are committed. */
   | { readonly type: "statuses-ack"; readonly session: string; readonly batch: number }
-  /** This batch is committed, but for those that are refused. Addresses come with the networks' records. */
+  /** This batch is committed, except for the requests that are refused. Addresses come with the networks' records. */
   | {
       readonly type: "attachments-ack"
       readonly session: string
@@ -196,18 +199,21 @@ export type DispatchMessage =
     }
   | LogOrder
 
-/** `complete`: replaces all earlier assignments. Otherwise the message continues the one with the number before it. */
+/**
+ * A message of assignments. If `complete`, it replaces all earlier assignments. Otherwise it continues the message with
+ * the previous number.
+ */
 export interface AssignmentMessage {
   readonly type: "assignments"
   readonly session: string
   readonly sequence: number
   readonly complete: boolean
   readonly assign: ReadonlyArray<Assignment>
-  /** Tasks that are no longer this node's business: their containers are removed. */
+  /** Tasks that no longer belong to this node. Their containers are removed. */
   readonly remove: ReadonlyArray<string>
   /** What changed in the networks that the node is on. */
   readonly networks?: RecordChanges
-  /** Complete messages: the networks of which the node knows all there is, by its digests. */
+  /** Complete messages: the networks that the node's digests show to be up to date. */
   readonly unchanged?: ReadonlyArray<string>
   /** Complete messages: the node's digest of its tasks was right, so it keeps them, and `assign` is empty. */
   readonly keepsTasks?: true
@@ -250,7 +256,7 @@ export interface Assignment {
   readonly rotatesLog?: true
   /** It is a project's replica in a version that has worked. This matters only until its container is created. */
   readonly hasWorked?: true
-  /** Those published in host mode, on the node's own address. */
+  /** The ports that are published in host mode, on the node's own address. */
   readonly ports?: ReadonlyArray<PortConfig>
   readonly secrets?: ReadonlyArray<SecretFile>
   readonly configs?: ReadonlyArray<ConfigFile>

@@ -33,7 +33,10 @@ export class Gate {
   #lostId: string | undefined
   #listed: { readonly at: Instant; readonly listing: WriterListing } | undefined
 
-  /** `isSideWork`: a job, a step or a copy is to start, and not the container of a replica. */
+  /**
+   * Checks whether the task may start. `isSideWork` means that a job, a step or a copy is to start, and not the
+   * container of a replica.
+   */
   check(launch: Launch, isSideWork: boolean): PreconditionState {
     const listed = this.#listed
     this.#listed = undefined
@@ -58,7 +61,10 @@ export class Gate {
     return obstacle ? { type: "wait" } : met
   }
 
-  /** For a task that runs: nothing can hold back a server that somebody starts later, so it is reported. */
+  /**
+   * Looks for a second server beside a running task. Nothing can hold back a server that somebody starts later, so it
+   * is reported.
+   */
   findOtherServer(launch: Launch, report: (found: Omit<OtherServer, "Number">) => boolean): void {
     if (!mayBeServer(launch.assignment) || !isConcerned(launch)) return
     this.#list(launch, (_, listing) => {
@@ -93,7 +99,7 @@ export class Gate {
   }
 }
 
-/** Only the engine knows the image's own command and variables. */
+/** Whether a task may be a database's server. Only the engine knows the image's own command and variables. */
 function mayBeServer(assignment: Assignment): boolean {
   const spec = serviceSpecOf(assignment)
   if (!spec.TaskTemplate.ContainerSpec?.Mounts?.length) return false
@@ -149,7 +155,10 @@ function startOf(launch: Launch, container: ListedContainer, isSideWork: boolean
   }
 }
 
-/** The agent starts its tasks in one thread, so it knows of those that have started since the listing. */
+/**
+ * Lists the other containers. The agent starts its tasks in one thread, so it can add those that have started since the
+ * listing.
+ */
 function othersIn(launch: Launch, { others }: WriterListing): ReadonlyArray<Writer> {
   const started = [...launch.controllers.values()].flatMap(({ mayWrite, listedContainer }) =>
     mayWrite && listedContainer && !others.some(({ id, isRunning }) => isRunning && id === listedContainer.id)

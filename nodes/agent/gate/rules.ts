@@ -117,7 +117,10 @@ function otherServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | u
 export const asServer = <Mount extends PlacedMount>(program: Program<Mount>): MountedServer<Mount> | undefined =>
   serverOf({ ...program, command: [], imageCommand: [] })
 
-/** The database that `docker compose` has started may still run. A container's label may be meant for its volumes. */
+/**
+ * Finds a database outside the project, such as one that `docker compose` has started and that still runs. A
+ * container's label may be meant for its volumes.
+ */
 function formerServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
   const { own } = start
   const server = isKnownClient(own) ? undefined : (serverOf(own) ?? asServer(own))

@@ -17,7 +17,7 @@ export function remedyFor(own: Writer | undefined, { name, labels, hasRestartPol
   return `remove the service ${service} if this one replaces it`
 }
 
-/** As `docker service ps` shows it. */
+/** Describes an obstacle, as `docker service ps` shows it. */
 export function describeObstacle({ own, isSideWork }: Start, { other, mount, isServer }: Obstacle): string {
   const data = mount.volume === undefined ? mount.place : `volume ${mount.volume}`
   const fact = isServer

@@ -43,11 +43,11 @@ const decodeVolume = Schema.decodeUnknownSync(Schema.UndefinedOr(Schema.Struct({
 export interface WriterSource {
   /** The body of a GET request, or undefined after a 404. */
   readonly find: (path: string, query?: { readonly all: 1 }) => Promise<unknown>
-  /** Without symbolic links. Undefined if that is not known. */
+  /** Resolves a path's symbolic links. Returns undefined if that is not possible. */
   readonly realPath: (path: string) => Promise<string | undefined>
 }
 
-/** Undefined if the container does not exist. */
+/** Lists a container and those that may write to its data. Returns undefined if the container does not exist. */
 export async function listWriters(given: WriterSource, containerId: string): Promise<WriterListing | undefined> {
   const source = { find: once(given.find), realPath: once(given.realPath) }
   const own = await describe(source, containerId)
@@ -64,7 +64,7 @@ export async function listServers(given: WriterSource, place: string): Promise<S
   return { root, containers: await listOthers(source, [root]) }
 }
 
-/** Those that may be a server in one of the places, and those that mount one of the volumes. */
+/** Lists the containers that may be a server in one of the places, or that mount one of the volumes. */
 async function listOthers(
   source: WriterSource,
   places: ReadonlyArray<string>,
@@ -96,7 +96,7 @@ function mayBeServer({ Image, Command, State, Mounts }: typeof Summary.Type): bo
   return mayBeDatabase({ image: Image ?? "", command: (Command ?? "").split(" "), mounts })
 }
 
-/** The place of a mount, without its subpath. The plugin of another driver may be away, and is not asked. */
+/** The place of a mount, without its subpath. The plugin of another driver may be unreachable, and is not asked. */
 async function rootOf({ find, realPath }: WriterSource, mount: typeof Mount.Type): Promise<string> {
   const { Name, Driver, Source, RW } = mount
   const isLocal = Name && (Driver || "local") === "local"
@@ -106,7 +106,7 @@ async function rootOf({ find, realPath }: WriterSource, mount: typeof Mount.Type
   return (isHostPath && (await realPath(root))) || root
 }
 
-/** Replicas have the same image and mounts, so one listing asks for each only once. */
+/** Caches a read. Replicas have the same image and mounts, so one listing asks for each only once. */
 function once<A, Rest extends Array<unknown>>(read: (key: string, ...rest: Rest) => Promise<A>): typeof read {
   const answers = new Map<string, Promise<A>>()
   return (key, ...rest) => {

@@ -12,7 +12,7 @@ import { replaceEndpoint } from "./endpoints.ts"
 import { EngineError } from "./error.ts"
 import { hasExited, type NetworkLease, type Networks, taskLabel } from "./networks.ts"
 
-/** How long the managers may take to give a container its address, as long as Swarm's. */
+/** How long the managers may take to give a container its address. It is the same as in Swarm. */
 const attach_ms = 20_000
 const retry_ms = 1_000
 const inspections_max = 16
@@ -50,9 +50,9 @@ interface Pending {
  */
 export class Attachments {
   readonly #options: AttachmentsOptions
-  /** For containers that are being created or started, by ID. */
+  /** The requests of containers that are being created or started, by ID. */
   readonly #pending = new Map<string, Pending>()
-  /** For existing containers. Undefined until it is known which addresses the node has. */
+  /** The requests of existing containers. Undefined until it is known which addresses the node has. */
   #existing: ReadonlyArray<AttachmentRequest> | undefined
   /** Running containers that have the rules of their networks, and for which. */
   #started = new Map<string, string>()
@@ -72,9 +72,9 @@ export class Attachments {
   }
 
   /**
-   * Asks the managers for a container's place on a network, and makes the bridge that it is to be on. Undefined where
-   * networks do not span hosts, or the cluster has no such network. The place is the container's if it is there when the
-   * lease is released, and else given back.
+   * Asks the managers for a container's address on a network, and creates the network's bridge. Returns undefined if
+   * networks do not span hosts, or the cluster has no such network. The container keeps the address if it is on the
+   * network when the lease is released. Otherwise the address is given back.
    */
   attach(asked: Omit<AttachmentRequest, "id">): Effect.Effect<NetworkLease | undefined, EngineError> {
     const { driver, networks, random } = this.#options
@@ -182,7 +182,10 @@ export class Attachments {
     })
   }
 
-  /** A container that was started at the engine's own socket has its former address, which may be taken by now. */
+  /**
+   * Reattaches a container that was started at the engine's own socket. It has its former address, which may be taken
+   * by now.
+   */
   #reclaim(containerId: string): void {
     if (this.#reclaiming.has(containerId)) return
     this.#reclaiming.add(containerId)
@@ -206,7 +209,10 @@ export class Attachments {
     for (const one of refused) this.#pending.get(one.id)?.settle(one)
   }
 
-  /** The node's networks have changed. `complete`: the managers have sent all records, as at the start of a session. */
+  /**
+   * Handles a change of the node's networks. `complete` means that the managers have sent all records, as at the start
+   * of a session.
+   */
   changed(complete: boolean): void {
     for (const { request, settle } of this.#pending.values()) {
       const { view } = this.#options.driver

@@ -21,7 +21,7 @@ import { hasHealthCheck } from "./summary.ts"
 
 export const taskLabel = "com.docker.swarm.task.id"
 
-/** The label of a bridge that has the ID of its cluster network. */
+/** The label that gives a bridge the ID of its cluster network. */
 export const networkLabel = "com.docker.swarm.network.id"
 
 /** Keeps an engine's network from being removed while a container is connected to it. */
@@ -39,15 +39,20 @@ export interface NetworkLease {
  */
 export class Networks {
   readonly #docker: DockerClient
-  /** By the cluster's ID, the engine's ID, and the node's address there with which it was made. */
+  /**
+   * The known bridges by cluster network ID: the engine's ID, and the node's address with which the bridge was created.
+   */
   readonly #known = new Map<string, { readonly network: string; readonly address: string | undefined }>()
-  /** Containers being created are not on a network yet: it must not go meanwhile. */
+  /**
+   * Counts the containers that are being created, by network. They are not on it yet, but it must not be removed
+   * meanwhile.
+   */
   readonly #inUse = new Map<string, number>()
   /** The networks that were in use at any moment since the last sweep asked for the containers. */
   #usedSinceListing = new Set<string>()
   readonly #one = Semaphore.makeUnsafe(1)
 
-  /** Joins the bridges of several hosts; absent: each engine's networks stand alone. */
+  /** Joins the bridges of several hosts. Without it, each engine's networks are separate. */
   readonly #driver: NetworkDriver | undefined
   readonly #warn: (message: string) => void
 
@@ -57,7 +62,7 @@ export class Networks {
     this.#driver = driver
   }
 
-  /** `dns`: the name servers that a task's container has, with or without the cluster's. */
+  /** Tells the driver of a created container. `dns` are its name servers, with or without the cluster's. */
   created(
     id: string,
     labels: Readonly<Record<string, string>>,
@@ -81,7 +86,7 @@ export class Networks {
     )
   }
 
-  /** A container runs: it gets the virtual IPs of its networks, which are joined to those of other hosts. */
+  /** Sets up a started container. It gets the virtual IPs of its networks, which are joined to those of other hosts. */
   started({
     Id,
     Name,
@@ -91,7 +96,7 @@ export class Networks {
     NetworkSettings,
   }: ContainerInspect): Effect.Effect<void, EngineError> {
     const driver = this.#driver
-    // One on the host's network has the host's rules.
+    // A container on the host's network has the host's rules.
     if (driver === undefined || !State.Running || HostConfig.NetworkMode === "host") return Effect.void
     const attached = new Map(
       Object.values(NetworkSettings.Networks).map((endpoint) => [endpoint.NetworkID, endpoint.IPAddress]),
@@ -178,7 +183,7 @@ export class Networks {
     )
   }
 
-  /** The bridge of a cluster network. It stays until `release` is called. */
+  /** Returns a lease on the bridge of a cluster network, which stays until `release` is called. */
   hold(network: ContainerNetwork): Effect.Effect<NetworkLease, EngineError> {
     const ids = [network.id]
     const release = () => this.#count(ids, -1)
@@ -241,7 +246,10 @@ export class Networks {
     })
   }
 
-  /** The caller holds the permit, so whoever is last to remove a container sees that none is left. */
+  /**
+   * Removes the bridges that no container needs. The caller holds the permit, so whoever is last to remove a container
+   * sees that none is left.
+   */
   #removeUnneeded(needs: NeedsBridge): Effect.Effect<void, EngineError> {
     return Effect.gen({ self: this }, function* () {
       // A container that is created while the list is on its way is neither in the list nor being created afterwards.
@@ -375,7 +383,10 @@ export class Networks {
     )
   }
 
-  /** The network's own name, unless the engine has something else of that name, or its own swarm may bring something at any time. */
+  /**
+   * Chooses a bridge's name. It is the network's own, unless the engine has a network of that name, or its own swarm
+   * may create one at any time.
+   */
   #freeName(id: string, { Name }: NetworkCreate): Effect.Effect<string, EngineError> {
     return Effect.all([this.#list({ name: [Name] }), this.#docker.call({ path: "/info" })]).pipe(
       Effect.map(([networks, info]) =>
@@ -388,7 +399,7 @@ export class Networks {
     return this.#docker.call({ path: "/networks", query: { filters } })
   }
 
-  /** Oldest first. */
+  /** Lists the cluster's bridges, the oldest first. */
   #own({ label = networkLabel }: { readonly label?: string }) {
     return this.#list({ label: [label] }).pipe(
       Effect.map((networks) => networks.toSorted((a, b) => compare(a.Created, b.Created) || compare(a.Id, b.Id))),
@@ -409,7 +420,10 @@ export class Networks {
   }
 }
 
-/** An overlay becomes a bridge; a driver that works on one host stays what it is. */
+/**
+ * Builds the request that creates an engine's network. An overlay becomes a bridge, and a driver that works on one host
+ * is kept.
+ */
 function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): object {
   const isOverlay = spec.Driver === undefined || spec.Driver === "" || spec.Driver === "overlay"
   const asked = Object.entries(spec.Options ?? {})

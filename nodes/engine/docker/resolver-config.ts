@@ -2,7 +2,7 @@ import type { ContainerInspect } from "./api-types.ts"
 
 /** How a container on a network of the cluster finds names. */
 export interface NetworkNames {
-  /** Whom it is to ask. */
+  /** The name server that it uses. */
   readonly server: string
   /** The resolver options that the engine gives containers which have none of their own: the host's. */
   readonly hostOptions: ReadonlyArray<string>
@@ -14,9 +14,9 @@ export interface ResolverConfig {
   readonly DnsOptions?: ReadonlyArray<string>
 }
 
-/** As many as resolv.conf(5) takes, and as the engine asks. */
+/** The most name servers that resolv.conf(5) accepts, and that the engine asks. */
 const servers_max = 3
-/** What resolvers do anyway. */
+/** An option that only repeats the resolvers' default. */
 const usual = "attempts:2"
 
 /**

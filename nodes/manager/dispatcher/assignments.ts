@@ -83,7 +83,7 @@ interface SharedParts {
 
 const sharedParts = new WeakMap<SpecRecord, SharedParts>()
 
-/** The same objects for all tasks of a version, so that a node gets them once. */
+/** Returns the same objects for all tasks of a version, so that a node gets them only once. */
 function sharedPartsOf(record: SpecRecord, service: Service | undefined): SharedParts {
   const known = sharedParts.get(record)
   if (known !== undefined && known.service === service) return known

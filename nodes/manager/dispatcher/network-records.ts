@@ -173,7 +173,10 @@ const isReachedEarly = (store: Reader, task: Task): boolean =>
   task.DesiredState === "running" &&
   specRecordOf(store, task)?.ServiceLabels?.[earlyNamesLabel] === "true"
 
-/** Most writes to a task only take it from one state to the next, on its way to or from serving requests. */
+/**
+ * Whether a write leaves a task's endpoints unchanged. Most writes only take a task from one state to the next, on its
+ * way to or from serving requests.
+ */
 const keepsEndpoints = (store: Reader, { before, after }: AppliedTo<"tasks">): boolean =>
   before !== undefined &&
   after !== undefined &&

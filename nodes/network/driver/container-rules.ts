@@ -20,7 +20,7 @@ type RuleChanges = Pick<PendingChanges, "virtualIps" | "cutOff">
 /** The rules of virtual IPs in this host's containers. They are changed one after the other, and do not wait for changes of devices. */
 export class ContainerRules {
   readonly #options: ContainerRulesOptions
-  /** Those that have the rules of their networks from this process. */
+  /** The containers that have got the rules of their networks from this process. */
   readonly #ruled = new WeakSet<AttachedContainer>()
   readonly #lock = Semaphore.makeUnsafe(1)
 
@@ -34,7 +34,7 @@ export class ContainerRules {
    */
   give(container: AttachedContainer): Effect.Effect<void> {
     if (this.#options.view.revision === 0 || needsNoRules(container)) return Effect.void
-    // The rules are written when it is its turn: the view may change meanwhile.
+    // The rules are computed once the lock is held, because the view may change meanwhile.
     return this.#lock.withPermit(Effect.suspend(() => this.#give(container)))
   }
 
@@ -93,5 +93,8 @@ export class ContainerRules {
 
 const rulesOf = (containerId: string): string => `the virtual IPs of container ${containerId.slice(0, 12)}`
 
-/** A task's networks never change. Another container may still have the rules of a network that it has left. */
+/**
+ * Whether a container is a task without networks. A task's networks never change, but another container may still have
+ * the rules of a network that it has left.
+ */
 const needsNoRules = ({ taskId, networkIds }: AttachedContainer): boolean => taskId !== "" && networkIds.length === 0

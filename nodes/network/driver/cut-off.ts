@@ -1,4 +1,5 @@
-// A task that is cut off (`Endpoint.isCutOff`) may still run, and would acknowledge writes that its replacement never sees.
+// Resets connections to a task that is cut off (`Endpoint.isCutOff`). It may still run, and would acknowledge writes
+// that its replacement never sees.
 
 import { addressesOf, type NetworkView } from "../view.ts"
 import { taskProbePort } from "./prober.ts"

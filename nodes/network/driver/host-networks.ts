@@ -35,9 +35,15 @@ import { routingToManagers, type Underlay } from "./underlay.ts"
 import { type KeptHost, keepUp } from "./upkeep.ts"
 import { emptyHost, hostPlaces, ownPeer, wantedHost } from "./wanted-host.ts"
 
-/** A check reads a file for each container. The kernel tracks a closed connection for two minutes. */
+/**
+ * How often connection limits are checked. A check reads a file for each container. The kernel tracks a closed
+ * connection for two minutes.
+ */
 const limitsCheck_ms = 20_000
-/** A check starts a few programs, but only after a change of the host, or while a rule is missing. */
+/**
+ * How often the engine's NAT rules are checked. A check starts a few programs, but only after a change of the host, or
+ * while a rule is missing.
+ */
 const natCheck_ms = 10_000
 const hostItself = "this host"
 const standbyRules = "the virtual IPs of this host"
@@ -151,7 +157,10 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return new Promise((resolve) => this.#fork(reported).addObserver(() => resolve()))
   }
 
-  /** Whatever has changed the host's rules may have removed the engine's, which only the engine can restore. */
+  /**
+   * Warns if the engine's NAT rules are missing. Whatever has changed the host's rules may have removed them, and only
+   * the engine can restore them.
+   */
   get checkNat(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       // A kernel that was passed in is not the one whose rules this would read.
@@ -211,7 +220,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return this.#zone?.isDue === true && this.#present.has(ingressBridge)
   }
 
-  /** Nothing waits for this, because firewalld is slow. */
+  /** Updates the firewalld zone. Nothing waits for this, because firewalld is slow. */
   #keepZone(): void {
     if (this.#zone && this.#isZoneDue) void this.#run(this.#zone.keep)
   }

@@ -8,7 +8,7 @@ export class PendingChanges {
   readonly overlays = new Set<string>()
   /** Networks that nodes have left. */
   readonly left = new Set<string>()
-  /** MAC addresses that are not where this host may have learnt. */
+  /** MAC addresses whose location differs from what this host may have learnt. */
   readonly moved = new Map<string, Set<string>>()
   /** Virtual IPs with other endpoints, or another service. */
   readonly virtualIps = new Map<string, Set<string>>()
@@ -19,7 +19,7 @@ export class PendingChanges {
   /** Whether virtual IPs may have come or gone. */
   hasOtherServices = false
 
-  /** `view`: with these changes in it. */
+  /** Notes the work that these changes cause. `view` already includes them. */
   note(view: NetworkView, changes: ReadonlyArray<AppliedRecord>): void {
     for (const { before, after } of changes) {
       this.hasOtherServices ||= (before ?? after)?.kind === "service"

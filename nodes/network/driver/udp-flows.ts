@@ -66,7 +66,7 @@ export class PublishedUdpPorts {
     return this.#ports.has(port)
   }
 
-  /** Takes the routes of now. Returns the ports that may have stale flows because of that. */
+  /** Sets the current routes. Returns the ports that may have stale flows as a result. */
   set(routes: ReadonlyArray<IngressRoute>): ReadonlyArray<number> {
     const before = this.#ports
     const ports = new Map<number, PortState>()
@@ -105,7 +105,7 @@ export class PublishedUdpPorts {
     if (receiver === destination) return state?.isForwarded === true
     const subnet = parseCidr(this.#view.network(this.#ingressId)?.Allocation?.IPAM.Config?.[0]?.Subnet ?? "")
     const address = parseAddress(receiver)
-    // What the engine has redirected is not ours.
+    // A flow that the engine has redirected is not ours.
     return subnet !== undefined && address !== undefined && contains(subnet, address) && !state?.tasks.has(receiver)
   }
 

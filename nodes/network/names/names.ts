@@ -8,14 +8,14 @@ import type { OutsideServers } from "./outside.ts"
 /** A running container that is on networks of the cluster. */
 export interface AttachedContainer {
   readonly id: string
-  /** Of its first process: names its network namespace. */
+  /** The ID of its first process, which identifies its network namespace. */
   readonly pid: number
   readonly taskId: string
   readonly networkIds: ReadonlyArray<string>
   readonly addresses: ReadonlyArray<string>
-  /** Name servers of its own for names that the cluster does not know; none: the host's. */
+  /** Its own name servers, for names that the cluster does not know. If there are none, the host's are used. */
   readonly nameServers: ReadonlyArray<string>
-  /** The addresses on the cluster's networks that it was made to ask for names; none: it asks its engine alone. */
+  /** The name servers that it was given on the cluster's networks. If there are none, it asks only its engine. */
   readonly clusterServers: ReadonlyArray<string>
   /** The names under which the engine itself answers with its address. */
   readonly engineNames?: ReadonlyArray<string>
@@ -39,10 +39,10 @@ export interface NamesHost {
   readonly outside: Pick<OutsideServers, "ask">
   /** The container of this host that has this address, once it has the rules of its networks. */
   readonly containerAt: (address: string) => AttachedContainer | undefined
-  /** Those that have this among their `engineNames`. It is in lower case. */
+  /** The containers that have this name, in lower case, among their `engineNames`. */
   readonly containersNamed: (name: string) => ReadonlyArray<AttachedContainer>
   readonly createdFor: (taskId: string) => CreatedContainer | undefined
-  /** When containers have rules for this virtual IP; undefined: they do. */
+  /** Resolves once containers have rules for this virtual IP. Undefined if they have them already. */
   readonly ruled: (virtualIp: string) => Promise<void> | undefined
 }
 
@@ -149,21 +149,24 @@ function neighboursNamed(host: NamesHost, networkIds: ReadonlyArray<string>, ask
   return undefined
 }
 
-/** Whom to ask for a container: its own name servers, the engine if that knows names of its own for it, or the host's. */
+/**
+ * Returns the name servers to ask for a container: its own, the engine if that knows further names for it, or the
+ * host's.
+ */
 function outsideOf(container: AttachedContainer | undefined, from: string, host: NamesHost): ReadonlyArray<string> {
   if (container === undefined) return host.upstream()
   if (container.clusterServers.length === 0) return [from, ...host.upstream()]
   return container.nameServers.length > 0 ? container.nameServers : host.upstream()
 }
 
-/** A name that is known has records of these two types alone. */
+/** Returns a known name's records of one type. It has only A and AAAA records. */
 function recordsOf(type: string, { addresses, isOrdered }: Resolution): ReadonlyArray<ResourceRecord> {
   const all = addresses.map((data): ResourceRecord => ({ type: data.includes(":") ? "AAAA" : "A", data }))
   const records = all.filter((record) => record.type === type)
   return isOrdered ? records : turned(records)
 }
 
-/** Another order each time, so that clients that take the first address spread. */
+/** Rotates a list at random, so that clients that take the first address are spread out. */
 function turned<A>(list: ReadonlyArray<A>): ReadonlyArray<A> {
   const start = Math.floor(Math.random() * list.length)
   return [...list.slice(start), ...list.slice(0, start)]

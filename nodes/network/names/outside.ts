@@ -7,13 +7,13 @@ export interface OutsideOptions {
   readonly port?: number
   /** How long a server has to answer a question or a probe, before the next one is asked too. */
   readonly timeout_ms?: number
-  /** When an answer comes too late: engines wait for 4 s, and clients for 5. */
+  /** The time after which an answer is too late. Engines wait for 4 s, and clients for 5. */
   readonly deadline_ms?: number
 }
 
-/** As many as resolv.conf(5) takes, and as engines ask. */
+/** The most name servers that resolv.conf(5) accepts, and that engines ask. */
 const servers_max = 3
-/** How often one that is silent is asked all the same. */
+/** How often a silent server is asked again. */
 const retry_ms = 5_000
 
 /** A server that has answered neither a question nor a probe in time. */
@@ -25,13 +25,14 @@ interface Silence {
 }
 
 /**
- * Queries upstream servers in order, and moves on after a failure, a refusal or a timeout. Later servers may not know the
- * private names of earlier ones, so a slow server is told from a dead one:
+ * Queries upstream servers in order, and moves on after a failure, a refusal or a timeout. Later servers may not know
+ * the private names of earlier ones, so a slow server is told from a dead one:
  *
  * 1. A server that is late is asked for "localhost". If it replies, it keeps its turn and its rank. The next server is
  *    asked just before the deadline, and its answer is used only if the slow one gives none.
  * 2. Otherwise it is silent, and is tried last until it responds again.
- * 3. A silent server may still be slow, until its first question has timed out. So long, the others cannot deny a name.
+ * 3. A silent server may still be slow, until its first question has timed out. Until then, the others cannot deny a
+ *    name.
  *
  * The servers after systemd-resolved are only its stand-ins, so they are not asked at all while it replies.
  */
@@ -59,7 +60,7 @@ export class OutsideServers {
     const answers = new Map<string, Buffer>()
     return new Promise((resolve) => {
       let isOver = false
-      /** Whose turn it is. */
+      /** The server whose turn it is. */
       let current: string | undefined
       let turn: NodeJS.Timeout | undefined
       const best = (): string | undefined => servers.find((server) => answers.has(server))
@@ -104,7 +105,7 @@ export class OutsideServers {
       const start = async (server: string): Promise<void> => {
         asked.add(server)
         const reply = await exchange({ host: server, port: this.#port }, question, deadline - performance.now())
-        // Also when another one was faster: it is back.
+        // The server is back, even if another one was faster.
         if (reply !== "silent") this.#silent.delete(server)
         if (isOver || reply === "silent") return
         if (reply === "failed") hopeful.delete(server)
@@ -139,7 +140,7 @@ export class OutsideServers {
     return isDenial ? Math.max(0, Math.ceil(silence.deadAt - performance.now())) : 0
   }
 
-  /** Even a refusal shows that the server is up. A late reply ends its silence. */
+  /** Probes a server. Even a refusal shows that the server is up. A late reply ends its silence. */
   async #responds(host: string, { isStream }: OutsideQuestion): Promise<boolean> {
     const message = dns.encode({ flags: dns.RECURSION_DESIRED, questions: [{ type: "A", name: "localhost" }] })
     const reply = await exchange({ host, port: this.#port }, { message, isStream }, this.#deadline_ms)
@@ -147,7 +148,7 @@ export class OutsideServers {
     return reply !== "silent"
   }
 
-  /** `due`: the silent servers that are asked at once, beside the others. */
+  /** Groups the servers. `due` are the silent ones that are asked at once, beside the others. */
   #sorted(servers: ReadonlyArray<string>) {
     const now = performance.now()
     const heard = servers.filter((server) => !this.#silent.has(server))
