@@ -40,7 +40,7 @@ export class TaskBudget {
     return !this.#isExhausted
   }
 
-  /** Something was left for the next cycle. */
+  /** Whether something was left for the next cycle. */
   get isExhausted(): boolean {
     return this.#isExhausted
   }
@@ -114,7 +114,7 @@ export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remov
   else tx.update("tasks", stopped)
 }
 
-/** Takes the traffic that a task has kept on a node that is down. `cutsOff`: also its open connections. */
+/** Ends the traffic that a task has kept on a node that is down. With `cutsOff`, its open connections end too. */
 export function endLastResort(tx: Transaction, { LastResort, ...task }: Task, cutsOff: boolean): void {
   if (LastResort) tx.update("tasks", cutsOff ? { ...task, CutOff: true } : task)
 }

@@ -66,7 +66,7 @@ export function describeStandalone(reader: Reader, { data, NodeID, Container, Re
   return `${place}: that node is down, but the container ${Container} may still run there. Power that host off first, and then run 'drydock node rm ${nodeArgument(reader, NodeID)}'`
 }
 
-/** What to do about a task that waits for a server. `holder`: undefined for a server outside the projects. */
+/** What to do about a task that waits for a server. `holder` is undefined for a server outside the projects. */
 export function secondServerAdvice(reader: Reader, task: Task, holder: Holder | undefined): string {
   const own = mountingSpec(reader, task)
   const other = holder && mountingSpec(reader, holder)

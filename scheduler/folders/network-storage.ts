@@ -55,7 +55,7 @@ function guardedServer(spec: ServiceSpec | undefined): MountedServer<PlacedUse> 
   return server?.mount.policy === "per-node" || server?.hasShareLabel ? undefined : server
 }
 
-/** `Facts`: those of its host folder on one node. */
+/** Describes a server's data on network storage. `Facts` are those of its host folder on one node. */
 function dataOf(
   reader: Reader,
   server: MountedServer<PlacedUse>,
@@ -103,7 +103,7 @@ export function noteServedData(tx: Transaction, task: Task): void {
 
 export interface Asker {
   readonly server: MountedServer<PlacedUse>
-  /** Of a job: the service of this database, whose own server is no obstacle. */
+  /** For a job: the service of this database, whose own server is no obstacle. */
   readonly serviceId?: string
   /** That database is stopped, so it waits for no other. */
   readonly isStopped?: boolean

@@ -35,7 +35,9 @@ function sharedPlaceOf(reader: Reader, task: Task, { server, isStopped }: Asker)
   return known.some((facts) => facts?.Storage === "network") ? folder : undefined
 }
 
-/** Each replica of a global service comes with its node. */
+/**
+ * The shared places of a task's databases. A global service has none, because its tasks are created with their node.
+ */
 export const sharedPlacesOf = (reader: Reader, task: Task): ReadonlyArray<string> =>
   task.Slot === undefined
     ? []
@@ -53,7 +55,7 @@ export function serverOrders(reader: Reader, task: Task, node: Node | undefined)
 export const hasListedServers = (reader: Reader, task: Task, node: Node): boolean =>
   serverOrders(reader, task, node).every(({ place }) => task.Folders?.Servers?.[place]?.[node.ID])
 
-/** The task with a node's answer. Undefined if that was not asked for, or is no news. */
+/** Returns the task with a node's answer. Undefined if that was not asked for, or is unchanged. */
 export function withServers(reader: Reader, task: Task, nodeId: string, report: VolumeReport): Task | undefined {
   const { Folders } = task
   const { name, servers } = report
@@ -96,7 +98,10 @@ export function standaloneAgainst(reader: Reader, task: Task, nodeId: string): S
   return undefined
 }
 
-/** Two nodes may mount different shares at one path. One that has not reported on it may see the same. */
+/**
+ * Whether two nodes see the same folder. They may mount different shares at one path. One that has not reported on it
+ * may see the same.
+ */
 function seeSameFolder(task: Task, folder: string | undefined, serverNode: string, nodeId: string): boolean {
   if (folder === undefined) return true
   const theirs = reportedFacts(task, folder, serverNode)

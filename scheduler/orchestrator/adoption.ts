@@ -10,7 +10,7 @@ import { isTaskDirty } from "./update/dirty.ts"
 import { isUnderWay } from "./update/status.ts"
 
 /**
- * A node that was down is back, and still runs these tasks. Those that found no other node meanwhile are kept:
+ * Keeps the tasks that a node still runs when it is back after being down, if they have found no other node meanwhile.
  * Docker's swarm would stop them and start their replacements in the same place. This is the only case in which a
  * desired state goes back. It is safe because the node has not begun to stop them.
  */

@@ -18,8 +18,8 @@ import { endLastResort, isDesiredRunning } from "../tasks.ts"
 import { isTaskDirty } from "./update/dirty.ts"
 
 /**
- * A node that is down may only have lost its daemon or its engine. So `stopTask` leaves its tasks their traffic as a
- * last resort, and this loop takes it away for good.
+ * A node that is down may only have lost its daemon or its engine. So `stopTask` lets its tasks keep their traffic as a
+ * last resort, and this loop ends that permanently.
  */
 export class LostTasks implements ControlLoop {
   readonly name = "lost tasks"
@@ -83,7 +83,7 @@ const afterStart: ReadonlyArray<TaskState> = ["running", "complete", "failed", "
 const hasServed = (task: Task): boolean =>
   afterStart.includes(task.Status.State) && !task.WasNeverReady && !isSpared(task)
 
-/** A database's image has a volume of its own, even if the spec names none. */
+/** Whether a task writes data. A database's image has a volume of its own, even if the spec names none. */
 const writesData = (reader: Reader, service: Service, task: Task): boolean =>
   mountsData(specOf(reader, task)?.ContainerSpec?.Mounts ?? []) ||
   (task.Status.Volumes ?? []).some(({ Target }) => Target !== undefined) ||

@@ -39,7 +39,10 @@ export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: V
   }
 }
 
-/** Tasks of global services are created with their node, but the gate holds them like those without one. */
+/**
+ * Whether a task has been given a node. Tasks of global services are created with their node, but the gate holds them
+ * like those without one.
+ */
 const hasNode = ({ NodeID, Slot, Status }: Task): boolean =>
   NodeID !== undefined && (Slot !== undefined || stateRank(Status.State) > stateRank("pending"))
 
@@ -48,7 +51,10 @@ export const leaving = (reader: Reader, { ID }: VolumeRecord, task: Task): Incid
   Detail: ID,
 })
 
-/** Readers that say "per-node" keep running during a move. At the target, they still see the folder that was replaced. */
+/**
+ * Restarts the readers with the label "per-node" at a volume's new home. They keep running during a move, and still see
+ * the folder that was replaced.
+ */
 function remount(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   const { tx } = turn
   const cause = {
@@ -63,7 +69,10 @@ function remount(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord):
   }
 }
 
-/** The user has chosen a copy of an unprotected volume. The scheduler prefers its node for the replacements. */
+/**
+ * Replaces tasks after the user has chosen a copy of an unprotected volume. The scheduler prefers its node for the
+ * replacements.
+ */
 function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   const { tx } = turn
   for (const { user, service, claim, tasks } of liveUsers(tx, record)) {
@@ -74,7 +83,10 @@ function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeReco
   changeVolume(tx, record.ID, { Users: record.Users.map((user) => ({ ...user, Returns: undefined })) })
 }
 
-/** A label restarts no writer that has data of its own: it goes to the home when it is next replaced. */
+/**
+ * Whether a task may keep running away from the home. A label restarts no writer that has data of its own, which goes
+ * to the home when it is next replaced.
+ */
 function mayStayAway(record: VolumeRecord, user: LiveUser, task: Task): boolean {
   const isOnOwnCopy = (copyOn(record, task.NodeID)?.Kind ?? "foreign") === "foreign" && record.Move?.To !== task.NodeID
   const isWriter = user.claim.isWritable && modeOf(user.service.Spec) === "replicated"
@@ -112,7 +124,7 @@ export function replace(turn: CycleInput, starts: DelayedStarts, service: Servic
   stopTask(tx, task.ID, "shutdown", cause)
   // The run may have begun, and must not begin twice.
   if (hasTriggers(service.Spec) && mayBeAlive(task)) return
-  // A move is no failure of the task, so its restart policy has no say.
+  // A move is no failure of the task, so its restart policy does not apply.
   if (!isForVolume(cause) && !mayRestart(tx, task)) return
   // The orchestrator decides on which nodes a global service runs.
   if (task.Slot === undefined && !mayGetGlobalTask(tx, service, task.NodeID ?? "")) return

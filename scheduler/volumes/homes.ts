@@ -81,7 +81,10 @@ function askForShare({ tx, random }: Pick<CycleInput, "tx" | "random">, name: st
   if (NotLocal && !Share && !Query && !Unconfirmed) changeVolume(tx, name, { Query: { ID: newId(random), Of: "all" } })
 }
 
-/** The late report of a task that was replaced meanwhile says nothing about where its slot has its data now. */
+/**
+ * Whether a change is a task's first start. The late report of a task that was replaced meanwhile says nothing about
+ * where its slot has its data now.
+ */
 const isFirstStart = (before: Task | undefined, after: Task): boolean =>
   hasStarted(after) && !(before && (hasStarted(before) || !isDesiredRunning(before)))
 
@@ -159,7 +162,10 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
   else changeVolume(tx, name, { Users, ...notesOf(record, live) })
 }
 
-/** Nothing checks the home of such a volume, so it has to be found again if it is protected once more. */
+/**
+ * The fields to clear when a volume is unprotected. Nothing checks its home then, so that has to be found again if it
+ * is protected once more.
+ */
 const unprotected = {
   Fixed: undefined,
   Identity: undefined,
@@ -198,10 +204,13 @@ function giveIdentity({ tx, random }: Pick<CycleInput, "tx" | "random">, record:
   return changeVolume(tx, ID, { Identity: { ID: newId(random), Epoch, Adopts }, Generation: Generation + 1 })
 }
 
-/** A record keeps so many users whose services were removed. */
+/** The most users with removed services that a record keeps. */
 const removedUsers_max = 10
 
-/** A fixed home on a removed node stays: its tasks wait until the user says where the data is now. */
+/**
+ * Removes deleted nodes and services from a record. A fixed home on a removed node stays, and its tasks wait until the
+ * user says where the data is now.
+ */
 function forgetRemoved(tx: Transaction, record: VolumeRecord): VolumeRecord {
   const exists = (nodeId: string): boolean => tx.get("nodes", nodeId) !== undefined
   const removed = record.Users.filter(({ Service }) => serviceNamed(tx, Service) === undefined)
@@ -217,7 +226,7 @@ function forgetRemoved(tx: Transaction, record: VolumeRecord): VolumeRecord {
   })
 }
 
-/** The first home is where the task runs, or else the only node that has the volume. */
+/** Fixes a volume's first home: where the task runs, or else the only node that has the volume. */
 function fixHome(
   { tx, random }: Pick<CycleInput, "tx" | "random">,
   record: VolumeRecord,

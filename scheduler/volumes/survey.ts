@@ -7,7 +7,7 @@ import { mayBeAlive } from "../tasks.ts"
 import { bindingOf } from "./binding.ts"
 import { ageOf, changeVolume, copyOn, expectedCopy, hostOf, newHome, noHome, withCopy, withoutCopy } from "./records.ts"
 
-/** By node. Nodes that are down have not answered, so what is known of them stays. */
+/** The nodes' answers, by node ID. Nodes that are down have not answered, so what is known of them stays. */
 type Answers = ReadonlyMap<string, Pick<VolumeReport, "state" | "engine" | "mark" | "isEmpty" | "share">>
 
 /** A volume that a node has reported. */
@@ -18,7 +18,7 @@ interface Found {
   readonly isBlank: boolean
 }
 
-/** Decides by the answers of all nodes where a volume is that has no home, or an unconfirmed one. */
+/** Uses the answers of all nodes to locate a volume that has no home, or an unconfirmed one. */
 export function finishSurvey(tx: Transaction, name: string, id: string, answers: Answers): void {
   const record = tx.get("volumes", name)
   if (record?.Query?.ID !== id || record.Query.Of !== "all") return
@@ -33,7 +33,7 @@ export function finishSurvey(tx: Transaction, name: string, id: string, answers:
 
 const shareIn = (answers: Answers): string | undefined => [...answers.values()].find(({ share }) => share)?.share
 
-/** The highest generation first. */
+/** Lists the copies that the nodes have reported, the highest generation first. */
 function foundCopies({ Home }: VolumeRecord, answers: Answers): ReadonlyArray<Found> {
   // Nodes that share an engine see the same volume. The one on which it was last used stands for all.
   const byEngine = new Map<string, Found>()
@@ -113,7 +113,7 @@ function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArra
   if (isLineage) adoptCopy(tx, surveyed, newest.nodeId, newest.mark)
 }
 
-/** So many nodes are named in a sentence. */
+/** The most nodes that are named in a sentence. */
 const listed_max = 5
 
 function confirmByAnswers(
@@ -166,7 +166,10 @@ function confirmByAnswers(
   changeVolume(tx, ID, { ...answered, ...protection, Generation, Doubt: doubt })
 }
 
-/** Without protection nothing waits. But a copy that the record lacks is probably where the task has run since. */
+/**
+ * Notes where an unprotected volume's data probably is. Nothing waits for such a volume, but a copy that the record
+ * lacks is probably where the task has run since.
+ */
 function warnedUsers(record: VolumeRecord, found: ReadonlyArray<Found>): ReadonlyArray<VolumeUser> {
   const DataOn = found.find(({ nodeId }) => nodeId !== record.Home && !copyOn(record, nodeId))?.nodeId
   return record.Users.map((user) => (user.Node === undefined || user.DataOn ? user : { ...user, DataOn }))
