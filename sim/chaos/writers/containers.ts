@@ -1,4 +1,4 @@
-// What the simulated engines run, and on which files. None of it asks the product's rules.
+// Finds out what the simulated engines run, and on which files, without using the product's rules.
 
 import { file, folder } from "../../../core/files/entry.ts"
 import { cleanPath } from "../../../core/go/path.ts"

@@ -64,7 +64,7 @@ const onDatabase =
     return database && act(database, choice, scene)
   }
 
-/** Mostly a host on which a database's task runs, or has last run. */
+/** Chooses a host, usually one on which a database's task runs or has last run. */
 function findHost({ world, host, m }: Choice): Host | undefined {
   const tasks = databasesOf(world, "shop").flatMap(({ ID }) => world.bestStore()?.find("tasks", "service", ID) ?? [])
   const last = tasks.findLast(({ Status }) => Status.ContainerStatus?.ContainerID)
@@ -123,7 +123,7 @@ const runOldServer: Aim = (choice, scene) => {
   return dockerRun(scene, choice, { Target: dataTarget }, { Image: serverImage, Env }, true)
 }
 
-/** `docker stop` leaves the restart policy, so the container returns at the next boot. */
+/** Stops the standalone servers. `docker stop` leaves the restart policy, so they return at the next boot. */
 export function stopOldServers(scene: Scene): undefined {
   for (const { host, container, spec, service } of listRunning(scene.cluster.world))
     if (service === undefined && isServer(spec))
@@ -139,7 +139,7 @@ const runBackup: Aim = (choice, scene) =>
     choice.n % 2 === 0,
   )
 
-/** It has the database's mount, as with `--volumes-from`. */
+/** Runs a cron container with the database's mount, as with `--volumes-from`. */
 const runCron: Aim = (choice, scene) =>
   dockerRun(scene, choice, directoryMount(scene.site), { Image: backupImage, Args: ["crond", "-f"] }, true)
 

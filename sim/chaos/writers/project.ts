@@ -44,7 +44,7 @@ export const targetOf = ({ mountsHome }: Site): string => (mountsHome ? homeLayo
 export interface ProjectFile {
   readonly name: string
   readonly database: string
-  /** A new one replaces all tasks. */
+  /** A new version replaces all tasks. */
   readonly version: number
   readonly extra: Extra
 }
@@ -119,7 +119,7 @@ function servicesOf(site: Site, { name, database, version, extra }: ProjectFile)
   }
 }
 
-/** As `drydock deploy` converts it. Each project has its own name for a share. */
+/** Converts a project as `drydock deploy` does. Each project has its own name for a share. */
 export function projectSpecs(site: Site, file: ProjectFile): StackSpecs {
   const data = site.storage.VolumeOptions ? { driver_opts: nfs } : { name: "data" }
   const text = JSON.stringify({ name: file.name, services: servicesOf(site, file), volumes: { data } })

@@ -105,7 +105,10 @@ export class Referee {
       this.#fail("work waits", what)
   }
 
-  /** A standalone server that has started after the last listing, or whose host could not list it for this task. */
+  /**
+   * Whether `other` is a standalone server that has started after the last listing, or whose host could not list it for
+   * this task.
+   */
   #isUnlisted(other: Running, started: Running, task: Task | undefined): boolean {
     if (other.service !== undefined) return false
     if (other.host === started.host) return this.#lateStarts.isLate(other.container, started.container)
@@ -164,7 +167,7 @@ export class Referee {
     )
   }
 
-  /** On the node of its task, or on any while it has none. */
+  /** Whether something holds a service back on the node of its task, or on any node while it has none. */
   #isHeld(store: ClusterStore, service: Service, running: ReadonlyArray<Running>, waitsForServers: boolean): boolean {
     const { Name } = service.Spec
     if (mayShare(Name)) return false
@@ -189,7 +192,10 @@ export class Referee {
     )
   }
 
-  /** On a protected volume: the same program outside the project's releases, or what may be a restore. */
+  /**
+   * Whether a container holds a protected volume: it is the same program outside the project's releases, or may be a
+   * restore.
+   */
   #holdsVolume({ host, container, spec, service }: Running, waiting: string): boolean {
     if (isServer(spec))
       return !mayShare(service) && (projectOf(service) !== projectOf(waiting) || /-run-/.test(service ?? ""))

@@ -12,7 +12,7 @@ import { Referee, start_ms_max } from "./referee.ts"
 type Count = keyof Referee["counts"]
 type Kind = keyof typeof writerOperations
 
-/** Whatever may start a second server on a database's files, and neighbours that must hold nobody. */
+/** Tests whatever may start a second server on a database's files, and neighbours that must not hold anything back. */
 export const writerSuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos writers",
   draw: drawPlan,
@@ -22,7 +22,7 @@ export const writerSuite: ReleaseSuite<Count> = releaseSuite({
 
 const kinds = Object.keys(writerOperations)
 
-/** Steps that are drawn singly would rarely line up. */
+/** Sequences of steps, which would rarely line up if they were drawn singly. */
 const stories: ReadonlyArray<ReadonlyArray<Kind>> = [
   ["run old server", "deploy", "stop old servers", "reboot host"],
   ["deploy with job", "scale to 0", "run old server", "scale to 1", "run jobs again", "stop old servers"],
@@ -78,7 +78,7 @@ function prepare(seed: number): ReleaseRun<Count> {
   }
 }
 
-/** Ends the faults. Then the servers that hold others go, so that those have to start. */
+/** Ends the faults, and then removes the servers that hold others back, so that those have to start. */
 function settle(scene: Scene, runUntil: RunUntil): undefined {
   const { cluster } = scene
   function wait(): void {
