@@ -77,10 +77,10 @@ function listMissingExternals(wanted: WantedStack, state: ClusterState, remarks:
 
   const commands = missing.map(({ kind, name }) =>
     kind === "network"
-      ? `network create --driver overlay ${shellWord(name)}`
-      : `${kind} create ${shellWord(name)} FILE`,
+      ? `drydock network create --driver overlay ${shellWord(name)}`
+      : `drydock ${kind} create ${shellWord(name)} FILE`,
   )
-  const lines = ["Create what is missing, and deploy again:", ...commands.map((command) => `  drydock ${command}`)]
+  const lines = ["Create what is missing, and deploy again:", ...commands.map((command) => `  ${command}`)]
   remarks.Refusals.push({ Message: lines.join("\n") })
 }
 
