@@ -1,7 +1,7 @@
 import { type Difference, differences } from "../core/model/differences.ts"
 import { type Surroundings, surroundingsOf } from "./batch.ts"
+import { withAcceptances, withBaseline } from "./excuses.ts"
 import { examine, type Finding, worstFirst } from "./finding.ts"
-import { withAcceptances, withBaseline } from "./gate.ts"
 
 import type { ScenarioOutcome } from "./outcome.ts"
 import { playAll, playProject, type RehearseOptions, runOptions, subjectsOf } from "./play.ts"

@@ -12,7 +12,7 @@ import { TaskAllocator } from "./allocator/tasks.ts"
 import type { Confirmations } from "./confirmations.ts"
 import { ImportRecorder } from "./data/first-imports.ts"
 import { RollbackCopyKeeper } from "./data/rollback-copies.ts"
-import { DependencyGate } from "./dependencies/gate.ts"
+import { DependencyWaiter } from "./dependencies/waiter.ts"
 import { FileTimer } from "./file-timer.ts"
 import { FolderSurveyor } from "./folders/survey.ts"
 import { HostnameKeeper } from "./hostnames.ts"
@@ -29,11 +29,11 @@ import { Stops } from "./orchestrator/stops.ts"
 import { UpdateSupervisor } from "./orchestrator/update/supervisor.ts"
 import { Pauses } from "./pauses.ts"
 import { Arrivals, type IsLostLeader } from "./placement/arrivals.ts"
-import type { IsOverdue } from "./placement/last-resort.ts"
+import type { IsOverdue } from "./placement/penalties.ts"
 import { Scheduler } from "./placement/scheduler.ts"
 import { PrefetchCanceller } from "./prefetch-canceller.ts"
 import { JobTimer } from "./triggers/job-timer.ts"
-import { HomeGate } from "./volumes/gate.ts"
+import { HomeWaiter } from "./volumes/home-waiter.ts"
 import { FirstHomes, HomeRecorder } from "./volumes/homes.ts"
 import { VolumeMover } from "./volumes/mover.ts"
 import { VolumeGatherer } from "./volumes/project-files/gatherer.ts"
@@ -174,7 +174,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
   const loops: ReadonlyArray<ControlLoop> = [
     new Stops(starts),
     arrivals,
-    new DependencyGate(),
+    new DependencyWaiter(),
     allocator.services,
     ...(options.isPreview ? [] : [new JobTimer()]),
     new Orchestrator(),
@@ -187,7 +187,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     allocator.tasks,
     new ReconnectTimer(),
     new FolderSurveyor(options.isPreview),
-    new HomeGate(),
+    new HomeWaiter(),
     new Scheduler(arrivals, options.isOverdue),
     new FirstHomes(),
     new RollbackCopyKeeper(),
@@ -203,12 +203,12 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
   ]
 
   const guards = [
-    DependencyGate,
+    DependencyWaiter,
     ServiceAllocator,
     VolumeKeeper,
     HomeRecorder,
     FolderSurveyor,
-    HomeGate,
+    HomeWaiter,
     FirstHomes,
     RollbackCopyKeeper,
   ]

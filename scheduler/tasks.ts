@@ -115,7 +115,7 @@ export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remov
 }
 
 /** Ends the traffic that a task has kept on a node that is down. With `cutsOff`, its open connections end too. */
-export function endLastResort(tx: Transaction, { LastResort, ...task }: Task, cutsOff: boolean): void {
+export function endTrafficOnDownNode(tx: Transaction, { LastResort, ...task }: Task, cutsOff: boolean): void {
   if (LastResort) tx.update("tasks", cutsOff ? { ...task, CutOff: true } : task)
 }
 

@@ -1,4 +1,4 @@
-// Builds, then runs tests: npm test -- [--tier NAME,...|all] [--part gate|K/N] [--record] [VITEST'S ARGUMENTS]
+// Builds, then runs tests: npm test -- [--tier NAME,...|all] [--part gate|K/N] [--record] [SOURCE_PATH] [VITEST'S ARGUMENTS]
 // test/README.md describes the options, and test/tiers.ts chooses the files.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
@@ -6,6 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { ensure, runNode } from "./run-built.mjs"
+import { testsOf } from "./tests-of.mjs"
 
 /** Tiers that share one run of vitest have the same arguments. */
 const argumentsOf = {
@@ -19,6 +20,15 @@ const argumentsOf = {
 }
 
 const args = process.argv.slice(2)
+
+/** Whether an argument names source. A single word, such as `raft`, stays vitest's filter on the names of files. */
+const isSource = (arg) => /^(?!(\.[\\/])?test[\\/])[\w.-]+[\\/]/.test(arg) && !arg.startsWith("-") && existsSync(arg)
+
+function withTestsOfSource(arg) {
+  if (!isSource(arg)) return [arg]
+  const tests = testsOf(arg)
+  return tests.length > 0 ? tests : refuse(`no test mirrors or imports ${arg}`)
+}
 
 function refuse(message) {
   console.error(message)
@@ -77,7 +87,7 @@ const vitestArguments = [
   ...(hasReporter ? [] : usualReporters.map((name) => `--reporter=${name}`)),
   // A part need not have files of every tier.
   ...(part === "" ? [] : ["--passWithNoTests"]),
-  ...args.filter((arg) => arg !== "--record"),
+  ...args.filter((arg) => arg !== "--record").flatMap(withTestsOfSource),
 ]
 
 ensure("packages")

@@ -82,7 +82,7 @@ export interface ReadOptions {
    * Reads only the new layers, and is tried before the source. Returns the config if it has found all missing layers.
    */
   readonly readNew?: ((sink: LayerSink) => Promise<Buffer | undefined>) | undefined
-  /** Reads layers that the source leaves out. It is the last resort for chunks that the upload needs. */
+  /** Reads layers that the source leaves out. It is the fallback for chunks that the upload needs. */
   readonly readAgain?: ((sink: LayerSink) => Promise<unknown>) | undefined
   readonly listing?: FileListing | undefined
   readonly takesNotes?: boolean

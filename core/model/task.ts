@@ -119,7 +119,7 @@ export interface Task extends Meta {
   readonly Withdrawn?: true
   /**
    * Set if the task kept its traffic when its node went down, with the service's spec version at that time. See
-   * `isLastResort`.
+   * `servesOnDownNode`. The name is stored, and has nothing to do with a problem's last resort.
    */
   readonly LastResort?: { readonly ServiceVersion: number }
   /** Set if the task has lost that traffic because its data is written elsewhere now. See `isCutOff`. */
@@ -188,7 +188,7 @@ export const isLeaving = (task: Task): boolean => task.Moving === true || task.D
 export const isCutOff = ({ CutOff, DesiredState }: Task): boolean => CutOff === true && DesiredState !== "running"
 
 /** Whether a task was given up with its node, and still gets its service's traffic while no other task serves. */
-export const isLastResort = ({ LastResort, DesiredState, Status, StopCause }: Task): boolean =>
+export const servesOnDownNode = ({ LastResort, DesiredState, Status, StopCause }: Task): boolean =>
   LastResort !== undefined &&
   DesiredState === "shutdown" &&
   Status.State === "running" &&

@@ -38,7 +38,6 @@ import {
 } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
-import { Gate } from "./gate/gate.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import type { Demand } from "./open-pulls.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
@@ -57,6 +56,7 @@ import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
 import { isReplicaWithData } from "./unhealthy-grace.ts"
 import type { VolumeController } from "./volumes/controller.ts"
+import { WriterCheck } from "./writers/check.ts"
 
 export interface ControllerOptions {
   readonly node: TemplateNode
@@ -133,8 +133,8 @@ export class TaskController implements LocalTask {
    * A disk may go away later, so the start has its own check.
    */
   readonly #beforeCreate = new NeededFolders()
-  readonly #gate = new Gate()
-  readonly #beforeStart = preconditionsOfStart(this.#fileTimes, this.#gate)
+  readonly #writers = new WriterCheck()
+  readonly #beforeStart = preconditionsOfStart(this.#fileTimes, this.#writers)
   readonly #health: TaskHealth
   #retirement: LocalTask["retirement"]
   #awaited: ReadonlyArray<string> = []
@@ -212,7 +212,7 @@ export class TaskController implements LocalTask {
   }
 
   get listedContainer(): ListedContainer | undefined {
-    return this.#gate.container
+    return this.#writers.container
   }
 
   get hasRun(): boolean {
@@ -316,7 +316,7 @@ export class TaskController implements LocalTask {
   /** Looks for a second server on the data of a running database, and reports it. */
   lookForOtherServer(now: Instant): void {
     if (this.#container?.state !== "running" || this.#shouldStop || this.status.State !== "running") return
-    this.#gate.findOtherServer(this.#launchOf(now, this.#container.id), (found) =>
+    this.#writers.findOtherServer(this.#launchOf(now, this.#container.id), (found) =>
       this.#progress.showOtherServer(found),
     )
   }

@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import type { HttpServerResponse } from "effect/http/HttpServerResponse"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import type { Actor } from "../../core/model/history.ts"
+import type { AnswerTo } from "../manager/controlapi/answers.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { Gateway, LocalView } from "./backend.ts"
@@ -9,10 +10,13 @@ import { json } from "./http/reply.ts"
 import type { Call } from "./http/route.ts"
 
 /** Sends a request to the cluster. Errors: 503 if this host is not a manager, and the cluster's own errors. */
-export const ask = (gateway: Gateway, request: ControlRequest): Effect.Effect<unknown, ApiError> =>
+export const ask = <Request extends ControlRequest>(
+  gateway: Gateway,
+  request: Request,
+): Effect.Effect<AnswerTo<Request>, ApiError> =>
   Effect.suspend(() => {
     const error = noManager(gateway.local())
-    return error ? Effect.fail(error) : gateway.request(request)
+    return error ? Effect.fail(error) : (gateway.request(request) as Effect.Effect<AnswerTo<Request>, ApiError>)
   })
 
 /** The response to a request for a list, with the same errors. */

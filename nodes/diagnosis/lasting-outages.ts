@@ -1,4 +1,4 @@
-// The problem of last resort: a service has been down for long, and no other problem says why.
+// The problem that remains if no other applies: a service has been down for long, and no other problem says why.
 
 import { earliest, fromRfc3339, type Instant, minutes, nanosToMillis } from "../../core/instant.ts"
 import { minuteText } from "../../core/model/job-runs.ts"

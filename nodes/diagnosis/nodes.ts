@@ -7,7 +7,7 @@ import {
   nodeName,
   onProblemLabel,
 } from "../../core/model/node.ts"
-import { isLastResort } from "../../core/model/task.ts"
+import { servesOnDownNode } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { each, type Work } from "../../core/work.ts"
 import { slotName } from "../../scheduler/causes.ts"
@@ -165,7 +165,7 @@ export function hostAnswers(facts: ClusterFacts, nodeId: string): boolean {
 /** The tasks on a node that is down which still get traffic, because no task elsewhere serves their service. */
 function servingTasksOn(reader: Reader, { ID: nodeId }: Node): ReadonlyArray<Consequence> {
   return reader.find("tasks", "node", nodeId).flatMap((task) => {
-    const service = isLastResort(task) && reader.get("services", task.ServiceID)
+    const service = servesOnDownNode(task) && reader.get("services", task.ServiceID)
     if (!service || reader.find("tasks", "service", service.ID).some(isServing)) return []
     const text = `${slotName(reader, service.Spec.Name, task)} still gets traffic there, but nothing restarts it if it fails`
     return { nodeId, service: service.Spec.Name, text }

@@ -2,7 +2,7 @@ import { listed } from "../../core/counted.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
-import { isLastResort } from "../../core/model/task.ts"
+import { servesOnDownNode } from "../../core/model/task.ts"
 import { isToRun } from "../../core/model/task-state.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -166,7 +166,7 @@ export function examineVolumeWait(
     const nodeId = Import?.To ?? Home
     const exists = reader.get("nodes", nodeId) !== undefined
     if (Fixed && exists && isOutOfAction(facts, nodeId)) {
-      const isServed = reader.find("tasks", "slot", slotKey(task)).some(isLastResort) && hostAnswers(facts, nodeId)
+      const isServed = reader.find("tasks", "slot", slotKey(task)).some(servesOnDownNode) && hostAnswers(facts, nodeId)
       const state = isServed ? "cannot move without" : "waits for"
       const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
       return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]

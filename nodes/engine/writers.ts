@@ -1,4 +1,4 @@
-// What real and simulated engines list for the gate of a task's start (nodes/agent/gate/).
+// What real and simulated engines list for the check for other writers before a task's start (nodes/agent/writers/).
 
 import type { Instant } from "../../core/instant.ts"
 import type { Labels } from "../../core/model/common.ts"

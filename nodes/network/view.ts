@@ -183,8 +183,8 @@ export class NetworkView {
     const reachable = active.filter(({ nodeId }) => !this.#unreachable.has(nodeId))
     const staying = reachable.filter(serves)
     // An endpoint that may fail is better than none.
-    const lastResort = reachable.length > 0 ? reachable : active
-    const chosen = staying.length === 0 && this.#policy.routesToLastTask ? lastResort : staying
+    const fallback = reachable.length > 0 ? reachable : active
+    const chosen = staying.length === 0 && this.#policy.routesToLastTask ? fallback : staying
     members?.active.set(serviceId, chosen)
     return chosen
   }

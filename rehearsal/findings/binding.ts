@@ -7,6 +7,7 @@ import { bindingOf, needsRoom, type ServiceProfile, startsFirst } from "../stack
 import { mostFragile, readsHostFiles } from "../stack/storage.ts"
 import { listed } from "../words.ts"
 import { type Draft, edit, type Subject } from "./rule.ts"
+import { sidesOf } from "./sides.ts"
 import { stopFirst } from "./updates.ts"
 
 /** The change that keeps a service with its data. It is the same for all services that share volumes. */
@@ -17,7 +18,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
     ({ spec, data }) => claimsOfSpec(spec).length > 0 && data.every(({ kind }) => kind === "local"),
   )
   const labels = together.map((one) => edit(one, "deploy.labels", [`${volumeLabel}=follow`]))
-  if (as === "drydock" && canFollow)
+  if (sidesOf(as).knowsVolumes && canFollow)
     return {
       edits: labels,
       onlyIf: [

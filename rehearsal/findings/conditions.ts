@@ -9,6 +9,7 @@ import { isAgent, isApplication, isStore } from "../stack/roles.ts"
 import { hasOwnSettings, hostPathsOf, isExpendable, mountName, pathName, writableMounts } from "../stack/storage.ts"
 import { listed } from "../words.ts"
 import type { Subject } from "./rule.ts"
+import { sidesOf } from "./sides.ts"
 
 /** Whether deploying an edit replaces a service's tasks. Everything does, except labels and the settings of updates. */
 export const replacesTasks = ({ path }: StackEdit): boolean =>
@@ -31,7 +32,7 @@ export const fitsSeveralNodes = ({ service, nodes }: Subject): boolean =>
 
 /** Whether the label `drydock.volume` keeps a service with its volumes. Docker Swarm ignores that label. */
 export const hasHome = ({ as }: Subject, { spec }: ServiceProfile): boolean =>
-  as !== "swarm" && boundClaims(spec).length > 0
+  sidesOf(as).knowsVolumes !== false && boundClaims(spec).length > 0
 
 /** Whether a new task of the service may start on another node than the old one. */
 export const mayMove = (subject: Subject): boolean =>

@@ -4,6 +4,7 @@ import { commandOf, settingsOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { labelsOf } from "../stack/traefik.ts"
 import { fault, faultRule, them } from "./rule.ts"
+import { sidesOf } from "./sides.ts"
 
 /** Whether `depends_on` holds a service back until a server is ready, directly or through other services. */
 function startsAfter(service: ServiceProfile, server: string, stack: ReadonlyArray<ServiceProfile>): boolean {
@@ -93,7 +94,7 @@ export const resolvesOnce = faultRule(
       const condition = `if ${host} gets a new one when it is recreated`
       const keeps = `${them} will keep sending to the old address of ${host}`
       const once = "nginx resolves names only at startup, unless it has a resolver and the address is in a variable"
-      if (hasVip && !isResolved && as !== "drydock")
+      if (hasVip && !isResolved && !sidesOf(as).resolvesIdleServices)
         yield fault(key, `on Docker Swarm, ${them} cannot start while ${host} has no running task`, once, {
           level: "note",
         })
@@ -136,7 +137,7 @@ export const idleConnections = faultRule(
   function* ({ service, stack, as }) {
     const { name, known, spec } = service
     if (
-      as === "drydock" ||
+      sidesOf(as).balancesWithNftables ||
       !known.clientPort ||
       known.state !== "own" ||
       known.role === "cache" ||
@@ -180,7 +181,11 @@ export const hidesClientAddress = faultRule(
     const isMeshed = spec.EndpointSpec?.Ports?.some(
       ({ PublishMode, PublishedPort }) => PublishMode !== "host" && (PublishedPort === 80 || PublishedPort === 443),
     )
-    if (as === "drydock" || !isMeshed || !(known.role === "proxy" || (known.resolvesOnce && source.files.length > 0)))
+    if (
+      sidesOf(as).keepsSourceAddress ||
+      !isMeshed ||
+      !(known.role === "proxy" || (known.resolvesOnce && source.files.length > 0))
+    )
       return
     const settings = [
       ...stack.flatMap((one) => [...labelsOf(one).keys()]),

@@ -10,6 +10,7 @@ import { hasOwnSettings } from "../stack/storage.ts"
 import { listed } from "../words.ts"
 import { hasHome } from "./conditions.ts"
 import { fault, faultRule, them } from "./rule.ts"
+import { sidesOf } from "./sides.ts"
 
 /**
  * The keys that are harmless to ignore: that changes nothing about how a container runs, or another finding says what
@@ -163,7 +164,7 @@ export const drydockOnly = faultRule(
   function* (subject) {
     const { service, as } = subject
     const { spec, replicas, mode, isCalled } = service
-    if (as === "drydock") return
+    if (sidesOf(as).honoursComposeKeys) return
     const detail = as === undefined ? "pass --as drydock if Drydock is your target" : undefined
     if (hasHome(subject, service) && bindingOf(service).length === 0)
       yield fault(

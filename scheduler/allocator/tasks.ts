@@ -62,7 +62,7 @@ export class TaskAllocator implements ControlLoop {
       const Err = held ?? this.#allocation.pendingReason(tx, task, service)
       if (task.Status.Err !== Err)
         tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, Err } })
-      // The dependency gate writes to a held task when it may go on.
+      // The dependency waiter writes to a held task when it may go on.
       return held !== undefined
     }
     tx.update("tasks", {

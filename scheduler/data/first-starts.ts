@@ -1,4 +1,4 @@
-// At its first start on existing data, a database waits for more containers than later (nodes/agent/gate/rules.ts).
+// At its first start on existing data, a database waits for more containers than later (nodes/agent/writers/rules.ts).
 
 import { shareOf } from "../../core/model/data/network-data.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"

@@ -1,4 +1,4 @@
-// What the leader knows of second servers on a database's directory. The nodes decide about each start (nodes/agent/gate/).
+// What the leader knows of second servers on a database's directory. The nodes decide about each start (nodes/agent/writers/).
 
 import { isWithin } from "../../core/model/data/databases.ts"
 import {

@@ -4,7 +4,7 @@ import { isSpared } from "../../core/model/health.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { leftDetail } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
-import { isLastResort, type Task, type TaskState } from "../../core/model/task.ts"
+import { servesOnDownNode, type Task, type TaskState } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
@@ -14,12 +14,12 @@ import { mountsData } from "../data/holdings.ts"
 import { hasLeftData } from "../data/whereabouts.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
-import { endLastResort, isDesiredRunning } from "../tasks.ts"
+import { endTrafficOnDownNode, isDesiredRunning } from "../tasks.ts"
 import { isTaskDirty } from "./update/dirty.ts"
 
 /**
- * A node that is down may only have lost its daemon or its engine. So `stopTask` lets its tasks keep their traffic as a
- * last resort, and this loop ends that permanently.
+ * A node that is down may only have lost its daemon or its engine. So `stopTask` lets its tasks keep their traffic while
+ * no other task serves, and this loop ends that permanently.
  */
 export class LostTasks implements ControlLoop {
   readonly name = "lost tasks"
@@ -37,7 +37,7 @@ export class LostTasks implements ControlLoop {
       first || [slotKey(task), task.ServiceID, task.NodeID, anyVolume].some((subject) => touched.has(subject))
 
     yield* each([...lost], (task) => {
-      if (isDue(task) && !keepsTraffic(tx, task)) endLastResort(tx, task, losesWrites(tx, task))
+      if (isDue(task) && !keepsTraffic(tx, task)) endTrafficOnDownNode(tx, task, losesWrites(tx, task))
     })
   }
 }
@@ -50,24 +50,31 @@ function subjectOf(change: Applied): string {
   return task ? slotKey(task) : change.id
 }
 
+/** Whether a task on a node that is down still gets connections. docs/concepts/routing.md lists the same four endings. */
 function keepsTraffic(reader: Reader, task: Task): boolean {
+  const hasEnded = !servesOnDownNode(task)
+  const isReplaced = (): boolean => replacementsOf(reader, task).some(hasServed)
+  return !(hasEnded || wasActedOn(reader, task) || isReplaced() || losesWrites(reader, task))
+}
+
+/** Whether an operator has acted on the task's node, its service or its data since the node went down. */
+function wasActedOn(reader: Reader, task: Task): boolean {
   const service = reader.get("services", task.ServiceID)
   const node = reader.get("nodes", task.NodeID ?? "")
-  if (!isLastResort(task) || service === undefined || node === undefined) return false
-  // After a recovery, the managers may have forgotten the task's replacement.
-  if (node.Spec.Availability === "drain" || node.Status.Detail === leftDetail || node.Status.IsUnseen) return false
-  // A global service has no replacement in the task's slot, but a label may have moved it to another node.
-  if (modeOf(service.Spec) === "global" && !nodeMatches(constraintsOf(service.Spec.TaskTemplate), node)) return false
-  const isUpdated = service.SpecVersion.Index !== task.LastResort?.ServiceVersion && isTaskDirty(reader, service, task)
-  if (isUpdated || isStopped(service.Spec) || hasLeftData(reader, task)) return false
+  if (service === undefined || node === undefined) return true
 
-  return !replacementsOf(reader, task).some(hasServed) && !losesWrites(reader, task)
+  // A node is unseen after a recovery, in which the managers may have forgotten the task's replacement.
+  const isNodeGivenUp = node.Spec.Availability === "drain" || node.Status.Detail === leftDetail || node.Status.IsUnseen
+  // A global service has no replacement in the task's slot, but a label may have moved it to another node.
+  const isMoved = modeOf(service.Spec) === "global" && !nodeMatches(constraintsOf(service.Spec.TaskTemplate), node)
+  const isUpdated = service.SpecVersion.Index !== task.LastResort?.ServiceVersion && isTaskDirty(reader, service, task)
+  return isNodeGivenUp || isMoved || isUpdated || isStopped(service.Spec) || hasLeftData(reader, task)
 }
 
 /** Whether a write that the task accepts would never reach its replacement. */
 function losesWrites(reader: Reader, task: Task): boolean {
   const service = reader.get("services", task.ServiceID)
-  if (service === undefined || !isLastResort(task) || !writesData(reader, service, task)) return false
+  if (service === undefined || !servesOnDownNode(task) || !writesData(reader, service, task)) return false
   return hasLeftData(reader, task) || replacementsOf(reader, task).some(({ NodeID }) => NodeID !== task.NodeID)
 }
 

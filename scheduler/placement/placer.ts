@@ -11,10 +11,10 @@ import { folderWaitReason } from "../folders/advice.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
 import { Arrivals } from "./arrivals.ts"
-import { type IsOverdue, withLastResorts } from "./last-resort.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { destinationOf, mayHaveOwnNode, type NodeFacts, Returning, type Search } from "./own-node.ts"
+import { type IsOverdue, withPenalties } from "./penalties.ts"
 import { Pipeline, suits } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, inMapOrder, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
@@ -196,7 +196,7 @@ export class Placer implements NodeFacts {
     const drawn = ties && inMapOrder([...this.nodes.present()], ties)
     const listed = drawn ?? passing
     const isOverdue = (info: NodeInfo): boolean => this.#isOverdue(now, info.id)
-    return withLastResorts(request, isOverdue, (pipeline) => {
+    return withPenalties(request, isOverdue, (pipeline) => {
       const context = this.context(now, pipeline)
       if (request.preferences.length > 0) return new SpreadRanking(context, drawn ?? this.nodes.present())
       return listed ? new AvoidingRanking(context, listed) : new ClusterRanking(context, this.nodes.order)

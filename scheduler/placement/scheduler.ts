@@ -10,7 +10,7 @@ import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
 import { withHome } from "../volumes/waiting.ts"
 import type { Arrivals } from "./arrivals.ts"
-import type { IsOverdue } from "./last-resort.ts"
+import type { IsOverdue } from "./penalties.ts"
 import { type Decisions, type Placed, Placer } from "./placer.ts"
 
 /**

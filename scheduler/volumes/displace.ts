@@ -13,7 +13,7 @@ import { mayGetTask } from "../orchestrator/nodes.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
 import type { DelayedStarts } from "../orchestrator/starts.ts"
 import {
-  endLastResort,
+  endTrafficOnDownNode,
   isDesiredRunning,
   isOfIteration,
   mayBeAlive,
@@ -24,7 +24,7 @@ import {
 import { acceptsNode, bindingOf, homesOfGlobal, isKeptForMove, isSpread, type LiveUser, liveUsers } from "./binding.ts"
 import { changeVolume, copyOn, isBeforeStop } from "./records.ts"
 
-/** Replaces the tasks of a volume that may not go on where they are. The replacements wait at the gate. */
+/** Replaces the tasks of a volume that may not go on where they are. The replacements wait for their home. */
 export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   if (record.Users.some(({ Returns }) => Returns)) returnTasks(turn, starts, record)
   const { Fixed, Import, LastImport, LastMove } = record
@@ -40,7 +40,7 @@ export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: V
 }
 
 /**
- * Whether a task has been given a node. Tasks of global services are created with their node, but the gate holds them
+ * Whether a task has been given a node. Tasks of global services are created with their node, but `HomeWaiter` holds them
  * like those without one.
  */
 const hasNode = ({ NodeID, Slot, Status }: Task): boolean =>
@@ -77,7 +77,7 @@ function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeReco
   const { tx } = turn
   for (const { user, service, claim, tasks } of liveUsers(tx, record)) {
     const away = tasks.filter((task) => user.Returns && hasNode(task) && task.NodeID !== user.Node)
-    for (const task of away) endLastResort(tx, task, claim.isWritable)
+    for (const task of away) endTrafficOnDownNode(tx, task, claim.isWritable)
     for (const task of away.filter(isDesiredRunning)) replace(turn, starts, service, task, leaving(tx, record, task))
   }
   changeVolume(tx, record.ID, { Users: record.Users.map((user) => ({ ...user, Returns: undefined })) })
@@ -101,7 +101,7 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
   if (task.NodeID !== Home) return mayStayAway(record, user, task) ? undefined : moved
   if (Move !== undefined && !isBeforeStop(Move)) return moved
   if ((record.Doubt?.Newest ?? Home) !== Home) return { ...moved, Type: "volume-unproven" }
-  // Its node does not start it. Only a task that waits at the gate can say why.
+  // Its node does not start it. Only a task that waits for its home can say why.
   const isHeld = record.Doubt !== undefined || (record.Missing && !record.NewBy)
   if (isHeld && stateRank(task.Status.State) < stateRank("running")) return { ...moved, Type: "volume-unproven" }
   if (record.Unconfirmed && stateRank(task.Status.State) < stateRank("starting"))

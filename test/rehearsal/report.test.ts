@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
+import { withBaseline } from "../../rehearsal/excuses.ts"
 import { examine } from "../../rehearsal/finding.ts"
 import { rollback } from "../../rehearsal/findings/updates.ts"
-import { withBaseline } from "../../rehearsal/gate.ts"
 import type { OpenOptions } from "../../rehearsal/open.ts"
 import { subjectsOf } from "../../rehearsal/play.ts"
 import { diagnose } from "../../rehearsal/rehearse.ts"

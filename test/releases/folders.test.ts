@@ -1,6 +1,6 @@
 import { join, resolve } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { isLastResort } from "../../core/model/task.ts"
+import { servesOnDownNode } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { Checkout } from "../cli/deploy/project.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
@@ -75,8 +75,8 @@ describe("from 0.12.0,", () => {
 
   it("a manager leaves a lost database its traffic, and starts no second server on network storage", async () => {
     const store = await storeOf("0.12.0", "lost")
-    expect(tasksOf(store, "quay_db").filter(isLastResort)).toHaveLength(1)
-    expect(tasksOf(store, "quay_web").filter(isLastResort)).toEqual([])
+    expect(tasksOf(store, "quay_db").filter(servesOnDownNode)).toHaveLength(1)
+    expect(tasksOf(store, "quay_web").filter(servesOnDownNode)).toEqual([])
     expectNoSecondServers(store)
   })
 

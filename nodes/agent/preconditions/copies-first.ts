@@ -9,10 +9,10 @@ export class CopiesFirst implements Precondition {
   #made = 0
   #isCopying = false
   #error: string | undefined
-  readonly #askGate: Precondition["check"]
+  readonly #checkWriters: Precondition["check"]
 
-  constructor(askGate: Precondition["check"]) {
-    this.#askGate = askGate
+  constructor(checkWriters: Precondition["check"]) {
+    this.#checkWriters = checkWriters
   }
 
   check(launch: Launch): PreconditionState {
@@ -22,7 +22,7 @@ export class CopiesFirst implements Precondition {
     if (copy === undefined) return met
 
     if (!this.#isCopying && this.#error === undefined) {
-      const state = this.#askGate(launch)
+      const state = this.#checkWriters(launch)
       if (state.type !== "met") return state
       this.#isCopying = true
       if (volumes === undefined) this.#ended(copy, "this node cannot copy volumes")

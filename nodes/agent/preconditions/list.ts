@@ -1,5 +1,5 @@
-import type { Gate } from "../gate/gate.ts"
 import { unfencedPredecessors } from "../succession.ts"
+import type { WriterCheck } from "../writers/check.ts"
 import { CopiesFirst } from "./copies-first.ts"
 import type { FileTimes } from "./file-times.ts"
 import { MountCheck } from "./mount-check.ts"
@@ -11,12 +11,12 @@ import { type Launch, met, type Precondition, type PreconditionState } from "./p
  * The preconditions that must hold before a task's container starts. Each attempt begins with the first, because the
  * node may have changed.
  */
-export function preconditionsOfStart(fileTimes: FileTimes, gate: Gate): ReadonlyArray<Precondition> {
+export function preconditionsOfStart(fileTimes: FileTimes, writers: WriterCheck): ReadonlyArray<Precondition> {
   const folders = new NeededFolders()
 
-  function askGate(launch: Launch, isSideWork: boolean): PreconditionState {
-    const wasHeld = gate.obstacle !== undefined
-    const state = gate.check(launch, isSideWork)
+  function checkWriters(launch: Launch, isSideWork: boolean): PreconditionState {
+    const wasHeld = writers.obstacle !== undefined
+    const state = writers.check(launch, isSideWork)
     // A wait can last for days, during which a disk may go away.
     if (wasHeld && state.type === "met" && folders.forget()) return { type: "wait" }
     return state
@@ -29,12 +29,12 @@ export function preconditionsOfStart(fileTimes: FileTimes, gate: Gate): Readonly
     fencedPredecessors,
     new MountCheck(),
     folders,
-    // The gate is checked last, just before each copy, each step and the start.
-    new CopiesFirst((launch) => askGate(launch, true)),
-    preStartSteps((launch) => askGate(launch, true)),
+    // Other writers are checked last, just before each copy, each step and the start.
+    new CopiesFirst((launch) => checkWriters(launch, true)),
+    preStartSteps((launch) => checkWriters(launch, true)),
     {
-      check: (launch) => askGate(launch, launch.assignment.task.JobIteration !== undefined),
-      obstacle: () => gate.obstacle,
+      check: (launch) => checkWriters(launch, launch.assignment.task.JobIteration !== undefined),
+      obstacle: () => writers.obstacle,
     },
   ]
 }
@@ -46,11 +46,11 @@ const fencedPredecessors: Precondition = {
   },
 }
 
-const preStartSteps = (askGate: Precondition["check"]): Precondition => ({
+const preStartSteps = (checkWriters: Precondition["check"]): Precondition => ({
   check(launch: Launch): PreconditionState {
     const { hooks } = launch
     if (hooks === undefined || hooks.steps.hasSucceeded) return met
-    const state = hooks.steps.isAboutToStart ? askGate(launch) : met
+    const state = hooks.steps.isAboutToStart ? checkWriters(launch) : met
     if (state.type !== "met") return state
 
     const command = hooks.beforeStart(launch)

@@ -14,7 +14,7 @@ import type { VolumeController } from "../volumes/controller.ts"
 export interface Neighbour extends LocalTask {
   readonly ending: MountingTask | undefined
   readonly networks: ReadonlyArray<Network>
-  /** Its container, as its gate has last listed it. */
+  /** Its container, as the last check for other writers has listed it. */
   readonly listedContainer: ListedContainer | undefined
 }
 

@@ -68,7 +68,7 @@ export class VolumeController {
   readonly #copies = new Map<string, (error: string | undefined) => void>()
   /** The callbacks of the tasks' inspections of host folders, by the ID of the inspection. */
   readonly #searches = new Map<string, (found: Inspected | undefined) => void>()
-  /** The callbacks of the listings that the tasks' gates have asked for, by the ID of the listing. */
+  /** The callbacks of the listings that the tasks' checks for other writers have asked for, by the ID of the listing. */
   readonly #listings = new Map<string, (now: Instant, answer: WritersListed | string) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined

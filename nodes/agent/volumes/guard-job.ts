@@ -118,7 +118,7 @@ export class GuardJob extends Job<GuardOrder> {
     if (typeof mark === "object" && mark.id === this.order.expected?.mark.id) this.#revision = mark.revision ?? 0
     const others = containers.filter(({ nodeId }) => nodeId !== this.context.nodeId)
     const hasTask = others.length < containers.length
-    // A task that waits at the gate may start at any time, without another check.
+    // A task that waits for another writer may start at any time, without another check.
     const isDue = [...this.#permitted].some((start) => this.#writes(start) && this.context.isActive(start.taskId))
     this.#isWritten ||= hasTask || isDue
     if (this.order.sharing === undefined) return

@@ -8,7 +8,7 @@ import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import type { VolumeEvent } from "../../engine/volumes.ts"
 import type { ListedContainer } from "../../engine/writers.ts"
 import { taskIdLabel } from "../container-request.ts"
-import { remedyFor } from "../gate/words.ts"
+import { remedyFor } from "../writers/words.ts"
 import { Job, reportable } from "./job.ts"
 
 /** Tells the leader of the servers on a share that belong to no project (scheduler/folders/standalone-servers.ts). */

@@ -12,7 +12,6 @@ import {
 } from "../../../core/model/shipped-image.ts"
 import { imageReferenceError } from "../../manager/controlapi/image-reference.ts"
 import { patchFormat } from "../../protocol/patches.ts"
-import type { KnownImages } from "../../protocol/shipping.ts"
 import { imageTag } from "../../shipping/image-tag.ts"
 import type { Gateway, Uploads } from "../backend.ts"
 import { ask, noManager } from "../control-request.ts"
@@ -39,7 +38,7 @@ export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("POST", "/drydock/images/find", (call) =>
     Effect.gen(function* () {
       const { Repository, Layers } = (yield* call.read(Search)).value
-      const known = (yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers })) as KnownImages
+      const known = yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers })
       if (!call.flag("brief")) return json({ ...known, ...(gateway.takesPatches && { PatchFormat: patchFormat }) })
       // The hashes of an image's layers take 64 kB for each gigabyte.
       return json({ ...known, Images: known.Images.map((image) => ({ ...image, Layers: [] })) })

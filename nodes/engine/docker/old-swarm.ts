@@ -22,7 +22,7 @@ export interface FenceOptions {
 
 /**
  * Removes the containers with which Docker's own swarm would write to the data of a migrated service. Drydock's tasks
- * wait for another writer (nodes/agent/gate/gate.ts), but Docker's do not.
+ * wait for another writer (nodes/agent/writers/check.ts), but Docker's do not.
  *
  * This relies only on the engine's containers. So it works without managers, and ends as soon as this node's writer has
  * stopped, which is the first step of every way back to the old swarm.

@@ -5,7 +5,7 @@ import type { ContainerAttachment, Network, NetworkAttachment } from "../../../c
 import type { Node } from "../../../core/model/node.ts"
 import { networksLabel } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
-import { isCutOff, isLastResort, isOnNode, type Task } from "../../../core/model/task.ts"
+import { isCutOff, isOnNode, servesOnDownNode, type Task } from "../../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
 import { complete, each, scan, type Work } from "../../../core/work.ts"
@@ -182,7 +182,7 @@ const keepsEndpoints = (store: Reader, { before, after }: AppliedTo<"tasks">): b
   after !== undefined &&
   !isServing(before) &&
   !isServing(after) &&
-  isLastResort(before) === isLastResort(after) &&
+  servesOnDownNode(before) === servesOnDownNode(after) &&
   isCutOff(before) === isCutOff(after) &&
   (before.Status.State === "running") === (after.Status.State === "running") &&
   isReachedEarly(store, before) === isReachedEarly(store, after) &&
@@ -219,7 +219,7 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
     isActive,
     ...(!isActive && Status.State === "running" && { hasServed: true }),
     ...(isActive && (task.Withdrawn || Status.IsUnhealthy) && { isWithdrawn: true }),
-    ...(isLastResort(task) && { lost: { names: containerNames(store, task, name) } }),
+    ...(servesOnDownNode(task) && { lost: { names: containerNames(store, task, name) } }),
     ...(isCutOff(task) && { isCutOff: true }),
   }).map(forItsNetwork)
   // A container on the host network has no address on other networks.

@@ -27,7 +27,7 @@ export const checksOf = (reader: Reader, stack: string): ReadonlyArray<Service> 
 export const failureActionOf = ({ Labels, UpdateConfig }: ServiceSpec): string =>
   UpdateConfig?.FailureAction ?? Labels?.[checkActionLabel] ?? "rollback"
 
-/** Has the dependency gate hold back the new tasks of a check that a step has written. */
+/** Has the dependency waiter hold back the new tasks of a check that a step has written. */
 export function holdCheck(tx: Transaction, check: Service, before: Service | undefined): void {
   if (isRunnableCheck(check.Spec) && getsNewTasks(check, before))
     tx.update("services", { ...check, AwaitsRelease: true })

@@ -67,7 +67,7 @@ export const getsNewTasks = (service: Service, before: Service | undefined): boo
     ? service.JobStatus.JobIteration.Index !== before?.JobStatus?.JobIteration.Index
     : service.SpecVersion.Index !== before?.SpecVersion.Index
 
-/** Has the dependency gate hold back the new tasks of a service that a step has written. */
+/** Has the dependency waiter hold back the new tasks of a service that a step has written. */
 export function awaitMigrations(
   tx: Transaction,
   service: Service,

@@ -65,7 +65,7 @@ const mark = `0x${ingressMark.toString(16)}`
 
 /**
  * The routing rules for the ingress network's addresses. The first only applies to packets for published ports. The
- * second is a last resort, for the addresses that responses come from.
+ * second is a fallback, for the addresses that responses come from.
  */
 const hostRules = new Set([`pref 30000 fwmark ${mark} lookup ${ingressMark}`, `pref 40000 lookup ${ingressMark}`])
 

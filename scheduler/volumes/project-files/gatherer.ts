@@ -50,7 +50,7 @@ export class VolumeGatherer implements ControlLoop {
       if (Note !== undefined) changeVolume(tx, stray.ID, { Origin: { ...stray.Origin, Note } })
     }
 
-    // A new leader's gate rewrites no task whose reason is the same.
+    // A new leader's `HomeWaiter` rewrites no task whose reason is the same.
     if (turn.first && tx.count("volumes") > 0) yield* scan(tx.all("tasks"), (task) => this.#note(task))
     yield* scan(turn.changes, ({ table, after }) => table === "tasks" && after && this.#note(after))
     for (const id of this.#waiting) {

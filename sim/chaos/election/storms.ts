@@ -43,7 +43,7 @@ type Kind = Name | "restart-winner"
 /** The steps that a kind is made of. The user's `faults` must allow them all. */
 const partsOf = (kind: Kind): ReadonlyArray<Name> => (kind === "restart-winner" ? ["disk", "cut", "crash"] : [kind])
 
-type Weights = ReadonlyArray<readonly [Kind, number]>
+type Weights<K extends Kind = Kind> = ReadonlyArray<readonly [K, number]>
 
 /** The kinds of faults without a store, and their weights. A kind is drawn more often if its bugs need more luck. */
 const kindsOfPeers: Weights = [
@@ -159,18 +159,23 @@ export function storms(
   { timeout_ms, store, sizes = [3, 4, 5], drift = 0.01 }: ElectionSpec,
   wanted: ReadonlyArray<Name>,
 ): Arbitrary<ElectionSchedule> | undefined {
-  const ifWanted = (...names: Array<Name>): Array<Name> => names.filter((name) => wanted.includes(name))
-  const [opening] = ifWanted("duel", "crash", "isolate")
+  const isWanted = (kind: Kind): boolean => partsOf(kind).every((part) => wanted.includes(part))
+  /** Each wanted kind, as often as its weight says. */
+  const weighted = <K extends Kind>(weights: Weights<K>): Array<K> =>
+    weights.flatMap(([kind, weight]) => (isWanted(kind) ? Array.from({ length: weight }, () => kind) : []))
+  const opening = (["duel", "crash", "isolate"] as const).find(isWanted)
   if (opening === undefined) return undefined
-  const challenge = ifWanted("crash", "freeze").length === 2 ? ifWanted("cut") : []
-  const rareOpenings = store ? ifWanted("mute", "mute") : challenge
-  const kinds = (store ? kindsWithStore : kindsOfPeers).flatMap(([name, weight]) =>
-    partsOf(name).every((part) => wanted.includes(part)) ? Array.from({ length: weight }, () => name) : [],
-  )
+  const mayChallenge = isWanted("crash") && isWanted("freeze")
+  const openings = weighted<Name>([
+    [opening, 5],
+    ["mute", store ? 2 : 0],
+    ["cut", !store && mayChallenge ? 1 : 0],
+  ])
+  const kinds = weighted(store ? kindsWithStore : kindsOfPeers)
 
   const variant = fc.constantFrom(...Array.from({ length: variants_max + 1 }, (_, i) => i))
   const round = fc.record({
-    opening: fc.constantFrom(opening, opening, opening, opening, opening, ...rareOpenings),
+    opening: fc.constantFrom(...openings),
     calm: fc.constantFrom(0.2, 0.2, 1, 1.3),
     variants: fc.array(variant, { minLength: kinds_max, maxLength: kinds_max }),
   })

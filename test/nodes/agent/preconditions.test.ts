@@ -33,7 +33,7 @@ const own = listed("own", { "com.docker.swarm.node.id": "node1", "com.docker.swa
 const nobody = { own, others: [] }
 const rival = { own, others: [listed("old-db")] }
 
-it("a task meets its preconditions one after the other, and asks the gate before each copy, step and start", () => {
+it("a task meets its preconditions one after the other, and checks for other writers before each copy, step and start", () => {
   const old = taskWith({ container: { Mounts: [volume()] } }).ended()
   const node = Object.assign(old.node, { orders: [guard()], isMarked: false })
   const container = { ...database.container, ...hooked({ PreStart: [hook] }) }

@@ -12,7 +12,7 @@ import { complete } from "../../../core/work.ts"
 import { diagnose } from "../../../nodes/diagnosis/diagnose.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import { Dispatcher } from "../../../nodes/manager/dispatcher/dispatcher.ts"
-import { DependencyGate } from "../../../scheduler/dependencies/gate.ts"
+import { DependencyWaiter } from "../../../scheduler/dependencies/waiter.ts"
 import { Reaper } from "../../../scheduler/orchestrator/reaper.ts"
 import { endMove } from "../../../scheduler/volumes/records.ts"
 import { LoneManager } from "./lone-manager.ts"
@@ -66,7 +66,7 @@ function breakServices(): void {
   }
 }
 
-const breakLoop = (loop: typeof Reaper | typeof DependencyGate) =>
+const breakLoop = (loop: typeof Reaper | typeof DependencyWaiter) =>
   vi.spyOn(loop.prototype, "turn").mockImplementation(function* ({ tx }) {
     tx.create("secrets", { ID: "half done", Spec: { Name: "half done" } })
     yield
@@ -149,7 +149,7 @@ describe("a failed assertion", () => {
 
   it("in a loop that guards the others makes them wait until it works again", () => {
     const lone = realManager()
-    const turn = breakLoop(DependencyGate)
+    const turn = breakLoop(DependencyWaiter)
     expect(Result.isSuccess(lone.ask(create))).toBe(true)
     expect(lone.manager.store.count("tasks")).toBe(0)
 
@@ -160,7 +160,7 @@ describe("a failed assertion", () => {
 
   it("in a loop that guards the others lets a rollback roll out", () => {
     const lone = realManager()
-    vi.spyOn(DependencyGate.prototype, "turn").mockImplementation(function* ({ tx }) {
+    vi.spyOn(DependencyWaiter.prototype, "turn").mockImplementation(function* ({ tx }) {
       yield
       checkInvariant(tx, false, "it is wrong")
     })
@@ -191,8 +191,8 @@ describe("a failed assertion", () => {
       checkInvariant(this, table !== "releases", "a release is wrong")
       return Reflect.apply(update, this, [table, object])
     })
-    const { turn } = DependencyGate.prototype
-    vi.spyOn(DependencyGate.prototype, "turn").mockImplementation(function* (this: DependencyGate, input) {
+    const { turn } = DependencyWaiter.prototype
+    vi.spyOn(DependencyWaiter.prototype, "turn").mockImplementation(function* (this: DependencyWaiter, input) {
       yield* turn.call(this, input)
       checkInvariant(input.tx, false, "a loop is wrong")
     })

@@ -5,7 +5,7 @@ import { seconds } from "../../../core/instant.ts"
 import { announcedFeatures } from "../../../core/model/features.ts"
 import { stoppedLabel } from "../../../core/model/lifecycle.ts"
 import { leftDetail, type NodeStatus } from "../../../core/model/node.ts"
-import { isLastResort } from "../../../core/model/task.ts"
+import { servesOnDownNode } from "../../../core/model/task.ts"
 import { networkRecords } from "../../../nodes/manager/dispatcher/network-records.ts"
 import { orphanTasks, registerNode } from "../../../nodes/manager/dispatcher/node-records.ts"
 import { NetworkView } from "../../../nodes/network/view.ts"
@@ -185,7 +185,7 @@ it("a new leader takes the traffic that a leader of an earlier release would hav
   const task = world.store.get("tasks", world.taskId)
   if (task === undefined) throw new Error("the task is gone")
   const marked = { ...task, LastResort: { ServiceVersion: task.SpecVersion.Index } }
-  expect(isLastResort(marked)).toBe(true)
+  expect(servesOnDownNode(marked)).toBe(true)
   world.changeLeader((tx) => tx.update("tasks", marked))
   expect(world.store.get("tasks", world.taskId)?.LastResort).toBeUndefined()
 })

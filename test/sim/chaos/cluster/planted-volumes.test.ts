@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from "vitest"
 import * as marks from "../../../../core/model/data/volume-mark.ts"
-import * as gate from "../../../../nodes/agent/gate/rules.ts"
 import * as predecessor from "../../../../nodes/agent/predecessor.ts"
 import * as succession from "../../../../nodes/agent/succession.ts"
-import { HomeGate } from "../../../../scheduler/volumes/gate.ts"
+import * as rules from "../../../../nodes/agent/writers/rules.ts"
+import { HomeWaiter } from "../../../../scheduler/volumes/home-waiter.ts"
 import * as moveSteps from "../../../../scheduler/volumes/move-steps.ts"
 import * as otherCopies from "../../../../scheduler/volumes/other-copies.ts"
 import * as records from "../../../../scheduler/volumes/records.ts"
@@ -17,7 +17,7 @@ import { runSteps } from "../../volumes/chaos-steps.ts"
 vi.mock("../../../../scheduler/volumes/move-steps.ts", { spy: true })
 vi.mock("../../../../core/model/data/volume-mark.ts", { spy: true })
 vi.mock("../../../../nodes/agent/predecessor.ts", { spy: true })
-vi.mock("../../../../nodes/agent/gate/rules.ts", { spy: true })
+vi.mock("../../../../nodes/agent/writers/rules.ts", { spy: true })
 vi.mock("../../../../scheduler/volumes/other-copies.ts", { spy: true })
 vi.mock("../../../../nodes/agent/succession.ts", { spy: true })
 afterEach(() => {
@@ -31,7 +31,7 @@ const isFoundBy = (checker: string) =>
 const real = await vi.importActual<typeof moveSteps>("../../../../scheduler/volumes/move-steps.ts")
 
 it("a scheduler that does not wait for homes is found", () => {
-  vi.spyOn(HomeGate.prototype, "turn").mockImplementation(function* () {})
+  vi.spyOn(HomeWaiter.prototype, "turn").mockImplementation(function* () {})
   isFoundBy("assigned at home")
 })
 
@@ -88,7 +88,7 @@ it("a failed move that is never tried again is found", () => {
 })
 
 it("a task that starts beside a standalone writer is found", () => {
-  vi.mocked(gate.findObstacle).mockReturnValue(undefined)
+  vi.mocked(rules.findObstacle).mockReturnValue(undefined)
   expect(runSteps(["keep writing at home", "restart writer"]).failure?.kind).toBe("one writer")
 })
 

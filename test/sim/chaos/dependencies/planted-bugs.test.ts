@@ -41,17 +41,17 @@ vi.mock(import("../../../../scheduler/tasks.ts"), async (load) => {
   }
 })
 
-vi.mock(import("../../../../scheduler/dependencies/gate.ts"), async (load) => {
-  const { DependencyGate } = await load()
-  class Forgetful extends DependencyGate {
-    override *turn(turn: Parameters<InstanceType<typeof DependencyGate>["turn"]>[0]) {
+vi.mock(import("../../../../scheduler/dependencies/waiter.ts"), async (load) => {
+  const { DependencyWaiter } = await load()
+  class Forgetful extends DependencyWaiter {
+    override *turn(turn: Parameters<InstanceType<typeof DependencyWaiter>["turn"]>[0]) {
       if (turn.first && planted.bug === "a new leader forgets the holds")
         for (const { Hold, UpdateStatus, ...service } of [...turn.tx.all("services")])
           if (Hold) turn.tx.update("services", service)
       yield* super.turn(turn)
     }
   }
-  return { DependencyGate: Forgetful }
+  return { DependencyWaiter: Forgetful }
 })
 
 afterEach(() => {

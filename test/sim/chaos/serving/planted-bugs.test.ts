@@ -6,7 +6,7 @@ const planted = vi.hoisted(() => ({ dropsLostTasks: false }))
 
 vi.mock(import("../../../../core/model/task.ts"), async (load) => {
   const module = await load()
-  return { ...module, isLastResort: (task) => !planted.dropsLostTasks && module.isLastResort(task) }
+  return { ...module, servesOnDownNode: (task) => !planted.dropsLostTasks && module.servesOnDownNode(task) }
 })
 
 afterEach(() => {

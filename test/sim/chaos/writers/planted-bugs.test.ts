@@ -1,17 +1,17 @@
 import { afterEach, expect, it, vi } from "vitest"
-import * as gate from "../../../../nodes/agent/gate/rules.ts"
+import * as rules from "../../../../nodes/agent/writers/rules.ts"
 import * as network from "../../../../scheduler/folders/network-storage.ts"
 import * as standalone from "../../../../scheduler/folders/standalone-servers.ts"
 import { writerSuite } from "../../../../sim/chaos/writers/run.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
 import { gateSeeds } from "./seeds.ts"
 
-vi.mock("../../../../nodes/agent/gate/rules.ts", { spy: true })
+vi.mock("../../../../nodes/agent/writers/rules.ts", { spy: true })
 vi.mock("../../../../scheduler/folders/network-storage.ts", { spy: true })
 vi.mock("../../../../scheduler/folders/standalone-servers.ts", { spy: true })
 afterEach(() => void vi.resetAllMocks())
 
-const { findObstacle } = await vi.importActual<typeof gate>("../../../../nodes/agent/gate/rules.ts")
+const { findObstacle } = await vi.importActual<typeof rules>("../../../../nodes/agent/writers/rules.ts")
 const { holderAgainst } = await vi.importActual<typeof network>("../../../../scheduler/folders/network-storage.ts")
 
 function isFoundAs(what: RegExp): void {
@@ -20,7 +20,7 @@ function isFoundAs(what: RegExp): void {
 }
 
 it("a database that looks for an old server only at its first start on a folder is found", () => {
-  vi.mocked(gate.findObstacle).mockImplementation((start, others) => {
+  vi.mocked(rules.findObstacle).mockImplementation((start, others) => {
     const looks = start.isNewOnFolder || start.protectedVolumes.size > 0
     return findObstacle(start, looks ? others : others.filter(({ service }) => service !== undefined))
   })
@@ -28,7 +28,7 @@ it("a database that looks for an old server only at its first start on a folder 
 })
 
 it("a database that overlooks the servers of its own project is found", () => {
-  vi.mocked(gate.findObstacle).mockImplementation((start, others) =>
+  vi.mocked(rules.findObstacle).mockImplementation((start, others) =>
     findObstacle(
       start,
       others.filter(({ project }) => project !== start.own.project),
@@ -51,7 +51,7 @@ it("a database that overlooks an old server on another host of its share is foun
 })
 
 it("a database that waits for any backup container is found", () => {
-  vi.mocked(gate.findObstacle).mockImplementation((start, others) =>
+  vi.mocked(rules.findObstacle).mockImplementation((start, others) =>
     findObstacle(
       start,
       others.map(({ ran: _, ...other }) => ({ ...other, hasRestartPolicy: false })),
@@ -61,17 +61,17 @@ it("a database that waits for any backup container is found", () => {
 })
 
 it("a job that does not wait with its database is found", () => {
-  vi.mocked(gate.findObstacle).mockImplementation((start, others) => findObstacle({ ...start, databases: [] }, others))
+  vi.mocked(rules.findObstacle).mockImplementation((start, others) => findObstacle({ ...start, databases: [] }, others))
   isFoundAs(/^work waits: /)
 })
 
 it("a database that waits for any container at its mount point is found", () => {
-  vi.mocked(gate.findObstacle).mockImplementation((start, others) => findObstacle({ ...start, hasRun: false }, others))
+  vi.mocked(rules.findObstacle).mockImplementation((start, others) => findObstacle({ ...start, hasRun: false }, others))
   isFoundAs(/^nothing else waits: shop_(db|postgres) .* the container backup\d+ /)
 })
 
 it("a database that overlooks a server whose directory is unknown is found", () => {
-  vi.mocked(gate.findObstacle).mockImplementation((start, others) =>
+  vi.mocked(rules.findObstacle).mockImplementation((start, others) =>
     findObstacle(
       start,
       others.filter(({ mounts }) => !mounts.some(({ target }) => target === "/var/lib/postgresql")),
@@ -81,7 +81,7 @@ it("a database that overlooks a server whose directory is unknown is found", () 
 })
 
 it("two services of an app that wait for each other beside their database are found", () => {
-  vi.mocked(gate.findObstacle).mockImplementation((start, others) =>
+  vi.mocked(rules.findObstacle).mockImplementation((start, others) =>
     start.own.service?.endsWith("app")
       ? findObstacle(
           { ...start, databases: [] },

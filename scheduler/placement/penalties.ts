@@ -12,7 +12,7 @@ export type IsOverdue = (now: Instant, nodeId: string) => boolean
 const lacksOverlay = ({ needsOverlay }: Request, { node }: NodeInfo): boolean =>
   needsOverlay && node?.Description.Engine.Labels?.[networksLabel] === "host"
 
-/** A node's penalty for being overdue or lacking overlay networks, or 0 if it is not a last resort. */
+/** A node's penalty for being overdue or lacking overlay networks, or 0 if neither applies. */
 export const penaltyOf = (request: Request, info: NodeInfo, isOverdue: boolean): number =>
   Number(isOverdue) + 2 * Number(lacksOverlay(request, info))
 
@@ -21,7 +21,7 @@ export const penaltyOf = (request: Request, info: NodeInfo, isOverdue: boolean):
  * overdue, and then those without overlay networks. Nodes that fail together are declared down over several seconds,
  * and the tasks of the first would otherwise go to the rest.
  */
-export function withLastResorts(
+export function withPenalties(
   request: Request,
   isOverdue: (info: NodeInfo) => boolean,
   rank: (pipeline: Pipeline) => Ranking,

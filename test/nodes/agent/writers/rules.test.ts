@@ -1,9 +1,9 @@
 // What a container waits for before it starts on data.
 
 import { describe, expect, it } from "vitest"
-import { serverOf } from "../../../core/model/data/servers.ts"
-import { findObstacle, type Start, type Writer } from "../../../nodes/agent/gate/rules.ts"
-import { describeObstacle, remedyFor } from "../../../nodes/agent/gate/words.ts"
+import { serverOf } from "../../../../core/model/data/servers.ts"
+import { findObstacle, type Start, type Writer } from "../../../../nodes/agent/writers/rules.ts"
+import { describeObstacle, remedyFor } from "../../../../nodes/agent/writers/words.ts"
 
 const data = "/var/lib/postgresql/data"
 const at = (target: string, place = "/srv/db", isWritable = true) => ({ mounts: [{ target, place, isWritable }] })

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest"
+import { withAcceptances, withBaseline } from "../../rehearsal/excuses.ts"
 import { examine, verdictOf } from "../../rehearsal/finding.ts"
-import { withAcceptances, withBaseline } from "../../rehearsal/gate.ts"
 import { subjectsOf } from "../../rehearsal/play.ts"
 import { app, opened, optionsOf } from "./opened.ts"
 
-describe("a gate", () => {
+describe("a baseline or an acceptance", () => {
   const options = optionsOf(
     app(
       "image: a/b, command: serve --host 127.0.0.1, ports: [80]",

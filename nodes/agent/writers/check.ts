@@ -23,7 +23,7 @@ import { asServer, findObstacle, findRivalServer, type Start, type Writer } from
 import { describeObstacle, remedyFor } from "./words.ts"
 
 /** Applies rules.ts to one task. Each answer needs a new listing of the engine's containers, and is used once. */
-export class Gate {
+export class WriterCheck {
   /** The task's container in the last listing. Other tasks need it, since it may start after their own listing. */
   container: ListedContainer | undefined
   /** What held the task at the last listing, for its status. */

@@ -31,7 +31,7 @@ interface News {
  * conditions. It runs before the other loops, so a hold is committed in the same entry as the request. All its state is
  * in the services, where the next leader finds it.
  */
-export class DependencyGate implements ControlLoop {
+export class DependencyWaiter implements ControlLoop {
   readonly name = "dependencies"
   /** The IDs of the held services. As a rule there are none, and changes of tasks cost nothing. */
   readonly #held = new Set<string>()

@@ -30,7 +30,7 @@ type Queried = Map<string, number>
  * Holds bound tasks in state PENDING until their home can run them, and has confirmed that it has the volume. An
  * assigned task would create its container, and with it an empty volume.
  */
-export class HomeGate implements ControlLoop {
+export class HomeWaiter implements ControlLoop {
   readonly name = "wait for volumes"
   /** Pending tasks with plain volumes and no node, each with the volumes and homes that were queried for it. */
   readonly #pending = new Map<string, Queried>()
