@@ -60,6 +60,8 @@ export interface VolumeUser {
   readonly OwnSlot?: number | undefined
   /** The node on which the service's task last used the volume. */
   readonly Node?: string | undefined
+  /** Set once one of its tasks was running. `Node` does not show that, because a task that waits has a container too. */
+  readonly HasRun?: true | undefined
   /** That node for each slot, while several replicas mount the same name. */
   readonly Nodes?: Readonly<Record<number, string>> | undefined
   /**

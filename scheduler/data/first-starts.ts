@@ -7,7 +7,7 @@ import { type MountUse, usesOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
-import { hasStarted } from "../volumes/starts.ts"
+import { wasReady } from "../condition/readiness.ts"
 
 /** Whether a service has run before on the data that this spec has on a node. A `compose run` counts as the service that it copies. */
 export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string): boolean {
@@ -17,16 +17,23 @@ export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string):
   // The node may find a database in an image that means nothing to the leader.
   if (server === undefined)
     return usesOf(spec).some((use) => use.isWritable && isRecorded(reader, service, use, nodeId))
+
+  const started = reader.find("tasks", "service", service.ID).filter(hasRun)
+  const onDirectory = started.filter(
+    (task) => serverOfService({ ...spec, TaskTemplate: specOf(reader, task) ?? {} })?.directory === server.directory,
+  )
+  // A record names only the volume or folder, in which the service may have used another directory.
+  if (started.length > 0 && onDirectory.length === 0) return false
   if (isRecorded(reader, service, server.mount, nodeId)) return true
 
   // Global services, and volumes with options, have no records.
   const { Name, Options } = server.mount.mount.VolumeOptions?.DriverConfig ?? {}
-  const hasRun = (task: Task): boolean =>
-    hasStarted(task) &&
-    (task.NodeID === nodeId || shareOf(Name, Options) !== undefined) &&
-    serverOfService({ ...spec, TaskTemplate: specOf(reader, task) ?? {} })?.directory === server.directory
-  return reader.find("tasks", "service", service.ID).some(hasRun)
+  return onDirectory.some(({ NodeID }) => NodeID === nodeId || shareOf(Name, Options) !== undefined)
 }
+
+/** A task that waits for its data has a container too. Nobody has reported how an orphaned one has ended. */
+const hasRun = (task: Task): boolean =>
+  (task.Status.ContainerStatus?.PID ?? 0) > 0 || (wasReady(task) && task.Status.State !== "orphaned")
 
 function isRecorded(reader: Reader, service: Service, { folder, volume = "" }: MountUse, nodeId: string): boolean {
   if (folder !== undefined)
@@ -35,6 +42,6 @@ function isRecorded(reader: Reader, service: Service, { folder, volume = "" }: M
         !WasRemoved && Paths.includes(folder) && (Node === nodeId || Filled?.[folder]?.Storage === "network"),
     )
   const record = reader.get("volumes", volume)
-  const { Node } = record?.Users.find((user) => user.Service === service.Spec.Name) ?? {}
-  return Node !== undefined && (Node === nodeId || record?.Share !== undefined)
+  const { Node, HasRun } = record?.Users.find((user) => user.Service === service.Spec.Name) ?? {}
+  return HasRun === true && Node !== undefined && (Node === nodeId || record?.Share !== undefined)
 }

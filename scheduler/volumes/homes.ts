@@ -24,7 +24,7 @@ import {
 import { type Claim, claimsOfTask } from "./claims.ts"
 import { changeVolume, copyOn, expectedCopy, isBeforeStop, newHome, noHome } from "./records.ts"
 import { askAfterRecovery } from "./recovery.ts"
-import { hasStarted, isSingle, isUnrecorded, noteStart } from "./starts.ts"
+import { hasStarted, isSingle, isUnrecorded, noteRun, noteStart } from "./starts.ts"
 import { touchedTasks, touchedVolumes } from "./touched.ts"
 
 /** Records which services use each volume and where their tasks start, and gives bound volumes their first home. */
@@ -64,6 +64,7 @@ export class HomeRecorder implements ControlLoop {
     unrecorded.sort((a, b) => Number(mayBeAlive(a)) - Number(mayBeAlive(b)) || updatedAt(a) - updatedAt(b))
     yield* each(unrecorded, (task) => noteStart(tx, task, false))
     yield* each(started.values(), (task) => noteStart(tx, task, true))
+    yield* each(tasks, (task) => noteRun(tx, task))
     yield* each(names, (name) => settleHome(turn, name))
     const hasNewNode = changes.some(
       ({ table, before, after }) => table === "nodes" && after && hasReturnedOrUpgraded(before, after),

@@ -66,6 +66,17 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
   }
 }
 
+/** Records that a service has run on its volumes. */
+export function noteRun(tx: Transaction, task: Task): void {
+  if (task.Status.State !== "running") return
+  for (const { name } of recordedClaims(tx, task)) {
+    const record = tx.get("volumes", name)
+    const own = record && userOf(record, tx.get("services", task.ServiceID))
+    if (record === undefined || own === undefined || own.HasRun) continue
+    changeVolume(tx, name, { Users: record.Users.map((user) => (user === own ? { ...user, HasRun: true } : user)) })
+  }
+}
+
 /**
  * The fields to clear once a new volume exists. The query is closed too, because its answer may be from before that.
  */

@@ -134,6 +134,78 @@ it.each([
   expect(serversOf(shop)).toEqual([])
 })
 
+it.each([
+  [`data:${data}`, `shop_data:${data}`],
+  [`/srv/db:${data}`, `/srv/db:${data}`],
+])("a database that moves to another directory of %s waits there as at a first start", async (mount, theirs) => {
+  const shop = newShop()
+  const save = (name: string) =>
+    shop.save(
+      { db: postgres(mount, { environment: { POSTGRES_PASSWORD: "x", PGDATA: `${data}/${name}` } }) },
+      { volumes },
+    )
+  save("new")
+  await shop.deploys()
+  await shop.does(`run -d --name old --restart always -e PGDATA=${data}/old -v ${theirs} example/db`)
+  save("old")
+  await shop.deploys(0, "--detach")
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toEqual([])
+  await shop.does("stop old")
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toEqual(["shop_db"])
+})
+
+describe.each([
+  ["a volume", `data:${data}`, `shop_data:${data}`, {}],
+  ["a folder", `/srv/db:${data}`, `/srv/db:${data}`, {}],
+  ["a volume, as a global service", `data:${data}`, `shop_data:${data}`, { mode: "global" }],
+])("a database's first start on %s", (_, mount, theirs, deploy) => {
+  const retries: Readonly<Record<string, (shop: Shop) => unknown>> = {
+    "a restart of the daemon": ({ cluster }) => {
+      perform(cluster, { do: "kill-daemon", host: "manager1" })
+      cluster.run("2s")
+      perform(cluster, { do: "thaw", host: "manager1" })
+    },
+    "a reboot": ({ cluster }) => {
+      cluster.apply({ type: "crash", host: "manager1" })
+      cluster.run("1m")
+      cluster.apply({ type: "start", host: "manager1" })
+    },
+    "an update": (shop) => shop.does("service update --detach --force shop_db"),
+    "a removal and another deploy": async (shop) => {
+      await shop.does("stack rm shop")
+      shop.cluster.run("1m")
+      await shop.deploys(0, "--detach")
+    },
+  }
+  it.each(Object.entries(retries))("still waits after %s", async (_, retry) => {
+    const shop = newShop()
+    await shop.does(`run -d --name old --restart always -v ${theirs} example/db`)
+    shop.save({ db: postgres(mount, { deploy }) }, { volumes })
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("30s")
+    await retry(shop)
+    shop.cluster.run("1m")
+    expect(serversOf(shop)).toEqual([])
+    await shop.does("stop old")
+    shop.cluster.run("1m")
+    expect(serversOf(shop)).toEqual(["shop_db"])
+  })
+})
+
+it("a database returns beside crond after its project was removed", async () => {
+  const shop = newShop()
+  shop.save({ db: postgres(`data:${data}`) }, { volumes })
+  await shop.deploys()
+  await shop.does(`run -d --name cron --restart always -v shop_data:${data} alpine crond -f`)
+  await shop.does("stack rm shop")
+  shop.cluster.run("1m")
+  await shop.deploys(0, "--detach")
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toEqual(["shop_db"])
+})
+
 it("why only warns of a container that may be a server", async () => {
   const shop = newShop()
   shop.save({ db: postgres(`/srv/db:${data}`) })
