@@ -30,6 +30,8 @@ export interface Caller extends User, Clock {
   /** The environment variables, which locate docker's configuration and registry credentials. */
   readonly env: Readonly<Record<string, string | undefined>>
   readonly cwd: string
+  /** Whether a path is kept out of build contexts, whatever their .dockerignore says. Buildx does not ask. */
+  readonly isPrivate?: (path: string) => boolean
 }
 
 /** An object with some parts replaced or added. Lazy parts, such as the engine's client, stay lazy. */

@@ -15,7 +15,7 @@ import { loadWith } from "../../client/deploy/selection.ts"
 import { CliError } from "../../client/errors.ts"
 import type { CheckoutBoundary } from "../../client/files/checkout-boundary.ts"
 import { renderErrors, type StackSpecs } from "../../compose/index.ts"
-import { join } from "../../core/platform/path.ts"
+import { basename, join } from "../../core/platform/path.ts"
 import { makeApp } from "../../nodes/api/app.ts"
 import { builtImage } from "../../rehearsal/snapshot/without-shipments.ts"
 import { AssumedCheckout } from "../../sim/assumptions/checkout.ts"
@@ -129,10 +129,13 @@ export class SimulatedDeploy {
     const requests = new BlockingRequests(cluster)
     const gateway = new HostGateways(cluster.world, requests).gateway(host)
     const app = Effect.runSync(makeApp({ gateway, simulation: undefined, hosts: [] }))
+    const { boundary } = this.#request
     const context: DeployContext = {
       ...this.#caller,
       // Without a PATH, git is not asked for the commit. `git status` would run the filters that a repository names.
-      ...(this.#request.boundary && { env: { ...this.#caller.env, PATH: "", Path: "" } }),
+      ...(boundary && { env: { ...this.#caller.env, PATH: "", Path: "" } }),
+      // A build follows no links, so only `.git` can be beyond the boundary.
+      ...(boundary && { isPrivate: (path) => /^\.git$/i.test(basename(path)) && boundary.excludes(path) }),
       engine: engineOf(HttpEffect.toWebHandler(app)),
       host: "",
       sleep: async (span) => requests.wait(span),

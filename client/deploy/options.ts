@@ -6,7 +6,8 @@ import type { DeployableProject } from "./load.ts"
 import type { Answer, Question } from "./path-error.ts"
 
 /** The manager to deploy to, and the machine that deploys. */
-export interface DeployContext extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep"> {
+export interface DeployContext
+  extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep" | "isPrivate"> {
   /** The addresses of the other managers. None of them is taken for a local builder. */
   readonly others?: ReadonlyArray<string>
   /** Absent: nobody can stop the deploy. */

@@ -19,6 +19,7 @@ interface Packed {
 export function contextFiles(
   context: string,
   dockerfile: { readonly name: string },
+  isPrivate: (path: string) => boolean = () => false,
 ): { readonly files: ReadonlyArray<Packed>; readonly patterns: string | undefined } {
   const lists = [`${dockerfile.name}.dockerignore`, ".dockerignore"].map((name) => join(context, name))
   const list = lists.find(existsSync)
@@ -27,7 +28,9 @@ export function contextFiles(
   // Below an excluded folder, only exceptions (`!pattern`) and the Dockerfile can be included.
   const isEntered = (name: string): boolean =>
     isLeftIn(name) || /^\s*!/m.test(patterns) || dockerfile.name.startsWith(`${name}/`)
-  const files = [...filesBelow(context, "", isEntered)].filter(({ name }) => isLeftIn(name) || name === dockerfile.name)
+  const files = [...filesBelow(context, "", (name) => isEntered(name) && !isPrivate(join(context, name)))].filter(
+    ({ path, name }) => (isLeftIn(name) || name === dockerfile.name) && !isPrivate(path),
+  )
   return { files, patterns: list === undefined ? undefined : patterns }
 }
 
@@ -35,8 +38,9 @@ export function contextFiles(
 export async function packContext(
   context: string,
   dockerfile: { readonly name: string; readonly content?: string },
+  isPrivate?: (path: string) => boolean,
 ): Promise<Readable> {
-  const { files, patterns } = contextFiles(context, dockerfile)
+  const { files, patterns } = contextFiles(context, dockerfile, isPrivate)
   const { content } = dockerfile
   if (content === undefined) return packFiles(files, [])
   return packFiles(files, addedDockerfile(dockerfile.name, content, patterns))

@@ -265,7 +265,7 @@ async function buildOnEngine(
       cachefrom: build.cache_from && JSON.stringify(build.cache_from),
     },
     headers: registryConfig(caller),
-    ...(!remote && { body: await packContext(context, dockerfile) }),
+    ...(!remote && { body: await packContext(context, dockerfile, caller.isPrivate) }),
   } as const
 
   await interruptible(caller, async (signal) => {

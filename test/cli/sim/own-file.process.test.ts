@@ -161,3 +161,15 @@ it("a repository's files above the file's folder are read, and git runs none of 
   await sim.eventually("exec", "deploy_web", "cat", "/usr/share/nginx/html/index.html").toBe("own page")
   expect(existsSync(mark)).toBe(false)
 })
+
+it("a build does not get the folder .git", async () => {
+  const folder = checkout({
+    "compose.yaml": { services: { web: { build: "." } } },
+    Dockerfile: "FROM nginx\nCOPY . /site",
+    ".git/config": "token",
+  })
+  const sim = await simulate(folder, ["compose.yaml"])
+  await sim.eventually("exec", "shop_web", "ls", "-A", "/site").toContain("Dockerfile")
+  expect(await sim.drydock("exec", "shop_web", "ls", "-A", "/site")).not.toContain(".git")
+  expect(sim.output()).toContain("./.git was not read")
+})
