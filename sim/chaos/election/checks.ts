@@ -42,10 +42,10 @@ export class EventChecks {
     }
   }
 
-  /** Runs a partition of the check "minority", which judges the resulting changes of leader itself. */
-  async excuseChanges(partition: () => Promise<void>): Promise<void> {
+  /** Runs faults of the checks "minority" or "failover", whose changes of leader do not count against "stability". */
+  async excuseChanges(faults: () => Promise<void>): Promise<void> {
     this.#calmFrom = Number.POSITIVE_INFINITY
-    await partition()
+    await faults()
     this.#calmFrom = this.#run.now
   }
 

@@ -123,9 +123,10 @@ class Runner {
         await this.#checks.excuseChanges(() => this.#cutOffMinority(seed))
       }
       const needsSuccessor = checks.includes("failover") || checks.includes("stability")
-      if (needsSuccessor && lagging && world.failure === undefined)
-        await this.#checks.excuseChanges(() => this.#leaveMinorityBehind())
-      if (needsSuccessor && world.failure === undefined) await this.#failOver(lagging)
+      if (needsSuccessor && world.failure === undefined) {
+        // Nodes that have just restarted may depose the first successor.
+        await (lagging ? this.#checks.excuseChanges(() => this.#failOverWithStaleNodes()) : this.#failOver(false))
+      }
     } finally {
       world.close()
       unwatchResources(world.timeline)
@@ -192,8 +193,8 @@ class Runner {
     await this.#pass(Number.POSITIVE_INFINITY, () => this.#checks.pending.size === 0)
   }
 
-  /** Keeps a minority down while the leader restarts twice. A node that has caught up would hide what a stale one does. */
-  async #leaveMinorityBehind(): Promise<void> {
+  /** Keeps a minority down while the leader restarts twice, and fails over before that minority can catch up. */
+  async #failOverWithStaleNodes(): Promise<void> {
     const observer = this.#observer
     const minority = this.#hitMinority("crash", false)
     for (let restarts = 0; restarts < 2; restarts++) {
@@ -207,6 +208,7 @@ class Runner {
       `${minority.join(" and ")} came back, after the others had elected without ${minority.length > 1 ? "them" : "it"}`,
     )
     this.#world.heal()
+    await this.#failOver(true)
   }
 
   async #failOver(sparesStale: boolean): Promise<void> {

@@ -1,6 +1,7 @@
 import http from "node:http"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { protocol as epochs } from "../../../../bench/elections/protocols/epochs.ts"
 import { electionSchedules } from "../../../../sim/chaos/election/schedules.ts"
 import { assertElection, type ElectionNode, type ElectionSpec } from "../../../../sim/chaos/index.ts"
 import { fixedLeader } from "./support.ts"
@@ -86,6 +87,30 @@ describe("a search", () => {
 
   it("passes the correct vote", async () => {
     expect((await assertElection(fc, vote(), { seed: 1, numRuns: 40 })).summary).toMatch(/^Passed /)
+  })
+
+  it("lets nodes that have just come back depose a successor", async () => {
+    const schedule = {
+      seed: 864,
+      size: 5,
+      latency_ms: 2,
+      drift: 0.01,
+      steps: [
+        { at_ms: 0, do: "slow", latency_ms: 40, for_ms: 6800 },
+        { at_ms: 0, do: "clock", host: "leader", step_ms: -800, for_ms: 0 },
+        { at_ms: 0, do: "crash", host: "leader", for_ms: 3200 },
+        { at_ms: 0, do: "split", host: "new-term", other: "n3", for_ms: 400 },
+        { at_ms: 200, do: "bounce", for_ms: 400 },
+        { at_ms: 400, do: "delay", share: 0.5, for_ms: 120 },
+        { at_ms: 400, do: "delay", share: 0.8, for_ms: 800 },
+        { at_ms: 1600, do: "delay", share: 0.5, for_ms: 400 },
+        { at_ms: 2000, do: "drop", share: 0.8, for_ms: 3200 },
+        { at_ms: 2000, do: "duplicate", share: 0.5, for_ms: 3200 },
+        { at_ms: 2400, do: "freeze", host: "new-term", for_ms: 120 },
+      ],
+      lagging: true,
+    } as const
+    await expect(assertElection(fc, epochs.election(), { schedule })).resolves.toMatchObject({ runs: 1 })
   })
 
   it.each([
