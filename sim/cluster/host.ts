@@ -118,6 +118,7 @@ export class Host {
   #exiting: { readonly engine: EngineProcess; startsAgain: boolean } | undefined
   /** Whether Docker's node has announced its stop, and has not got its networks from the managers since. */
   #hasLeftGossip = false
+  #awaitsNetworks = false
   /** The fault of its engine that has also stopped its node. */
   #engineFault: "stopped" | "hangs" | undefined
   /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
@@ -159,6 +160,11 @@ export class Host {
   /** Whether the other nodes find it alive, if the network lets them. */
   get answersProbes(): boolean {
     return this.running && !this.#hasLeftGossip
+  }
+
+  /** Whether its node has restarted, and has not got its networks from the managers since. */
+  get awaitsNetworks(): boolean {
+    return this.#awaitsNetworks
   }
 
   /** Its swarm node; undefined while it is down. */
@@ -247,6 +253,7 @@ export class Host {
     if (this.#exiting) this.#exiting.startsAgain = true
     if (this.#running || this.#exiting) return
     this.#engineFault = undefined
+    this.#awaitsNetworks = this.#starts > 0
     const random = this.#options.random.fork(`start ${++this.#starts}`)
     const engine = this.#process()
     const platform = this.#platform(random, engine)
@@ -471,6 +478,7 @@ export class Host {
       policy,
       observeManager: (output) => this.#world.observe(this, output),
       observeAgent: (output) => {
+        if (output.type === "networks") this.#awaitsNetworks = false
         if (output.type === "networks" && this.#hasLeftGossip) {
           this.#hasLeftGossip = false
           this.#world.detector.look()

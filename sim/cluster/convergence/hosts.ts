@@ -106,6 +106,8 @@ function* workingNode(store: ClusterStore, node: Node, host: Host): Generator<Pr
     yield { text: `${host.name} is up, but the managers list it as ${node.Status.State}` }
     return
   }
+  // The managers may never have missed it. Without tasks, nothing else shows that its published ports are still closed.
+  if (host.awaitsNetworks) yield { text: `${host.name} has restarted, and has not got its networks yet` }
   const { engine } = host
   const last = agreed.get(engine)
   const isUnchanged = last?.store === store && last.steps === engine.steps

@@ -95,6 +95,18 @@ describe.each(["drydock", "swarm"] as const)("as %s", (orchestrator) => {
     expect(cluster.fetch("http://worker1:8080/").status).toBe(200)
   })
 
+  it.each(["crash", "stop"] as const)(
+    "a node without tasks answers after a %s, a quick start and converge",
+    (fault) => {
+      const cluster = running(orchestrator, { ...nginx, deploy: on("worker2") })
+      cluster[fault]("worker1")
+      cluster.run("2s")
+      cluster.start("worker1")
+      cluster.converge()
+      expect(cluster.fetch("http://worker1:8080/").status).toBe(200)
+    },
+  )
+
   it(`a lost node gets no connections after ${isDrydock ? "3 s" : "5 s or more"}`, () => {
     const cluster = running(orchestrator, { ...nginx, deploy: { replicas: 3 } })
     cluster.crash("worker1")
