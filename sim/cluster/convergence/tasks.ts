@@ -1,6 +1,7 @@
 import type { Task } from "../../../core/model/task.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
+import { withoutSecrets } from "../../../nodes/agent/failure.ts"
 import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
 import { gapOfCheck } from "../../docker/engine/containers/gaps.ts"
 import type { Host } from "../host.ts"
@@ -23,13 +24,15 @@ export function containerRuns(host: Host, task: Task): boolean {
   return container !== undefined && isUp(container.State)
 }
 
-/** What the task's health check printed, if its last run failed. */
+/** What the task's health check printed, without secrets, if its last run failed. */
 export function lastFailedCheck(host: Host, task: Task): string | undefined {
-  const last = host.engine.healthLog(task.Status.ContainerStatus?.ContainerID ?? "").at(-1)
-  if (last === undefined || last.ExitCode === 0) return undefined
+  const container = containerOf(host, task)
+  const last = container && host.engine.healthLog(container.Id).at(-1)
+  if (container === undefined || last === undefined || last.ExitCode === 0) return undefined
+  const quote = (text: string): string => shownLine(withoutSecrets(text, container.Request).trim().slice(0, quoted_max))
   const gap = gapOfCheck(last.Output)
-  if (gap) return `has a health check that the simulation cannot judge: ${shownLine(gap.slice(0, quoted_max))}`
+  if (gap) return `has a health check that the simulation cannot judge: ${quote(gap)}`
 
-  const output = shownLine(last.Output.trim().slice(0, quoted_max))
+  const output = quote(last.Output)
   return `fails its health check (exit code ${last.ExitCode}${output && `: ${output}`})`
 }

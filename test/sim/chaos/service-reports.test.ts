@@ -65,6 +65,19 @@ it("the diagnosis hides a secret that a failing task has printed", () => {
   expect(message).not.toContain("hunter2")
 })
 
+it("the diagnosis hides a secret that a health check prints before its retries are used up", () => {
+  const healthcheck = { test: "echo token $$API_TOKEN is refused; exit 1", interval: "10s", retries: 1_000 }
+  const environment = { API_TOKEN: "hunter2hunter2" }
+  const services = { billing: { image: "alpine:3", command: ["sleep", "9999"], environment, healthcheck } }
+  const setup = (cluster: Cluster): void => void cluster.deploy({ text: JSON.stringify({ services }) }, "shop")
+  const schedule = scheduleOf({ do: "heal", wait_ms: 30_000 })
+
+  const message = messageOf(() => assertSchedule(schedule, [runsAgain], { setup, strict: true }))
+
+  expect(message).toContain("fails its health check (exit code 1: token *** is refused)")
+  expect(message).not.toContain("hunter2")
+})
+
 it.each(["drydock", "swarm"] as const)(
   "as %s, a failed afterRun names a database on an empty volume",
   (orchestrator) => {
