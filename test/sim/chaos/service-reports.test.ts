@@ -123,3 +123,21 @@ it("a rollback to an equal spec, which replaces no task, breaks no invariant", (
 
   expect(run.cluster.service("shop_metrics").UpdateStatus?.State).toBe("rollback_completed")
 })
+
+it("an update that goes on after a failed pull breaks no invariant", () => {
+  const specWith = (Image: string) =>
+    ({
+      Name: "agent",
+      Mode: { Global: {} },
+      TaskTemplate: { ContainerSpec: { Image } },
+      UpdateConfig: { Parallelism: 1, Order: "stop-first", FailureAction: "continue", MaxFailureRatio: 0 },
+    }) as const
+  const schedule = scheduleOf(
+    { do: "create-service", spec: specWith("nginx:1.25"), wait_ms: 10_000 },
+    { do: "fail-next", host: "manager1", operation: "pull", wait_ms: 0 },
+    { do: "fail-next", host: "worker1", operation: "pull", wait_ms: 0 },
+    { do: "update-service", service: "agent", spec: specWith("nginx:1.26"), wait_ms: 30_000 },
+  )
+
+  expect(() => assertSchedule(schedule, [invariants()], { strict: true })).not.toThrow()
+})

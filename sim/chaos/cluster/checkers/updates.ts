@@ -103,7 +103,9 @@ export class UpdatePace implements Checker {
           (isTerminal(other.Status.State) || (!isWanted(other) && other.NodeID !== undefined && !isKept(after, other))),
       )
     const isMove = isForVolume(task.Cause)
-    if (!replaced || isRestart || isMove) return undefined
+    // A task that is created as rejected only records a failed pull. The old one goes on running.
+    const isRecord = isTerminal(task.Status.State)
+    if (!replaced || isRestart || isMove || isRecord) return undefined
     const delay_ms = nanosToMillis(config.Delay ?? 0)
     for (const [key, { finished }] of rollout.busy)
       if (finished && timeBetween(finished, writtenAt(task, at)) >= delay_ms) rollout.busy.delete(key)
