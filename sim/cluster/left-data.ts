@@ -59,21 +59,26 @@ function* recordedMoves(reader: Reader, record: VolumeRecord): Generator<Move> {
 function watchEngines(world: World, report: (move: Move) => void): void {
   /** The host on which each replica last started, by its service's ID, its slot and its volume. */
   const lastHosts = new Map<string, string>()
+  /** The volumes that a container has been able to write to, each as "host volume". */
+  const written = new Set<string>()
   world.listen(({ name: to, engine }, { Action, Actor }) => {
     const container = Action === "start" ? engine.container(Actor.ID) : undefined
     const { Image, Mounts = [] } = container?.Request.spec.ContainerSpec ?? {}
-    const serviceId = container?.Request.labels["com.docker.swarm.service.id"]
-    if (container === undefined || serviceId === undefined || !keepsData(Image)) return
+    if (container === undefined || Mounts.length === 0) return
 
-    for (const { Name: volume, Driver, Options, CreatedAt } of engine.volumes()) {
-      const isWritten = Mounts.some(({ Source, ReadOnly }) => Source === volume && !ReadOnly)
+    const serviceId = container.Request.labels["com.docker.swarm.service.id"]
+    for (const { Name: volume, Driver, Options } of engine.volumes()) {
+      const isWritable = Mounts.some(({ Source, ReadOnly }) => Source === volume && !ReadOnly)
       // Another driver, or options such as those of NFS, keep the files somewhere else.
-      if (!isWritten || Driver !== "local" || Object.keys(Options).length > 0) continue
+      if (!isWritable || Driver !== "local" || Object.keys(Options).length > 0) continue
+      const isEmpty = !written.has(`${to} ${volume}`)
+      written.add(`${to} ${volume}`)
+      if (serviceId === undefined || !keepsData(Image)) continue
+
       const key = `${serviceId} ${container.Name.split(".").at(-2)} ${volume}`
       const from = lastHosts.get(key) ?? to
       lastHosts.set(key, to)
-      if (from !== to && CreatedAt === container.Created)
-        report({ service: serviceNameOf(container) ?? "", volume, from, to })
+      if (from !== to && isEmpty) report({ service: serviceNameOf(container) ?? "", volume, from, to })
     }
   })
 }

@@ -14,6 +14,7 @@ describe("every rule", () => {
     const options = optionsOf(
       exampleFile(example),
       /restart: |x-rehearsal: \{ cluster/.test(example) ? {} : { managers: 3, workers: 1 },
+      "try.yml",
     )
     const previous = before === undefined ? undefined : opened(exampleFile(before)).stack
     const { findings } = await diagnose({ ...options, previous })

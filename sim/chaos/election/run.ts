@@ -204,9 +204,7 @@ class Runner {
       await this.#pass(Math.ceil(0.1 * this.#spec.timeout_ms))
     }
     if (this.#world.failure) return
-    this.#world.note(
-      `${minority.join(" and ")} came back, after the others had elected without ${minority.length > 1 ? "them" : "it"}`,
-    )
+    this.#world.note(`${minority.join(" and ")} came back`)
     this.#world.heal()
     await this.#failOver(true)
   }

@@ -191,7 +191,7 @@ function explain(failure: Failure, { steps, run }: Explainable, heading: string)
     `${heading}:`,
     ...[...foldRepeats(steps), `${offset(failure.at_ms)} the check fails`].map((step) => `  ${step}`),
   ]
-  if (run instanceof ClusterTarget) lines.push(...describeServices(run.cluster))
+  if (run instanceof ClusterTarget && run.hasServices) lines.push(...describeServices(run.cluster))
   const policy = policyOfRun(run)
   if (policy) lines.push("", `the orchestrator: ${orchestratorNames[policy.orchestrator]}`)
   if (run instanceof ClusterTarget && savesFailures()) {

@@ -159,6 +159,11 @@ export class ClusterTarget implements Target, ClusterRun {
     return this.#monitor.history
   }
 
+  /** Whether a manager has had a service at some time. */
+  get hasServices(): boolean {
+    return this.#hasServices
+  }
+
   get isHealed(): boolean {
     return this.healedAt !== undefined
   }
@@ -198,6 +203,7 @@ export class ClusterTarget implements Target, ClusterRun {
         throw new Error("the cluster did not form")
       if (this.#hasClients) this.#list.create()
       this.#setUp()
+      this.#noteServices()
     }
     this.#names.checkAfterSetup()
   }
@@ -313,7 +319,7 @@ export class ClusterTarget implements Target, ClusterRun {
     const { violation } = this.#monitor
     if (violation) throw new SafetyViolation(violation.checker, this.now, violation.what)
     this.#meter.afterEvent()
-    this.#hasServices ||= this.cluster.world.hosts.some(({ manager }) => manager?.store.count("services"))
+    this.#noteServices()
     if (this.now >= this.#writeAt && !this.isHealed) {
       this.#writeAt = this.now + (this.#schedule.writeEvery_ms ?? 0)
       this.#list.write(`manager${1 + (this.#writes++ % this.#schedule.managers)}`)
@@ -366,6 +372,10 @@ export class ClusterTarget implements Target, ClusterRun {
     return this.cluster.world.managers.flatMap(({ name, manager }) =>
       manager && !hosts.includes(name) ? manager.raftId : [],
     )
+  }
+
+  #noteServices(): void {
+    this.#hasServices ||= this.cluster.world.hosts.some(({ manager }) => manager?.store.count("services"))
   }
 
   #note(words: string): void {

@@ -8,10 +8,9 @@ const listed_max = 8
 
 /**
  * The part of a failure's message that says what is wrong with the services, as `converge` does. A run ends at its
- * failure, so the cluster is still at that moment. Empty if there are no services.
+ * failure, so the cluster is still at that moment.
  */
 export function describeServices({ world, journal }: Cluster): ReadonlyArray<string> {
-  if (!world.bestStore()?.count("services")) return []
   const report = reportOf(world, [...new Convergence(world).problems()])
   const wrong = report.length > 0 ? report.slice(0, listed_max) : ["nothing: every service has its tasks"]
   if (report.length > listed_max) wrong.push(`and ${report.length - listed_max} more`)

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest"
 import {
+  always,
   assertSchedule,
   type ClusterRun,
   type ClusterSchedule,
@@ -140,4 +141,73 @@ it("an update that goes on after a failed pull breaks no invariant", () => {
   )
 
   expect(() => assertSchedule(schedule, [invariants()], { strict: true })).not.toThrow()
+})
+
+it("as Swarm, a rollback that begins as a start-first batch stops its old task breaks no invariant", () => {
+  const setup = (cluster: Cluster): void => {
+    cluster.deploy({ path: "examples/testing/shop.yml" }, "shop")
+    cluster.converge()
+  }
+  const schedule: ClusterSchedule = {
+    target: "cluster",
+    seed: 551646,
+    managers: 3,
+    workers: 2,
+    raftLimits: { append_bytes_max: 1 },
+    raftTiming: { election_ms_max: 1200 },
+    failover: true,
+    atRest: true,
+    writeEvery_ms: 4000,
+    steps: [
+      {
+        do: "create-service",
+        spec: {
+          Name: "chaos2",
+          Mode: { Replicated: { Replicas: 2 } },
+          TaskTemplate: { ContainerSpec: { Image: "nginx:1.25" } },
+          UpdateConfig: {
+            Parallelism: 2,
+            Order: "start-first",
+            FailureAction: "rollback",
+            MaxFailureRatio: 0,
+            Monitor: 3000000000,
+          },
+        },
+        wait_ms: 245,
+      },
+      { do: "engine-hangs", host: "worker2", wait_ms: 0 },
+      {
+        do: "update-service",
+        service: "chaos2",
+        spec: {
+          Name: "chaos2",
+          Mode: { Replicated: { Replicas: 2 } },
+          TaskTemplate: { ContainerSpec: { Image: "nginx:1.25", Command: ["sh", "-c", "exit 1"] } },
+          UpdateConfig: {
+            Parallelism: 2,
+            Order: "start-first",
+            FailureAction: "rollback",
+            MaxFailureRatio: 0,
+            Monitor: 3000000000,
+          },
+        },
+        wait_ms: 0,
+      },
+    ],
+    orchestrator: "swarm",
+  }
+
+  const { run } = assertSchedule(schedule, [invariants()], { setup, strict: true })
+
+  expect(run.cluster.service("chaos2").UpdateStatus?.State).toBe("rollback_completed")
+})
+
+it("a failure while no manager runs says so", () => {
+  const setup = deploying({ services: { billing: { image: "nginx:1.27-alpine" } } })
+  const schedule = scheduleOf({ do: "crash", host: "manager1", wait_ms: 1_000 })
+  const isLed = always<ClusterRun>("a manager leads", ({ cluster }) => cluster.leader() !== undefined)
+
+  const message = messageOf(() => assertSchedule(schedule, [isLed], { setup }))
+
+  expect(message).toMatch(/what is wrong at that moment:\n {2}.*manager/)
 })

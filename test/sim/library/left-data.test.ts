@@ -29,3 +29,22 @@ it.each([
   }
   expect(warn.mock.calls).toEqual(calls)
 })
+
+it("as Swarm, a database that moves to the empty volume of a read-only backup service gets its warning", () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const cluster = new Cluster({ orchestrator: "swarm", seed: 1, managers: 1, workers: 2 })
+  const db = {
+    image: "postgres:17",
+    environment: { POSTGRES_PASSWORD: "example" },
+    volumes: ["data:/var/lib/postgresql/data"],
+  }
+  const backup = { image: "shop/backup", volumes: ["data:/data:ro"], deploy: { mode: "global" } }
+  cluster.deploy({ text: JSON.stringify({ services: { db, backup }, volumes: { data: {} } }) }, "backed")
+  cluster.converge()
+
+  cluster.drain(cluster.hostOf(cluster.running("backed_db")[0]))
+  cluster.converge()
+
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/backed_db has moved .* add a placement constraint/)]])
+})

@@ -4,6 +4,7 @@ import { isForVolume } from "../../../../core/model/history.ts"
 import { isRunOnce } from "../../../../core/model/labels/values/dependencies.ts"
 import type { Service } from "../../../../core/model/service.ts"
 import { isLeaving, isTerminal, stateRank, type Task, type TaskState } from "../../../../core/model/task.ts"
+import { policyOf } from "../../../../core/store/policy.ts"
 import { specRecordOf } from "../../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../../core/store/store.ts"
 import { slotKey } from "../../../../core/store/tables.ts"
@@ -143,12 +144,20 @@ export class LeftAlone implements Checker {
       const service = after.get("services", change.after.ServiceID)
       this.isTested = true
       if (!service || !wasRight(after, service, change.after, made)) continue
+      // Docker rolls back only after the batch has stopped its old tasks. Here, both are in one entry.
+      if (!policyOf(after).reactsToFailuresAtOnce && beginsRollback(changes, service)) continue
       const { State } = change.after.Status
       return `task ${change.id} of ${service.Spec.Name} was told to stop while it was ${State} and all that its service (spec ${service.SpecVersion.Index}, ${service.UpdateStatus?.State}) asks for${describeSlot(after, change.after)}`
     }
     return undefined
   }
 }
+
+const beginsRollback = (changes: CommittedEntry["changes"], { ID, UpdateStatus }: Service): boolean =>
+  UpdateStatus?.State === "rollback_started" &&
+  changes.some(
+    ({ table, id, before }) => table === "services" && id === ID && before?.UpdateStatus?.State === "updating",
+  )
 
 function wasRight(store: ClusterStore, service: Service, task: Task, made: ReadonlySet<string>): boolean {
   const mode = modeOf(service.Spec)
