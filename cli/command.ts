@@ -27,7 +27,7 @@ export interface Input<F extends FlagTable> {
 export interface Command<F extends FlagTable = FlagTable> {
   readonly usage: string
   readonly arity: Arity
-  /** Advice for letters that are flags of a similar command, but not of this one. */
+  /** Hints for unknown shorthand flags, by letter. They cover flags that a similar command has and this one lacks. */
   readonly flagHints?: Readonly<Record<string, string>>
   readonly flags: F
   readonly examples?: ReadonlyArray<readonly [command: string, meaning: string]>

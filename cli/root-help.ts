@@ -18,7 +18,7 @@ export const commandsOfDocker: Readonly<Record<string, ReadonlyArray<string>>> =
   others: ["events", "info", "inspect", "version"],
 }
 
-/** Whether these are exactly the commands above. */
+/** Whether `names` are exactly the commands in `commandsByTask` and `commandsOfDocker`. */
 export function areAllPlaced(names: ReadonlyArray<string>): boolean {
   const placed = [...Object.values(commandsByTask), ...Object.values(commandsOfDocker)].flat()
   return names.length === placed.length && names.every((name) => placed.includes(name))

@@ -41,8 +41,9 @@ const along = (
   key === undefined ? [] : [...along(key.attributes.inner?.[name], rest), key.attributes]
 
 /**
- * With `--compat spec`, "supported" means that test/live/compose-keys.test.ts gets the same container from docker
- * compose and from a stack. These keys, and those within them, have another status, or no such test.
+ * The keys whose status with `--compat spec` is not "supported", by status. An entry also covers the keys nested in it.
+ * "supported" means that test/live/compose-keys.test.ts gets the same container from docker compose and from a stack;
+ * "not compared" means that there is no such test.
  */
 const otherInSpec: Readonly<Record<string, ReadonlyArray<string>>> = {
   "not compared": [

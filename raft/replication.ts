@@ -35,7 +35,10 @@ export function sendAppends(state: State, to: MemberId, progress: Progress): voi
   }
 }
 
-/** Sends one append. It is empty if there are no entries or the window is full; the reply still shows the follower's log. */
+/**
+ * Sends one append, or a snapshot if the log no longer has the entries that the follower needs. The append is empty if
+ * there are no entries or the window is full; the reply still shows the follower's log.
+ */
 export function sendAppend(state: State, to: MemberId, progress: Progress): void {
   const { log, term, limits, metrics } = state
   const prevIndex = progress.next - 1

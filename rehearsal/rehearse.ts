@@ -68,7 +68,7 @@ async function playStack(
     ...(options.isClusterGuessed ? tightUpdates(stack.specs, profiles) : []),
     ...(previous ? [deployment] : []),
   ]
-  // The loss of a leader that runs tasks is among the losses of nodes.
+  // If the leader runs tasks, a "node lost" scenario covers it already, so "leader lost" reuses that outcome.
   const leaderLost = scenarios.find(({ kind, node }) => kind === "node lost" && node === started.leader)
   const playedAs = (one: Scenario): Scenario => (one.kind === "leader lost" && leaderLost) || one
   const left = scenarios.filter((one) => one !== powerCut && playedAs(one) === one)

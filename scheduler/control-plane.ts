@@ -45,8 +45,8 @@ interface Stage {
   readonly loop: ControlLoop
   readonly subject: AssertionSubject
   /**
-   * Whether the other loops need it: without it, they could start a task too early, away from its data, or with
-   * another's address.
+   * Whether all loops pause when this one fails. Without it, the others could start a task too early, away from its
+   * data, or with another task's address.
    */
   readonly isGuard: boolean
   first: boolean

@@ -104,7 +104,7 @@ interface Load {
  */
 class Loaded {
   readonly #serviceId: string
-  /** The tasks by node, each list in reverse order. */
+  /** The tasks by node. `at` is a task's index in the constructor's list. The lowest is last, so `pop` takes it. */
   readonly #tasks = new Map<NodeInfo, Array<{ readonly at: number; readonly task: Task }>>()
   readonly #heap = new Heap<Load>(
     (a, b) =>

@@ -229,7 +229,7 @@ export class Monitor {
       case "die":
         return this.#exited(one, Number(Attributes.exitCode ?? 0), timeNano / 1e6)
       case "stop":
-        // A container that is stopped between two restarts does not die again.
+        // The engine sends no further "die" event for a container that is stopped while it waits to restart.
         if (one.state === "restarting" && !isUp((await this.#inspect(one))?.State.Status ?? "")) one.state = "stopped"
         return
       case "destroy":

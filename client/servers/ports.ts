@@ -1,4 +1,5 @@
-// Tests ports before anything is installed, when `network doctor` has no overlay to probe. Every Debian and Ubuntu has Perl.
+// Tests the ports between hosts before anything is installed, when `network doctor` has no overlay to probe yet. The
+// probes are written in Perl, which every Debian and Ubuntu host has.
 import { randomUUID } from "node:crypto"
 import { parseAddress } from "../../core/ip.ts"
 import { CliError, messageOf } from "../errors.ts"

@@ -20,7 +20,9 @@ export interface Foreign {
 interface Extending {
   /** The file that is being read, for messages. */
   readonly file: string
-  /** The absolute path of the file that has `services`, if `extends` has led to another one. */
+  /**
+   * The absolute path of the file that `services` comes from. Unset or empty until `extends` refers to another file.
+   */
   readonly path?: string
   readonly services: MappingNode
   readonly replaced: ReadonlySet<string>

@@ -155,7 +155,10 @@ export interface HomeIdentity {
   readonly Epoch: number
   /** The highest revision that the home has reported. */
   readonly Revision?: number | undefined
-  /** Which copy the home may give its mark to. Set until the home carries the mark. */
+  /**
+   * Which copy on the home node may be marked with this identity: whichever is there ("any"), or only one that has the
+   * identity already ("own"). Set until the home's copy carries the mark.
+   */
   readonly Adopts?: Exclude<Adoption, "new"> | undefined
 }
 

@@ -138,7 +138,7 @@ export interface MessageView {
   readonly arrivesAt: Instant
   readonly type: string
   readonly term?: number
-  /** The rest of its contents, as text. */
+  /** The message's contents other than its type and term, as text. */
   readonly text: string
 }
 

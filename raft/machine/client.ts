@@ -41,7 +41,7 @@ interface Pending {
 
 /** Without an answer for this long, the next member is tried. A late answer still counts. */
 const attempt_ms = 500
-/** The pause while no leader is known. */
+/** The delay before a retry when a reply names no other member as leader, or after a call's first two redirects. */
 const pause_ms = 50
 /**
  * The most calls in progress at once. A session runs one command at a time, so this also limits a client's sessions.

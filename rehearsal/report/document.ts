@@ -54,7 +54,7 @@ export interface Cell {
   readonly isBad?: boolean
 }
 
-/** All forms of a rehearsal's outcome. */
+/** A rehearsal's outcome in each output format: a report document, JSON and text. */
 export interface Played {
   readonly document: ReportDocument
   readonly json: unknown

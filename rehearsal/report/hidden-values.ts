@@ -47,7 +47,8 @@ export async function withHiddenValues<A>(
   try {
     return await act({ out: hidden(caller.out), err: hidden(caller.err), onRead }, hide)
   } catch (error) {
-    // An error in a stack, even if a thread has found it, is not a defect of this program.
+    // A StackError is a problem in the user's stack, not a defect of this program. It is matched by name, because it
+    // may come from a worker thread.
     const refusal = error instanceof Error && error.name === "StackError" ? new CliError(error.message) : error
     if (!(refusal instanceof CliError)) throw error
     const paths = read.map(({ path }) => path)

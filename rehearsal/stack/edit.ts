@@ -71,7 +71,7 @@ function editPlain(text: string, edits: ReadonlyArray<StackEdit>): Edited {
   const refused: Array<StackEdit> = []
   let edited = text
   for (let left = edits; left.length > 0; ) {
-    // Reading a file takes long: one edit of each service is made at a time.
+    // Parsing the file is slow, so each parse serves a batch of edits, with at most one edit per service.
     const first = new Map<string | undefined, StackEdit>()
     // A key of the last service and a top-level key would both go to the end of the file, so services come first.
     const ofServices = left.filter(({ path }) => path[0] === "services")

@@ -9,7 +9,7 @@ const anyOf = (words: string): RegExp => new RegExp(`(\\b|_)(${words})(\\b|_|\\d
 const preparing =
   "init|migrat\\w*|setup|seed\\w*|bootstrap|upgrader?|loaddata|create\\w*|(run)?once|oneshot|collectstatic|flyway|liquibase"
 const once = anyOf(preparing)
-/** The names of programs that prepare something, and of those that may be run again and again. */
+/** Matches the names of programs that do one job and exit: setup steps, and repeatable jobs such as backups. */
 const oneShot = anyOf(`${preparing}|init\\w+|provision\\w*|backup|dump|restore|prune|cleanup|job|certbot|mc|cli`)
 const background = anyOf("\\w*workers?|consumer|celery|sidekiq|horizon|beat|cron\\w*|scheduler|promtail|filebeat")
 const singleton = anyOf(

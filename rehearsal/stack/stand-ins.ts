@@ -102,7 +102,7 @@ export const openPortsOf = (profiles: ReadonlyArray<ServiceProfile>): OpenPorts 
 
 interface StandInOptions {
   readonly ports?: OpenPorts | undefined
-  /** Additional services that exit. */
+  /** The names of services to treat as jobs, which exit, in addition to those that `isJob` recognizes. */
   readonly jobs?: ReadonlyArray<string>
   /** The services that commands can connect to. Default: those of `stack`. */
   readonly names?: ReadonlyArray<string>

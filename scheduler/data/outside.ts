@@ -31,7 +31,10 @@ export interface LocalProject {
   readonly nodeId: string
   /** The volumes that its containers mount, and the anchors of their host folders. They get this node's. */
   readonly mounted: ReadonlyArray<string>
-  /** The volumes that a deploy makes of its paths. The containers get the checkout's folders instead. */
+  /**
+   * The volumes that a deploy creates for the project's paths. Under `compose up`, the containers mount the checkout's
+   * folders instead.
+   */
   readonly paths: ReadonlyArray<string>
 }
 

@@ -46,7 +46,10 @@ const enough = 10_000
 /** How many more tasks of a service would fit. */
 export interface Room {
   readonly Fit: number
-  /** Whether nothing that such a task takes up can run out, or there is room for more than is counted. */
+  /**
+   * Whether there is no limit to report: a node accepts the tasks and they use nothing that can run out, or counting
+   * stopped at `enough`. Always false for a global service.
+   */
   readonly Unlimited: boolean
 }
 

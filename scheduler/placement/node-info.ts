@@ -19,7 +19,7 @@ export type Spread = ReadonlyMap<NodeInfo, number>
 /** A node for the scheduler: its object and the resources reserved on it. swarmkit's NodeInfo. */
 export class NodeInfo {
   readonly id: string
-  /** A small number of its own, for tables by node. */
+  /** A small number that is unique to this node, used as its index in per-node arrays. */
   readonly order: number
   /** The node's object, or undefined if it does not exist (its tasks may outlive it for a moment). */
   node: Node | undefined

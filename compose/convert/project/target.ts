@@ -25,7 +25,10 @@ export interface DroppedKey {
   /** The key's path, such as `privileged` or `ports.host_ip`. */
   readonly key: string
   readonly reason: string
-  /** Set if the key restricts the service. With a target cluster, that is an error instead. */
+  /**
+   * Set if the key limits the access or resources of the service. With a target cluster, such a key causes an error
+   * instead of being dropped.
+   */
   readonly isRestriction?: true
   /** What a node must have for the key to take effect, if a node can have that. */
   readonly needs?: ReadonlyArray<Need>

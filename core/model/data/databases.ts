@@ -26,7 +26,7 @@ export function rowOfImage(image: string): DatabaseRow | undefined {
   return databaseTable.find(({ images }) => images.test(repository))
 }
 
-/** The database that these writable mount points show a container to be. */
+/** The known database that is recognized by one of these writable mount points, if any. */
 export const rowOfFolders = (targets: ReadonlyArray<string>): DatabaseRow | undefined =>
   databaseTable.find(({ recognizedAt }) => targets.some((target) => recognizedAt?.test(target)))
 

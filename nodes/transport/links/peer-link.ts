@@ -25,7 +25,7 @@ export class PeerLink {
   /** The next dial of such a link. Unlike `redial`, it does not keep a message from dialling at once. */
   standbyDial: NodeJS.Timeout | undefined
   wasDialled = false
-  /** Time of the last message for this peer. */
+  /** When a message for this peer was last submitted, or a stream to it was requested while the link was down. */
   lastUsedAt = Number.NEGATIVE_INFINITY
   wasUp = false
   #waiting: Envelope[] = []

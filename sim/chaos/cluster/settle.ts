@@ -124,7 +124,7 @@ function perEntry(store: ClusterStore, condition: () => boolean): () => boolean 
 }
 
 function heal(cluster: Cluster): void {
-  // A cluster under load must settle on its slow CPUs.
+  // CPU faults are not undone: a cluster under load must settle even while its CPUs are slow.
   for (const input of undoFaults(cluster.world, ["cpu"])) cluster.apply(input)
   for (const host of cluster.world.hosts) {
     // The host that it tries to join through may no longer be a manager, and it would retry for ever.

@@ -88,7 +88,7 @@ export const distributions = {
   oraclelinux: redHat("ol", "Oracle Linux Server", "9"),
   amazonlinux: redHat("amzn", "Amazon Linux", "2023"),
   distroless: { ...debian, programs: {}, users: "nonroot:65532:65532:/home/nonroot nobody:65534" },
-  /** The distribution of an image that is not in the table. It has all that a script may look for. */
+  /** The distribution of an image that is not in the table: Debian, plus other programs that scripts often need. */
   unknown: { ...debian, programs: { ...debian.programs, "/bin": `${busybox} ${gnu} curl pg_isready envsubst apk` } },
 } as const satisfies Readonly<Record<string, Distribution>>
 

@@ -121,7 +121,10 @@ export class RegistryClient {
     }
   }
 
-  /** Uploads what the registry lacks. Returns the manifest's digest and length, or the error. */
+  /**
+   * Uploads all layers, the configuration and the manifest, whether or not the registry has them already. Returns the
+   * manifest's digest and length, or the error.
+   */
   push(
     reference: string,
     image: SimulatedImage,
