@@ -46,6 +46,7 @@ export class RemovalWait {
   }
 
   async #nodesOf(tasks: ReadonlyArray<Task>): Promise<ReadonlyArray<Node>> {
+    if (!tasks.some(({ NodeID }) => NodeID)) return []
     return (await api.listNodes(this.#caller.engine)).filter(({ ID }) => tasks.some(({ NodeID }) => NodeID === ID))
   }
 

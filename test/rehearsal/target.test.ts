@@ -20,7 +20,8 @@ describe("how a file is run", () => {
 
   it.each<[string, string, OpenOptions, string]>([
     ["compose.yaml", "deploy: { update_config: { order: start-first } }", {}, "stack"],
-    ["stack.yml", "restart: always", {}, "compose"],
+    ["prod.yml", "restart: always", {}, "compose"],
+    ["stack.yml", "restart: always", {}, "stack"],
     ["stack.yml", "restart: always, deploy: { replicas: 2 }", {}, "stack"],
     ["prod.yml", waiting, {}, "compose"],
     ["compose.yaml", "ports: [80]", {}, "compose"],

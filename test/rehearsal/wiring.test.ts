@@ -165,7 +165,7 @@ it("one finding has all wrong ports of a service, and their fixes", async () => 
   db: { ${db}, command: "-p 5433", restart: always }
   cache: { image: "redis:7", command: "--port 6380", restart: always }
   api: { image: a/b, environment: { DB_HOST: db, DB_PORT: "5432", CACHE_URL: "redis://cache:6379" }, restart: always }`
-  const { findings, mended } = await rehearse(optionsOf(text, {}))
+  const { findings, mended } = await rehearse(optionsOf(text, {}, "shop.yml"))
   expect(statementsOf(findings.filter(({ id }) => id === "wrong-port"))).toMatchObject([
     {
       text: expect.stringContaining("port 6379, which CACHE_URL"),
@@ -291,7 +291,7 @@ it("the fix for a wrong mount path, port or host is that one word", async () => 
   api: { image: a/b, environment: ["DATABASE_URL=postgres://db@db:5433/db"], restart: always }
   web: { image: a/b, environment: { DB_HOST: localhost }, restart: always }
 volumes: { data: {} }`
-  const { findings, mended } = await rehearse(optionsOf(text, {}))
+  const { findings, mended } = await rehearse(optionsOf(text, {}, "shop.yml"))
   const words = findings
     .flatMap(({ proposal }) => proposal?.edits ?? [])
     .map(({ replaces, value }) => `${replaces} ${value}`)

@@ -3,7 +3,7 @@ import * as api from "../../../client/api/index.ts"
 import { Shop, server } from "../../support/shop.ts"
 
 /** Any mention of the folder, other than the note on what the simulation assumes. */
-const problemWithFolder = /\/srv\/a(?! is assumed to exist)/
+const problemWithFolder = /(?<!assumed to exist.*)\/srv\/a/
 
 const on = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } })
 const long = (target: string) => ({ type: "bind", source: "/srv/a", target })

@@ -8,8 +8,16 @@ import { checkSchedule } from "../../../sim/chaos/property/check-schedule.ts"
 const single = ["crash", "partition", "drain", "scale", "kill", "deploy"] as const
 const faults = [...single, ...routineKinds]
 
-const sample = (options: ClusterScheduleOptions) =>
+const draw = (options: ClusterScheduleOptions) =>
   fc.sample(clusterSchedules(fc, { workers: 2, ...options }), { seed: 1, numRuns: 200 })
+
+/** Without `cleanStops`, which is not drawn, but follows from the steps. */
+const sample = (options: ClusterScheduleOptions) => draw(options).map(({ cleanStops: _, ...drawn }) => drawn)
+
+it("a schedule asks for clean stops if it has a stop", () => {
+  for (const { steps, cleanStops = false } of draw({ faults: ["crash"] }))
+    expect(cleanStops).toBe(steps.some((step) => step.do === "stop"))
+})
 
 it("a saved seed draws the schedules that it drew before there were routines", () => {
   const digest = createHash("sha256")
