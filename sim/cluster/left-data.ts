@@ -1,6 +1,7 @@
 // Notices a database that has moved and left its volume behind, as in Docker. A test that only waits for it would not.
 
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { liveUsers } from "../../scheduler/volumes/binding.ts"
@@ -68,7 +69,7 @@ function watchEngines(world: World, report: (move: Move) => void): void {
 
     const serviceId = container.Request.labels["com.docker.swarm.service.id"]
     for (const { Name: volume, Driver, Options } of engine.volumes()) {
-      const isWritable = Mounts.some(({ Source, ReadOnly }) => Source === volume && !ReadOnly)
+      const isWritable = Mounts.some((mount) => mount.Source === volume && useOf(mount).isWritable)
       // Another driver, or options such as those of NFS, keep the files somewhere else.
       if (!isWritable || Driver !== "local" || Object.keys(Options).length > 0) continue
       const isEmpty = !written.has(`${to} ${volume}`)

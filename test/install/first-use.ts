@@ -25,7 +25,9 @@ export async function useIt(project: EmptyProject, runner = ""): Promise<void> {
   expect(await project.run(`${drydock} --version`)).toMatch(/^Drydock version \d\S+\n$/)
   expect(await project.run(`${drydock} stack config -c stack.yml`)).toContain("image: nginx:1.27")
   const { status, stdout, stderr } = await project.try(`${drydock} rehearse --managers 1 --workers 1 stack.yml`)
-  expect(stderr.replace(/^\d+ of \d+ done\n/gm, "")).toBe("")
+  expect(stderr.replace(/^\d+ of \d+ done\n/gm, "")).toBe(
+    "All problems are about hardening. To exit with 0 in spite of them, pass --fail-on short-outage\n",
+  )
   expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringMatching(report) })
   project.write("program.mjs", program)
   expect(await project.run(`${runner} node program.mjs`)).toBe("string follower\n")
