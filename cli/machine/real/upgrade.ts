@@ -123,7 +123,10 @@ function planUpgrade(
   return outdated.length === 0 ? [] : [...saves, { title, run: () => installInTurn(upgrade, outdated) }]
 }
 
-/** Upgrades one server after the other. The next is chosen anew each time, because restarts move the leadership. */
+/**
+ * Upgrades the servers one at a time. It picks the next server only after each upgrade, because a restart can change
+ * the leader.
+ */
 async function installInTurn(upgrade: Upgrade, targets: ReadonlyArray<Target>): Promise<void> {
   const { nodes } = await retry(upgrade.cli, () => viewCluster(upgrade.cluster))
   const rank = (target: Target): number => upgradeRank(memberOf(target, nodes))
