@@ -13,7 +13,8 @@ it.each([
   ["test/live/new.unit.test.ts", "slow", false],
   ["test/raft/new.process.test.ts", "slow", true],
   ["test/raft/new.chaos.test.ts", "slow", true],
-  ["test/sim/volumes/chaos.test.ts", "slow", true],
+  ["test/scheduler/volumes/chaos.test.ts", "slow", true],
+  ["test/scheduler/groups/scenarios/new.test.ts", "slow", false],
   ["test/raft/planted-new.test.ts", "planted", true],
   ["test/compose/new.docker.test.ts", "engines", true],
 ])("%s is in the tier %s, and whether the gate may leave it out is %s", (path, tier, optional) => {

@@ -11,19 +11,23 @@ export const ruleFolders = [
   "test/compose/",
   "test/nodes/agent/",
   "test/nodes/manager/",
-  "test/sim/volumes/",
 ]
+
+/** The parts of those folders that it leaves to the gate: scenarios of whole clusters, and a library that no node uses. */
+const slowFolders = ["/scenarios/", "test/raft/machine/"]
 
 /** It also runs these files, which use no program of the host but sh and git. */
 export const quickFiles = [
   // A journey for each use: a deploy, a cluster in a test, chaos in an election, the terminal
-  "test/cli/deploy/published.test.ts",
+  "test/client/deploy/images/published.test.ts",
   "test/sim/examples.test.ts",
   "test/sim/chaos/cluster/headline.test.ts",
   "test/cli/watch/app/frames.test.ts",
+  // The simulated group that the tests of Raft rely on
+  "test/sim/raft/cluster.test.ts",
   // What depends on the user and the machine: permissions, the set-up, the built library
   "test/client/files/unpack.test.ts",
-  "test/client/credentials.test.ts",
+  "test/client/registry/credentials.test.ts",
   "test/cli/code-cache.test.ts",
   "test/cli/up/existing.test.ts",
   "test/nodes/daemon/platform/identity-file.test.ts",
@@ -64,7 +68,7 @@ export function tierOf(path: string): Tier {
   if (path.endsWith(".docker.test.ts") || path.startsWith("test/conformance/")) return "engines"
   if (/^test\/(live|parity)\//.test(path) && !usesHost(path) && !path.endsWith(".unit.test.ts")) return "engines"
   if (quickFiles.includes(path)) return "quick"
-  if (usesHost(path) || isLongChaos(path)) return "slow"
+  if (usesHost(path) || isLongChaos(path) || slowFolders.some((folder) => path.includes(folder))) return "slow"
   return ruleFolders.some((folder) => path.startsWith(folder)) ? "quick" : "slow"
 }
 

@@ -121,4 +121,4 @@ for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
 }
 
 if (!isCi && !process.exitCode && process.argv.length === 2)
-  console.log("These were the quick tests. For more of one area: npm test -- test/cli/deploy. See test/README.md.")
+  console.log("These were the quick tests. For more of one area: npm test -- client/deploy. See test/README.md.")

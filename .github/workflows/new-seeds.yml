@@ -62,7 +62,7 @@ jobs:
           node-version: 20.20.2
           package-manager-cache: false
       - run: npm ci --ignore-scripts
-      - run: DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_SEEDS=1000 npx vitest run test/cli/outcomes/property.test.ts
+      - run: DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_SEEDS=1000 npx vitest run test/nodes/manager/stacks/scenarios/outcomes/property.test.ts
 
   properties:
     runs-on: ubuntu-24.04

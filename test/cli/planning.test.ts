@@ -5,8 +5,8 @@ import { httpEngine } from "../../client/connection/http.ts"
 import { seconds } from "../../core/instant.ts"
 import { fromAnswer } from "../../nodes/api/http/route.ts"
 import { Cluster } from "../../sim/index.ts"
+import { Checkout } from "../client/deploy/project.ts"
 import { type Served, serve } from "../nodes/api/served.ts"
-import { Checkout } from "./deploy/project.ts"
 
 const gibibyte = 2 ** 30
 const cluster = new Cluster({ seed: "planning", managers: 1, workers: 3 })

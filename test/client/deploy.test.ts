@@ -5,7 +5,7 @@ import { deploy } from "../../client/deploy/deploy.ts"
 import type { DeployEvent, DeployListener } from "../../client/deploy/events.ts"
 import { loadDeployable } from "../../client/deploy/load.ts"
 import type { DeployContext, DeployOptions } from "../../client/deploy/options.ts"
-import { Checkout, sleeper } from "../cli/deploy/project.ts"
+import { Checkout, sleeper } from "./deploy/project.ts"
 
 /** Deploys without a command line. */
 class Shop extends Checkout {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest"
-import { Checkout } from "../cli/deploy/project.ts"
 import { TwoSwarms } from "../cli/migrate/two-swarms.ts"
 import { screenText, stacksScreen } from "../cli/watch/app/stacks.ts"
+import { Checkout } from "../client/deploy/project.ts"
 import { pathOfPage, readPage } from "../support/manual.ts"
 
 const blocks = (page: string, language: string): ReadonlyArray<string> =>

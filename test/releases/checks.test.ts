@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { replayFile } from "../../cli/watch/replay.ts"
-import { Checkout } from "../cli/deploy/project.ts"
+import { Checkout } from "../client/deploy/project.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 
 describe.each([

@@ -12,7 +12,7 @@ import { digestOf, hasContent, readManifest } from "../../nodes/engine/project-f
 import { asideFolder, versionOf } from "../../nodes/engine/project-files/set-aside.ts"
 import { EngineFile } from "../../sim/docker/daemon/engine-file.ts"
 import { SimulatedEngine } from "../../sim/docker/engine/simulated-engine.ts"
-import { Checkout, sleeper } from "../cli/deploy/project.ts"
+import { Checkout, sleeper } from "../client/deploy/project.ts"
 import { fail, unpacked } from "./stored-cluster.ts"
 
 /** With the names that each has given to the volumes of project paths. */

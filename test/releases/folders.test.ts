@@ -2,7 +2,7 @@ import { join, resolve } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { servesOnDownNode } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { Checkout } from "../cli/deploy/project.ts"
+import { Checkout } from "../client/deploy/project.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 
 function expectFolders(store: Reader): void {

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { joined } from "../../client/shipping/tar-stream.ts"
 import { storesCompressedLayers } from "../../core/store/cluster-format.ts"
-import { Checkout } from "../cli/deploy/project.ts"
+import { Checkout } from "../client/deploy/project.ts"
 import { Shipper, webSpec } from "../nodes/shipping/shipper.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 

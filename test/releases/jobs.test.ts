@@ -3,7 +3,7 @@ import { join, resolve } from "node:path"
 import { brotliDecompressSync } from "node:zlib"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { replayFile } from "../../cli/watch/replay.ts"
-import { Checkout, sleeper } from "../cli/deploy/project.ts"
+import { Checkout, sleeper } from "../client/deploy/project.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 
 describe.each([

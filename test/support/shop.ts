@@ -4,7 +4,7 @@ import { asciiGlyphs } from "../../cli/watch/glyphs.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ShownRelease } from "../../nodes/protocol/release.ts"
 import { statusOf } from "../../sim/cluster/status.ts"
-import { Checkout, sleeper } from "../cli/deploy/project.ts"
+import { Checkout, sleeper } from "../client/deploy/project.ts"
 
 export const server = { ...sleeper, restart: "always" }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { Checkout, sleeper } from "../deploy/project.ts"
+import { Checkout, sleeper } from "../../client/deploy/project.ts"
 import { endOf, startOf } from "../stack/project.ts"
 
 const onWorker = { placement: { constraints: ["node.role==worker"] } }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
+import { Checkout, sleeper } from "../../client/deploy/project.ts"
 import { endOf, startOf } from "../stack/project.ts"
-import { Checkout, sleeper } from "./project.ts"
 
 const healthcheck = { test: "true", interval: "1s" }
 

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from "vitest"
 import { openRehearsal } from "../../../rehearsal/open.ts"
 import { AsyncCluster } from "../../../sim/async/index.ts"
+import { Checkout } from "../../client/deploy/project.ts"
 import { main, mustBeBuilt } from "../../support/processes.ts"
-import { Checkout } from "./project.ts"
 
 /** Without the progress lines, which depend on how fast this host is. */
 const lastingLines = (text: string) =>

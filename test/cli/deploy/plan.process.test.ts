@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest"
 import { describeChanges } from "../../../cli/stack/plan/changes.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
+import { Checkout, sleeper } from "../../client/deploy/project.ts"
 import { endOf, startOf } from "../stack/project.ts"
-import { Checkout, sleeper } from "./project.ts"
 
 const version = (V: number, more = {}) => ({ ...sleeper, environment: { V }, ...more })
 

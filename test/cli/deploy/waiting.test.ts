@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Checkout, sleeper } from "./project.ts"
+import { Checkout, sleeper } from "../../client/deploy/project.ts"
 
 const onWorker = { placement: { constraints: ["node.role==worker"] } }
 const server = { ...sleeper, restart: "always", deploy: onWorker }

@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest"
 import { prepareChange } from "../../../cli/watch/app/prepare-change.ts"
 import * as api from "../../../client/api/index.ts"
 import { ConnectionError } from "../../../client/errors.ts"
-import { script, watching } from "../checks/checked-shop.ts"
-import { Checkout, sleeper } from "../deploy/project.ts"
+import { Checkout, sleeper } from "../../client/deploy/project.ts"
+import { script, watching } from "../../nodes/manager/stacks/scenarios/checks/checked-shop.ts"
 
 const onWorker = { ...sleeper, restart: "always", deploy: { placement: { constraints: ["node.role==worker"] } } }
 const crashing = { image: "alpine", command: "sh -c 'echo no database; exit 1'", restart: "always" }

@@ -5,8 +5,8 @@ import { plainText } from "../../../cli/watch/text.ts"
 import { ClusterMetrics } from "../../../nodes/daemon/metrics/cluster-metrics.ts"
 import { statusOf } from "../../../sim/cluster/status.ts"
 import type { Cluster } from "../../../sim/index.ts"
-import { database } from "../../sim/volumes/helper.ts"
-import { file, database as serviceWithData, Troubled } from "../problems/troubled.ts"
+import { file, database as serviceWithData, Troubled } from "../../nodes/diagnosis/problems/troubled.ts"
+import { database } from "../../scheduler/volumes/volume-cluster.ts"
 
 function screenOf({ world, journal }: Cluster) {
   const status = statusOf(world, journal, world.mostUpToDateManager(), { speed: 1, hostOf: () => undefined })

@@ -1,4 +1,5 @@
-// docs/reference/cli.md, "The list of problems": a problem has a command only if that is safe. test/cli/problems runs such commands.
+// docs/reference/cli.md, "The list of problems": a problem has a command only if that is safe. The tests in problems/
+// run such commands.
 
 import { describe, expect, it } from "vitest"
 import { on, placed, StackWorld } from "../manager/stacks/stack-world.ts"

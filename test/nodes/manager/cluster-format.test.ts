@@ -9,7 +9,7 @@ import { handleRequest } from "../../../nodes/manager/controlapi/handle-request.
 import { HistoryRecorder } from "../../../nodes/manager/history/recorder.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import { dialectOf } from "../../../nodes/transport/older-nodes/dialect.ts"
-import { withVolume } from "../../sim/volumes/helper.ts"
+import { withVolume } from "../../scheduler/volumes/volume-cluster.ts"
 import { deployed } from "./history/helper.ts"
 
 const present = deployed("web: { image: nginx }").world.bestStore() ?? new ClusterStore()

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { Cluster, ConvergenceError } from "../../../sim/index.ts"
-import { Checkout } from "../../cli/deploy/project.ts"
+import { Checkout } from "../../client/deploy/project.ts"
 
 const once = { deploy: { restart_policy: { condition: "none" } } }
 const twice = { deploy: { restart_policy: { max_attempts: 1 } } }

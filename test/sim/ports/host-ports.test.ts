@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { fetchFrom } from "../../../sim/ports/fetch.ts"
-import { Checkout } from "../../cli/deploy/project.ts"
+import { Checkout } from "../../client/deploy/project.ts"
 
 const onManager = { placement: { constraints: ["node.hostname == manager1"] } }
 

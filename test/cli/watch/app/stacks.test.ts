@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { prepareChange } from "../../../../cli/watch/app/prepare-change.ts"
-import { Checkout } from "../../deploy/project.ts"
+import { Checkout } from "../../../client/deploy/project.ts"
 import { press } from "./screen.ts"
 import { screenText, stacksScreen } from "./stacks.ts"
 

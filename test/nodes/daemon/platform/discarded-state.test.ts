@@ -9,7 +9,7 @@ import { openBackup } from "../../../../cli/swarm/backup/file.ts"
 import { chunksOf } from "../../../../core/model/shipped-image.ts"
 import { saveDiscardedState } from "../../../../nodes/daemon/platform/discarded-state.ts"
 import { ChunkFolder } from "../../../../nodes/daemon/shipping/chunk-folder.ts"
-import { Checkout } from "../../../cli/deploy/project.ts"
+import { Checkout } from "../../../client/deploy/project.ts"
 import { Shipper } from "../../shipping/shipper.ts"
 
 /** A manager's store with one shipped image, and a data directory with its chunks. */

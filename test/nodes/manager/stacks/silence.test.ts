@@ -4,8 +4,8 @@ import { Alerts, alertLook_ms, messageOf } from "../../../../nodes/diagnosis/ale
 import { RollCall } from "../../../../nodes/manager/dispatcher/roll-call.ts"
 import { Cluster } from "../../../../sim/cluster/cluster.ts"
 import { problemsOf as problemsIn } from "../../../../sim/cluster/problems.ts"
-import { expectTrueVerdict, type Upset } from "../../../cli/outcomes/upsets.ts"
 import { onWorker, Shop, server } from "../../../support/shop.ts"
+import { expectTrueVerdict, type Upset } from "./scenarios/outcomes/upsets.ts"
 
 const bad: Upset = {
   kind: "project",

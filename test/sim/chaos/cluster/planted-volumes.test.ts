@@ -12,7 +12,7 @@ import { runVolumePlan } from "../../../../sim/chaos/volumes/run.ts"
 import { SimulatedEngine } from "../../../../sim/docker/engine/simulated-engine.ts"
 import { SimulatedVolumes } from "../../../../sim/docker/engine/volumes/volume-host.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
-import { runSteps } from "../../volumes/chaos-steps.ts"
+import { runSteps } from "../volumes/chaos-steps.ts"
 
 vi.mock("../../../../scheduler/volumes/move-steps.ts", { spy: true })
 vi.mock("../../../../core/model/data/volume-mark.ts", { spy: true })

@@ -17,8 +17,8 @@ import {
   type ServeOptions,
 } from "../../../../../raft/serve/index.ts"
 import { checkServeOptions } from "../../../../../raft/serve/serve.ts"
-import { counter } from "../../../../state-machine/counter.ts"
 import { hang_ms } from "../../../../support/eventually.ts"
+import { counter } from "../../../machine/counter.ts"
 import { serveWhenFree } from "./serve-when-free.ts"
 import { freeMembers } from "./worlds.ts"
 

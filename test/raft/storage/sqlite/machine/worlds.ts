@@ -18,8 +18,8 @@ import {
   type SessionLimits,
 } from "../../../../../raft/serve/index.ts"
 import { Group } from "../../../../../sim/state-machine/group.ts"
-import { counter } from "../../../../state-machine/counter.ts"
 import { reservePorts } from "../../../../support/ports.ts"
+import { counter } from "../../../machine/counter.ts"
 import { serveWhenFree } from "./serve-when-free.ts"
 
 export interface TestClient {

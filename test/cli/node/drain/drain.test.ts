@@ -1,0 +1,183 @@
+import * as Effect from "effect/Effect"
+import { afterEach, describe, expect, it } from "vitest"
+import { main } from "../../../../cli/run.ts"
+import { httpEngine } from "../../../../client/connection/http.ts"
+import { seconds } from "../../../../core/instant.ts"
+import type { ServiceSpec } from "../../../../core/model/service.ts"
+import { fromAnswer } from "../../../../nodes/api/http/route.ts"
+import { Cluster } from "../../../../sim/index.ts"
+import { type Served, serve } from "../../../nodes/api/served.ts"
+
+let served: Served
+afterEach(() => served.close())
+
+const Image = "nginx:1"
+const startFirst = { UpdateConfig: { Parallelism: 1, Order: "start-first" } } as const
+const pinned = { TaskTemplate: { ContainerSpec: { Image }, Placement: { Constraints: ["node.hostname==worker1"] } } }
+const withData = { ContainerSpec: { Image, Mounts: [{ Type: "volume", Source: "data", Target: "/data" }] } } as const
+
+/** Services that all run on worker1, and a free manager. Further workers are paused. */
+async function started(services: Record<string, Partial<ServiceSpec>>, workers = 1) {
+  const cluster = new Cluster({ seed: "drain", managers: 1, workers })
+  served = await serve({ gateway: { request: (request) => Effect.suspend(() => fromAnswer(cluster.ask(request))) } })
+  cluster.pause("manager1")
+  for (let worker = 2; worker <= workers; worker++) cluster.pause(`worker${worker}`)
+  for (const [Name, spec] of Object.entries(services))
+    cluster.createService({ Name, TaskTemplate: { ContainerSpec: { Image } }, ...spec })
+  cluster.runUntil(() => Object.keys(services).every((name) => cluster.running(name).length > 0))
+  cluster.activate("manager1")
+  cluster.run(seconds(10))
+  async function drain(args: string, { answer = "", whileWaiting = () => {} } = {}) {
+    let text = ""
+    const write = (more: string | Uint8Array) => {
+      text += more
+    }
+    const connect = () => ({
+      engine: httpEngine(served.docker, "test"),
+      host: served.docker,
+      out: write,
+      err: write,
+      isTerminal: false,
+      columns: 120,
+      env: {},
+      cwd: "/",
+      ...(answer && { console: { isTerminal: true } as never }),
+      stdin: async () => Buffer.from(answer),
+      now: () => cluster.now,
+      async sleep(milliseconds: number) {
+        whileWaiting()
+        // Fewer polls than a user would see.
+        cluster.run(milliseconds * (cluster.now - start > seconds(20) ? 40 : 1))
+      },
+      onInterrupt: () => () => {},
+    })
+    const start = cluster.now
+    const code = await main(["node", "drain", ...args.split(" ")], { out: write, err: write, connect })
+    return { code, text }
+  }
+  const availability = () => cluster.nodes().find((node) => node.Description.Hostname === "worker1")?.Spec.Availability
+  return { cluster, drain, availability }
+}
+
+describe("drydock node drain", () => {
+  it("shows the plan, follows the tasks to their new node and succeeds", async () => {
+    const { cluster, drain } = await started({ web: startFirst, agent: { Mode: { Global: {} } } })
+    const { code, text } = await drain("worker1")
+    expect(text).toMatch(/start +web\.1 +on manager1\n(.*\n)*.*stop +web\.1 +from worker1\n/)
+    expect(text).toMatch(/web\.1 is running on manager1\n(.*\n)*.*web\.1: the old task has stopped\n/)
+    expect([code, text.split("\n").at(-2)]).toEqual([0, "worker1 is drained: 1 task moved"])
+    expect([...cluster.running("web"), ...cluster.running("agent")].map((task) => cluster.hostOf(task))).toEqual([
+      "manager1",
+      "manager1",
+    ])
+  })
+
+  it("changes nothing in a dry run", async () => {
+    const { drain, availability } = await started({ web: {} })
+    expect((await drain("--dry-run worker1")).text).toContain("Nothing was changed.")
+    expect(availability()).toBe("active")
+  })
+
+  it("names data that is left behind before and after, and asks on a terminal", async () => {
+    const { drain, availability } = await started({ db: { TaskTemplate: withData } })
+    const missing = "missing data: db.1 on manager1: volume data is on worker1"
+    const refused = await drain("worker1", { answer: "n\n" })
+    expect([refused.code, availability()]).toEqual([1, "active"])
+    expect(refused.text).toContain(missing)
+    const { code, text } = await drain("worker1", { answer: "y\n" })
+    expect([code, text.split("\n").at(-2)]).toEqual([0, `Warning: ${missing}`])
+  })
+
+  it("warns with the node on which the task runs, if the plan named another", async () => {
+    const { cluster, drain } = await started({ db: { TaskTemplate: withData } }, 2)
+    let hasLeft = false
+    const { text } = await drain("--force worker1", {
+      whileWaiting() {
+        if (hasLeft) return
+        hasLeft = true
+        cluster.activate("worker2")
+        cluster.drain("manager1")
+      },
+    })
+    expect(cluster.running("db").map((task) => cluster.hostOf(task))).toEqual(["worker2"])
+    expect(text).toContain("\nmissing data: db.1 on manager1")
+    expect(text).toContain("Warning: missing data: db.1 on worker2: volume data is on worker1")
+  })
+
+  it("starts no task without its data in a script, unless it is forced", async () => {
+    const { drain, availability } = await started({ db: { TaskTemplate: withData } })
+    expect(await drain("worker1")).toEqual({
+      code: 1,
+      text: expect.stringMatching(/1 task would start.*or pass --force/s),
+    })
+    expect(availability()).toBe("active")
+    expect((await drain("--force worker1")).code).toBe(0)
+  })
+
+  it("needs no force in a script for a volume of which each node has its own", async () => {
+    const { drain } = await started({ cache: { Labels: { "drydock.volume": "per-node" }, TaskTemplate: withData } })
+    expect(await drain("worker1")).toEqual({ code: 0, text: expect.stringContaining("1 task will start") })
+  })
+
+  it("names a folder of the node that it leaves, and needs no force for it", async () => {
+    const Mounts = [
+      { Type: "bind", Source: "/srv/pg", Target: "/data", BindOptions: { CreateMountpoint: true } },
+    ] as const
+    const { drain } = await started({ db: { TaskTemplate: { ContainerSpec: { Image: "nginx", Mounts } } } })
+    const { code, text } = await drain("worker1")
+    expect([code, text.split("\n").at(-2)]).toEqual([
+      0,
+      "Warning: not copied: db.1 on manager1: folder /srv/pg stays on worker1",
+    ])
+  })
+
+  it("fails when a task finds no node, also when it is run again", async () => {
+    const { drain } = await started({ web: pinned, api: {} })
+    for (const { code, text } of [await drain("worker1"), await drain("worker1")]) {
+      expect(code).toBe(1)
+      expect(text).toMatch(/not all of its tasks run elsewhere:\n {2}web\.1 is pending: no suitable node.*\nTo use/)
+    }
+  })
+
+  it("fails for a node that is down if one of its tasks has found no other node", async () => {
+    const { cluster, drain } = await started({ web: pinned, api: {} })
+    cluster.crash("worker1")
+    cluster.run(seconds(60))
+    const { code, text } = await drain("worker1")
+    expect([code, text]).toEqual([1, expect.stringMatching(/run elsewhere:\n {2}web\.1 is pending: .*\nTo use/)])
+  })
+
+  it("waits for the deadline of a start-first task that finds no node, or until its own timeout", async () => {
+    const { cluster, drain } = await started({ web: { ...pinned, ...startFirst } })
+    const early = await drain("--timeout 10s worker1")
+    expect(early.text).toMatch(/\+300\.0s +stop +web\.1/)
+    expect(early.text).toMatch(/timed out, and continues:\n.*pending.*\n {2}web\.1 has not stopped\n$/)
+    expect(early.text).toContain("; the old task runs on for up to 5 minutes\n")
+    expect([early.code, cluster.running("web").length]).toEqual([1, 1])
+    expect([(await drain("worker1")).code, cluster.running("web").length]).toEqual([1, 0])
+  })
+
+  it("fails when the restart policy leaves the slot empty", async () => {
+    const { drain } = await started({
+      once: { TaskTemplate: { ContainerSpec: { Image }, RestartPolicy: { Condition: "none" } } },
+    })
+    const { code, text } = await drain("worker1")
+    expect([code, text]).toEqual([1, expect.stringContaining("  once.1 is not replaced: its restart policy")])
+  })
+
+  it("fails when the replacement keeps crashing", async () => {
+    const { cluster, drain } = await started({ web: {} })
+    const whileWaiting = () => {
+      for (const task of cluster.running("web"))
+        if (cluster.hostOf(task) === "manager1") cluster.failTask(task, { exitCode: 3 })
+    }
+    const { code, text } = await drain("worker1", { whileWaiting })
+    expect([code, text]).toEqual([1, expect.stringContaining("  web.1 keeps failing: task: non-zero exit (3)")])
+  })
+
+  it("fails when somebody makes the node active again", async () => {
+    const { cluster, drain } = await started({ web: { ...pinned, ...startFirst } })
+    const { code, text } = await drain("worker1", { whileWaiting: () => cluster.activate("worker1") })
+    expect([code, text]).toEqual([1, expect.stringContaining("The drain was cancelled")])
+  })
+})

@@ -1,0 +1,99 @@
+import { describe, expect, it } from "vitest"
+import { Shop } from "../../../support/shop.ts"
+
+const scripts = "./init:/docker-entrypoint-initdb.d:ro"
+const named = "data:/var/lib/postgresql/data"
+const incomplete = "the first import of shop_db may be incomplete"
+
+function importing(pause_s: number, volumes = [scripts, named], test = "pg_isready -h 127.0.0.1"): Shop {
+  const shop = new Shop({ workers: 0 }, { servesMachines: true })
+  const insert = "psql -U postgres -c 'create table if not exists t(a int); insert into t values (1)'"
+  shop.write("init/import.sh", `${insert}\nsleep ${pause_s}\n${insert}\n`)
+  const healthcheck = { test, interval: "10s", retries: 2 }
+  const db = { image: "postgres:17", restart: "always", environment: { POSTGRES_PASSWORD: "x" }, volumes, healthcheck }
+  shop.save({ db }, { volumes: { data: {} } })
+  return shop
+}
+
+const rowsOf = (shop: Shop): string => shop.shell("db", "psql -U postgres -tAc 'select count(*) from t'")
+
+describe("a database's first import", () => {
+  it.each([
+    ["a named volume", [scripts, named]],
+    ["its image's volume", [scripts]],
+  ])("into %s outlasts its health check, which the deploy shows", async (_, volumes) => {
+    const shop = importing(60, volumes)
+    const text = await shop.deploys()
+    expect(text).toMatch(/first import.*no response/)
+    expect(text).not.toContain(incomplete)
+    expect(rowsOf(shop)).toBe("2")
+  })
+
+  it("is stopped after an hour, with a warning", async () => {
+    const shop = importing(4_000)
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("59m")
+    expect(shop.started("db")).toHaveLength(1)
+    shop.cluster.run("3m")
+    expect(rowsOf(shop)).toBe("1")
+    expect((await shop.run("why")).text).toContain(incomplete)
+  })
+
+  it("is reported by the next deploy if it was stopped, although its task is gone", async () => {
+    const shop = importing(600)
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("1m")
+    await shop.does("service scale shop_db=0")
+    await shop.does("service scale shop_db=1")
+    expect(await shop.deploys()).toContain(incomplete)
+  })
+
+  it("is reported by the command that removes its stack", async () => {
+    const shop = importing(600)
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("15s")
+    expect(await shop.does("stack rm shop")).toContain(incomplete)
+  })
+
+  it("is reported if it fails after its health check has passed, and the plan names -h", async () => {
+    const shop = importing(0, undefined, "pg_isready")
+    shop.write("init/import.sh", "sleep 60; exit 3")
+    expect(await shop.deploys(0, "--detach")).toContain("add -h 127.0.0.1")
+    shop.cluster.run("3m")
+    expect((await shop.run("why")).text).toContain(incomplete)
+  })
+
+  it("is not doubted after a crash if its health check has waited for its end", async () => {
+    const shop = importing(0)
+    expect(await shop.deploys()).not.toContain("add -h")
+    const containerId = shop.started("db")[0]?.Id ?? ""
+    shop.cluster.apply({ type: "engine", host: "manager1", request: { op: "kill", containerId, signal: "SIGKILL" } })
+    shop.cluster.run("1m")
+    expect((await shop.run("why")).text).not.toContain(incomplete)
+  })
+
+  it("spares no database without scripts", async () => {
+    const shop = importing(0, [named], "false")
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("1m")
+    expect(shop.started("db").length).toBeGreaterThan(1)
+    expect((await shop.run("why")).text).not.toContain(incomplete)
+  })
+
+  it("spares no database that has been healthy, or that starts on its data", async () => {
+    const broken = "/var/lib/postgresql/data/broken"
+    const shop = importing(0, undefined, `test ! -e ${broken}`)
+    await shop.deploys()
+    shop.shell("db", `touch ${broken}`)
+    shop.cluster.run("3m")
+    expect(shop.started("db").length).toBeGreaterThan(2)
+  })
+})
+
+it("a project may disable a health check that has a test, as under compose", async () => {
+  const shop = new Shop({ workers: 0 })
+  shop.save({ db: { image: "redis:7", restart: "always", healthcheck: { test: "false", disable: true } } })
+  await shop.deploys()
+  const format = "{{.Spec.TaskTemplate.ContainerSpec.Healthcheck.Test}}"
+  expect(await shop.does(`service inspect --format ${format} shop_db`)).toBe("[NONE]\n")
+})

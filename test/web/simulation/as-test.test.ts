@@ -1,0 +1,86 @@
+import assert from "node:assert/strict"
+import fc from "fast-check"
+import { expect, it } from "vitest"
+import { parse } from "yaml"
+import { readSettings } from "../../../rehearsal/file/read.ts"
+import { Cluster } from "../../../sim/index.ts"
+import { asRehearsal, asTest, type Played } from "../../../web/simulation/as-test.ts"
+
+const services = [{ name: "shop_vote", running: 3, wanted: 3 }]
+const played = {
+  seed: "a",
+  managers: 3,
+  workers: 3,
+  acts: [
+    { at: 0, line: "docker stack deploy -c examples/voting-app.yml shop" },
+    { at: 9_000, line: "docker node ls" },
+    { at: 20_000, line: "drydock machine crash worker1" },
+    { at: 30_000, line: "docker service scale --detach shop_vote=3" },
+  ],
+  end: { now: 60_000, services },
+} as unknown as Played
+
+it("what was done in the page is a test that passes", () => {
+  const text = asTest(played)
+  expect(text).toContain('cluster.crash("worker1")')
+  expect(text).not.toContain("node ls")
+  const body = text.replace(/^import .*$/gm, "")
+  const test = (_title: string, run: () => void) => run()
+  new Function("assert", "test", "Cluster", body)(assert, test, Cluster)
+})
+
+it("what was done in the page is a file for drydock rehearse", () => {
+  const text = asRehearsal(played)
+  expect(readSettings(text, "rehearsal.yml")).toMatchObject({ _tag: "Success" })
+  expect(text).toContain("- crash: worker1")
+  expect(text).toContain("- expect: { vote: 3/3 }")
+})
+
+it("a stranger's run is text in both, whatever it says", () => {
+  const marks = ["\n", "\r", "\u2028", "\u2029", "*/", "`", "${", '"', "'", "\\", "\n  - exec: ", " #", ": ", "}", "]"]
+  const hostile = fc
+    .array(fc.constantFrom(...marks, "globalThis.reached = true", "a"), { maxLength: 8 })
+    .map((one) => one.join(""))
+  const line = fc.tuple(
+    fc.constantFrom("", "drydock machine crash ", "docker service scale ", "docker stack deploy -c "),
+    hostile,
+    hostile,
+  )
+  const given = fc.record({
+    seed: hostile,
+    managers: fc.constantFrom(3, "3 }); globalThis.reached = true; ({ a: 1"),
+    name: hostile,
+    lines: fc.array(
+      line.map((words) => words.join("")),
+      { maxLength: 4 },
+    ),
+  })
+  fc.assert(
+    fc.property(given, ({ seed, managers, name, lines }) => {
+      const acts = lines.map((line, i) => ({ at: i, line }))
+      const end = { now: 60_000, services: [{ name, running: 1, wanted: 1 }] }
+      const run = { seed, managers, workers: 3, acts, end } as unknown as Played
+      const body = asTest(run).replace(/^import .*$/gm, "")
+      const nothing: unknown = new Proxy(() => nothing, {
+        get: () => nothing,
+        construct: () => ({}) as never,
+        apply: () => nothing,
+      })
+      const quiet = () => new Proxy({}, { get: () => () => [] })
+      new Function("assert", "test", "Cluster", body)(
+        nothing,
+        (_: string, act: () => void) => act(),
+        function Quiet() {
+          return quiet()
+        },
+      )
+      expect(globalThis).not.toHaveProperty("reached")
+      const plan: unknown = parse(asRehearsal(run))
+      expect(Object.keys(plan as object)).toEqual(["stack", "cluster", "tests"])
+      const steps = (plan as { tests: Record<string, ReadonlyArray<object>> }).tests["the run of the page"]
+      const known = ["wait", "crash", "scale", "expect"]
+      expect(steps?.flatMap((step) => Object.keys(step)).filter((key) => !known.includes(key))).toEqual([])
+    }),
+    { numRuns: 300 },
+  )
+})
