@@ -6,7 +6,7 @@ import * as FiberSet from "effect/FiberSet"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
-import { onProblemLabel } from "../../core/model/node.ts"
+import { type NodeDescription, onProblemLabel } from "../../core/model/node.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { quoteTaskLog } from "../api/docker/logs.ts"
 import type { WantedLog } from "../diagnosis/evidence.ts"
@@ -16,7 +16,6 @@ import { clusterOf } from "../manager/controlapi/swarm.ts"
 import { dataPathAddrLabel } from "../network/record.ts"
 import { framesHeader } from "../network/tunnel/frame-tunnel.ts"
 import { defaultPort } from "../node/addresses.ts"
-import type { StreamHeader } from "../transport/links/links.ts"
 import { daemonBackend } from "./api/backend.ts"
 import { doctorRoutes } from "./api/doctor.ts"
 import type { ApiTls, ListenError } from "./api/listen.ts"
@@ -46,6 +45,7 @@ import { findMovedAddress } from "./network/data-path-address.ts"
 import { systemAddress } from "./network/host-address.ts"
 import { NetworkDoctor } from "./network/network-doctor.ts"
 import { knownUnderlay } from "./network/underlay.ts"
+import { NodeHandle } from "./node-handle.ts"
 import { observersOf } from "./observers.ts"
 import { credentialsOf } from "./platform/credentials.ts"
 import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
@@ -94,11 +94,8 @@ export interface Daemon extends LiveNode {
 /**
  * Runs a node and its API until the scope ends. Its containers keep running.
  *
- * The order of the four steps matters:
- * - The engine is opened before the node starts, because the node runs its tasks there at once.
- * - The API is served last, so that no request finds a part missing.
- * - The parts that are made before the node reach it through `live`, which is undefined until then.
- * - A call from a timer or the engine into the node is `guarded`: an exception there ends the daemon.
+ * The engine is opened before the node starts, because the node runs its tasks there at once. The API is served last,
+ * so that no request finds a part missing.
  */
 export const startDaemon: (
   options: DaemonOptions,
@@ -107,113 +104,150 @@ export const startDaemon: (
     const { config, log } = options
     yield* holdDataDir(config.dataDir)
     const tls = config.tls && (yield* readTls(config.tls))
-    const clock = new HostClock()
-    const events = new EventLog()
-    const eventLogger = new EventLogger(log)
-    const nodeName = config.nodeName ?? hostname()
-    let live: LiveNode | undefined
-    const guarded = (act: () => void) => {
-      try {
-        act()
-      } catch (error) {
-        options.failed(error)
-      }
+    const basics: Basics = {
+      ...options,
+      clock: new HostClock(),
+      events: new EventLog(),
+      eventLogger: new EventLogger(log),
+      nodeName: config.nodeName ?? hostname(),
+      handle: new NodeHandle(options.failed),
     }
-    const links = {
-      openStream: (to: string, header: StreamHeader) => live?.links.openStream(to, header),
-      peers: () => live?.links.peers() ?? [],
-      linkTo: (to: string, addr: string) => live?.links.linkTo(to, addr),
-    }
-    const leader = () => live?.node.agent?.manager
-    const isManager = (id: string): boolean =>
-      id === leader() || live?.node.identity?.managers.some(({ nodeId }) => nodeId === id) === true
-    const ownStreams = () => ({ nodeId: live?.node.identity?.nodeId ?? "", links, leader })
 
-    // 1. Open the engine, and the networks and published ports that go with it.
-    const taskSocket = config.engine.type === "docker" ? prepareTaskSocket(config.dataDir) : undefined
-    // Workers do not report their port. It is usually the same as this node's.
-    const peerPort = () => parseHostPort(live?.node.identity?.listenAddr ?? "", 0)?.port || Number(defaultPort)
-    let peers: PeerFindings = { excluded: [], silent: [] }
-    const runner = yield* openEngine({
-      taskSocket,
-      operatorSockets: config.apiHosts.flatMap((host) => (host.type === "unix" ? host.path : [])),
-      choice: config.engine,
-      openSimulated: options.openSimulated,
-      dataDir: config.dataDir,
-      publishAddr: config.publishAddr,
-      dataPath: config.dataPath,
-      nameServers: config.nameServers ?? [],
-      underlay: () => knownUnderlay(live?.node),
-      openFrames: ({ nodeId, dataPathAddr }) =>
-        openDirectly(ownStreams(), nodeId, framesHeader, showHostPort({ host: dataPathAddr, port: peerPort() })),
-      copyStreams: copyStreams(ownStreams, peerPort),
-      clock,
-      nodeName,
+    const host = yield* openHost(basics)
+    const started = yield* startNode(basics, host)
+    yield* watchHost(basics, host, started)
+    const hosts = yield* serve(basics, host, started, tls)
+
+    const { live } = started
+    const { swarm, nodeId } = live.node.local()
+    log.info("ready", { node: basics.nodeName, swarm, ...(nodeId !== "" && { id: nodeId }), data: config.dataDir })
+    return { ...live, hosts, ...waysToStop(live, log) }
+  },
+)
+
+/** What every step of the daemon's start gets. */
+interface Basics extends DaemonOptions {
+  readonly clock: HostClock
+  readonly events: EventLog
+  readonly eventLogger: EventLogger
+  readonly nodeName: string
+  readonly handle: NodeHandle
+}
+
+/** The engine, and the parts of the daemon that manage its networks. */
+interface OpenHost {
+  readonly runner: EngineRunner
+  readonly engine: EngineState
+  /** The path of the API socket that tasks can mount, if there is one. */
+  readonly taskSocket: string | undefined
+  readonly description: () => NodeDescription
+  readonly ingress: NodeIngress
+  readonly doctor: NetworkDoctor
+  /** The engine's latest report of the nodes that its networks cannot reach. */
+  readonly peers: () => PeerFindings
+}
+
+/** Opens the engine, and the networks and published ports that go with it. */
+const openHost: (basics: Basics) => Effect.Effect<OpenHost, never, Scope.Scope> = Effect.fnUntraced(function* (basics) {
+  const { config, log, clock, nodeName, handle } = basics
+  const taskSocket = config.engine.type === "docker" ? prepareTaskSocket(config.dataDir) : undefined
+  // Workers do not report their port. It is usually the same as this node's.
+  const peerPort = () => parseHostPort(handle.node?.identity?.listenAddr ?? "", 0)?.port || Number(defaultPort)
+  let peers: PeerFindings = { excluded: [], silent: [] }
+  const runner = yield* openEngine({
+    taskSocket,
+    operatorSockets: config.apiHosts.flatMap((host) => (host.type === "unix" ? host.path : [])),
+    choice: config.engine,
+    openSimulated: basics.openSimulated,
+    dataDir: config.dataDir,
+    publishAddr: config.publishAddr,
+    dataPath: config.dataPath,
+    nameServers: config.nameServers ?? [],
+    underlay: () => knownUnderlay(handle.node),
+    openFrames: ({ nodeId, dataPathAddr }) =>
+      openDirectly(handle.streams(), nodeId, framesHeader, showHostPort({ host: dataPathAddr, port: peerPort() })),
+    copyStreams: copyStreams(handle.streams, peerPort),
+    clock,
+    nodeName,
+    log,
+    event: (event) => {
+      if (event.type === "away") engine.error = event.reason
+      if (event.type === "back") engine.error = undefined
+      handle.guarded((node) => node.runtime.engineEvent(event))
+    },
+    attachments: (requests) => handle.guarded((node) => node.runtime.attach(requests)),
+    unreachable: (excluded, silent, answering) => {
+      peers = { excluded, silent }
+      handle.guarded((node) => node.runtime.setAnswering(answering))
+      handle.guarded((node) => node.runtime.setUnreachable(excluded))
+    },
+  })
+  const engine = new EngineState(runner.address)
+  yield* greetEngine(engine, runner, log)
+  const description = yield* keepDescription({
+    describe: describeHost(runner, () => handle.node?.identity),
+    nodeName,
+    allowed: config.allowed ?? [],
+    labels: config.onProblem ? { [onProblemLabel]: "true" } : undefined,
+    changed: () => handle.guarded((node) => node.runtime.describe()),
+  })
+  const ingress = new NodeIngress(yield* Effect.scope, (nodeId) =>
+    makeLiveIngress({
+      nodeId,
+      host: config.publishAddr,
+      opensNoPorts: config.opensNoPorts,
       log,
-      event: (event) => {
-        if (event.type === "away") engine.error = event.reason
-        if (event.type === "back") engine.error = undefined
-        guarded(() => live?.node.runtime.engineEvent(event))
-      },
-      attachments: (requests) => guarded(() => live?.node.runtime.attach(requests)),
-      unreachable: (excluded, silent, answering) => {
-        peers = { excluded, silent }
-        guarded(() => live?.node.runtime.setAnswering(answering))
-        guarded(() => live?.node.runtime.setUnreachable(excluded))
-      },
-    })
-    const engine = new EngineState(runner.address)
-    yield* greetEngine(engine, runner, log)
-    const description = yield* keepDescription({
-      describe: describeHost(runner, () => live?.node.identity),
-      nodeName,
-      allowed: config.allowed ?? [],
-      labels: config.onProblem ? { [onProblemLabel]: "true" } : undefined,
-      changed: () => guarded(() => live?.node.runtime.describe()),
-    })
-    const ingress = new NodeIngress(yield* Effect.scope, (nodeId) =>
-      makeLiveIngress({
-        nodeId,
-        host: config.publishAddr,
-        opensNoPorts: config.opensNoPorts,
-        log,
-        links,
-        leader,
-        addressOf: runner.addressOf,
-        forward: async (routes) => await runner.forward?.(routes),
-      }),
-    )
-    const doctor = new NetworkDoctor({
-      nodeId: () => live?.node.identity?.nodeId ?? "",
-      examiner: () => runner.examiner?.(),
-      missing: runner.missing,
-      open: (to, header) => openToNode(ownStreams(), to, header),
-      warn: (message) => log.warn("networks", { reason: message }),
-    })
-    yield* Effect.forkScoped(doctor.watch)
+      links: handle.links,
+      leader: handle.leader,
+      addressOf: runner.addressOf,
+      forward: async (routes) => await runner.forward?.(routes),
+    }),
+  )
+  const doctor = new NetworkDoctor({
+    nodeId: () => handle.node?.identity?.nodeId ?? "",
+    examiner: () => runner.examiner?.(),
+    missing: runner.missing,
+    open: (to, header) => openToNode(handle.streams(), to, header),
+    warn: (message) => log.warn("networks", { reason: message }),
+  })
+  yield* Effect.forkScoped(doctor.watch)
+  return { runner, engine, taskSocket, description, ingress, doctor, peers: () => peers }
+})
 
-    // 2. Start the node: its agent, and its manager if it has that role.
+/** The running node, and the parts of the daemon that observe it. */
+interface StartedNode {
+  readonly live: LiveNode
+  readonly status: LiveStatus
+  readonly clusterMetrics: ClusterMetrics
+  readonly nodes: LinkedNodes
+  readonly addresses: AddressWatch
+}
+
+/** Starts the node: its agent, and its manager if it has that role. */
+const startNode: (basics: Basics, host: OpenHost) => Effect.Effect<StartedNode, DataDirError, Scope.Scope> =
+  Effect.fnUntraced(function* (basics, { runner, description, ingress, doctor }) {
+    const { config, log, clock, events, eventLogger, nodeName, handle } = basics
     const lacking = missingSqlite()
     if (lacking)
       log.warn("this host can be a worker, but not a manager", { reason: lacking.message, remedy: lacking.remedy })
     const clusterMetrics = new ClusterMetrics(clock.wall())
-    const status = new LiveStatus(nodeName, clock, () => live?.node)
+    const status = new LiveStatus(nodeName, clock, () => handle.node)
     const fork = yield* FiberSet.makeRuntime<never, void, never>()
-    const nodes = new LinkedNodes({ node: () => live?.node, streams: ownStreams, runner, log, fork })
+    const nodes = new LinkedNodes({ node: () => handle.node, streams: handle.streams, runner, log, fork })
     const own = systemAddress()
     const addresses = new AddressWatch({
-      identity: () => live?.node.identity,
-      changed: (next) => guarded(() => live?.node.runtime.setAddresses(next)),
+      identity: () => handle.node?.identity,
+      changed: (next) => handle.guarded((node) => node.runtime.setAddresses(next)),
       log,
     })
     const chunks = new ChunkFolder(join(config.dataDir, "shipped"), {
-      dataKey: () => live?.node.identity && credentialsOf(live.node.identity)?.dataKey,
-      hasAutolock: () => Boolean(live?.node.manager && clusterOf(live.node.manager.store)?.UnlockKey),
+      dataKey: () => handle.node?.identity && credentialsOf(handle.node.identity)?.dataKey,
+      hasAutolock: () => Boolean(handle.node?.manager && clusterOf(handle.node.manager.store)?.UnlockKey),
     })
-    live = yield* makeLiveNode({
+    const live = yield* makeLiveNode({
       dataDir: config.dataDir,
       electionTimeout_ms: config.electionTimeout_ms,
-      storageProgram: options.storageProgram ?? storageProgram,
+      storageProgram: basics.storageProgram ?? storageProgram,
       clock,
       log,
       address: config.advertiseAddr ?? (Result.isSuccess(own) ? own.success : ""),
@@ -226,15 +260,15 @@ export const startDaemon: (
         folder: chunks,
         engine: runner.address,
         log,
-        failed: options.failed,
+        failed: basics.failed,
       }),
-      stream: routeStreams({ streams: ownStreams, isManager, nodes, runner, doctor, ingress }),
+      stream: routeStreams({ streams: handle.streams, isManager: handle.isManager, nodes, runner, doctor, ingress }),
       onLeave: () => {
         ingress.end()
         void runner.forward?.([])
       },
       ...observersOf({
-        node: () => live?.node,
+        node: () => handle.node,
         clock,
         log,
         events,
@@ -248,15 +282,21 @@ export const startDaemon: (
         onSession: () => fork(Effect.andThen(Effect.yieldNow, addresses.check)),
       }),
       ...(runner.networksApplied && { networksApplied: runner.networksApplied }),
-      failed: options.failed,
+      failed: basics.failed,
     })
-    const { node, cpu } = live
+    handle.started(live)
+    return { live, status, clusterMetrics, nodes, addresses }
+  })
 
-    // 3. Watch the host: its addresses, clock, processor and disk.
+/** Watches the host's addresses, clock, processor and disk, and reports their changes to the node. */
+const watchHost: (basics: Basics, host: OpenHost, started: StartedNode) => Effect.Effect<void, never, Scope.Scope> =
+  Effect.fnUntraced(function* (basics, { ingress, peers }, { live, addresses }) {
+    const { config, log, clock, eventLogger, nodeName, handle } = basics
+    const { node, cpu } = live
     yield* Effect.forkScoped(addresses.run)
     const stopWatching = clock.watch((event) => {
       eventLogger.clock(event)
-      if (event.type === "step") guarded(() => node.runtime.clockStepped())
+      if (event.type === "step") handle.guarded(() => node.runtime.clockStepped())
     })
     yield* Effect.addFinalizer(() => Effect.sync(stopWatching))
     const diskWatch = new DiskWatch({
@@ -267,16 +307,28 @@ export const startDaemon: (
       changed: (disk) => node.runtime.setDisk(disk),
     })
     const report = (): void =>
-      guarded(() => {
+      handle.guarded(() => {
         cpu.read()
-        node.runtime.setProblems(nodeProblems(ingress.ports(), peers, cpu.isLacking))
+        node.runtime.setProblems(nodeProblems(ingress.ports(), peers(), cpu.isLacking))
         diskWatch.check()
       })
     // Started together with the clock's timer, so that an idle process wakes once for both.
     const reportTimer = setInterval(report, 1_000)
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reportTimer)))
+  })
 
-    // 4. Serve the metrics, the alerts and the API.
+/** Serves the metrics and the API, and starts the alerts. Returns the addresses at which the API listens. */
+const serve: (
+  basics: Basics,
+  host: OpenHost,
+  started: StartedNode,
+  tls: ApiTls | undefined,
+) => Effect.Effect<ReadonlyArray<string>, ListenError, Scope.Scope> = Effect.fnUntraced(
+  function* (basics, opened, started, tls) {
+    const { config, log, clock, events, nodeName } = basics
+    const { runner, engine, taskSocket, description, ingress, doctor } = opened
+    const { live, status, clusterMetrics, nodes } = started
+    const { node } = live
     const { metrics, scrape } = metricsOf(live, { engine, ingress, status, clusterMetrics })
     if (config.metrics) yield* serveMetrics(config.metrics, scrape)
     const gateway = daemonBackend({
@@ -290,7 +342,7 @@ export const startDaemon: (
       now: clock.wall,
       onLeave: runner.leaveNetworks ?? Effect.void,
       warn: (message) => log.warn(message),
-      failed: options.failed,
+      failed: basics.failed,
     })
     if (config.onProblem) {
       const reporter = { command: config.onProblem, status: status.status(), isLeader: () => node.isLeader }
@@ -299,13 +351,13 @@ export const startDaemon: (
     }
     const hosts = yield* serveApi({
       warn: (message) => log.warn(message),
-      gateway: { ...gateway, takesPatches: options.rebuildProgram !== undefined },
+      gateway: { ...gateway, takesPatches: basics.rebuildProgram !== undefined },
       engine,
       routes: [
         ...doctorRoutes(node, doctor),
         ...migrationRoutes({ config, nodeName, runner, ingress, description }),
-        ...importRoutes({ gateway, config, taskSocket, program: options.importProgram }),
-        ...patchRoutes(gateway, options.rebuildProgram),
+        ...importRoutes({ gateway, config, taskSocket, program: basics.importProgram }),
+        ...patchRoutes(gateway, basics.rebuildProgram),
       ],
       taskSocket,
       taskExec: nodes.taskExec(gateway),
@@ -320,9 +372,7 @@ export const startDaemon: (
       },
     })
     for (const host of hosts) log.info("serving the Engine API", { host })
-    const { swarm, nodeId } = node.local()
-    log.info("ready", { node: nodeName, swarm, ...(nodeId !== "" && { id: nodeId }), data: config.dataDir })
-    return { ...live, hosts, ...waysToStop(live, log) }
+    return hosts
   },
 )
 
