@@ -30,7 +30,9 @@ export interface Caller extends User, Clock {
   /** The environment variables, which locate docker's configuration and registry credentials. */
   readonly env: Readonly<Record<string, string | undefined>>
   readonly cwd: string
-  /** Whether a path is kept out of build contexts, whatever their .dockerignore says. Buildx does not ask. */
+  /**
+   * Whether a path is kept out of build contexts, whatever their .dockerignore says. Builds with buildx ignore this.
+   */
   readonly isPrivate?: (path: string) => boolean
 }
 

@@ -2,8 +2,8 @@ import type { Caller } from "./caller.ts"
 import { CliError, interrupted } from "./errors.ts"
 
 /**
- * Does something until it ends or the user interrupts, which aborts the signal. Throws CliError with the exit code of
- * that then.
+ * Runs `act` with a signal that aborts when the user interrupts. After an interrupt, it throws CliError with exit
+ * code 130.
  *
  * @example
  * await interruptible(caller, async (signal) => {

@@ -1,4 +1,4 @@
-// Docker and earlier releases of Drydock lack the routes of newer features.
+// Explains errors about routes of newer features, which Docker and earlier releases of Drydock lack.
 
 import { type Feature, releaseFor } from "../core/model/features.ts"
 import { CliError, isUnknownRoute } from "./errors.ts"

@@ -41,7 +41,7 @@ export async function findHint(engine: Engine, name: string, ...kinds: ReadonlyA
   return nameHint(name, names?.flat() ?? [])
 }
 
-/** Adds that hint to the request's error, if the name is unknown. */
+/** Adds the hint of `findHint` to a request's error, if the name is unknown. */
 export async function withHint<A>(
   engine: Engine,
   name: string | undefined,

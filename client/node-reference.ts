@@ -8,7 +8,7 @@ export async function nodeReference(engine: Engine, ref: string): Promise<string
   const info = await api.getInfo(engine.named ?? engine)
   const id = info.Swarm?.NodeID ?? ""
   if (id !== "") return id
-  // This is not a node of a swarm. A request that needs one fails with the reason.
+  // The engine is not in a swarm. Listing the nodes fails with the engine's own explanation.
   await api.listNodes(engine.named ?? engine)
   throw new CliError("node ID not found in /info")
 }

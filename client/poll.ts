@@ -29,9 +29,9 @@ export interface Polling {
   readonly every_ms?: number
   /** Which errors mean that no manager has answered. Others end the wait. Default: `isUncertain`. */
   readonly isLost?: (error: unknown) => error is CliError
-  /** How long such errors may last. Default: a minute. */
+  /** How long the errors that `isLost` selects may last. Default: a minute. */
   readonly silence_ms?: number
-  /** Is called with the first such error in a row. */
+  /** Called with the first error of a series that `isLost` selects. */
   readonly onLost?: ((error: CliError) => void) | undefined
 }
 
@@ -131,7 +131,7 @@ export function outlastingElections<C extends Waiter>(caller: C): C {
     delete: <A>(path: string, options?: RequestOptions) =>
       repeated((isRepeat) =>
         engine.delete<A>(path, options).catch((error: unknown) => {
-          // The attempt whose answer was lost has removed the object.
+          // A 404 on a repeat means that the earlier attempt, whose response was lost, has removed the object.
           if (isRepeat && isNotFound(error)) return undefined as A
           throw error
         }),

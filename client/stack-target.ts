@@ -41,7 +41,7 @@ export function hostTarget({
 
 function targetNode(name: string, description: Offering): TargetNode {
   const offer = offerOf(description)
-  // Such a node takes any task, but honours none of these keys.
+  // A node with `ignoresLabels` takes any task, but honours none of the features that it offers.
   return { name, offer: offer.features.includes(ignoresLabels) ? { ...offer, features: [] } : offer }
 }
 

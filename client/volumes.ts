@@ -51,7 +51,7 @@ export async function refusePath(caller: Pick<Caller, "engine">, name: string): 
 
 /** Replaces a volume's data. Returns the lines that say where it is now, and where the old data is. */
 export async function importArchive(caller: Waiter, name: string, body: Readable, node?: string): Promise<string> {
-  // A refusal comes before the upload.
+  // Check the name and do a dry run first, so that a refusal comes before the upload.
   await refusePath(caller, name)
   const { NodeID } = await needing("archives", api.importVolume(caller.engine, name, { query: { node, dryRun: 1 } }))
   const before = await findVolume(caller, name)

@@ -1,9 +1,10 @@
 import type { Engine, RequestOptions } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 
-/*
- * The typed client's only casts. The outer shape of a response is checked, which finds a server that is no engine.
- * Fields are not: `inspect` prints objects as they come, and engines of other versions have other fields.
+/**
+ * The only type casts of the typed client. They check the outer shape of a response, which detects a server that is not
+ * an engine. They do not check fields: `inspect` prints objects as they come, and engines of other versions have other
+ * fields.
  */
 
 export type List<A> = ReadonlyArray<A>

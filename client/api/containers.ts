@@ -3,7 +3,7 @@ import { at, type Engine, type RequestOptions } from "../engine-client.ts"
 import type { ContainerSummary } from "../types.ts"
 import { type GoList, getList, getObject, type List, postObject } from "./call.ts"
 
-/** GET /containers/ID/json, as far as it is read. */
+/** The response of GET /containers/ID/json, with the fields that the client reads. */
 export interface InspectedContainer {
   readonly Id: string
   readonly Name: string

@@ -121,7 +121,7 @@ export const inspectHost = (engine: Engine): Promise<HostReport> => getObject(en
 /** The hosts that are down or cut off. Only the relay of nodes in containers serves this. */
 export const getOutages = (relay: Engine): Promise<HostOutages> => getObject(relay, "/drydock/relay/outages")
 
-/** The published ports that are open on this host. Only that relay serves this. */
+/** The published ports that are open on this host. Only the relay of nodes in containers serves this. */
 export const listOpenPorts = (relay: Engine): Promise<List<number>> => getList(relay, "/drydock/relay/ports")
 
 /** For each published TCP port, the port of 127.0.0.1 that forwards to it. */
@@ -129,7 +129,7 @@ export type LocalPorts = Readonly<Record<number, number>>
 
 export const getLocalPorts = (relay: Engine): Promise<LocalPorts> => getObject(relay, "/drydock/relay/local-ports")
 
-/** Lists the hosts. Only simulated clusters and that relay serve this. */
+/** Lists the hosts. Only simulated clusters and the relay of nodes in containers serve this. */
 export const listMachines = (engine: Engine, options?: RequestOptions): Promise<List<Machine>> =>
   getList(engine, "/drydock/machines", options)
 
@@ -145,8 +145,8 @@ export const inspectNodeVolume = (engine: Engine, nodeId: string, name: string):
   getObject(engine, at("drydock/nodes", nodeId, `/volumes/${encodeURIComponent(name)}`))
 
 /**
- * Inspects an image on a node, and fails if its engine lacks it. With `data`, a volume or folder, the image of the last
- * container that mounted that is preferred.
+ * Inspects an image on a node, and fails if its engine lacks it. If `data` names a volume or folder, this prefers the
+ * image of the last container that mounted it for writing.
  */
 export const inspectNodeImage = (engine: Engine, nodeId: string, name: string, data?: string): Promise<NodeImage> =>
   getObject(engine, at("drydock/nodes", nodeId, "/image"), { query: { name, data } })

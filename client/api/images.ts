@@ -84,7 +84,10 @@ export const inspectDistribution = (engine: Engine, name: string, options?: Requ
 export const logIn = (engine: Engine, options?: RequestOptions): Promise<{ readonly Status: string }> =>
   postObject(engine, "/auth", options)
 
-/** The image of the last container of a tag that has mounted this folder, or else that of the tag. */
+/**
+ * Inspects the image of the last container that was started with this tag and mounted `folder` for writing. Without
+ * such a container, it inspects the image that has the tag now.
+ */
 export function inspectImageOnFolder(engine: Engine, tag: string, folder: string | undefined): Promise<NodeImage> {
   const get = async <A>(path: string, query?: { readonly all: 1 }) =>
     (await (query ? getList(engine, path, { query }) : getObject(engine, path))) as A

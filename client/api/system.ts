@@ -10,7 +10,7 @@ import type { RemovedImage } from "./images.ts"
 export const swarmModeWarningOf = ({ SwarmModeWarning, Warnings }: Info): string | undefined =>
   SwarmModeWarning ?? Warnings?.find((text) => text.includes("own swarm mode"))
 
-/** GET /info, as far as it is displayed. Durations are in nanoseconds. */
+/** The response of GET /info, with the fields that are displayed. Durations are in nanoseconds. */
 export interface Info {
   readonly ID?: string
   readonly Name?: string
@@ -90,7 +90,7 @@ export interface SwarmInfo {
   } | null
 }
 
-/** GET /version. */
+/** The response of GET /version. */
 export interface ServerVersion {
   readonly Platform?: { readonly Name?: string }
   readonly Components?: ReadonlyArray<Component> | null
@@ -111,7 +111,7 @@ export interface Component {
   readonly Details?: Readonly<Record<string, string>> | null
 }
 
-/** What GET /system/df answers. A size that is not known is -1. */
+/** The response of GET /system/df. A size that is not known is -1. */
 export interface DiskUsage {
   readonly LayersSize?: number
   readonly Images: GoList<{ readonly Size: number; readonly SharedSize: number; readonly Containers: number }>

@@ -120,7 +120,10 @@ export async function createProject(
 
 export const notAService = (job: string): CliError => new CliError(`${job} is a job: use 'drydock compose run ${job}'`)
 
-/** The selected services without jobs, which run only for `compose run`, or for a service that waits for them. */
+/**
+ * The selected services, without jobs that have triggers. Such a job runs only for `compose run`, or for a service that
+ * waits for it.
+ */
 function withoutIdleJobs(caller: Caller, project: Project, options: BringUpOptions): ReadonlyArray<string> {
   const keys = selectedServices(project, options)
   const jobs = triggeredJobs(project).filter((key) => keys.includes(key))

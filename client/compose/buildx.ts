@@ -13,7 +13,7 @@ import { dockerConfigFolder, type Environment } from "./environment.ts"
 
 type BuildxCaller = Pick<Caller, "engine" | "env" | "host" | "tls" | "cwd" | "onInterrupt">
 
-/** Whether buildx can be run at all. The web page's version of this module says no. */
+/** Whether buildx can be run at all. It is false in the web page's version of this module. */
 export const canRunBuildx: boolean = true
 
 /** Whether docker and its buildx plugin are installed, in the places where docker looks. */
@@ -47,7 +47,7 @@ export const pluginVersion = (caller: BuildxCaller, plugin: "buildx" | "compose"
 /** Whether buildx is older than 0.17. If it cannot be run, the build reports that. */
 export async function hasOldBuildx(caller: BuildxCaller): Promise<boolean> {
   const version = await pluginVersion(caller, "buildx")
-  // A build from source calls itself 0.0.0.
+  // A buildx that was built from source reports version 0.0.0.
   return version !== undefined && version !== "0.0" && isOlder(version, "0.17")
 }
 

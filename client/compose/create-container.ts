@@ -174,7 +174,7 @@ export async function referencedContainers(caller: Caller, project: Project, ser
   return (other) => containersOf(all, other)
 }
 
-/** The engine takes a seccomp profile's text, not its path. */
+/** Replaces the path in a seccomp option with the profile's text, which is what the engine expects. */
 function withSeccompProfile({ directory }: OpenProject, option: string): string {
   const path = seccompProfilePath(option)
   if (path === undefined) return option

@@ -18,7 +18,9 @@ import { type Relay, startRelay } from "../connection/relay.ts"
 
 export interface DockerEnvironment {
   readonly env: Env
-  /** The builder to name to buildx, which otherwise erases a selection that was made for another engine. */
+  /**
+   * The builder to pass to buildx. Without an explicit one, buildx erases a selection that was made for another engine.
+   */
   readonly builder: string
   close(): void
 }

@@ -12,7 +12,7 @@ import { builtImages, readImages, readState } from "./state.ts"
 export interface DownOptions {
   /** The services to remove. Empty means the whole project. */
   readonly services: ReadonlyArray<string>
-  /** Which images are removed, too; "" for none. */
+  /** The value of `--rmi`, which selects the images to remove. Empty means none. */
   readonly rmi: "" | "local" | "all"
   readonly volumes: boolean
   readonly withOrphans: boolean
@@ -30,7 +30,8 @@ export async function takeDown(
   if (named.length > 0 && !named.some((key) => services.has(key)))
     return warn(caller, [`none of the services ${named.join(", ")} is running in project "${name}"`])
   const state = await readState(caller, project)
-  // Without a file, a service that has only containers of `run` is not known, and would keep them.
+  // Without a file, all containers count as orphans: a service that has only containers of `run` is not known, so they
+  // would stay.
   const orphans = opened.files.length === 0 && named.length === 0 ? state.containers : orphansOf(whole, state)
   const plan = planDown(project, state, {
     services: named,

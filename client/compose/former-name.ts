@@ -1,4 +1,5 @@
-// On Windows, release 0.5.0 named a project after its whole path. Under its right name, it would start without its data.
+// Detects a project that still has its former name. On Windows, release 0.5.0 named a project after its whole path, so
+// under its right name it would start without its data.
 
 import { formerProjectName, type ProjectInput } from "../../compose/spec/load.ts"
 import { scope } from "../../core/model/stack.ts"

@@ -20,7 +20,7 @@ export function checkServices({ project }: OpenProject, services: ReadonlyArray<
 export interface StartOptions {
   /** Also waits until the services are running or healthy. */
   readonly wait: boolean
-  /** The timeout of that wait, in seconds. */
+  /** The timeout for `wait`, in seconds. */
   readonly waitTimeout: number | undefined
 }
 

@@ -45,11 +45,11 @@ interface Tracked {
   /** The container's state. "created" means that somebody else has just created it, and is expected to start it. */
   state: "stopped" | "created" | "running" | "restarting"
   hasRun: boolean
-  /** The end of its last run, in seconds by the engine's clock. */
+  /** The end of the container's last run, in seconds by the engine's clock. */
   since?: string
-  /** Resolves when all its known output is printed. */
+  /** Resolves when all known output of the container is printed. */
   output: Promise<unknown>
-  /** Whether its next run is printed by a stream that was attached beforehand. */
+  /** Whether the container's next run is printed by a stream that was attached beforehand. */
   isAttached?: boolean
 }
 

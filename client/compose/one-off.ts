@@ -88,7 +88,7 @@ export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string
       },
       Networks: Networks.map(({ Aliases: _, ...network }) => network),
       Placement: { ...Placement, ...(needsNode && { Constraints: [`node.id==${nodeId}`] }) },
-      // The service may have reserved all that its node has.
+      // The job reserves no CPU or memory, because the service may have reserved all that its node has.
       Resources: { ...Resources, Reservations: { ...Resources?.Reservations, NanoCPUs: 0, MemoryBytes: 0 } },
       RestartPolicy: { Condition: "none" },
     },

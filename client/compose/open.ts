@@ -14,7 +14,7 @@ import { type Labelled, projectContainers, serviceOf, stateOf, type WithEngine }
 export interface OpenProject {
   /** The selected services with their dependencies, and the networks and volumes that these use. */
   readonly project: EngineProject
-  /** All that the files declare. */
+  /** The whole project, as its files declare it. */
   readonly whole: EngineProject
   /** The services whose profiles are not active. */
   readonly disabled: ReadonlyMap<string, Service>
@@ -24,7 +24,9 @@ export interface OpenProject {
   readonly input?: ProjectInput
   /** The command's environment over that of `.env`. */
   readonly env: Environment
-  /** What secrets and configs take from variables: by `secrets.NAME`, `configs.NAME`. */
+  /**
+   * The contents that secrets and configs take from environment variables, keyed by `secrets.NAME` or `configs.NAME`.
+   */
   readonly variables: ReadonlyMap<string, string>
   /** The absolute paths of the compose files. A project that is known only by its name has none. */
   readonly files: ReadonlyArray<string>

@@ -99,7 +99,7 @@ export async function perform(
   }
 }
 
-/** What the engine is asked to run for a hook. */
+/** The exec request that runs a hook. */
 export const requestOf = ({
   command = [],
   user,

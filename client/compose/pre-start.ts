@@ -61,7 +61,7 @@ async function runStep(caller: Caller, opened: OpenProject, step: Step, options:
   if ((await inspectImage(caller, image)) === undefined) await pullImage(caller, image, service.platform)
   const name = `${container}-pre_start-${number}`
   const remove = () => unless([404, 409], engine.delete(at("containers", name), { query: { force: 1 } }))
-  // A command that was killed may have left one.
+  // A command that was killed may have left a container with this name.
   await remove()
   progress.tell({ id: `Container ${name}`, status: "Running" })
   const own = { ...opened, project: { ...project, services: new Map([...project.services, [key, service]]) } }

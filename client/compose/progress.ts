@@ -18,7 +18,7 @@ export interface Progress {
   /** The most operations at the same time, or undefined for no limit. */
   readonly parallel: number | undefined
   readonly tell: (step: ProgressLine) => void
-  /** Like `tell`, for when containers write meanwhile: it overwrites no earlier line. */
+  /** Like `tell`, but overwrites no earlier line. It is for when containers write to the terminal at the same time. */
   readonly tellAmong: (step: ProgressLine) => void
   /** Keeps the displayed times running until the work is done. */
   readonly during: <A>(work: Promise<A>) => Promise<A>

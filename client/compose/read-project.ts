@@ -38,7 +38,7 @@ export type LoadChoices = Omit<
 > & {
   /** Whether to skip the message that names the files that were read. */
   readonly isQuiet?: boolean
-  /** Whether to name those files only if there are several, such as an override or a .env. */
+  /** Whether to name the files that were read only if there are several, as with an override file or a .env. */
   readonly isBrief?: boolean
 }
 
@@ -124,7 +124,7 @@ const profilesOf = (given: ReadonlyArray<string>, env: Environment): ReadonlyArr
 /** The error when there is nothing to read. */
 export const noFile = "no configuration file provided: not found"
 
-/** What loads a project, or a part of it. */
+/** A function that loads a project, or a part of it. */
 type Load<T> = (input: ProjectInput) => Result.Result<T, ReadonlyArray<ComposeError>>
 
 /** Finds, reads and loads a project. Warnings go to stderr. */

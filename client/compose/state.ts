@@ -36,7 +36,10 @@ export const projectContainers = async (
     (container) => !isOneOff(container) && (services.length === 0 || services.includes(serviceOf(container))),
   )
 
-/** The running container of a service with a number, the first if none is given; those of `run` come last. Throws CliError if there is none. */
+/**
+ * The service's running container with the number `index`, or else its first one. Containers of `run` come last. Throws
+ * CliError if there is none.
+ */
 export async function containerOf(
   caller: WithEngine,
   project: string,

@@ -21,8 +21,8 @@ export const deadlineIn = (caller: Caller, seconds: number | undefined): Deadlin
   seconds !== undefined && seconds > 0 ? { at: caller.now() + seconds * 1000, seconds } : undefined
 
 /**
- * The delay before the first check for readiness, by which a container that exits at once has done so. Docker compose
- * does not check earlier either.
+ * The delay before the first check for readiness, so that a container that exits at once is not taken for ready. Docker
+ * compose does not check earlier either.
  */
 const first_ms = 500
 

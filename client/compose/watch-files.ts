@@ -6,7 +6,10 @@ import { CliError, messageOf } from "../errors.ts"
 
 /** How long the files must be quiet before a change is reported, because editors write in several steps. */
 const quiet_ms = 100
-/** The most pauses for which a file that keeps changing can hold up the others. */
+/**
+ * The maximum number of `quiet_ms` pauses before a batch is reported, so that a file that keeps changing cannot hold up
+ * the others.
+ */
 const pausesMax = 10
 
 /** Whether an error means that a path has vanished or is unreadable. Such paths are skipped. */

@@ -106,9 +106,9 @@ const rulesOf = (caller: Caller, { project, tree }: OpenProject): ReadonlyArray<
   )
 
 /**
- * Returns a function that keeps containers in step with their sources until its signal aborts. A change is copied into
- * them, or has them rebuilt or restarted. Changes before `started` wait for it. Throws CliError at once if there is
- * nothing to watch.
+ * Returns a function that keeps containers in step with their sources until its signal aborts. A changed file is copied
+ * into the containers, or causes a rebuild or restart. Changes are held back until `started` resolves. Throws CliError
+ * at once if there is nothing to watch.
  */
 export function projectWatcher(
   caller: Caller,
@@ -146,7 +146,7 @@ export function projectWatcher(
     caller.out("Watch disabled\n")
   }
   return (signal, started) => {
-    // After an error, too, no folder stays watched.
+    // Stop watching the folders in any case, even after an error.
     const ended = new AbortController()
     return watch(AbortSignal.any([signal, ended.signal]), started).finally(() => ended.abort())
   }

@@ -5,7 +5,10 @@ import { CliError } from "../errors.ts"
 export const addressOf = async (host: string, tls?: TlsOptions, signal?: AbortSignal): Promise<Address> =>
   host.startsWith("ssh://") ? (await import("../ssh/address.ts")).sshAddress(host, signal) : parseHost(host, tls)
 
-/** Finds an address when it is first needed, and keeps it. Over SSH that takes a login, so a failure is not kept. */
+/**
+ * Returns a function that resolves an address on first use, and caches it, since over SSH that takes a login. A failure
+ * is not cached.
+ */
 export function lazyAddress(host: string, tls?: TlsOptions): (signal?: AbortSignal) => Promise<Address> {
   let address: Promise<Address> | undefined
   return (signal) => {

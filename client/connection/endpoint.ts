@@ -4,7 +4,7 @@ import { CliError } from "../errors.ts"
 import { splitHosts } from "./address.ts"
 import { contextEndpoint, dockerConfig, type Endpoint, type Env, readCertificates } from "./context.ts"
 
-/** When a command that names no cluster uses the servers of `drydock machine create`. */
+/** The condition under which a command that names no cluster uses the servers of `drydock machine create`. */
 export type ServerUse = "if-only-cluster" | "unless-simulating"
 
 /** The command-line options for connecting to the cluster, besides --host. Options that were not given are absent. */

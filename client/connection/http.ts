@@ -58,7 +58,7 @@ export function httpEngine(
     if (isPage(headers)) throw notAnEngine(host)
     return response
   }
-  // The caller declares a response's type (see Engine), because validating it would cost more than the request.
+  // The response is cast to the caller's type (see Engine), because validating it would cost more than the request.
   const call = async <A>(
     method: "GET" | "POST" | "PUT" | "DELETE",
     path: string,

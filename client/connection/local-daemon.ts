@@ -43,7 +43,8 @@ export function daemonUnlessSimulated(daemon: string, sockets: string, uid: numb
   const owner = simulationOwner(sockets)
   if (owner === undefined) return daemon
   if (Number(owner) === uid) return undefined
-  // It may be the simulation of someone who has typed sudo, or a stranger who must not get the user's secrets.
+  // The listener may be the simulation of someone who has typed sudo, or a stranger who must not get the user's
+  // secrets.
   throw new CliError(
     `this host has a daemon, and another user listens on port 2375: set DOCKER_HOST to ${daemon} or tcp://127.0.0.1:2375`,
   )

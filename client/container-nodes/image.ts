@@ -137,7 +137,7 @@ function sqliteFiles(): ReadonlyArray<Packed> {
   const parts = ["package.json", "lib", "build/Release/better_sqlite3.node", "bindings.js", "index.js"]
   const files: Array<Packed> = []
   let from = join(root, "package.json")
-  // Each of these needs the next.
+  // Each package depends on the next, so it is the starting point for finding that one.
   for (const name of ["better-sqlite3", "bindings", "file-uri-to-path"]) {
     const folders = createRequire(from).resolve.paths(name) ?? []
     const found = folders.map((folder) => join(folder, name, "package.json")).find(existsSync)

@@ -36,11 +36,14 @@ const isOwnKernel = (version: string): boolean => process.platform === "linux" &
 
 export const mysqlProfile = "/etc/apparmor.d/usr.sbin.mysqld"
 
-/** AppArmor attaches a profile by a program's path, also in a privileged container. GitHub's runners have this one. */
+/**
+ * Whether the host has an active AppArmor profile for MySQL, as GitHub's runners do. AppArmor attaches a profile by a
+ * program's path, even in a privileged container.
+ */
 export function hasMysqlProfile({ KernelVersion = "", SecurityOptions }: Info, profile = mysqlProfile): boolean {
   if (!isOwnKernel(KernelVersion) || !SecurityOptions?.includes("name=apparmor")) return false
   if (existsSync(join(dirname(profile), "disable", basename(profile)))) return false
-  // MariaDB installs one that has only comments.
+  // MariaDB installs a profile that has only comments.
   return /^[^#\n]*\{/m.test(read(profile)?.toString() ?? "")
 }
 

@@ -1,4 +1,4 @@
-// Creates and removes what a cluster has on the outer engine. All of it carries the cluster's ID in a label.
+// Creates and removes a cluster's objects on the outer engine. Each has the cluster's ID in a label.
 
 import ipaddr from "ipaddr.js"
 import { mtuOption } from "../../core/model/network-mtu.ts"
@@ -61,7 +61,7 @@ export async function createNodes(engine: Engine, cluster: ClusterId, options: N
       NetworkMode: network,
       // Some engines answer DNS queries from an internal network by asking the host's servers.
       ...(options.isClosed && { Dns: [address], DnsSearch: ["."] }),
-      // As on a host, these are empty after a restart.
+      // As on a host, /run and /tmp are empty after a restart.
       Tmpfs: { "/run": "exec", "/tmp": "exec" },
       Mounts: [
         volume(`${name}-engine`, "/var/lib/docker"),

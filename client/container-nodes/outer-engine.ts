@@ -1,4 +1,4 @@
-// Chooses the engine that hosts the nodes, and checks that it can and may.
+// Chooses the engine that hosts the nodes, and checks that it can host them and belongs to no cluster.
 
 import { bytesSize } from "../../core/go/units.ts"
 import * as api from "../api/index.ts"
@@ -21,7 +21,7 @@ export interface OuterEngine {
 const answer_ms = 30_000
 
 export function connectTo(name: string, env: Env): Engine {
-  // These variables apply only to a TCP address, such as that in DOCKER_HOST.
+  // The TLS variables apply only to a TCP address, such as that in DOCKER_HOST.
   const own = name.startsWith("tcp://") ? env : { ...env, DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
   const { host, tls } = namedEndpoint(name, own)
   return httpEngine(host, "drydock", tls)

@@ -1,7 +1,7 @@
-/*
- * A rehearsal proves that it is alive with a container that reads its standard input, and exits when the rehearsal's
- * connection to the engine closes. Unlike a process ID, that means the same on every host and in every container that
- * uses the engine, and after a reboot. The owner is created first and removed last.
+/**
+ * The owner is a container that shows that a rehearsal is alive. It reads its standard input, and exits when the
+ * rehearsal's connection to the engine closes. Unlike a process ID, that means the same on every host and in every
+ * container that uses the engine, and after a reboot. The owner is created first and removed last.
  */
 
 import { reporting } from "../../core/unexpected.ts"
@@ -55,7 +55,7 @@ export async function removeLeftovers(engine: Engine): Promise<number> {
   for (const id of new Set(objects.flat().flatMap(({ Labels }) => Labels?.[ownerLabels.rehearsal] ?? []))) {
     const cluster: ClusterId = { owner: "rehearsal", id }
     if (!/^[\da-f]{12}$/.test(id) || !(await isDead(engine, cluster))) continue
-    // Another run may be removing them too.
+    // Another run may be removing the same objects.
     await removeRehearsal(engine, cluster).catch(reporting("cannot remove an earlier rehearsal", 403, 409))
     count++
   }
@@ -66,7 +66,7 @@ async function isDead(engine: Engine, cluster: ClusterId): Promise<boolean> {
   try {
     return (await api.inspectContainer(engine, ownerOf(cluster))).State.Status === "exited"
   } catch (error) {
-    // A prune removes the owner once it has exited.
+    // A missing owner has exited, and was then removed by a prune.
     if (isNotFound(error)) return true
     throw error
   }

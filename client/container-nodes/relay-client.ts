@@ -10,7 +10,10 @@ export const relaySocket = (folder: string): string => join(folder, "machines.so
 
 export const relayIn = (folder: string): Engine => httpEngine(`unix://${relaySocket(folder)}`, "drydock")
 
-/** If `host` is a node in a container: the API that crashes, starts and cuts the nodes of its cluster. */
+/**
+ * A client of the API that crashes, starts and cuts off the nodes of `host`'s cluster. Undefined unless `host` is a
+ * node in a container.
+ */
 export function relayOf(host: string): Engine | undefined {
   if (!host.startsWith("unix://")) return undefined
   const folder = dirname(host.slice("unix://".length))

@@ -3,7 +3,7 @@ export const tunnelWindow_bytes = 16 * 1024 ** 2
 
 export const tunnelOptions = {
   settings: { initialWindowSize: 1024 ** 2 },
-  /** In megabytes. Above this, new connections are refused. */
+  /** The memory limit of a session in megabytes, above which new connections are refused. */
   maxSessionMemory: 256,
   peerMaxConcurrentStreams: 10_000,
 }

@@ -49,7 +49,7 @@ export async function readWrittenFiles(
     const described: ReadonlyArray<Described> = JSON.parse(output)
     for (const { modifiedAt, ...file } of described) {
       const isNew = kinds.get(file.path) === added
-      // The engine also lists a file of the image of which only the owner has changed.
+      // Skip unmodified files: the engine also lists a file of the image if only its owner has changed.
       if (isNew || file.entries !== undefined || modifiedAt >= Date.parse(StartedAt)) files.push({ ...file, isNew })
     }
   }

@@ -1,4 +1,5 @@
-// Some projects name their own folder by its absolute path, in a variable. No node has that path.
+// Finds the absolute paths that belong to the project. Some projects name their own folder that way, in a variable, and
+// no node has that path.
 
 import { isOnDrive } from "../../core/client-path.ts"
 import { detailsLabel } from "../../core/model/data/path-details.ts"
@@ -39,7 +40,8 @@ function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathF
     if (ofProject.includes(name)) return own
     if (facts.volumes.includes(anchorOf(project.name, path)) || !isTracked(directory, path)) return undefined
 
-    // A removed stack finds its data again, and services that name the folder relatively have to see the same files.
+    // The path is the project's if a removed stack has left a volume for it, or if another mount names it relatively
+    // and has to see the same files.
     const hasVolume = facts.volumes.some((volume) => volume.startsWith(scope(project.name, pathKey(name))))
     const isAlsoRelative = loaded.binds.some(({ source, isOfProject }) => isOfProject && source === own)
     // No node has a Windows path.
@@ -47,7 +49,10 @@ function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathF
   }
 }
 
-/** Whether a tracked path has only placeholders, and is written through a mount of it, of a part of it, or of such a folder around it. */
+/**
+ * Whether a tracked path has only placeholders, and a service writes to it: through a mount of the path, of a part of
+ * it, or of a folder around it that also has only placeholders.
+ */
 function isKeptForWriting(loaded: DeployableProject, path: ClientPath): boolean {
   const isBlank = (folder: ClientPath): boolean => kindOf(folder) !== "file" && trackedIn(folder).length === 0
   const writesThere = (source: ClientPath): boolean =>
@@ -70,7 +75,8 @@ function writtenPaths({ directory, project, binds }: DeployableProject): Readonl
 }
 
 /**
- * Spells a path from the project's folder. The variable and the shell may reach the checkout through different links.
+ * Rewrites an absolute path so that it is reached through the project's folder. A variable and the shell may reach the
+ * same checkout through different links.
  */
 export function fromProject(directory: ClientPath, path: ClientPath): ClientPath {
   if (below(directory, path) !== undefined || !isReadable(path) || !isReadable(directory)) return path
@@ -81,7 +87,7 @@ function isReadable(path: ClientPath): boolean {
   try {
     return kindOf(realpathSync(path)) !== "special"
   } catch (error) {
-    // A path of the nodes need not exist here, or may be closed to this user.
+    // A path that is meant for the nodes may be missing here, or unreadable for this user.
     if (typeof Object(error).code === "string") return false
     throw error
   }

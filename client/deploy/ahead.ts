@@ -78,7 +78,7 @@ export async function compareWithCheckout(
     const files = [...(await editedData(caller, loaded, spec))]
     for (const name of new Set(own.map(({ source }) => pathName(loaded.directory, source)))) {
       const earlier = remembered.get(name)
-      // No deploy copies the local files of a data folder.
+      // A data folder never counts as changed, because no deploy copies its local files.
       const staysVolume = earlier && paths.some((path) => path.name === name && path.treatment !== "ship")
       if (!staysVolume && !(await isDeployed(caller, stack, { name, earlier }, contents))) files.push(name)
     }
@@ -155,7 +155,8 @@ export async function withCheckoutImage(
   const lookUp = (deadline: Deadline) => lookUpBriefly(deadline, name, registryAuth(caller, name))
   const lookup = mustBuild || policy === "never" ? undefined : await Deadline.within(caller, timeout_ms_default, lookUp)
   const published = lookup?.found
-  // The same holds for the builder's copy that a deploy has shipped, and an engine's copy must not downgrade a database.
+  // A builder's copy that a deploy has shipped is not upgraded unasked either. While the registry does not answer, an
+  // engine's copy must not downgrade a database.
   const isHeld = published ? policy !== "always" : lookup?.state === "unanswered" && isKnownDatabase(spec)
   if (isHeld && tagOf(spec) === name) return spec
   if (published) return withImageOf(withImage(spec, name), published)
@@ -188,7 +189,7 @@ async function withShippedImage(
 
   const plan = { ...facts, images, umasks: umasksOf(loaded.directory, deployed) }
   const shipped = await shipImages(caller, plan, { dryRun: false }).catch((error: unknown) => {
-    // Its advice names the flags of a deploy.
+    // Drop the advice of a BuildFailure, because it names flags that only a deploy has.
     throw error instanceof BuildFailure ? new CliError(error.cause.message, error.exitCode) : error
   })
   const image = shipped.images.get(key)

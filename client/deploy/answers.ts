@@ -3,7 +3,7 @@ import type { Deployer } from "./events.ts"
 import type { PathRefusal } from "./path-error.ts"
 import type { Answers } from "./paths.ts"
 
-/** A refusal that answers could lift. */
+/** A refusal that the user could lift by answering questions. */
 export class Unanswered extends CliError {
   readonly first: PathRefusal
 

@@ -1,4 +1,5 @@
-// Projects trust their proxy by the range of Docker's bridge networks, in which no task of a cluster has its address.
+// Finds variables that name the range of Docker's bridge networks. Projects use it to trust their proxy, but no task of
+// a cluster has its address there.
 
 import { type Cidr, contains, formatMasked, overlap, parseCidr } from "../../core/ip.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -52,7 +53,7 @@ export function outdatedVariables(spec: ServiceSpec, cluster: ClusterRanges): Re
 
     const missing = subnets
       .filter((subnet) => !ranges.some((range) => covers(range, subnet)))
-      // The pool stays right if the network is created again.
+      // Report the whole pool, which stays right if the network is recreated with another subnet.
       .map((subnet) => formatMasked(pools.find((pool) => covers(pool, subnet)) ?? subnet))
     return missing.length > 0 ? { name, missing: [...new Set(missing)] } : []
   })

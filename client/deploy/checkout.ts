@@ -118,12 +118,12 @@ export function notCheckedOut(path: string): ReadonlyArray<string> {
 }
 
 export interface FoundFile {
-  /** Its path below the walked one, with slashes, or "" for that path itself. */
+  /** The file's path below the root of the walk, with slashes, or "" for the root itself. */
   readonly name: string
   readonly size: number
-  /** When it was last written, renamed or copied here. */
+  /** When the file was last written, renamed or copied here. */
   readonly changedAt: number
-  /** Reads it. Returns undefined for sockets, pipes and devices. */
+  /** Reads the file. Returns undefined for sockets, pipes and devices. */
   readonly read: () => Entry | undefined
 }
 
@@ -140,7 +140,7 @@ export function* walk(root: string, skips: (name: string) => boolean, name = "")
 function entryOf(path: string, stats: Stats): Entry | undefined {
   // Windows has no permission to execute, and Docker Desktop grants it for all mounted files.
   const mode = process.platform === "win32" ? 0o755 : stats.mode & 0o777
-  // Web servers answer "not modified" by these times.
+  // The modification time is kept, because web servers use it to answer "not modified".
   const attributes = { mode, uid: stats.uid, gid: stats.gid, time: Math.floor(stats.mtimeMs) }
   if (stats.isDirectory()) return folder(attributes)
   if (stats.isSymbolicLink()) return symlink(bytesOf(withSlashes(readlinkSync(path))), attributes)

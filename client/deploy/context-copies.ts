@@ -1,4 +1,5 @@
-// A builder copies the modes of files into the image. So a clone with another umask than its stack's builds from a copy.
+// Copies build contexts for a clone whose umask differs from its stack's, because a builder copies the modes of files
+// into the image.
 import {
   chmodSync,
   constants,
@@ -56,7 +57,7 @@ export class ContextCopies {
   }
 
   #copyContext(context: string, dockerfile: string, copy: string): void {
-    // These may exclude themselves, and the builder still needs them to exclude the Dockerfile.
+    // The ignore files may exclude themselves, but the builder still needs them to exclude the Dockerfile.
     const lists = [".dockerignore", `${dockerfile}.dockerignore`].filter(
       (name) => !name.startsWith("..") && existsSync(join(context, name)),
     )
@@ -77,7 +78,7 @@ export class ContextCopies {
     if (stats.isSymbolicLink()) symlinkSync(readlinkSync(from), to)
     else if (stats.isDirectory()) {
       mkdirSync(to)
-      // The copy has to be filled and removed.
+      // The owner needs full access, to fill the folder and to remove it later.
       chmodSync(to, mode() | 0o700)
     } else if (stats.isFile()) {
       copyFileSync(from, to, constants.COPYFILE_FICLONE)

@@ -52,7 +52,7 @@ export interface ConvertedProject {
   readonly stack: LoadedStack
   /** The keys that have no effect on a cluster. */
   readonly ignored: ReadonlyArray<string>
-  /** Undefined if an error has stopped the conversion. */
+  /** The stack's specs, or undefined if an error has stopped the conversion. */
   readonly specs: StackSpecs | undefined
   readonly refusals: ReadonlyArray<ComposeError>
 }

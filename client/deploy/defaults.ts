@@ -17,7 +17,7 @@ import type { PresentService } from "./present.ts"
 
 /** Labels each named volume `follow`, in the services that write to it. */
 export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
-  // A check must not give a home to a volume that others mount, since that would decide where they run.
+  // A check's volume is not labelled if other services mount it, since its home would decide where they run.
   const ofOthers = specs.flatMap((spec) => (isCheck(spec) ? [] : mountsOf(spec).map(({ Source }) => Source)))
   const claims = specs
     .flatMap((spec) => claimsOfSpec(spec).map((claim) => ({ ...claim, spec })))
@@ -52,12 +52,12 @@ export function splitVolumes(spec: ServiceSpec, all: ReadonlyArray<ServiceSpec>)
 export function whyStopFirst(spec: ServiceSpec, imageHasCheck = false): string | undefined {
   const { TaskTemplate, EndpointSpec } = spec
   const overlaps = allowsOverlap(spec)
-  // The label says nothing of a device.
+  // The overlap label covers volumes, but not devices and other system paths.
   if (usesOf(spec).some(({ mount, kind }) => needsOneWriter(mount) && (!overlaps || kind === "system")))
     return "writable volume"
   if (usesHostNetwork(spec) || EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host"))
     return "host port"
-  // The replacement might find no node.
+  // With a limit per node, the new task might find no node while the old one runs.
   if (TaskTemplate.Placement?.MaxReplicas) return "max_replicas_per_node"
   if (overlaps) return undefined
   const [check] = TaskTemplate.ContainerSpec?.Healthcheck?.Test ?? []
@@ -78,8 +78,8 @@ export function withSafeUpdates(spec: ServiceSpec, imageHasCheck = false): Servi
 }
 
 /**
- * Docker compose runs a script once, and a swarm would run it every five seconds. So a service that has no restart
- * policy, and nothing that marks it as a server, may finish.
+ * Lets a service finish if it has `restart: on-failure`, or has no restart policy and nothing that marks it as a
+ * server. Docker compose runs a script once, but a swarm would run it every five seconds.
  */
 export function withRestartDefault(
   spec: ServiceSpec,
@@ -95,7 +95,7 @@ export function withRestartDefault(
     return present && lacksOnlyMayFinish(present.spec) ? spec : withMayFinish(spec)
   if (TaskTemplate.RestartPolicy || isServer) return spec
 
-  // A new policy restarts the tasks, and what has been running as a server may be a database.
+  // A service that has been running as a server is left alone: a new policy would restart it, and it may be a database.
   if (present && !present.spec.TaskTemplate.RestartPolicy && !present.isLooping && restart !== "no") return spec
   return withMayFinish(spec)
 }

@@ -171,7 +171,7 @@ async function commitProject(
     onSteps: (steps) => caller.emit({ type: "steps", steps }),
     async onPlan(preview) {
       const plan = await preview(previewFor(built.specs))
-      // The answer to the commit has the same warnings.
+      // Without a refusal, the plan's warnings are not printed here, because the commit returns the same ones.
       if (plan.Refusals.length > 0) checkPlan(caller, plan)
       const folders = await findFolderPlaces(caller, built)
       caller.emit({ type: "planned", built, plan, folders, skipsChecks: submission.skipChecks === true })

@@ -24,9 +24,9 @@ import type { Umasks } from "./umask.ts"
 
 export interface PlannedDeployment extends Omit<ProjectOptions, "shipped">, PlannedPaths {
   readonly volumes: ReadonlyArray<ShownVolume>
-  /** The anonymous volumes that it drops without a question. */
+  /** The empty anonymous volumes, which the deploy drops without asking. */
   readonly empty: ReadonlyArray<ShownVolume>
-  /** The answers in the options, and those to questions. */
+  /** The user's answers, from the options and from interactive questions. */
   readonly flagged: Answers
   readonly loaded: DeployableProject
   /** Where the project has run in place before this deploy. */
@@ -68,7 +68,7 @@ export interface FirstVersion {
   readonly source: string
 }
 
-/** What it takes to build and ship the images. */
+/** The parts of a deployment that are needed to build and ship its images. */
 export type ImagePlan = Pick<Deployment, "loaded" | "namespace" | "selected" | "deployed" | "images" | "umasks">
 
 export interface BuiltDeployment extends Deployment {
@@ -94,12 +94,12 @@ export interface PlannedPaths {
 
 export interface Builder extends Endpoint {
   readonly engine: Engine
-  /** The environment, which names its docker context if it has one. */
+  /** The environment for the builder, which names its docker context if it has one. */
   readonly env: Env
 }
 
 export interface ImageSources {
-  /** Undefined if the manager's engine builds. */
+  /** The engine that builds the images, or undefined if the manager's engine does. */
   readonly builder: Builder | undefined
   /** The platform of each service whose image is shipped. */
   readonly platforms: ReadonlyMap<string, Platform>

@@ -17,9 +17,9 @@ type Title = string
 export type DeployEvent =
   /** Whole lines with a warning or a remark. */
   | { readonly type: "notice"; readonly text: string | Uint8Array }
-  /** A series of questions is over. Another may follow the build. */
+  /** A series of questions is over. Another series may follow after the build. */
   | { readonly type: "questions-ended" }
-  /** `titles` has the title of each service. */
+  /** The build has started. `titles` has the title of each service. */
   | { readonly type: "build-started"; readonly titles: ReadonlyMap<string, Title> }
   /** The output that follows belongs to this service. BuildKit builds all at once, and has no such event. */
   | { readonly type: "build-turn"; readonly service: string }
@@ -28,10 +28,10 @@ export type DeployEvent =
   | { readonly type: "upload-started"; readonly title: Title }
   | { readonly type: "upload-progress"; readonly title: Title; readonly progress: UploadProgress }
   | { readonly type: "upload-ended"; readonly title: Title }
-  /** `uploads` is empty if no selected service has got the image. */
+  /** An image has been shipped. `uploads` is empty if no selected service has got it. */
   | { readonly type: "image-shipped"; readonly title: Title; readonly uploads: ReadonlyArray<Shipped> }
   | { readonly type: "path-shipped"; readonly title: Title }
-  /** The manager pulls an image, to learn which volumes it declares. Or a node pulls that of a scheduled job. */
+  /** The manager pulls an image to learn which volumes it declares, or a node pulls the image of a scheduled job. */
   | { readonly type: "pull-started" | "pull-ended"; readonly title: Title; readonly isForJob?: true }
   /** A volume whose data was lost has got a new seed. `report` has lines that say where it is. */
   | { readonly type: "seeded"; readonly volume: string; readonly report: string }
@@ -62,15 +62,15 @@ export interface DataWait {
   readonly data: ReadonlyArray<string>
   /** The part of `data` that is in folders of the node, which no export has. */
   readonly folders: ReadonlyArray<string>
-  /** The volume behind a part of `data` that is called by its path in the container. */
+  /** An entry of `data` that is shown by its path in the container, with the name of its volume. */
   readonly unnamed?: { readonly path: string; readonly volume: string }
-  /** Whether its image may declare volumes. That is unknown, because no node has the image yet. */
+  /** Whether the service's image may declare volumes. That is unknown, because no node has the image yet. */
   readonly mayDeclare: boolean
 }
 
 export interface Address {
   readonly service: string
-  /** The URL of a published port, or why it has none. That of a single host is followed by the node's name. */
+  /** The URL of a published port, or why it has none. A port in host mode is followed by its node's name. */
   readonly text: string
 }
 

@@ -1,4 +1,4 @@
-// A key without effect changes no spec, so a label remembers which of them a deploy has pointed out.
+// Records in a label which ignored keys a deploy has reported, since such a key changes nothing else in a spec.
 
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { ignoredLabel } from "../../core/model/labels/own-labels.ts"

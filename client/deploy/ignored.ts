@@ -8,7 +8,7 @@ import { type IgnoreRule, isIgnored, parseIgnoreRules } from "./gitignore.ts"
 
 export interface IgnoredFiles {
   readonly names: ReadonlyArray<string>
-  /** Whether git has named them. Otherwise they only match a pattern, and may have been committed in spite of it. */
+  /** Whether git has listed the files as ignored. If not, they only match a pattern, and may be committed anyway. */
   readonly isCertain: boolean
 }
 
@@ -80,7 +80,7 @@ export function hasUnignoredFiles(source: string): boolean {
   try {
     return !folders.some((folder) => isIgnored(above, withSlashes(folder), true)) && hasFiles(path, above)
   } catch (error) {
-    // What the user cannot read was written by a container.
+    // A file that the user cannot read was written by a container.
     if (isUnreadable(error)) return false
     throw error
   }

@@ -17,11 +17,11 @@ export interface Bind {
   /** The absolute path. */
   readonly source: ClientPath
   /**
-   * Whether it is the project's: the file names it relative to the project, or `withOwnPaths` has found it there. Any
-   * other path is the node's.
+   * Whether the path is the project's: the file names it relative to the project, or `withOwnPaths` has found it there.
+   * Any other path is the node's.
    */
   readonly isOfProject: boolean
-  /** Its name in the project, such as "./data", if it is the node's because the project runs in place. */
+  /** The path's name in the project, such as "./data", if it is the node's because the project runs in place. */
   readonly inPlaceAs?: string
 }
 
@@ -29,7 +29,7 @@ export interface DeployableProject extends LoadedProject {
   readonly binds: ReadonlyArray<Bind>
   /** The checkout in which the project runs in place. */
   readonly checkout?: Checkout
-  /** Reads the files of its secrets and configs. Default: as they are on the disk. */
+  /** Reads the files of the project's secrets and configs. By default, they are read from the disk. */
   readonly readFile?: ReadFile
 }
 

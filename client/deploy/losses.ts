@@ -47,7 +47,7 @@ export function emptyReplacement(
 ): PathError | undefined {
   if (flagged.has(path.name) || path.earlier || path.wasVolume || !["missing", "empty"].includes(path.kind))
     return undefined
-  // The deploy asks whether to detach these.
+  // Volumes with data are left out here, because the deploy asks separately whether to detach them.
   const withData = [...remembered.values()].flatMap(({ treatment, volume = "" }) =>
     treatment !== "ship" || volumes.includes(volume) ? volume : [],
   )

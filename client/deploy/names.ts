@@ -1,4 +1,5 @@
-// Docker compose accepts names that a swarm refuses: with dots, or longer than a DNS label once the project's is added.
+// Refuses names that docker compose accepts and a swarm does not: with dots, or longer than a DNS label once the
+// project's name is added.
 
 import type { StackSpecs } from "../../compose/convert.ts"
 import type { ComposeError } from "../../compose/errors.ts"
@@ -11,8 +12,8 @@ import { type DeployableProject, refusalAt } from "./load.ts"
 const length_max = limits.serviceNameLength
 
 /**
- * Refuses each such service, network, secret and config at its line. If the project `isDeployed`, renaming it is not
- * advised, because that would mean other volumes.
+ * Refuses each service, network, secret and config with an invalid name, at its line. If the project `isDeployed`,
+ * renaming it is not advised, because that would mean other volumes.
  */
 export function invalidNames(
   loaded: DeployableProject,

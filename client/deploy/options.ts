@@ -10,14 +10,14 @@ export interface DeployContext
   extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep" | "isPrivate"> {
   /** The addresses of the other managers. None of them is taken for a local builder. */
   readonly others?: ReadonlyArray<string>
-  /** If it is absent, nobody can stop the deploy. */
+  /** Subscribes to the user's interrupt. If it is absent, nobody can stop the deploy. */
   readonly onInterrupt?: Caller["onInterrupt"]
   /** The signals of a real process. SIGTERM then interrupts a build, which cleans up. */
   readonly signals?: { on(names: ReadonlyArray<string>, act: () => void): () => void }
 }
 
 export interface ProjectToDeploy extends DeployableProject {
-  /** What it was loaded from, to find data under a name that an earlier release gave it. */
+  /** The input that the project was loaded from, to find data under a name that an earlier release gave the project. */
   readonly input?: ProjectInput
 }
 
@@ -30,7 +30,9 @@ export type Ask = (question: Question, reason: string) => Promise<Answer | undef
 export interface DeployOptions {
   /** The services to deploy. None means all. */
   readonly services?: ReadonlyArray<string>
-  /** What mounted paths become. Like those in the file, they begin at the project's folder. */
+  /**
+   * The answers of --path: what each mounted path becomes. As in the file, paths are relative to the project's folder.
+   */
   readonly paths?: ReadonlyArray<readonly [path: string, answer: Answer]>
   /** Mounts the project's paths from its folder, which must be on a node. Default: as the cluster remembers it. */
   readonly inPlace?: boolean | undefined
@@ -39,7 +41,9 @@ export interface DeployOptions {
    * platform.
    */
   readonly buildOn?: string
-  /** Whether the nodes run images of any platform, as those in containers do if their engine can. */
+  /**
+   * Whether to assume that the nodes run images of any platform, as nodes in containers do if their engine can emulate.
+   */
   readonly nodesEmulate?: boolean
   /** Pulls the image of each service that has both `image` and `build`. */
   readonly noBuild?: boolean

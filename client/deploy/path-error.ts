@@ -27,7 +27,7 @@ export const meaningOf = (answer: Answer, { shipsWhole }: Question): string =>
   answer === "ship" && shipsWhole ? "a copy that each deploy renews, even if git ignores it" : meanings[answer]
 
 export interface PathRefusal extends ComposeError {
-  /** The absolute path that it is about. */
+  /** The absolute path that the refusal is about. */
   readonly source?: string
   /** A question whose answer lifts the refusal. */
   readonly question?: Question | undefined

@@ -15,7 +15,7 @@ export const treatments = ["ship", "empty", "seed"] as const
 export type Treatment = (typeof treatments)[number]
 
 export interface ProjectPath {
-  /** Its path from the project's folder, such as "./data". */
+  /** The path relative to the project's folder, such as "./data". */
   readonly name: string
   readonly source: ClientPath
   readonly binds: ReadonlyArray<Bind>
@@ -26,12 +26,12 @@ export interface ProjectPath {
   /** Whether the files that git ignores are shipped too. */
   readonly withIgnored: boolean
   /**
-   * The volume STACK_PATHKEY, if it was a volume or a writable copy. It may hold data, so a shipped path has to keep
-   * mounting it.
+   * The volume STACK_PATHKEY, if the path was a volume or a writable copy. It may hold data, so a shipped path has to
+   * keep mounting it.
    */
   readonly wasVolume: string | undefined
   readonly earlier: EarlierPath | undefined
-  /** Known once its files have been read. */
+  /** How the shipped folder differs from its repository. It is known once its files have been read. */
   readonly extent?: Extent | undefined
 }
 
@@ -65,7 +65,7 @@ export interface PathFacts {
   readonly lastAnswers?: Readonly<Record<string, string>>
   /** The cluster's volumes with data, including those that a removed stack has left. */
   readonly volumes?: ReadonlyArray<string>
-  /** Those of them that a container has created, so that a seed would not fill them. */
+  /** Those of `volumes` that a container has created, so that a seed would not fill them. */
   readonly created?: ReadonlyArray<string>
   /** The records of the volumes, by which a removed stack finds its data again. */
   readonly kept?: ReadonlyArray<ShownVolume>
@@ -159,7 +159,10 @@ export function decidePaths(
   return mapPaths(loaded, decided, refusals, (path) => checkNesting(path, decided))
 }
 
-/** The answer that a path's data was deployed with. A checkout that lacks shipped files must not remove them unasked. */
+/**
+ * The answer that a path's data was deployed with. An answer to ship is dropped if this checkout lacks the files, so
+ * that they are not removed unasked.
+ */
 function keptAnswer({ kind }: FoundPath, data: ShownVolume | undefined): string | undefined {
   const ships = data?.PathAnswer === "ship" || data?.PathAnswer === "all"
   return ships && (kind === "missing" || kind === "empty") ? undefined : data?.PathAnswer
@@ -174,7 +177,7 @@ function byUndoneAnswer(path: FoundPath, answer: string | undefined, hasVolume: 
   const treatment = withIgnored ? "ship" : treatments.find((word) => word === answer)
   if (treatment === undefined) return undefined
 
-  // That release has seeded the volume, which keeps its content from then on.
+  // If the undone release has seeded the volume, it keeps its content and is not seeded again.
   const isSeeded = treatment === "seed" && hasVolume
   return { ...path, treatment: isSeeded ? "empty" : treatment, withIgnored, by: "memory" }
 }

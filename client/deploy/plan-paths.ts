@@ -58,7 +58,7 @@ export async function planPaths(caller: Deployer, facts: Facts, refusals: Array<
   const inner = own.flatMap((bind) => innerMounts(loaded.project.services.get(bind.service) ?? {}, bind, all))
   const sources = [...own, ...inner.map(({ path }) => path)].map(({ source }) => source)
   const decided = all.filter(({ source }) => sources.includes(source))
-  // A folder of another service may be data within one that is shipped now.
+  // Another service's refused folder matters if it is within a path that is shipped now, since it may be data.
   const matters = ({ source = "" }: PathRefusal): boolean =>
     own.some((bind) => below(bind.source, source) !== undefined)
   refusals.push(...open.filter(matters))

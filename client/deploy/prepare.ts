@@ -139,7 +139,8 @@ async function prepare(
   const pathFacts = { ...facts, volumes, flagged, lastAnswers }
   const switching = switchQuestions(pathFacts)
   refusals.push(...switching)
-  // Other questions about these paths would not mention the data at stake, so they come afterwards.
+  // While a switch of the checkout has open questions, others about the paths are held back: they would not mention the
+  // data at stake.
   const planned = await planPaths(caller, pathFacts, switching.length > 0 ? [] : refusals)
   const images = await planImages(caller, { ...facts, buildOn, nodesEmulate }, refusals)
   refusals.push(...(await liveSeedRefusals(caller, { ...facts, ...planned, images })))
@@ -166,7 +167,7 @@ async function prepare(
     ]),
   })
 
-  // The managers would refuse these too, but without a line or advice.
+  // The managers would refuse invalid names too, but without a line number or advice.
   const misnamed = specs ? invalidNames(loaded, specs, deployed.length > 0) : []
   if (misnamed.length > 0) throw new CliError(`${renderErrors(misnamed, "deploy")}\n\nNothing was built or changed.`)
 
@@ -174,7 +175,7 @@ async function prepare(
   const neverRan = present.filter((service) => !mayHaveRun(service)).map(({ spec }) => spec.Name)
   const findings = specs ? dataFindings(specs.services, staying, { volumes, unrecorded, nodes, neverRan }) : []
   const { atStake, empty } = await sortOutEmptyVolumes(caller, findings, volumes)
-  // A path that is refused is missing from the specs.
+  // Questions about data wait until nothing is refused, because a refused path is missing from the specs.
   if (refusals.length === 0) refusals.push(...dataQuestions(atStake, { ...facts, volumes, unrecorded, flagged }))
   const messages = [renderErrors([...refusals, ...more], "deploy")].filter((text) => text !== "")
   if (specs)
@@ -289,7 +290,8 @@ async function clusterRefusals(deadline: Deadline, specs: StackSpecs, prune: boo
     isManagerChecked: true,
   })
   const refusals = plan.Refusals.map(({ Message }) => Message)
-  // Its volumes have the same names, so two databases could write to one folder.
+  // A running compose project has volumes with the same names as the stack's, so two databases could write to one
+  // folder.
   const own = await projectContainers(deadline.caller, specs.namespace)
   if (!own.some(({ State }) => State === "running"))
     return [...refusals, ...(await leftNetworkAdvice(deadline, specs, plan))]

@@ -5,11 +5,11 @@ import type { Service, Task } from "../types.ts"
 /** A service of the stack before the deploy, with what its tasks show. */
 export interface PresentService {
   readonly spec: ServiceSpec
-  /** Whether one of its tasks has had a container. */
+  /** Whether one of the service's tasks has had a container. */
   readonly hasStarted: boolean
-  /** Whether a node has refused one of its tasks, as it does without the image or a mounted path. */
+  /** Whether a node has rejected one of the service's tasks, as it does without the image or a mounted path. */
   readonly wasRejected: boolean
-  /** Whether it keeps exiting with code 0 and being restarted. */
+  /** Whether the service keeps exiting with code 0 and being restarted. */
   readonly isLooping: boolean
   readonly isRunning?: boolean
   /** When a container has completed a job's present run, by the clock of its node. */

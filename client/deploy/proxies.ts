@@ -1,4 +1,5 @@
-// Proxies such as Traefik find their backends through the Docker socket, which lists only the containers of one node.
+// Supports proxies such as Traefik. They find their backends through the Docker socket, which lists only the containers
+// of one node.
 
 import { exposedPorts } from "../../compose/engine/container-body.ts"
 import { labels as composeLabels } from "../../compose/engine/labels.ts"
@@ -17,7 +18,7 @@ const mountsSocket = ({ volumes = [] }: Service): boolean =>
 const hasLabel = ({ labels }: Service, pattern: RegExp): boolean =>
   [...(labels?.keys() ?? [])].some((label) => pattern.test(label))
 
-/** Whether Traefik, caddy-docker-proxy or nginx-proxy forwards requests to it. */
+/** Whether Traefik, caddy-docker-proxy or nginx-proxy forwards requests to a service. */
 function isBackend(service: Service, { services }: Project): boolean {
   if (service.labels?.get("traefik.enable") === "false") return false
   if (hasLabel(service, /^(traefik\.|caddy($|[._]))/) || service.environment?.has("VIRTUAL_HOST")) return true
@@ -28,7 +29,7 @@ function isBackend(service: Service, { services }: Project): boolean {
   )
 }
 
-/** Whether its labels name its port, and a rule for each of Traefik's routers. */
+/** Whether a service's labels name its port, and a rule for each of its Traefik routers. */
 function needsNoDefaults(service: Service): boolean {
   const labels = [...(service.labels?.keys() ?? [])]
   const routers = labels.flatMap((label) => /^traefik\.http\.routers\.[^.]+/.exec(label)?.[0] ?? [])
@@ -70,7 +71,7 @@ export function withProxySupport(
   const ports = new Set([...(service.expose ?? []).flatMap(exposedPorts), ...published])
   const { ContainerSpec } = spec.TaskTemplate
   const Labels = {
-    // Traefik names its services and default rules after these two.
+    // Traefik names its services and default rules after compose's project and service labels.
     [composeLabels.project]: project.name,
     [composeLabels.service]: key,
     ...(ports.size > 0 && { [exposeLabel]: [...ports].join(",") }),

@@ -1,4 +1,5 @@
-// A deploy keeps the number that a service was scaled to, unless the project cannot work without that service.
+// A deploy keeps the number of replicas that a service was scaled to. The exception is a service at 0 that the project
+// cannot work without.
 
 import { mapServices } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/spec/types.ts"
@@ -10,11 +11,11 @@ import { descope } from "../../core/model/stack.ts"
 import { isStopped as isStoppedByMigration } from "../migrate/specs.ts"
 import type { DeployableProject } from "./load.ts"
 
-/** A service that has been scaled, and whose file names no number. */
+/** A service that has been scaled, and whose file names no number of replicas. */
 export interface ScaledService {
   readonly key: string
   readonly replicas: number
-  /** If it is at 0 and has to run: the service that depends on it, or its own key if it publishes a port. */
+  /** Why a service at 0 has to run: the service that depends on it, or its own key if it publishes a port. */
   readonly neededFor?: string | undefined
 }
 
@@ -43,7 +44,9 @@ export function scaledServices(
   return scaled.map(({ key, replicas }) => ({ key, replicas, neededFor: needed.get(key) }))
 }
 
-/** Sets the replicas that stay as if the file named them, so that every check sees them. */
+/**
+ * Writes the replica counts that are kept into the project, as if the file named them, so that every check sees them.
+ */
 export function withKeptReplicas(
   loaded: DeployableProject,
   deployed: ReadonlyArray<ServiceSpec>,

@@ -1,4 +1,5 @@
-// `drydock deploy SERVICE...`. The whole project is converted, because each spec depends on the other services.
+// Selects the services of `drydock deploy SERVICE...`. The whole project is still converted, because each spec depends
+// on the other services.
 import * as Result from "effect/Result"
 import type { StackSpecs } from "../../compose/convert.ts"
 import type { ProjectInput } from "../../compose/spec/load.ts"

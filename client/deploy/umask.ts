@@ -9,7 +9,10 @@ const usual = 0o022
 
 export interface Umasks {
   readonly checkout: number
-  /** The umask of the first deploy, until a checkout lets more users read its files. */
+  /**
+   * The umask of the first deploy. The checkout's replaces it if that lets more users read, or if the earlier one let
+   * everybody write.
+   */
   readonly stack: number
 }
 
@@ -27,8 +30,8 @@ export function umasksOf(directory: string, deployed: ReadonlyArray<ServiceSpec>
 export const umaskLabels = ({ stack }: Umasks): Labels => ({ [umaskLabel]: stack.toString(8).padStart(3, "0") })
 
 /**
- * Infers a checkout's umask from its compose files. A user may have made those private, so .git also counts for who may
- * read.
+ * Infers a checkout's umask from the modes of its compose files. A user may have made those private, so the mode of
+ * .git also counts for the read permissions.
  */
 function checkoutUmask(directory: string): number {
   const modeOf = (name: string): number => statSync(join(directory, name), { throwIfNoEntry: false })?.mode ?? 0

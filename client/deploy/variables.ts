@@ -1,4 +1,4 @@
-// A swarm reads each variable as a Go template, and docker compose passes it on as it is.
+// Quotes the values of variables: a swarm reads each as a Go template, but docker compose passes it on as it is.
 import * as Result from "effect/Result"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { expand, type TemplateContext } from "../../core/task-template.ts"
@@ -14,12 +14,12 @@ const variablesOf = (spec: ServiceSpec): ReadonlyArray<string> => spec.TaskTempl
 /** Quotes braces for a Go template. A final brace is quoted too, because a placeholder may follow. */
 export const quoted = (text: string): string => text.replace(/\{{2,}|\{$/g, '{{"$&"}}')
 
-/** A template that gives the value back, with only Swarm's placeholders replaced. */
+/** A Go template that expands to the value, with only Swarm's placeholders replaced. */
 export function literalTemplate(value: string, spec: ServiceSpec): string {
   if (!value.includes("{{")) return value
   const isPlaceholder = (text: string): boolean =>
     /\{\{[^{}]*\.(Service|Node|Task)\.\w/.test(text) && Result.isSuccess(expand(text, sampleTask(spec)))
-  // Conditions and variables span several actions.
+  // A template with conditions or variables spans several actions, so it is kept whole.
   if (/\{\{-?\s*(end\b|\$)/.test(value) && isPlaceholder(value)) return value
 
   let template = ""

@@ -65,7 +65,7 @@ function* filesBelow(
     yield* filesBelow(join(path, entry), name === "" ? entry : `${name}/${entry}`, isEntered)
 }
 
-/** Whether a path is a folder. Throws CliError if there is nothing. */
+/** Whether a path is a folder. Throws CliError if it does not exist. */
 export function isFolder(path: string): boolean {
   if (!existsSync(path)) throw new CliError(`lstat ${path}: no such file or directory`)
   return lstatSync(path).isDirectory()

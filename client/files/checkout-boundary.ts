@@ -7,7 +7,10 @@ import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { dirname, join, relative } from "../../core/platform/path.ts"
 import { readFile } from "./read.ts"
 
-/** The nearest folder above that is a Git repository, or else the folder itself. Git is not asked: its settings can name any folder. */
+/**
+ * The root of the Git repository that contains a folder, or else the folder itself. Git is not asked: its settings can
+ * name any folder.
+ */
 export function repositoryAround(folder: string): string {
   for (let above = folder; ; above = dirname(above)) {
     if (existsSync(join(above, ".git"))) return above
@@ -32,27 +35,33 @@ export class CheckoutBoundary {
   /** The paths that exist and were asked for, but lead outside. */
   readonly outside = new Set<string>()
 
-  /** `home`: the user's home folder. If that is a repository, it has settings and keys, and a download is no part of it. */
+  /**
+   * `home` is the user's home folder. A repository at or above it is not used as the root: it has settings and keys,
+   * and a download is no part of it.
+   */
   constructor(folder: string, home: string | undefined) {
     const own = realPathOf(folder)
     const repository = repositoryAround(own)
     this.root = home && isWithin(repository, realPathOf(home)) ? own : repository
   }
 
-  /** Whether a path is inside, with its links resolved. `.git` is not, because its settings can hold a token. */
+  /**
+   * Whether a path is inside the boundary, with its links resolved. `.git` is not, because its settings can hold a
+   * token.
+   */
   has(path: string): boolean {
     const real = realPathOf(path)
     return isWithin(this.root, real) && !/(^|\/)\.git(\/|$)/i.test(withSlashes(relative(this.root, real)))
   }
 
-  /** Whether a path leads to something outside. It is then remembered in `outside`. */
+  /** Whether a path exists and is outside the boundary. It is then remembered in `outside`. */
   excludes(path: string): boolean {
     if (!existsSync(path) || this.has(path)) return false
     this.outside.add(path)
     return true
   }
 
-  /** Reads a file. One outside counts as missing. */
+  /** Reads a file. A file outside the boundary counts as missing. */
   readonly readFile: ReadFile = (path) =>
     this.excludes(path) ? Result.fail(`open ${path}: no such file or directory`) : readFile(path)
 }

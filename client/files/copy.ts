@@ -57,7 +57,7 @@ export async function isLinkIn(caller: Copier, container: string, path: string):
   return stat !== undefined && isLink(stat)
 }
 
-/** Copies a file or folder into a container, with the rules of `docker cp`: DIR/. is what is in DIR. */
+/** Copies a file or folder into a container, with the rules of `docker cp`: DIR/. means the contents of DIR. */
 export async function copyInto(
   caller: Copier,
   container: string,
@@ -71,7 +71,7 @@ export async function copyInto(
   }: CopyOptions & { readonly from: string; readonly to: string },
 ): Promise<void> {
   const named = resolve(caller.cwd, from)
-  // As for a shell, LINK/ and LINK/. are the folder.
+  // As in a shell, LINK/ and LINK/. mean the folder that the link points to.
   const path =
     (followLink || /\/\.?$/.test(withSlashes(from))) && existsSync(named) ? String(realpathSync(named)) : named
   const isFolderHere = isFolder(path)
@@ -88,7 +88,7 @@ export async function copyInto(
   const [folder, name] = isInto ? [target, isContent ? "" : basename(named)] : [dirname(target), basename(target)]
   const body: Readable | Uint8Array = packPath(path, name, sendOwners === true)
   if (body instanceof Uint8Array) onBytes?.(body.length)
-  // Paused, so that counting does not start the stream before the request reads it.
+  // The stream is paused, so that counting does not start it before the request reads it.
   else if (onBytes) body.pause().on("data", (chunk: Buffer) => onBytes(chunk.length))
   await caller.engine.put(at("containers", container, "/archive"), {
     query: { path: folder, noOverwriteDirNonDir: true, copyUIDGID: keepOwners ? true : undefined },
@@ -111,7 +111,7 @@ export async function copyArchiveInto(
   await caller.engine.put(at("containers", container, "/archive"), { query, body: archive })
 }
 
-/** Copies a file or folder out of a container; "-": its archive to standard output. */
+/** Copies a file or folder out of a container. If `to` is "-", its archive goes to standard output. */
 export async function copyFrom(
   caller: Copier,
   container: string,

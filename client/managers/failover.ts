@@ -9,7 +9,9 @@ import type { Managers } from "./managers.ts"
  * After a read has taken this long, the client checks its manager. If the manager is only slow, the client waits on.
  */
 const slowRead_ms = 1_000
-/** The same for a write. It is longer, because giving up on a write leaves its outcome unknown. */
+/**
+ * The equivalent of `slowRead_ms` for a write. It is longer, because giving up on a write leaves its outcome unknown.
+ */
 const slowWrite_ms = 3_000
 /** How many managers a request tries. A swarm has at most seven. */
 const attempts_max = 7
@@ -79,7 +81,8 @@ class Requests {
 
   async read<A>(send: Send<A>, path: string, options: RequestOptions = {}): Promise<A> {
     if (simulationRoute.test(path)) return send(this.#machines ?? this.#managers.client(), options)
-    // This also learns which cluster the other addresses must belong to. A status needs no quorum, so it does not wait for one.
+    // The check also learns which cluster the other addresses must belong to. A status request skips it, because it
+    // needs no quorum.
     if (this.#managers.named.length > 1 && path !== "/drydock/status") await this.check(options)
     return this.#repeat(send, options, () => true)
   }

@@ -36,7 +36,8 @@ export function searchManager(
     }
     const ticks = setInterval(() => {
       if (waiting.length > 0) void tryNext()
-      // Any answer is better than none from the host in use. The next search waits for managers that are electing.
+      // While the host in use is silent, settle for another manager without a quorum. The next search waits for the
+      // election.
       else if (fallback() !== undefined && fallback() !== hosts[0]) finish(fallback())
     }, headStart_ms)
     const limit = setTimeout(() => finish(fallback()), search_ms_max)

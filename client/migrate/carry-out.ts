@@ -6,7 +6,7 @@ import { goBack, goForward } from "./run-steps.ts"
 
 export const noWayBack = "After --finish there is no way back."
 
-/** How far a migration is to go. */
+/** How far a migration should go. */
 export interface Goal {
   /** Stop after this many steps. */
   readonly end: number

@@ -29,7 +29,7 @@ interface Comparable {
   readonly name: string
   readonly fields: Readonly<Record<string, unknown>>
   readonly createdAt: string
-  /** When somebody other than the migration last changed it. Undefined: not known. */
+  /** When somebody other than the migration last changed the object, or undefined if that is not known. */
   readonly changedAt: string | undefined
 }
 
@@ -166,7 +166,10 @@ function wasOnlyStopped({ Spec, PreviousSpec }: Service): boolean {
   return [isStopped, isRetired].some((holds) => holds(Spec) && !holds(PreviousSpec))
 }
 
-/** The spec without the migration's own changes. Whoever scales a stopped service wants that number of replicas. */
+/**
+ * The spec without the migration's own changes. If somebody has scaled the stopped service, that number of replicas is
+ * kept.
+ */
 function intendedSpec(spec: ServiceSpec): ServiceSpec {
   return spec.Mode?.Replicated?.Replicas ? { ...resumed(spec), Mode: spec.Mode } : resumed(spec)
 }

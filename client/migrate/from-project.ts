@@ -16,7 +16,7 @@ import { noDaemon } from "./survey.ts"
 export type ProjectSource = ProjectMigration["source"]
 
 export interface ProjectStack {
-  /** Its services in the order of their dependencies. */
+  /** The stack's specs, with the services in the order of their dependencies. */
   readonly specs: StackSpecs
   readonly ignored: LoadedStack["ignored"]
   /** The services on which others depend. */

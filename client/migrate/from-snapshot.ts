@@ -71,7 +71,7 @@ export async function planSnapshot(
       .filter((Spec) => Spec.Mode?.Replicated?.Replicas && eligibleNodes({ Spec }, there.nodes).length === 0)
       .map(({ Name, TaskTemplate }) => `${Name}: no node meets ${TaskTemplate.Placement?.Constraints?.join(", ")}`),
   ]
-  // Only a daemon knows this route.
+  // Only a Drydock daemon has this route.
   const report = await api.inspectHost(target).catch(reporting("cannot inspect the host", 404, 501))
   const shared = (spec: ServiceSpec): Mount | undefined =>
     mountsOf(spec).find((mount) => needsOneWriter(mount) && (report?.swarmNodeId || isRemote(mount)))

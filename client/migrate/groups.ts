@@ -28,7 +28,7 @@ export function planGroups(
   takenPorts: ReadonlyArray<number>,
 ): ReadonlyArray<StackGroup> {
   const taken = new Set([...takenPorts, ...inventory.services.flatMap(portsOf).map((port) => port.PublishedPort)])
-  // Below the ports that swarms and kernels hand out.
+  // Count down from 30000, below the ports that swarms and kernels hand out.
   let last = 30_000
   const freePort = (): number => {
     do last--

@@ -22,7 +22,7 @@ export const handoversOf = (
     ports.flatMap(({ protocol, port, standIn }): ReadonlyArray<PortHandover> => {
       if (standIn !== undefined) {
         const isLed = hosts.includes(host) && (phase === "lent" || phase === "taken")
-        // The stand-in's own port stays closed: nobody has asked for it.
+        // The stand-in's own port stays closed, because the user has not published it.
         return [{ protocol, port: standIn }, ...(isLed ? [{ protocol, port, to: standIn }] : [])]
       }
       if (phase === "old" && order === "start-first") return [{ protocol, port }]

@@ -8,8 +8,8 @@ import { MoveRecords, ProjectMigration, SwarmMigration } from "./plan.ts"
 import type { Progress } from "./run-steps.ts"
 
 /**
- * The version of the journal's format. `done` counts the steps that follow from the plan, so other steps need a new
- * one.
+ * The version of the journal's format. `done` counts the steps that follow from the plan, so a change of the steps
+ * needs a new version.
  */
 const format = 2
 const schema = Schema.Struct({
@@ -21,14 +21,14 @@ const schema = Schema.Struct({
   /** The options and files from which the plan was made. */
   choices: Schema.Array(Schema.String),
   plan: Schema.Union([SwarmMigration, ProjectMigration]),
-  /** Absent in journals of 0.3.0. */
+  /** What the old swarm had when each part of it moved. Absent in journals of 0.3.0. */
   records: Schema.optionalKey(MoveRecords),
 })
 
 const isOfFormat1 = Schema.is(Schema.Struct({ ...schema.fields, format: Schema.Literal(1) }))
 
 const migrations = {
-  /** Format 2 adds a step to a swarm's migration, before those that cannot be undone. */
+  /** Upgrades format 1. Format 2 adds a step to a swarm's migration, before those that cannot be undone. */
   1: (content: object): object =>
     isOfFormat1(content)
       ? { ...content, format: 2, done: content.done + Number(content.isFinishing && content.plan.kind === "swarm") }

@@ -102,7 +102,8 @@ async function startReader(
         Secrets,
       },
       Placement: { Constraints: [`node.id==${host.nodeId}`] },
-      // If nobody removes it, it does not hold the secrets for ever.
+      // The task is not restarted once it completes, so a service that nobody removes does not hold the secrets for
+      // ever.
       RestartPolicy: { Condition: "on-failure", Delay: 1e9 },
     },
   })

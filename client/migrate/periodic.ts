@@ -21,7 +21,7 @@ export function isPeriodic({ ID, Spec }: Service, tasks: ReadonlyArray<Task>): b
   if (Condition !== "any" || Delay <= defaultRestartPolicy.Delay || current.length === 0) return false
   const outcomes = current.map((task) => lastOutcome(task, tasks))
   if (current.every(isRunning)) return mayBePeriodic(Spec) && outcomes.every((state) => state === "complete")
-  // With a short task history, the last run may be forgotten.
+  // A waiting task needs no known success, because a short task history may have forgotten its last run.
   return current.every(
     (task, index) => isRunning(task) || (task.DesiredState === "ready" && outcomes[index] !== "failed"),
   )

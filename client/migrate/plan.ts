@@ -10,7 +10,7 @@ const names = Schema.Array(Schema.String)
  */
 export const PlannedHost = Schema.Struct({
   name: Schema.String,
-  /** Its ID in the old swarm. */
+  /** The host's node ID in the old swarm. */
   nodeId: Schema.String,
   role: Schema.Literals(["manager", "worker"]),
   address: Schema.String,
@@ -24,8 +24,8 @@ export const PlannedPort = Schema.Struct({
   port: Schema.Number,
   target: Schema.Number,
   /**
-   * For a host-mode port, which the old and new task cannot hold at once: the port of the stand-in service that bridges
-   * the gap.
+   * The port of the stand-in service that bridges the gap for a host-mode port, which the old and new task cannot hold
+   * at once.
    */
   standIn: Schema.optionalKey(Schema.Number),
 })
@@ -36,28 +36,33 @@ export const ServiceMove = Schema.Struct({
   id: Schema.String,
   name: Schema.String,
   /**
-   * How the old tasks are replaced. `idle`: it has no tasks. `parked`: it has done its work, and is kept from doing it
-   * again.
+   * How the old tasks are replaced. An `idle` service has no tasks. A `parked` one has done its work, and is kept from
+   * doing it again.
    */
   order: Schema.Literals(["start-first", "stop-first", "idle", "parked"]),
-  /** Why it stops first. */
+  /** Why the service stops first. */
   reason: Schema.String,
-  /** Its restart policy may give up while it waits for services that stop first. */
+  /** Whether the service's restart policy may give up while it waits for services that stop first. */
   givesUp: Schema.Boolean,
-  /** It mounts the engine's socket. */
+  /** Whether the service mounts the engine's socket. */
   usesApi: Schema.Boolean,
   /** The host of each running task. */
   hosts: names,
   ports: Schema.Array(PlannedPort),
-  /** A digest of the parts of its spec that the plan depends on. */
+  /** A digest of the parts of the service's spec that the plan depends on. */
   digest: Schema.String,
-  /** For an idle service: its tasks succeed and restart after a long delay, so it keeps its replicas. */
+  /** Set for an idle service whose tasks succeed and restart after a long delay. It keeps its replicas. */
   isPeriodic: Schema.optionalKey(Schema.Literal(true)),
-  /** Its replicas differ by slot and keep data on their hosts. The move fails unless each slot stays on its host. */
+  /**
+   * Set if the replicas differ by slot and keep data on their hosts. The move fails unless each slot stays on its host.
+   */
   keepsSlots: Schema.optionalKey(Schema.Literal(true)),
-  /** It starts on the hosts that it had, and then gets the label that makes them the homes of its volumes. */
+  /**
+   * Set if the service starts on the hosts that it had, and then gets the label that makes them the homes of its
+   * volumes.
+   */
   getsHomes: Schema.optionalKey(Schema.Literal(true)),
-  /** Its replicas have data that cannot get homes, so node labels keep them on their hosts. */
+  /** Set if the replicas have data that cannot get homes, so node labels keep them on their hosts. */
   pinsSlots: Schema.optionalKey(Schema.Literal(true)),
 })
 export type ServiceMove = typeof ServiceMove.Type
@@ -69,7 +74,9 @@ export type StackGroup = typeof StackGroup.Type
 export const SwarmMigration = Schema.Struct({
   kind: Schema.Literal("swarm"),
   clusterId: Schema.String,
-  /** The first is the manager that was asked. It founds the new swarm, and leaves the old one last. */
+  /**
+   * The swarm's hosts. The first is the manager that was asked: it creates the new swarm, and leaves the old one last.
+   */
   hosts: Schema.Array(PlannedHost),
   port: Schema.Number,
   dataPathPort: Schema.Number,

@@ -115,8 +115,8 @@ async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
 }
 
 /**
- * Stops containers that run beside their tasks, and throws if there were any. No step leaves one so: somebody started
- * it.
+ * Stops containers that run beside their tasks, and throws if there were any. No step leaves that state, so somebody
+ * else has started them.
  */
 async function stopSecondWriters({ engine, plan }: ProjectContext): Promise<void> {
   const running = await api.listContainers(engine)

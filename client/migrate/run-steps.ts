@@ -93,7 +93,7 @@ async function persistently({ user, clock }: Waiting, act: () => Promise<unknown
   }
 }
 
-/** An error's message without the client's advice, which is about simulations. */
+/** An error's message without the client's advice, which applies only to simulations. */
 export const withoutAdvice = (message: string): string => message.replace(/: is [\w ]+\? try: drydock.*/, "")
 
 const titleOf = ({ title, stacks }: MigrationStep): string => (stacks ? `${stacks.join(", ")}: ${title}` : title)

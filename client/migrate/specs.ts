@@ -151,7 +151,7 @@ export function digestOf(given: ServiceSpec): string {
     networksOf({ Spec }),
     constraintsIn(Spec),
   ]
-  // The docker command sorts them when it updates a service.
+  // The lists are sorted, because the docker command reorders them when it updates a service.
   return createHash("sha256")
     .update(JSON.stringify(parts.map((part) => part.toSorted())))
     .digest("hex")

@@ -54,8 +54,8 @@ function refuseChanges(changes: ReadonlyArray<Difference>): void {
 }
 
 /**
- * Stops the old copy of a stop-first service that has tasks in both swarms, and throws. No step leaves it so: somebody
- * else has started it, and there is no time to ask the user.
+ * Stops the old copy of a stop-first service that has tasks in both swarms, and throws. No step leaves that state, so
+ * somebody else has started the copy, and there is no time to ask the user.
  */
 export async function stopSecondWriters(context: SwarmContext): Promise<void> {
   const { docker, plan } = context
@@ -80,7 +80,8 @@ async function hasSecondWriter({ docker, drydock }: SwarmContext, name: string):
   const tasks = await docker.tasks(original)
   if (tasks.some(isActive)) return true
 
-  // The daemon kills second writers, and the old swarm may have given up since. Once parked, they have been reported.
+  // Ended tasks count too: the daemon kills second writers, and the old swarm may have given up since. Those of a
+  // parked service have been reported already.
   if (original?.Spec.TaskTemplate.Placement?.Constraints?.includes(parking)) return false
   return tasks.some(
     ({ Status, CreatedAt }) => isTerminal(Status.State) && Date.parse(CreatedAt) > Date.parse(moved.CreatedAt),
@@ -143,7 +144,7 @@ async function verifyMoved({ drydock, plan, journal }: SwarmContext, old: Invent
       `only the old swarm has autolock: run 'docker swarm update --autolock=true' at ${plan.hosts[0]?.daemon} and keep its key, or turn it off in the old swarm`,
     )
 
-  // Secrets that services use were copied with them, so a missing one was removed since.
+  // Only unused secrets are checked. Used ones were copied with their services, so a missing one was removed since.
   const used = old.services.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Secrets ?? [])
   const secret = lacking(old.secrets, objects.secrets).find(({ ID }) => !used.some(({ SecretID }) => SecretID === ID))
   if (secret)

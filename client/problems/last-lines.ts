@@ -51,7 +51,10 @@ const problems_max = 10
 /** How long a new problem may delay a frame, so that it appears together with its log line. */
 const wait_ms = 1_500
 
-/** Attempts to read one task's log. A busy node may not answer in time, and an engine may not have the last lines yet. */
+/**
+ * The maximum number of attempts to read one task's log. A busy node may not answer in time, and an engine may not have
+ * the last lines yet.
+ */
 const attempts_max = 5
 
 interface Reading {

@@ -10,7 +10,10 @@ import type { Problem } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Node, Service, Task } from "../types.ts"
 
-/* Managers before 0.7.0 and Docker's swarm do not diagnose themselves, so the client does it with what they list. */
+/**
+ * Diagnoses problems in the client, from the lists of the Engine API. Managers before 0.7.0 and Docker's swarm do not
+ * diagnose themselves.
+ */
 
 export function problemsIn(status: ClusterStatus): ReadonlyArray<Problem> {
   if (status.problems) return status.problems

@@ -61,7 +61,7 @@ async function lookUpOnce(
   try {
     return { state: "found", found: await api.inspectDistribution(engine, image, { headers }) }
   } catch (error) {
-    // If the manager is what does not answer, nothing is known about the registry.
+    // If the manager itself does not answer, nothing is known about the registry.
     if (error instanceof ConnectionError || !(error instanceof CliError)) throw error
     const reason = shownLine(reasonOf(error))
     // Docker answers 500 for a registry that asks for a password, and for Harbor's code for a missing image.

@@ -10,7 +10,7 @@ import type { Service } from "../types.ts"
 
 export interface PullFailure {
   readonly reason: string
-  /** A node or a manager is too old to pull ahead, so its task may still get the image. */
+  /** Whether a node or a manager is too old to pull ahead, so that the task may still get the image. */
   readonly isUntried: boolean
 }
 

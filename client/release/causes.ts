@@ -28,7 +28,7 @@ export class CauseFeed {
   /** Returns the new causes. `tasks` are those with the service's current spec. */
   async read(service: Service, tasks: ReadonlyArray<Task>): Promise<ReadonlyArray<ShownEvent>> {
     this.#since ??= service.UpdateStatus?.StartedAt ?? service.UpdatedAt
-    // Most deploys go well, and need no further request.
+    // Read the history only if the tasks show new trouble, so that most deploys need no further request.
     const state = troubleIn(service, tasks)
     if (!this.#isSupported || state === this.#seen) return []
     const events = await this.#events(service.ID, this.#since)
@@ -64,7 +64,7 @@ export class CauseFeed {
 
 /** A text that changes whenever a task is given up or an update fails. Empty while nothing has gone wrong. */
 function troubleIn({ UpdateStatus }: Service, tasks: ReadonlyArray<Task>): string {
-  // A task that waits in "ready" replaces another one, which the cluster may not have kept.
+  // A task that waits in "ready" counts as trouble too: it replaces another one, which the cluster may not have kept.
   const replaced = tasks.filter(({ DesiredState }) => isOver(DesiredState) && DesiredState !== "complete")
   const waiting = UpdateStatus ? [] : tasks.filter(({ DesiredState }) => DesiredState === "ready")
   const state = UpdateStatus?.State ?? ""

@@ -40,7 +40,7 @@ export async function commit(deadline: Deadline, stack: string, send: () => Prom
   const { caller } = deadline
   deadline.checkInterrupt()
   let mayBeCommitted = false
-  // A later error says nothing about an earlier attempt.
+  // Once an attempt may have been committed, every error is retried: a later one says nothing about that attempt.
   const isLost = (error: unknown): error is CliError => {
     mayBeCommitted ||= isUncertain(error)
     return mayBeCommitted && isCliError(error) && !deadline.isOver

@@ -10,7 +10,7 @@ export interface WatchedService {
   readonly name: string
   readonly condition?: ServiceCondition<Task>
   readonly isCheck?: boolean
-  /** The reason for its verdict, or for the lack of one. */
+  /** The reason for the service's verdict, or for the lack of one. */
   readonly reason?: string | undefined
 }
 
@@ -26,7 +26,7 @@ export interface Observation {
 
 /** How far the leader has got with the rollback of a failed release. */
 export interface Undoing {
-  /** The release that it returns to. Undefined until the rollback has begun. */
+  /** The release that the rollback returns to. Undefined until the rollback has begun. */
   readonly restores: number | undefined
   readonly steps: ReadonlyArray<ShownStep>
   readonly copies: NonNullable<ShownRelease["Copies"]>
@@ -49,7 +49,7 @@ export type ReleaseEvent =
   | { readonly type: "undoing"; readonly undoing: Undoing }
   /** New failures in the cluster's history. */
   | { readonly type: "causes"; readonly causes: ReadonlyArray<ShownEvent> }
-  /** `report`: lines with new problems that keep the command waiting. */
+  /** New problems keep the command waiting. `report` has the lines that describe them. */
   | { readonly type: "wait-causes"; readonly report: string }
   | { readonly type: "pull-retried"; readonly name: string }
   /** A service has failed. `report` has lines with its problems, their evidence and what to do. */

@@ -108,7 +108,7 @@ class StackWatch {
       if (viewed && Verdict !== "superseded") {
         watched.condition = complete(conditionInDeploy(viewed.service, viewed.tasks, look))
         watched.isCheck = isCheck(viewed.service.Spec)
-        // Its tasks may still be those of its last run.
+        // A check shows no progress of tasks, because they may still be those of its last run.
         if (watched.isCheck && !Verdict) this.#reportWait(watched, Reason ?? "checking", true)
         if (!watched.isCheck && (!Verdict || Verdict !== watched.verdict))
           await this.#reportProgress(watched, viewed, look)

@@ -90,7 +90,7 @@ export async function resolveImages(
       )
     }
     const hasFailed = isWanted && found.get(image) === undefined
-    // To drop the digest would restart the service just when its image cannot be pulled.
+    // Keep the earlier digest: dropping it would restart the service just when its image cannot be pulled.
     const earlier = hasFailed && before && imageOf(before).startsWith(`${image}@`) ? distributionOf(before) : undefined
     // For a project, the warning that a tag is not pinned is printed only once.
     const isKnown = isProject && before !== undefined && imageOf(before) === image

@@ -23,7 +23,10 @@ export class StackView {
   #index: number | undefined
   /** How far the cluster's clock is ahead of the client's, at least. */
   #ahead_ms = Number.NEGATIVE_INFINITY
-  /** The same for the manager that answers. In a quiet stack, no timestamp shows how old its tasks are. */
+  /**
+   * How far the clock of the manager that answers is ahead of the client's. In a quiet stack, no timestamp shows how
+   * old its tasks are.
+   */
   #managerAhead_ms: number | undefined
 
   constructor(caller: ReleaseCaller, stack: string) {

@@ -26,7 +26,7 @@ export interface SenderOptions extends Pick<ClusterState, "files"> {
   /** The services as they were when the plan was made. */
   readonly services: ReadonlyArray<Service>
   readonly logins: Logins
-  /** Absent in a dry run, whose requests are only recorded. */
+  /** The command's deadline. Absent in a dry run, whose requests are only recorded. */
   readonly deadline?: Deadline
   /** Whether any step changes the stack. */
   readonly isChange?: boolean

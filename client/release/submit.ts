@@ -50,11 +50,11 @@ export async function submitStack(deadline: Deadline, specs: StackSpecs, options
   const how = { ...rest, keepImages: resolveImage !== "always" }
   const sent = fits(stack, logins) ? stack : withoutContent(stack)
   if (after === undefined || !fits(sent, logins)) {
-    // Only a release tells the leader about the folder.
+    // A project in place cannot be deployed step by step, because only a release tells the leader about its folder.
     if (stack.Checkout || stack.LeavesCheckout)
       throw new CliError(`the services of a project in place may have at most ${limits.releaseBytes / 2 ** 20} MiB`)
     if (after !== undefined) caller.err(tooLarge)
-    // Most deploys do not need the planner in this process.
+    // The planner is loaded lazily, because most deploys do not need it in this process.
     const { deployStepByStep } = await import("./step-by-step.ts")
     await onPlan?.((preview) => deployStepByStep(deadline, stack, logins, { ...how, preview }))
     return deployStepByStep(deadline, stack, logins, how, onSteps)
@@ -129,7 +129,10 @@ export async function checkManager(caller: ReleaseCaller): Promise<void> {
   )
 }
 
-/** sudo drops DOCKER_HOST, so `sudo docker swarm init` reaches the engine instead of the daemon. */
+/**
+ * Throws CliError if the host's engine is in Docker's own swarm, and its daemon is in none. sudo drops DOCKER_HOST, so
+ * `sudo docker swarm init` reaches the engine instead of the daemon.
+ */
 export function checkNotInDockerSwarm(info: api.Info): void {
   if (info.Swarm?.LocalNodeState === "inactive" && api.swarmModeWarningOf(info))
     throw new CliError(

@@ -31,7 +31,7 @@ export class WaitCauses {
     this.#nextAt = this.#caller.now() + askEvery_ms
 
     const { Problems = [] } = (await ifAnswered(api.explainState(engine, this.#subject))) ?? {}
-    // A failed release is the verdict of a wait, and a closed port holds nothing up.
+    // A failed release is reported as the verdict, and a closed port holds nothing up, so neither is a cause.
     const causes = Problems.filter(({ Kind, ClosedPort }) => Kind !== "release" && ClosedPort === undefined)
     let text = ""
     for (const problem of causes.filter(isAwaited)) {

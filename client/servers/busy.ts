@@ -1,11 +1,11 @@
-// A cloud's server accepts logins while it still installs its first updates.
+// Detects running package installers. A cloud server accepts logins while it still installs its first updates.
 import { messageOf } from "../errors.ts"
 import { fieldOf, type Server } from "./server.ts"
 
 /** A program that changes the host's packages. */
 export interface Installer {
   readonly name: string
-  /** The command that shows what it does. */
+  /** The command that shows what the installer is doing. */
   readonly inspect: string
 }
 
@@ -32,7 +32,10 @@ const installers: Readonly<Record<string, Installer>> = {
 }
 
 export interface InstallerOptions {
-  /** Whether cloud-init counts. It never finishes on a host whose user data runs a server in the foreground. */
+  /**
+   * Whether cloud-init counts as an installer. It never finishes on a host whose user data runs a server in the
+   * foreground.
+   */
   readonly withCloudInit: boolean
 }
 

@@ -1,4 +1,5 @@
-// A command line that has changed a simulation must not change real servers once the simulation has ended.
+// Decides whether a command goes to the saved servers by default. A command line that has changed a simulation must not
+// change real servers once the simulation has ended.
 import { contextEndpoint, contextFile, type Endpoint, type Env, findContext, readJson } from "../connection/context.ts"
 import { type ServerUse, simulatedCluster } from "../connection/endpoint.ts"
 import { findLocalDaemon, mayRunSimulation } from "../connection/local-daemon.ts"
@@ -22,7 +23,8 @@ export function defaultServers(
   const servers = serversIn(readJson(contextFile(env, defaultContext)))
   if (servers.length === 0) return undefined
 
-  // Docker Desktop, Colima and rootless Docker select their own context, which is no choice of a cluster.
+  // Docker Desktop, Colima and rootless Docker select their own context, which does not mean that the user chose a
+  // cluster.
   const current = contextEndpoint(env)?.host
   if (current && !(use && /^(npipe:|unix:.*\/docker\.sock$)/.test(current))) return undefined
 

@@ -15,7 +15,7 @@ export interface Facts {
   /** The version of Drydock's Debian package. Empty unless that is completely installed. */
   readonly version: string
   readonly isRunning: boolean
-  /** Whether it has the identity of a node on its disk. */
+  /** Whether the host has the identity of a node on its disk. */
   readonly isNode: boolean
   readonly mayUseSocket: boolean
   readonly dataDir: string

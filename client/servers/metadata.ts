@@ -6,10 +6,10 @@ export type Role = "manager" | "worker"
 /** A real host, as a context's metadata has it. */
 export interface SavedServer {
   readonly name: string
-  /** ssh://[USER@]HOST[:PORT] */
+  /** The server's address: ssh://[USER@]HOST[:PORT]. */
   readonly ssh: string
   readonly nodeId: string
-  /** Its role when it was last seen. */
+  /** The server's role when it was last seen. */
   readonly role: Role
 }
 

@@ -9,7 +9,7 @@ import { fieldOf, type Server } from "./server.ts"
 export interface Peer {
   readonly server: Server
   readonly address: string
-  /** Undefined for a worker. */
+  /** The port on which the node listens as a manager. Undefined for a worker. */
   readonly managerPort: number | undefined
   readonly isTunnelled: boolean
 }

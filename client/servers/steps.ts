@@ -42,7 +42,7 @@ export async function discardPackage(server: Server): Promise<void> {
 }
 
 export async function installRequirements(server: Server, { hasDocker, hasDockerCommand }: Facts): Promise<void> {
-  // Later distributions have split Docker's package.
+  // Newer distributions have the docker command in a package of its own, docker-cli.
   const script = `${apt}
     apt-get update -qq || echo "Using the package lists that the host has"
     is_offered() { apt-cache show "$1" 2>/dev/null | grep -q ^Version; }

@@ -46,12 +46,12 @@ export class ChunkPacker {
   async #packAndStore(hash: string, content: Uint8Array, store: Store): Promise<void> {
     const packed = await this.#pack(content)
     await store(hash, packed, content.length)
-    // A simulated manager may keep this same buffer.
+    // Without threads the buffer is not freed, because a simulated manager may keep this same buffer.
     if (this.#usesThreads) freeBuffer(packed)
   }
 
   async #pack(content: Uint8Array): Promise<Uint8Array> {
-    // One output buffer has room for all of it, so nothing is copied.
+    // One output buffer has room for the whole compressed chunk, so nothing is copied.
     const options = { level: isCompressible(content) ? 1 : 0, chunkSize: limits.packedChunkBytes }
     if (options.level === 0 || !this.#usesThreads) return gzipSync(content, options)
 

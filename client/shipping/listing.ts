@@ -9,7 +9,7 @@ export function listFiles(tar: Uint8Array): FileListing {
     entry,
   }))
 
-  // A folder changes when it gains or loses an entry.
+  // A folder's entry names are collected, so that it counts as changed when it gains or loses an entry.
   const folders = new Map<string, string>()
   for (const name of entries.map(({ name }) => name).sort()) {
     const parent = name.replace(/\/?[^/]*$/, "")

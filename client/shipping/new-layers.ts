@@ -60,7 +60,7 @@ async function fromClassicStore(from: EngineImage, sink: LayerSink, signal: Abor
   // Removing the temporary tag would delete an image that has no other.
   if (!isLocal || !image.RepoTags?.length || newBytes > image.Size * pushedShare_max) return undefined
 
-  // A push sends the config last. BuildKit keeps it with the record of the build.
+  // The config comes from BuildKit, which keeps it with the record of the build. A push would send it last.
   const config = await (await ContentStore.open(engine, signal)).whole(image.Id)
   if (image.RootFS?.Layers?.some(sink.lacks)) await readPushedLayers(engine, image, sink, signal)
   return config

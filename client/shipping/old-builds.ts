@@ -17,7 +17,8 @@ export async function removeOldBuilds(builder: Engine, manager: Engine, shipped:
   for (const Repository of new Set(shipped.map(repositoryOf))) {
     const { Images } = await findShippedImages(manager, { body: { Repository, Layers: [] }, query: { brief: true } })
     const old = nameless.filter(({ Id }) => Images.some(({ Config }) => Config.Digest === Id))
-    // The engine refuses with 409 if a container or another image needs it. A parent may be an image of the user's.
+    // The engine refuses with 409 if a container or another image needs the build. Parents are not pruned, because they
+    // may be the user's images.
     for (const { Id } of old)
       await api
         .removeImage(builder, Id, { query: { noprune: true } })

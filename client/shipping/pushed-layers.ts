@@ -1,5 +1,6 @@
-// The classic image store hands out single layers only to a registry. It pushes an image's top layers first, and those
-// are the ones that change. So the push is cancelled once they are here, before the engine has compressed the base.
+// Reads single layers from the classic image store, which hands them out only to a registry. It pushes an image's top
+// layers first, and those are the ones that change. So the push is cancelled once they are here, before the engine has
+// compressed the base.
 import { randomUUID } from "node:crypto"
 import { once } from "node:events"
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http"

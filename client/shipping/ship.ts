@@ -35,7 +35,7 @@ export interface ShipOptions extends UploadOptions {
 }
 
 export interface Shipped {
-  /** drydock.invalid/STACK/NAME:DIGEST */
+  /** The image's name in the cluster: drydock.invalid/STACK/NAME:DIGEST. */
   readonly image: string
   readonly platform: ImagePlatform
   /** The bytes sent, before the compression of chunks. In a dry run, the bytes that would be sent. */
@@ -44,7 +44,7 @@ export interface Shipped {
   readonly isUnchanged: boolean
 }
 
-/** drydock.invalid/STACK/NAME */
+/** The repository of a shipped image: drydock.invalid/STACK/NAME. */
 export const repositoryFor = (stack: string, name: string): string =>
   `${shippedPrefix}${pathComponent(stack)}/${pathComponent(name)}`
 
@@ -101,10 +101,10 @@ async function ship(
   // Project files are in memory already, and a dry run reads chunks only to make patches.
   const spool = bases || (origin && !dryRun) ? new Spool() : undefined
   const patcher = bases && spool && new Patcher({ ...options, bases, indexes, spool, sender })
-  // Only reading them shows whether project files have changed.
+  // Only an engine's image fetches the indexes early. Project files may turn out to be unchanged once they are read.
   if (origin) void patcher?.fetchIndexes()
 
-  // A kept image may turn out to differ only in its times, and then nothing is to be sent.
+  // Do not upload early if the cluster may have an image that differs only in its times: then nothing needs to be sent.
   const mayBeKept = known.Images.some(({ Layers }) => Layers.length === diffIds.length)
   const early = spool && !mayBeKept && !patcher ? new EarlyUpload({ repository, spool, sender }) : undefined
   const from = origin && { ...origin, known: known.Layers, isLocal, signal }

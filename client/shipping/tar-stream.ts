@@ -59,9 +59,9 @@ export interface TarEntry {
   readonly name: string
   readonly type: string
   readonly size: number
-  /** The offset of its content in the archive. */
+  /** The offset of the entry's content in the archive. */
   readonly position: number
-  /** The next bytes of its content; by default, all that are left. What is not read is skipped. */
+  /** Reads the next bytes of the entry's content; by default, all that are left. What is not read is skipped. */
   readonly read: (length?: number) => AsyncIterable<Uint8Array>
 }
 

@@ -2,7 +2,7 @@ import { Agent, type ClientRequest, type RequestOptions } from "node:http"
 import type { SshHost } from "./host.ts"
 import type { SshStream } from "./stream.ts"
 
-// Node has these for agents, but its types lack them.
+// Node has these members for HTTP agents, but its types lack them.
 declare module "http" {
   interface Agent {
     addRequest(request: ClientRequest, options: RequestOptions): void
@@ -64,6 +64,6 @@ const endOfTurn = (request: ClientRequest): Promise<void> =>
   new Promise((resolve) => {
     setTimeout(resolve, turn_ms_max).unref()
     request.once("response", () => setTimeout(resolve, body_ms_max).unref())
-    // The connection is free only after this event.
+    // The connection becomes free only after the "close" event has been handled.
     request.once("close", () => setImmediate(resolve))
   })

@@ -71,7 +71,7 @@ export class SshHost {
 
   /** Connects through a forwarded socket, which needs no process and does not count towards MaxSessions. */
   async #openForward(remote: string): Promise<Channel | undefined> {
-    // ssh -L interprets other characters.
+    // A path with other characters is not forwarded, because ssh -L interprets them.
     if (!/^[\w./@-]+$/.test(remote)) return undefined
     const master = await this.#reserve(0)
     const socketPath = await master?.forward(remote)
@@ -86,7 +86,7 @@ export class SshHost {
     while (this.#starting.size >= starting_max) await Promise.race(this.#starting)
 
     const shared = master?.options ?? []
-    // The other host's shell reads the command.
+    // The command is quoted, because the remote host's shell parses it.
     const ssh = spawn("ssh", [...timeouts, ...shared, "-T", ...this.#destination, ...command.map(shellWord)])
     const stopListening = master?.onSilence?.((error) => {
       ssh.kill()

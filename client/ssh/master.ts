@@ -22,7 +22,7 @@ export interface Login {
   /** Resolves after the login, or to false if this ssh cannot share one. Rejects if the login fails. */
   readonly ready: Promise<boolean>
   readonly isLost: boolean
-  /** The number of commands that run over it. */
+  /** The number of commands that run over this login. */
   sessions: number
   /** Why the connection was lost; undefined while it is up. */
   failure(): Promise<Error | undefined>
@@ -77,7 +77,7 @@ export class Master implements Login {
   }
 
   async #addForward(local: string, remote: string): Promise<string | undefined> {
-    // With the user's configuration, this would add the forwards that it lists too.
+    // The user's configuration is ignored, or ssh would also add the forwards that it lists.
     const args = ["-F", "/dev/null", "-S", this.controlPath, "-O", "forward", "-L", `${local}:${remote}`, "--", "host"]
     const { code } = await exitOf(spawn("ssh", args))
     return code === 0 && (await responds(local)) ? local : undefined
@@ -89,7 +89,8 @@ export class Master implements Login {
       await delay(poll_ms, undefined, { ref: false })
     }
     const { code, message } = this.#exit
-    // Some file systems have no sockets or hard links.
+    // An error about the control socket only means that logins cannot be shared: some file systems have no sockets or
+    // hard links.
     if (code !== sshFailed || message.includes(this.controlPath)) return false
     throw errorOf(this.#exit)
   }

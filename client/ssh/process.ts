@@ -17,7 +17,7 @@ export const sshFailed = 255
 
 export interface Exit {
   readonly code: number
-  /** The end of its standard error. */
+  /** The end of ssh's standard error. */
   readonly message: string
 }
 

@@ -12,7 +12,7 @@ export interface Channel {
 /** A channel as a socket. It can be written to and destroyed while ssh still logs in. */
 export class SshStream extends Duplex {
   readonly #channel: Promise<Channel | undefined>
-  /** A timer that keeps this process alive while the stream is in use. Logins are shared, so they do not. */
+  /** A timer that keeps this process alive while the stream is in use. The shared logins do not keep it alive. */
   readonly #keepAlive = setInterval(() => {}, 2 ** 30)
 
   constructor(open: () => Promise<Channel>) {
@@ -26,7 +26,7 @@ export class SshStream extends Duplex {
   #attach(channel: Channel): Channel {
     const { output } = channel
     const finish = async (broken?: Error): Promise<void> => {
-      // Nobody reads the end of an idle stream, and the next request would wait on it for ever.
+      // An idle stream is destroyed, because nobody reads its end, and the next request would wait on it for ever.
       if (!this.#keepAlive.hasRef()) return void this.destroy()
       const error = (await channel.failure()) ?? broken
       if (error || !this.#keepAlive.hasRef()) return void this.destroy(error)

@@ -55,7 +55,7 @@ export class UsersMaster implements Login {
   }
 
   async #watch(destination: ReadonlyArray<string>): Promise<void> {
-    // A refusal is a sign of life too. The proxy keeps ssh from logging in after it.
+    // A refused session also shows that the link is alive. ProxyCommand=false keeps ssh from logging in again after it.
     const probe = [...this.options, "-o", "ProxyCommand=false", "-T", ...destination, "true"]
     while (!this.#isClosed) {
       await delay(keepAlive_s * 1_000, undefined, { ref: false })

@@ -20,7 +20,7 @@ export class RemovalWait {
   readonly #silence: Limit
   readonly #printed = new Set<string>()
 
-  /** `services`: the removed ones, as they were. */
+  /** `services` are the removed services, as they were before the removal. */
   constructor(caller: Waiter, services: ReadonlyArray<Service>) {
     this.#caller = caller
     this.#services = services

@@ -26,7 +26,7 @@ export interface BuildOptions {
   readonly isToRun?: boolean
   /** Leaves out compose's labels, so that equal sources give one image, whatever the service or Drydock's version. */
   readonly isUnlabelled?: boolean
-  /** Called before the classic builder begins a service. Its output does not name one. */
+  /** Called before the classic builder begins a service, because the builder's output does not name the service. */
   readonly onBuild?: (service: string) => void
 }
 

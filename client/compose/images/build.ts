@@ -90,7 +90,7 @@ function targetOf(caller: Caller, { whole, env }: OpenProject, key: string, opti
       ...(own.args ?? []),
       ...assignments(options.args ?? [], env),
     ]),
-    // By these, `down --rmi local` knows what was built for the project.
+    // These labels tell `down --rmi local` which images were built for the project.
     labels: new Map([
       ...(own.labels ?? []),
       [labels.project, whole.name],
@@ -110,7 +110,7 @@ function targetOf(caller: Caller, { whole, env }: OpenProject, key: string, opti
     build,
     image: imageOf(whole, key),
     isPushed: options.push === true && image !== undefined,
-    // The builder says what is wrong with a context that lacks its Dockerfile.
+    // A missing Dockerfile is no error here, because the builder reports it.
     dockerfile: inline ?? new TextDecoder().decode(Result.getOrUndefined(readFile(path))),
   }
 }

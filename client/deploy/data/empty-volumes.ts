@@ -1,4 +1,4 @@
-// Nothing is lost with an anonymous volume that is empty, and only its node knows whether it is.
+// Asks the nodes which anonymous volumes are empty, since dropping those loses nothing.
 
 import { descope } from "../../../core/model/stack.ts"
 import type { VolumeContent } from "../../../nodes/protocol/node-volumes.ts"

@@ -1,5 +1,5 @@
-// An image may no longer declare a volume that holds data, or put a new one in the place of data.
-// That shows only once the image is built or pulled.
+// Checks whether a new image drops a volume that holds data, or declares one that covers data. That shows only once the
+// image is built or pulled.
 
 import { renderErrors } from "../../../compose/render.ts"
 import { cleanPath } from "../../../core/go/path.ts"
@@ -52,7 +52,7 @@ export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment
   for (const spec of wanted) {
     const [last] = earlier(spec).map((old) => onNodes.get(imageOf(old))?.Volumes)
     const isKnown = last !== undefined && keepsTag(spec) && held.has(spec.Name)
-    // Each release of an application would leave an image on a manager that never runs it.
+    // Skip the pull where that is safe, or each release would leave an image on a manager that never runs it.
     const keepsMounts = !mayDrop(spec) && !earlier(spec).some((old) => mayCoverData(old, spec, false, facts))
     const skipsPull = last?.length === 0 && keepsMounts && !isShipped(imageOf(spec)) && !mayRunOnManager(built, spec)
     // An image that only workers can pull probably has the volumes of the last one.
@@ -67,7 +67,7 @@ export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment
   const covered = wanted.flatMap((spec) =>
     earlier(spec).flatMap((old) => coveredData(old, spec, next.get(spec.Name) ?? [], { ...facts, declares })),
   )
-  // The others were asked about before the build.
+  // Only lost anonymous volumes are new here. The user was asked about the other findings before the build.
   const dropped = findings.filter(({ Kind, Volume }) => Kind === "loses" && isAnonymous(built, Volume))
   const { atStake, empty } = await sortOutEmptyVolumes(caller, dropped, volumes)
   await withAnswers(caller, built.flagged, async (flagged) => {

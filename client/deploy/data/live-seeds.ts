@@ -1,4 +1,4 @@
-// A copy of a running database's folder may be torn, and lacks what is written afterwards.
+// Refuses seeds from the folder of a running database: the copy may be inconsistent, and lacks later writes.
 
 import { isDataFolder } from "../../../core/model/data/databases.ts"
 import { checkoutOf } from "../../../core/model/in-place.ts"

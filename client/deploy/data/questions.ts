@@ -1,4 +1,4 @@
-// A forgotten -f or an unset variable can take a volume away from a database, so the deploy asks first.
+// Asks before a deploy takes a volume away from a service, as a forgotten -f or an unset variable can cause.
 
 import { InvariantViolation } from "../../../core/errors.ts"
 import { cleanPath } from "../../../core/go/path.ts"

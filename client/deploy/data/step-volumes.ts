@@ -1,4 +1,5 @@
-// Under docker compose, a `pre_start` step has the anonymous volumes of its service. As a job, it gets empty ones.
+// Warns that a `pre_start` step, as a job, gets empty anonymous volumes. Under docker compose, it shares those of its
+// service.
 
 import { taggedImage } from "../../../core/image-name.ts"
 import { imageVolume, useOf, usesOf } from "../../../core/model/mounts.ts"

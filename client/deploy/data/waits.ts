@@ -34,7 +34,7 @@ export async function findDataWaits(
   isComplete = false,
 ): Promise<ReadonlyArray<DataWait>> {
   const { specs, nodes, namespace } = built
-  // A failed deploy never got as far as reporting them.
+  // Until a release has worked, all waits count as new, because a failed deploy does not report them.
   const deployed = isComplete || !built.hasWorked ? [] : built.deployed
   const isKept = (name: string): boolean => Steps.some((step) => step.Name === name && step.Action === "keep")
   // A service that is constrained to one node cannot fail over with any label.
@@ -46,7 +46,7 @@ export async function findDataWaits(
   if (candidates.length === 0) return []
 
   const declaredBy = await declaredVolumes(caller, built, candidates)
-  // The release may have created some.
+  // Read the volumes again, because the release may have created some.
   const volumes = (await ifAnswered(volumesIfKnown(caller)))?.Volumes ?? []
   const dataNow = (spec: ServiceSpec) =>
     awaitedData(spec, declaredBy(spec) ?? recordedTargets(built, spec), specs.services, built.volumes)

@@ -29,7 +29,7 @@ function pullAdvice({ services }: Project, built: ReadonlyArray<string>): string
   if (named.length === 0) return ""
   const goal = `To pull the image of ${listed(named)} instead of building it`
   if (named.length === built.length) return `${goal}, deploy with --no-build`
-  // The flag alone would be refused for the other services.
+  // Without the names of services, --no-build would be refused for those that name no image.
   return `${goal}, remove its key build, or deploy with: --no-build ${named.join(" ")}`
 }
 

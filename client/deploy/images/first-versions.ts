@@ -27,7 +27,7 @@ export async function findFirstVersion(
   spec: ServiceSpec,
 ): Promise<FirstVersion | undefined> {
   const data = usesOf(spec).filter((use) => use.volume && isDataFolder(spec, use))
-  // A file of settings may have chosen another folder.
+  // Without a volume at the usual data folder, check all writable named volumes: a config file may have moved the data.
   const uses = data.length > 0 ? data : usesOf(spec).filter(({ kind, isWritable }) => kind === "named" && isWritable)
   const found = await Promise.all(uses.map((use) => versionOfData(caller, planned, spec, use)))
   return found.find((version) => version?.image) ?? found.find(Boolean)
@@ -69,7 +69,8 @@ async function versionOfData(
     .map(nodeName)
   if (holders.length === 0) return silent.length > 0 ? { source: `${listed(silent)} did not answer` } : undefined
 
-  // Tasks pull by digest, which leaves the node's tag behind.
+  // After an earlier task, the node's tag does not show the version: tasks pull by digest, which does not update the
+  // tag.
   if (predecessors.length > 0) return { source: "the cluster does not remember it" }
 
   const imageOn = ({ ID }: Node) =>

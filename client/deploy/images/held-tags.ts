@@ -1,4 +1,5 @@
-// A change of the application must not upgrade its database, so an unchanged tag keeps its version where there is data.
+// Finds the services whose unchanged tag keeps its version because they have data. A change of the application must not
+// upgrade its database.
 
 import { repositoryOf, taggedImage } from "../../../core/image-name.ts"
 import type { FormerImage } from "../../../core/model/cluster.ts"

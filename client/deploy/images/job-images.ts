@@ -1,4 +1,4 @@
-// A scheduled job is due long after its deploy, when the token of a CI job has expired. So the deploy pulls its image.
+// Pulls the images of scheduled jobs during the deploy. They run much later, when the token of a CI job has expired.
 
 import { releaseFor } from "../../../core/model/features.ts"
 import { triggersOf } from "../../../core/model/labels/values/triggers.ts"
@@ -45,7 +45,10 @@ async function pullFor(
   return (await Promise.all(bound.map((id) => pullAhead(deadline, job, [id])))).find(Boolean)
 }
 
-/** The nodes to which its data or another service may draw a run. Empty if it can follow its image. */
+/**
+ * The nodes on which a job may have to run, because of its data or another service. Empty if it can run wherever its
+ * image is.
+ */
 async function boundNodes(
   caller: Deployer,
   { specs, deployed }: BuiltDeployment,

@@ -51,7 +51,7 @@ export async function withoutOwnImages(caller: Deployer, { namespace, nodes, hel
     const users = usersOf(tag)
     if (finding?.state === "own") for (const [name] of users) remaining.delete(name)
 
-    // A tag that has never had a digest was named when it was first deployed.
+    // A tag that has never had a digest gets no warning, because its first deploy has reported that.
     if (finding?.state === "unanswered" && users.some(([, spec]) => imageOf(spec) !== tag))
       caller.err(linesOf([`could not resolve the digest of ${tag}: the version that is deployed stays`]))
 

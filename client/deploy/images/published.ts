@@ -1,4 +1,4 @@
-// Gathers the facts by which rules.ts lets a service run its published image although it has the key build.
+// Gathers the facts by which rules.ts lets a service run its published image although it has the key `build`.
 
 import { imageOf, mapServices } from "../../../compose/engine/project.ts"
 import type { ComposeError } from "../../../compose/errors.ts"
@@ -54,7 +54,7 @@ export async function chooseBuilds(
         continue
       }
       choices.set(key, choice)
-      // The builder or a node may have an old build under that name.
+      // Check that a registry has the image, because the builder or a node may have an old build under that name.
       const mustPull = choice === "not-built" && services.get(key)?.pull_policy !== "never"
       const lookup = mustPull ? await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image)) : undefined
       if (lookup?.state === "missing") refusals.push(notPulled(loaded, key, `no registry offers ${image}`, "push it"))
@@ -86,7 +86,7 @@ const notPulled = (loaded: DeployableProject, key: string, fact: string, remedy:
 interface SharedImage {
   readonly image: string
   readonly users: ReadonlyArray<string>
-  /** The users that have the key build. */
+  /** The services in `users` that have the key `build`. */
   readonly builders: ReadonlyArray<string>
 }
 
@@ -120,7 +120,9 @@ async function askRegistry(
   return offered.length === 0 || users.every(fits) ? "offers" : "lacks"
 }
 
-/** Removes the key build from the services that are not built. `whole` keeps it, for builds that use them as a base. */
+/**
+ * Removes the key `build` from the services that are not built. `whole` keeps it, for builds that use them as a base.
+ */
 export function withoutSkippedBuilds(loaded: DeployableProject, choices: BuildChoices): DeployableProject {
   const project = mapServices(loaded.project, (service, key) => {
     const { build: _, ...rest } = service

@@ -46,7 +46,7 @@ export interface BuildFacts {
   readonly policyPulls: boolean
   readonly wasBuilt: boolean
   readonly wasPulled: boolean
-  /** Whether this deploy includes one of them. */
+  /** Whether this deploy includes one of the services that name the image. */
   readonly isSelected: boolean
   readonly noBuild: boolean
   readonly registry: RegistryAnswer
@@ -70,7 +70,7 @@ export const buildRules: ReadonlyArray<Rule<BuildFacts, BuildChoice | "built">> 
     sentence: "With `--no-build`, the service is treated as if it had no `build`, for this deploy only.",
   },
   { if: { policyPulls: false }, answer: "built", sentence: "Without such a policy, the service is built." },
-  // The registry's image may be older than the sources that such a service has run.
+  // The registry's image may be older than the sources from which the service was last built.
   {
     if: { wasBuilt: true },
     answer: "still-built",
@@ -180,7 +180,10 @@ export const versionRules: ReadonlyArray<Rule<VersionFacts, "deployed" | "new">>
 
 export interface MovedTagFacts {
   readonly tag: "unanswered" | "unchanged" | "moved"
-  /** "unknown" if it needs the login, and no node can say whether it declares a VOLUME. */
+  /**
+   * Whether the image is the user's own. It is "unknown" if it needs the login, and no node can say whether it declares
+   * a VOLUME.
+   */
   readonly isOwn: boolean | "unknown"
 }
 

@@ -99,7 +99,7 @@ export async function shipImages(
   const uploads: Array<{ readonly id: string; readonly name: string; readonly sent: Shipped }> = []
   const results = new Map<string, ReadonlySet<Shipped>>()
   const indexes = new BaseIndexes(caller.engine)
-  // What the manager builds is never patched.
+  // Patches are used only with a separate builder, never for images that the manager builds.
   const patchable = images.builder ? built.flatMap((key) => deployedRepository(deployment, key) ?? []) : []
   let failure: BuildFailure | undefined
   try {

@@ -46,7 +46,7 @@ export async function planImages(caller: Deployer, facts: Facts, refusals: Array
   const copies = new Map<string, BuilderCopy>()
   const pulled = [...facts.builds].flatMap(([key, choice]) => (choice === "pulled" ? nameOf(key) : []))
   for (const key of facts.selected) {
-    // What the builder has under such a name may be an old build.
+    // An image that is to be pulled is not taken from the builder, which may have an old build under that name.
     if (pulled.includes(nameOf(key))) continue
     // A service may name the image that another one builds.
     const built = byImage.get(nameOf(key))
@@ -93,7 +93,7 @@ async function chooseBuilder(
     if (info === undefined) continue
     const fits = ({ Architecture = "" }: typeof info): boolean =>
       platforms.every((platform) => architecture(platform) === architecture({ Architecture }))
-    // If neither has the platform, the local engine is more likely to emulate it.
+    // If neither the local engine nor the manager has the platform, the local one is more likely to emulate it.
     return fits(info) || !fits(await api.getInfo(caller.engine)) ? local : undefined
   }
   return undefined

@@ -35,7 +35,7 @@ export async function chooseVersions(caller: Deployer, planned: PlannedDeploymen
   const firstVersions = new Map<string, FirstVersion>()
   for (const spec of wanted.filter(isKnownDatabase)) {
     const own = present.find((service) => service.spec.Name === spec.Name)
-    // A first deploy with a mistyped tag has not opened the data.
+    // The deployed spec does not count if it is a first deploy with a mistyped tag, which has never opened the data.
     const running =
       own && (planned.hasWorked || mayHaveRun(own) || tagOf(own.spec) === tagOf(spec)) ? own.spec : undefined
     const former = formerImages.find(({ Service }) => Service === spec.Name && mayFindData(spec, volumes))

@@ -54,7 +54,7 @@ export async function findCheckout(
     if (isOwn(found)) return former
     const elsewhere = otherCheckoutError(project.name, former)
     if (found.error) throw refusal(elsewhere, found.error)
-    // An engine leaves empty folders where it has looked for the mounts.
+    // An empty folder is no checkout: an engine creates empty folders for missing mounts.
     if (found.ID && found.State !== "empty")
       throw refusal(
         elsewhere,

@@ -1,4 +1,5 @@
-// In place, no spec changes with a mounted file. So a job has digests of the files that a plain deploy would ship.
+// Hashes the files that each job mounts in a project that runs in place, where no spec changes with a mounted file. It
+// covers the files that a plain deploy would ship.
 
 import * as Result from "effect/Result"
 import type { StackSpecs } from "../../../compose/convert.ts"
@@ -46,7 +47,7 @@ export function hashJobSources(
     const entries = [...paths].flatMap(([key, source]) => {
       const known = sourcesOf(spec).get(key)
       const found = Result.getOrUndefined(Result.try(() => readSources(loaded, job, source)))
-      // What has not been touched since its run can differ only by the job's own output.
+      // If no file was touched since the job completed, a new digest can only come from the job's own output.
       const isOwnOutput = found?.isWrittenByJob && found.changedAt <= (completedAt ?? 0)
       const digest = (isOwnOutput && known) || found?.digest || known
       return digest ? `${key}=${digest}` : []
@@ -78,7 +79,7 @@ function withWaitingServices({ project }: DeployableProject, job: string): Reado
 
 interface Sources {
   readonly digest: string
-  /** When a file or folder among them was last changed. */
+  /** When the newest of the hashed files and folders was changed. */
   readonly changedAt: number
   readonly isWrittenByJob: boolean
 }

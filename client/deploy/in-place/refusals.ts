@@ -25,8 +25,8 @@ import { pathName, pathRefusal, treatments } from "../paths.ts"
 type Facts = Pick<Deployment, "loaded" | "namespace" | "formerCheckout" | "volumes" | "nodes" | "deployed" | "flagged">
 
 /**
- * One question for each path whose data a switch would leave behind. They need no deployed spec, so they are also asked
- * after `down`.
+ * One question for each path whose data would be left behind by a switch of the checkout. These questions need no
+ * deployed spec, so they are also asked after `down`.
  */
 export function switchQuestions(facts: Facts): ReadonlyArray<PathRefusal> {
   const { loaded, formerCheckout } = facts

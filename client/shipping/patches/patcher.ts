@@ -57,7 +57,7 @@ export class Patcher {
   fetchIndexes(): Promise<ReadonlyArray<string>> {
     if (this.#indexes) return this.#indexes
     this.#indexes = this.#options.indexes.of(this.#options.bases, this.#signal)
-    // A failure matters only if a layer turns out to need them.
+    // A failure matters only if a layer turns out to need the indexes.
     void Promise.allSettled([this.#indexes])
     return this.#indexes
   }

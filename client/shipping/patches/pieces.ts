@@ -10,7 +10,7 @@ export interface Piece {
    * in the end.
    */
   readonly key: string
-  /** Its offset in the plain archive. */
+  /** The piece's offset in the plain archive. */
   readonly position: number
   readonly length: number
 }
