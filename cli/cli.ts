@@ -21,14 +21,14 @@ export interface Signals {
   exit(code: number): void
 }
 
-/** Something that a rehearsal has found, in words. */
+/** A finding of a rehearsal, as text. */
 export interface Found {
   readonly text: string
   readonly detail?: string
 }
 
 export interface Playable extends Found {
-  /** Plays it again and returns the recording. It begins at the recording's first checkpoint. */
+  /** Runs the scenario again and returns the recording, which begins at its first checkpoint. */
   readonly record: () => Promise<string>
 }
 
@@ -53,13 +53,13 @@ export interface Cli {
   readonly isTerminal: boolean
   /** The width of that terminal. */
   readonly columns: number
-  /** Whether stderr is a terminal, where that may differ. */
+  /** Whether stderr is a terminal, if that may differ from `isTerminal`. */
   readonly isErrorTerminal?: boolean
   readonly env: Readonly<Record<string, string | undefined>>
   readonly cwd: string
   /** Reads all of stdin, or stops once more than `limit` bytes have arrived. */
   stdin(limit?: number): Promise<Buffer>
-  /** Absent if there is no interactive input. */
+  /** The interactive input. Absent if there is none. */
   readonly console?: Console
   /** Milliseconds since the epoch. */
   now(): number

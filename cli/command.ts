@@ -11,7 +11,7 @@ export const noArgs: Arity = { min: 0, max: 0 }
 export const exactly = (count: number): Arity => ({ min: count, max: count })
 export const atLeast = (min: number): Arity => ({ min })
 
-/** A command's typed options and arguments. `changed` contains the options that were given. */
+/** A command's typed options and arguments. `changed` has the names of the options that were given. */
 export interface Input<F extends FlagTable> {
   readonly flags: FlagValues<F>
   readonly changed: ReadonlySet<string>

@@ -9,7 +9,9 @@ export async function confirmed(cli: Cli, warning: string): Promise<boolean> {
   return answer.trim().toLowerCase() === "y"
 }
 
-/** Asks in a terminal, and only warns a script. Throws CliError if the user declines. */
+/**
+ * In a terminal, asks the user to confirm, and throws CliError if they decline. In a script, only prints the warning.
+ */
 export async function confirmOrWarn(cli: Cli, warning: string): Promise<void> {
   if (!cli.console?.isTerminal) cli.err(`${warning}\n`)
   else if (!(await confirmed(cli, warning))) throw new CliError("Nothing was changed.")

@@ -104,7 +104,7 @@ const pausedNotice = "waiting, because the simulation is paused: press space on 
 function engineAt({ host, others = [], tls }: Endpoint, anyManager: boolean, err: Cli["err"]): Engine {
   let wasPaused = false
   const onPaused = (): void => {
-    // Some commands need no time to pass, and have ended by then.
+    // The notice is delayed, because some commands need no simulated time, and have ended by then.
     if (!wasPaused) setTimeout(err, 1_000, pausedNotice).unref()
     wasPaused = true
   }
@@ -157,7 +157,7 @@ export function writeError(text: string): void {
   try {
     writeSync(2, text)
   } catch {
-    // A full disk, or a reader that has gone.
+    // The disk may be full, or the reader has gone.
   }
 }
 

@@ -13,9 +13,11 @@ export interface CommandEntry {
   readonly summary: string
   /** The command is about the cluster and not one host, so it continues on another manager if its own fails. */
   readonly anyManager?: true
-  /** Default: never. Only for entries of the root. */
+  /**
+   * When the command uses the servers of `drydock machine create`. Default: never. Only read from entries of the root.
+   */
   readonly usesServers?: ServerUse
-  /** Default: "finish". */
+  /** What the command does when nobody reads its output any more. Default: "finish". */
   readonly withoutReader?: WithoutReader
   readonly aliases?: ReadonlyArray<string>
   readonly load: () => Promise<{ readonly command: Command }>
@@ -23,7 +25,7 @@ export interface CommandEntry {
 
 export interface Group {
   readonly summary: string
-  /** Applies to all its commands. */
+  /** Sets `anyManager` for all commands of the group. */
   readonly anyManager?: true
   readonly usesServers?: ServerUse
   /** Options that may stand before the subcommand as well as after it. */

@@ -63,8 +63,8 @@ const optionsOf = (flags: FlagTable): ReadonlyArray<Word> =>
     .sort((a, b) => (a.word < b.word ? -1 : 1))
 
 /**
- * A template that prints a field, or nothing if it has several lines, because a shell reads a name from each. `\n` is a
- * line end before the template is read, so the quotes are Go's raw ones.
+ * A template that prints a field, or nothing if it has several lines, because a shell reads one name per line. The
+ * separator is in Go's raw quotes, because `\n` becomes a line break before the template is parsed.
  */
 const oneLine = (field: string): string => `{{if eq (len (split ${field} \`\\n\`)) 1}}{{${field}}}{{end}}`
 

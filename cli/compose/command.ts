@@ -14,14 +14,15 @@ import { projectFlags } from "./project.ts"
 export type ComposeCli = Cli & Caller
 
 /**
- * Defines a command of `compose`. It has the project's options besides its own, takes SIGTERM as it takes ctrl-C, and
- * with `--progress json` reports its error as JSON.
+ * Defines a command of `compose`. It has the project's options besides its own, handles SIGTERM like ctrl-C, and with
+ * `--progress json` reports its error as JSON.
  */
 export const composeCommand = <const F extends FlagTable>(
   own: Omit<Command<F>, "run"> & { run(cli: ComposeCli, input: Input<F> & Input<typeof projectFlags>): Promise<void> },
 ): Command => ({
   ...own,
-  // The command's own options take precedence for both letters, where the first wins, and names, where the last does.
+  // The command's own options are spread twice, so that they win both for letters, where the first entry counts, and
+  // for names, where the last does.
   flags: { ...own.flags, ...projectFlags, ...own.flags },
   async run(cli, input: Input<F> & Input<typeof projectFlags>) {
     const { signals } = cli

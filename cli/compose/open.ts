@@ -24,7 +24,9 @@ export const separatorOf = ({ compatibility }: ProjectFlags, env: Environment): 
   compatibility || isTrue(env.COMPOSE_COMPATIBILITY) ? "_" : "-"
 
 interface OpenOptions {
-  /** If false, services' env_files are not read, and may be missing. For commands that create no container. */
+  /**
+   * Whether to read the services' env_files. Commands that create no container pass false, so the files may be missing.
+   */
   readonly resolveEnvironment?: boolean
   /** False if the command works without an engine. */
   readonly usesEngine?: boolean

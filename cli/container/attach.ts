@@ -52,7 +52,7 @@ export async function attachTo(cli: Cli, id: string, options: AttachOptions): Pr
     if (!options.keepsSignals) forget = forwardSignals(cli, id, started)
     await started
     await converse(cli, stream, { isTerminal, isInteractive, resize: at("containers", id, "/resize") })
-    // The detach keys, and for `attach` the end of the input, leave it running.
+    // The container keeps running after the detach keys, and for `attach` also after the end of the input.
     if (isInteractive && (isTerminal || !starts) && (await goesOn(cli, id))) return
     for await (const { StatusCode } of objectsOf<{ readonly StatusCode: number }>(exit))
       if (StatusCode !== 0) throw new CliError("", StatusCode)

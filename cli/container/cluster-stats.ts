@@ -90,7 +90,7 @@ class ClusterStats {
     const containers: Array<string> = []
     for (const name of this.#names) {
       const target: Target | undefined = await findTarget(this.#cli.engine, name).catch((error: unknown) => {
-        // Later, a task may be between two containers.
+        // After the first table, a failed lookup is only noted, because a service may be between two tasks.
         if (this.#isFirst || !(error instanceof CliError)) throw error
         problems.add(error.message)
         return undefined

@@ -6,7 +6,7 @@ import type { Cli } from "../cli.ts"
 export interface Conversation {
   /** Whether the process has a terminal: its output is one stream then. */
   readonly isTerminal: boolean
-  /** Whether it receives what is typed. */
+  /** Whether the process receives what the user types. */
   readonly isInteractive: boolean
   /** The API path that takes the terminal's size. */
   readonly resize: string

@@ -88,7 +88,7 @@ export function containerOf(input: RunInput, cli: Cli): object {
     AttachStdin: isAttached && flags.interactive,
     AttachStdout: isAttached,
     AttachStderr: isAttached,
-    // Otherwise the process would never read the end of its input.
+    // Without StdinOnce, the process would never read the end of its input.
     StdinOnce: isAttached && flags.interactive,
     Image,
     Cmd,

@@ -119,7 +119,7 @@ export const restart = define({
   examples: [["drydock restart CONTAINER", "Restart a container"]],
   async run(cli, { flags, args }) {
     const query = stopQuery(cli, flags)
-    // One after another, as docker does it; stop, kill and rm go to all at once.
+    // Containers are restarted one after another, as docker does it. Stop, kill and rm go to all at once.
     await forEach(args, async (name) => {
       await withComposeHint(cli.engine, name, "restart", cli.engine.post(at("containers", name, "/restart"), { query }))
       cli.out(`${name}\n`)

@@ -51,7 +51,7 @@ export async function measureContainers(
   const measure = (id: string): Promise<ReadonlyArray<Row>> =>
     usageOf(cli, id, flags["no-trunc"]).then(
       (row) => [{ ...row, Container: shortId(id) }],
-      // It may have been removed since it was listed.
+      // The container may have been removed since it was listed.
       (error: unknown) => (isNotFound(error) ? [] : Promise.reject(error)),
     )
   return (await Promise.all(listed.flatMap(({ Id }) => (except.has(Id) ? [] : [measure(Id)])))).flat()

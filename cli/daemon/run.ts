@@ -85,7 +85,8 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
         })
         process.exit(0)
       }, shutdown_ms).unref()
-      // When the whole host shuts down, its containers stop too, and their replacements should not wait.
+      // The stop is not announced if the whole host shuts down: its containers stop too, and their replacements should
+      // not wait.
       if (!stopsContainers) yield* daemon.announceStop(announce_ms)
       yield* daemon.transferLeadership(transfer_ms)
     }),

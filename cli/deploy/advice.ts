@@ -92,7 +92,10 @@ function shipsPartly({ contents, shipped }: BuiltDeployment, { name, earlier, tr
   return hasChanged && leftOut.length + restricted.length > 0
 }
 
-/** Files that git neither tracks nor ignores may be meant for the cluster, so each deploy names them until the user chooses. */
+/**
+ * Names the files of a data folder that git neither tracks nor ignores. They may be meant for the cluster, so each
+ * deploy names them until the user chooses.
+ */
 function localFileRows({ name, source, kind, treatment, by }: ProjectPath): ReadonlyArray<Row> {
   if (treatment !== "empty" || by !== "rule" || kind !== "folder" || !hasUnignoredFiles(source)) return []
   const choices = `To ship them: ${pathFlag(name, "ship")}. To end this notice: ${pathFlag(name, "empty")}`
@@ -196,7 +199,10 @@ function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }:
   ]
 }
 
-/** Under compose, replicas share the files of a host folder. Each deploy says that they do not, until the user chooses. */
+/**
+ * Warns that replicas on different nodes do not share a host folder, as they do under compose. Each deploy repeats this
+ * until the user chooses.
+ */
 function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyArray<Row> {
   const { specs, namespace } = deployment
   return specs.services.flatMap((spec) =>
@@ -228,7 +234,7 @@ function sharingAdvice(spec: ServiceSpec, folder: string, { specs, namespace }: 
   return `${constraint}, and the label ${togetherLabel}files=true to ${keysOf([spec, ...jobs])}`
 }
 
-/** Whether its constraints, its group or its data keep all replicas of a service on one node. */
+/** Whether a service's constraints, group or data keep all of its replicas on one node. */
 function runsOnOneNode(
   spec: ServiceSpec,
   { nodes, specs, volumes }: BuiltDeployment,

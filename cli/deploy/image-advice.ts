@@ -36,7 +36,10 @@ const versionRows = ({ firstVersions, namespace, images }: BuiltDeployment): Rea
   }),
 ]
 
-/** Each plan names what is not built, because a change of its sources is then not deployed. */
+/**
+ * The rows about services that are not built. Each plan has them, because a change of such a service's sources is not
+ * deployed.
+ */
 function choiceRows({ builds, selected, images, shipped }: BuiltDeployment, news: News): ReadonlyArray<Row> {
   const chosen = (choice: BuildChoice): ReadonlyArray<string> => selected.filter((key) => builds.get(key) === choice)
   const copied = chosen("not-built").filter((key) => images.unpublished.includes(key))

@@ -1,4 +1,4 @@
-// From the command line to the project and the options of a deploy.
+// Turns the command line into the project and the options of a deploy.
 
 import { existsSync, statSync } from "node:fs"
 import { resolve } from "node:path"
@@ -80,7 +80,7 @@ export async function readForDeploy(
   { services = [], prune = false, noTrunc }: Pick<DeployOptions, "services" | "prune"> & Pick<PrintOptions, "noTrunc">,
   load: typeof loadWith = loadWith,
 ): Promise<ProjectToDeploy> {
-  // A mistake in the arguments comes before any in the files.
+  // Report a mistake in the arguments before any in the files.
   checkPrune({ services, prune })
   const read = await readProject(reader, choice, { forSwarm: true, isBrief: true }, (input) =>
     Result.map(load(services, input), (loaded) => ({

@@ -17,7 +17,10 @@ function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
   return [`For example, to back up ${unnamed.path} of ${key}: drydock volume export --output FILE ${unnamed.volume}`]
 }
 
-/** The advice for these services. Nothing shows which of them is a database, so it has to be right for one. */
+/**
+ * The advice for services that wait for their data. Nothing shows which of them is a database, so it has to be safe for
+ * one.
+ */
 function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
   const folders = [...new Set(waits.flatMap((wait) => wait.folders))]
   const names = isFolded ? foldedList(folders) : folders.join(", ")

@@ -13,7 +13,7 @@ interface InspectStyle {
   readonly fields?: ReadonlyArray<string>
   /** Whether docker shows the engine's JSON unchanged, and also looks for a template's fields there. */
   readonly raw?: boolean
-  /** Otherwise, the type in whose order it prints the fields. */
+  /** The Go type in whose order the fields are printed, unless `raw` is set. */
   readonly order?: GoType<unknown>
   /** The exit code for an invalid template. Default: 64. */
   readonly templateStatus?: number

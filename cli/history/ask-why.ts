@@ -14,7 +14,8 @@ export async function askWhy(engine: Engine, name: string): Promise<Why> {
 
   const linesOf = async ({ Problem, CrashedTask, State }: WhyStatement): Promise<ReadonlyArray<string>> => {
     if (Problem !== undefined) return quotedLines(quoted?.find(({ ID }) => ID === Problem) ?? {})
-    // A service's summary names the same crash as its problem, unless the manager is too old to know problems.
+    // Skip a service's summary, whose problem already quotes the same crash, unless the manager is too old to report
+    // problems.
     if (CrashedTask === undefined || (Problems && State)) return []
     const quote = await quoteLog(engine, CrashedTask)
     return quote?.Line ? quotedLines({ ...quote, LastLine: quote.Line }) : []

@@ -31,7 +31,7 @@ export interface ProjectOptions {
 /** A deploy was refused or has failed. The message has what the command has printed. */
 export class DeployError extends Error {
   override readonly name = "DeployError"
-  /** That of the command: 4 after a rollback. */
+  /** The command's exit code, such as 4 after a rollback. */
   readonly exitCode: number
 
   constructor(exitCode: number, output: string) {
@@ -89,14 +89,16 @@ export async function deployProject(cluster: Cluster, options: ProjectOptions): 
   }
 }
 
-/** The command's advice to set DOCKER_BUILDKIT would not help here. */
+/**
+ * The message for an error. It replaces the command's advice to set DOCKER_BUILDKIT, which would not help in a test.
+ */
 function messageFor({ message, cause }: CliError): string {
   if (!(cause instanceof BuildKitOffError)) return message
   const remedy = 'run the command with cluster.command() of "drydock/sim/async"'
   return message.replace(cause.message, new BuildKitOffError(cause.feature, remedy).message)
 }
 
-/** Only the table of commands has the summary for the help. */
+/** The help of `drydock deploy`. It loads the table of commands, which alone has the summary. */
 async function helpText(): Promise<string> {
   const [{ root }, { commandHelp }] = await Promise.all([import("../commands.ts"), import("../help.ts")])
   const entry = root.commands.deploy

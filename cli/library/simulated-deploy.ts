@@ -44,7 +44,7 @@ export interface DeployRequest {
   readonly args: ReadonlyArray<string>
   readonly now: () => number
   readonly print: (text: string | Uint8Array) => void
-  /** For a stranger's project: what is beyond it counts as missing. */
+  /** The boundary of a stranger's project. Files outside it count as missing. */
   readonly boundary?: CheckoutBoundary
   /** Also gets every event of the deploy. */
   readonly onEvent?: (event: DeployEvent) => void
@@ -53,9 +53,9 @@ export interface DeployRequest {
 /** A project with stand-ins for what its checkout lacks. */
 export interface AssumedProject {
   readonly project: ProjectToDeploy
-  /** The values of `--path` that it needs. */
+  /** The values of `--path` that the project needs. */
   readonly answers: Answers
-  /** What a first deploy makes of it, which shows what it expects of its cluster. */
+  /** The specs of a first deploy, which show what the project expects of its cluster. */
   readonly specs: StackSpecs
   readonly madeUp: Readonly<Record<string, string>>
   readonly assumed: Assumptions
@@ -80,7 +80,7 @@ export class SimulatedDeploy {
     this.#printer = new DeployPrinter({ out: print, err: writesText(print), now }, printOptionsOf(this.flags))
     this.#caller = {
       cwd: logicalDirectory({ cwd: directory, env }),
-      // Neither the user's logins nor buildx, which would build on a real engine.
+      // Use neither the user's logins nor buildx, which would build on a real engine.
       env: { ...env, DOCKER_CONFIG: "/nonexistent", DOCKER_BUILDKIT: "0" },
       now,
     }

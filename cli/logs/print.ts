@@ -7,7 +7,7 @@ import type { Cli } from "../cli.ts"
 export interface LogSource {
   readonly path: string
   readonly query: Query
-  /** Whether it is the log of a terminal, whose bytes come without frames. */
+  /** Whether the log is that of a terminal, whose bytes come without frames. */
   readonly tty: boolean
   /** Formats a line; by default it is printed unchanged. */
   readonly format?: (line: Buffer) => Promise<Uint8Array>

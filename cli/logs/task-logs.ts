@@ -13,7 +13,7 @@ import { taskLines } from "./task-lines.ts"
 export interface LogTarget {
   readonly path: string
   readonly tty: boolean
-  /** The number of digits of its highest slot. */
+  /** The number of digits of the target's highest slot. */
   readonly digits: number
 }
 

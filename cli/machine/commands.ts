@@ -40,7 +40,7 @@ const simulatedFlags = {
   label: labels("Set metadata on the machine's engine"),
 }
 
-/** The machines for a command that must not reach real servers. */
+/** The client for commands that must not reach real servers. Throws CliError if the machines are real. */
 function testMachines(cli: Cli): ReturnType<typeof machines> {
   if (realMachines(cli))
     throw new CliError("these machines are real servers, and this command is only for simulated ones. try: drydock sim")

@@ -49,7 +49,7 @@ export class Change {
   }
 }
 
-/** The fields, if any of the options was given. */
+/** The result of `fields` if `given` is true, and otherwise an empty object. */
 const when = <A extends object>(given: boolean, fields: () => A): A | Record<never, never> => (given ? fields() : {})
 
 /** The updated spec. Networks, secrets and configs need the cluster and are updated later. */
@@ -162,7 +162,7 @@ function changeContainer(container: ContainerSpec, change: Change): ContainerSpe
   }
 }
 
-/** The image, command line, environment and groups. */
+/** Applies the options for the image, command line, environment and groups. */
 function changeProcess(container: ContainerSpec, change: Change): ContainerSpec {
   const { flags } = change
   return {
@@ -178,7 +178,7 @@ function changeProcess(container: ContainerSpec, change: Change): ContainerSpec 
   }
 }
 
-/** An added capability is no longer dropped, and the other way round. */
+/** Applies --cap-add and --cap-drop. An added capability is no longer dropped, and the other way round. */
 function changeCapabilities(container: ContainerSpec, { flags }: Change): ContainerSpec {
   const present = { add: container.CapabilityAdd ?? [], drop: container.CapabilityDrop ?? [] }
   const { add, drop } = updateCapabilities(present, { add: flags["cap-add"], drop: flags["cap-drop"] })

@@ -25,7 +25,8 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
   const report = async (service: Service, tasks: ReadonlyArray<Task>): Promise<void> => {
     for (const cause of quiet ? [] : await causes.read(service, tasks)) {
       const text = sentence(cause)
-      // On a terminal the progress lines start again below it. Elsewhere stdout stays the same as docker's.
+      // On a terminal, the progress lines start again below the cause. Elsewhere it goes to stderr, so that stdout
+      // stays the same as docker's.
       if (cli.isTerminal) cli.out(drawn(display.show({ id: "", text })))
       else cli.err(`${shownLine(text)}\n`)
     }
@@ -59,7 +60,7 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
 
     const obstacles = quiet ? "" : await waitCauses.read()
     cli.err(obstacles)
-    // The lines of progress start again below them.
+    // The progress lines start again below the obstacles.
     if (obstacles !== "") display = newDisplay()
     return undefined
   }

@@ -107,7 +107,7 @@ export const command = declare({
       ...setup.success,
       orchestrator,
       like,
-      // A copy of a swarm lacks its passwords and files.
+      // A copy of a swarm is never strict, because it lacks the swarm's passwords and files.
       strict: !flags.lenient && like === undefined,
       speed,
       port,
@@ -125,13 +125,13 @@ export const command = declare({
   },
 })
 
-/** Loaded only when it is asked for. */
+/** Reads the snapshot for --like. Its code is loaded only when needed. */
 const snapshotOf = async (cli: Cli, name: string) =>
   (await (await import("../../rehearsal/snapshot/like.ts")).snapshotFrom(cli, name)).like
 
-/** Drydock's nodes name their features in an engine label. */
+/** Whether a snapshot is of Docker's own swarm. Drydock's nodes name their features in an engine label. */
 const runsDocker = ({ nodes }: Snapshot): boolean =>
   nodes.every(({ labels }) => (labels?.[offerLabels.features] ?? ignoresLabels) === ignoresLabels)
 
-/** Short enough to be typed again. */
+/** A new seed from the clock, short enough to be typed again. */
 const newSeed = (now: number): string => (now % 36 ** 5).toString(36)

@@ -4,8 +4,8 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { hasPlainVolume } from "../../scheduler/volumes/claims.ts"
 
 /**
- * The example is an ordinary Swarm stack, with its database on any manager. The demo invites a crash of the leader, so it
- * deploys the database as the manual advises: protected, and on a worker if there is one.
+ * Changes the demo's database as the manual advises: protected, and on a worker if there is one. The example is an
+ * ordinary Swarm stack with its database on any manager, and the demo invites a crash of the leader.
  */
 export function withSafeData(specs: StackSpecs, workers: number): StackSpecs {
   const placement = workers > 0 && { Placement: { Constraints: ["node.role == worker"] } }

@@ -12,7 +12,7 @@ export interface NodeOption {
   readonly engineVersion?: string
   readonly NanoCPUs?: number
   readonly MemoryBytes?: number
-  /** As `drydock daemon --allow`. */
+  /** What the node allows, as with `drydock daemon --allow`. */
   readonly allow?: ReadonlyArray<string>
   readonly labels: Readonly<Record<string, string>>
 }

@@ -25,7 +25,7 @@ import { type Deployable, type FileSource, openProject } from "./own-project.ts"
 export interface OwnFileOptions {
   /** A compose file, or the folder of a project. */
   readonly path: string
-  /** Where the user stands. */
+  /** The user's working directory. */
   readonly cwd: string
   readonly name: string | undefined
   /** The option that says that the file is a stack, if there is one. */
@@ -34,7 +34,7 @@ export interface OwnFileOptions {
 
 /** A file that is ready to be deployed. */
 export interface OwnFile extends Deployable {
-  /** Says how the file is read, and why. */
+  /** A line that says how the file is read, and why. */
   readonly title: string
   /** Says which files were not read. It is complete after the deploy. */
   unread(): ReadonlyArray<string>
@@ -115,7 +115,10 @@ function openStack(cli: Cli, source: FileSource): Deployable {
   }
 }
 
-/** Leaves room for the names of services, which may have 63 characters together with it. */
+/**
+ * The longest generated stack name. It leaves room for the names of services, which may have 63 characters together
+ * with it.
+ */
 const stackName_max = 16
 
 /** The file's name, or that of its folder if the file has a usual one such as docker-stack.yml. */

@@ -19,7 +19,7 @@ import { ProjectRefused, SimulatedDeploy } from "../library/simulated-deploy.ts"
 /** The compose files that the user has named, and their surroundings. */
 export interface FileSource {
   readonly files: ReadonlyArray<SourceFile>
-  /** The absolute paths of the same. */
+  /** The absolute paths of `files`. */
   readonly paths: ReadonlyArray<string>
   readonly directory: string
   readonly env: Readonly<Record<string, string>>
@@ -29,7 +29,7 @@ export interface FileSource {
 
 /** A stack or project that is loaded, and waits for its cluster. */
 export interface Deployable {
-  /** Its services, which show what nodes and images it expects. */
+  /** The specs of its services, which show what nodes and images it expects. */
   readonly specs: StackSpecs
   /** The made-up values of its variables. */
   readonly madeUp: Readonly<Record<string, string>>
@@ -65,7 +65,7 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
 
   async function deploy(cluster: Simulation): Promise<Assumptions> {
     const supplied = supplyCluster(specs, project.project, (request) => cluster.request(request))
-    // By service, why its image cannot be built.
+    // For each service whose image cannot be built, the reason.
     const unbuilt = new Map<string, string>()
     for (const [key, { build }] of project.whole.services) {
       const obstacle = build && obstacleTo(build, boundary)

@@ -15,7 +15,7 @@ import {
 import { isUp } from "../../sim/docker/engine/containers/container.ts"
 import type { LiveSession } from "../../sim/session/live-session.ts"
 
-/** Tasks that have not started after this much simulated time are not waited for. */
+/** How much simulated time to wait for tasks to start, before the placeholders are named. */
 const starting_ms_max = seconds(30)
 
 /** Names the placeholders in the cluster, once its tasks have started. */

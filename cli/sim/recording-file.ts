@@ -15,9 +15,9 @@ export const recordingFile = Effect.fnUntraced(function* (path: string) {
   )
   let isBroken = false
   return {
-    /** False when it cannot be written. */
+    /** Appends a line. Returns false if the file cannot be written. */
     write: (line: string): boolean => {
-      // After half a line nothing can follow.
+      // After a failed write, the file may end in half a line, so nothing can follow.
       if (isBroken) return false
       try {
         writeFileSync(file, line)
@@ -29,9 +29,9 @@ export const recordingFile = Effect.fnUntraced(function* (path: string) {
         return false
       }
     },
-    /** Fails as soon as it could not be written. */
+    /** An effect that fails as soon as a write fails. */
     broken: Deferred.await(broken),
-    /** Fails if it could not be written. */
+    /** An effect that fails if a write has failed, and succeeds otherwise. */
     ifBroken: Effect.flatMap(Deferred.isDone(broken), (isDone) => (isDone ? Deferred.await(broken) : Effect.void)),
   }
 })

@@ -45,28 +45,28 @@ export interface SimulationOptions extends NodeSetup {
   readonly speed: number
   readonly seed: string
   readonly orchestrator: Orchestrator
-  /** Tasks fail where real ones would. */
+  /** Whether tasks fail where real ones would. */
   readonly strict: boolean
-  /** The swarm that this is a copy of: its nodes, and what runs on them. */
+  /** The swarm that the simulation copies: its nodes, and what runs on them. */
   readonly like: Snapshot | undefined
-  /** Deployed before anybody looks. */
+  /** A stack that is deployed before the cluster is shown. */
   readonly stack: { readonly file: string; readonly name: string } | undefined
   /** The user's own file, which is deployed with all that it expects. */
   readonly file?: OwnFile | undefined
-  /** The nodes for that file, with their sizes and labels. */
+  /** The nodes for `file`, with their sizes and labels. */
   readonly assumedNodes?: AssumedNodes | undefined
-  /** The file that all that comes in is written to. */
+  /** The file in which all inputs of the session are recorded. */
   readonly record: string | undefined
-  /** A live screen, rather than lines. */
+  /** Whether to show a live screen, rather than lines. */
   readonly screen: boolean
-  /** The screen guides a new user. */
+  /** Whether the screen guides a new user. */
   readonly isDemo?: boolean
 }
 
 /** The head start of a new cluster, so that nobody waits for its leader and its nodes. */
 const head_ms = seconds(5)
 
-/** A recording whose session was killed is known up to the last mark or input. */
+/** The interval between marks in a recording. If its session is killed, it is known up to the last mark or input. */
 const mark_ms = 1_000
 
 const endings = ["SIGINT", "SIGTERM", "SIGHUP"] as const
@@ -149,7 +149,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     )
     const ofCluster = [...(options.assumedNodes?.assumed ?? []), ...pulled]
     notes.push(own.title, ...assumptionLines([ofCluster, ...assumed]), ...own.unread())
-    // These stay in the terminal after the screen has closed.
+    // The notes also go to stderr, so that they stay in the terminal after the screen has closed.
     cli.err(linesOf(notes))
     yield* Effect.forkScoped(notePlaceholders(session, note))
     yield* Effect.forkScoped(completePlaceholderJobs(session, own.specs.namespace, note))
@@ -164,7 +164,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   const host = (first && servers.hostOf(first)) ?? ""
   const pump = yield* Effect.forkScoped(paced.pump)
   const onUnavailable = (port: number, reason: string): void => {
-    // The screen lists it among its problems.
+    // The screen lists a closed port among its problems.
     if (!options.screen) cli.err(`published port ${port} cannot be opened on this machine: ${reason}\n`)
   }
   yield* servePublishedPorts(paced, onUnavailable, { onMoved: (port, local) => note(describeMovedPort(port, local)) })
@@ -226,7 +226,7 @@ function orRefuse<A>(stack: string, act: () => A): A {
   }
 }
 
-/** Throws an error again, as the command's own if the cluster has refused the stack. */
+/** Returns an error handler that rethrows, as a CliError if the cluster has refused the stack. */
 const refusalOf =
   (stack: string) =>
   (error: unknown): never => {

@@ -9,7 +9,7 @@ import { fetchPast } from "../watch/fetch.ts"
 import { startScreen } from "../watch/screen.ts"
 
 export interface ShowOptions {
-  /** A live screen, rather than lines. */
+  /** Whether to show a live screen, rather than lines. */
   readonly screen: boolean
   /** DOCKER_HOST for the first manager. */
   readonly host: string

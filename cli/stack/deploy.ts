@@ -54,7 +54,7 @@ export const command = define({
   async run(caller, { flags, args: [name = ""] }) {
     const namespace = checkStackName(name)
     const resolveImage = checkResolution(flags["resolve-image"])
-    // git answers while the files are loaded.
+    // Git is asked for the commit while the files are loaded.
     const askingGit = originOf(caller.env, dirname(resolve(caller.cwd, flags["compose-file"][0] ?? "-")))
     const loaded = await loadFiles(caller, {
       files: flags["compose-file"],

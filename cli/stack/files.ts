@@ -108,5 +108,5 @@ async function readSource(cli: Cli, path: string): Promise<Result.Result<SourceF
   })
 }
 
-/** A little more than any compose file may have, so that a longer input is noticed. */
+/** The limit for stdin: a little more than any compose file may have, so that a longer input is noticed. */
 const stdinMax = 17 * 1024 * 1024

@@ -90,7 +90,7 @@ export const command = define({
   },
 })
 
-/** Throws if there is no such stack, or if the cluster keeps no releases. */
+/** Reads a stack's releases. Throws if there is no such stack, or if the cluster keeps no releases. */
 export async function readHistory(cli: Cli, stack: string): Promise<StackHistory> {
   const history = await api.listReleases(cli.engine, stack).catch((error: unknown) => {
     if (!isNotFound(error)) throw error

@@ -4,7 +4,7 @@ import type { Cli } from "../cli.ts"
 import { withShortImages } from "../format/short-images.ts"
 import { drawn } from "../written.ts"
 
-/** Where a command prints. A log has only the first three. */
+/** Where a command prints. A plain log needs only `out`, `err` and `now`. */
 export type Output = Pick<Cli, "out" | "err" | "now"> & Partial<Pick<Cli, "isTerminal" | "columns" | "console" | "env">>
 
 /** "busy" is routine progress, and "news" is progress that a log should have too. */

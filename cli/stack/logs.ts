@@ -64,7 +64,7 @@ function watchServices(
       isFailing = false
       return added.map(({ Spec }) => Spec)
     } catch (error) {
-      // The open logs survive an election, so this does too.
+      // The open logs survive an election, so the search for new services does too.
       if (signal.aborted || !(error instanceof CliError)) throw error
       if (!isFailing) cli.err(`cannot look for new services at the moment: ${error.message}\n`)
       isFailing = true

@@ -45,14 +45,14 @@ export function* notConvergedIn(status: ClusterStatus, stack: string): Generator
     const isYoung = condition.slots.some(
       (slot) => slot.state === "running" && status.now - runningSince(slot.task) < timeToProve(service, slot),
     )
-    // A rollback may still repair it.
+    // A failure is not final while the release is open, because a rollback may still repair it.
     if (waitsFor)
       yield {
         text: isStopped(service.Spec) ? `${Name}: it is stopped` : waitsFor.text,
         isFinal: waitsFor.isFinal === true && !isOpen,
       }
     else if (isYoung) yield { text: `${Name}: a task has just started` }
-    // Not final: it still gets its turn if the failed service recovers by itself.
+    // An unrun check is not final: it still gets its turn if the failed service recovers by itself.
     else if (owesChecks && isUnrunCheck(service, condition))
       yield { text: `${Name}: it has not run, because release ${release.Number} has failed. Deploy again to run it` }
   }

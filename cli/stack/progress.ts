@@ -156,7 +156,7 @@ function describeRunning({ condition }: WatchedService): string {
   return running === 1 ? "running" : `${running} tasks running`
 }
 
-/** "passed", "not run", or "inconclusive" with the reason. */
+/** The result of a check that has not failed: "passed", "not run", or "inconclusive" with the reason. */
 function resultOfCheck({ isCheck, reason }: WatchedService, verdict: DeployVerdict): string | undefined {
   if (!isCheck || exitCodes[verdict] !== 0) return undefined
   const gap = gapInReason(reason)

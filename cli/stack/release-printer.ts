@@ -8,7 +8,7 @@ import type { Progress } from "./progress.ts"
 
 interface Options {
   readonly stack: string
-  /** Undefined with --quiet. */
+  /** Shows the progress of the services. Undefined with --quiet. */
   readonly progress: Progress | undefined
   /** Lines to print after the report of a service that has failed. */
   readonly hintsFor?: (service: string) => ReadonlyArray<string>

@@ -38,7 +38,10 @@ async function findForOlderLeader(engine: Engine, stack: string, plan: Deployed)
   return dataFindings(plan.Restored, staying, { volumes, unrecorded, nodes: await api.listNodes(engine) })
 }
 
-/** Drydock 0.5.0 does not show the specs that it would restore, so any change of a mount counts, except new files. */
+/**
+ * The findings for a leader of Drydock 0.5.0. It does not show the specs that it would restore, so any change of a
+ * mount counts, except new files.
+ */
 const changedMounts = ({ Steps }: Deployed): ReadonlyArray<DataFinding> =>
   Steps.flatMap(({ Name, Changes = [] }) => {
     const targets = Changes.flatMap(({ path }) => (!path.endsWith(filesLabel) && mountPath.exec(path)?.[1]) || [])

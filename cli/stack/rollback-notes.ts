@@ -37,7 +37,7 @@ export function rollbackRows(
 
 const isOlderManager = (node: Node): boolean => node.Spec.Role === "manager" && !supports(node, "rollback-label")
 
-/** The same for `stack deploy`, which prints no plan. */
+/** The notes of `rollbackRows` as lines, for `stack deploy`, which prints no plan. */
 export async function rollbackNoteLines(
   cli: Cli,
   specs: DeployedJobs,

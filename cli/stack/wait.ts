@@ -40,7 +40,8 @@ interface Look {
 async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): Promise<void> {
   const { caller: cli } = deadline
   deadline.expectQuickAnswers()
-  // An election is worth waiting for, but a wrong address is not. This needs no leader.
+  // Check the address with a request that needs no leader: an election is worth waiting for, but a wrong address is
+  // not.
   await api.getVersion(cli.engine)
   let shown: ReadonlyArray<string> = []
   const judge = async (): Promise<ClusterStatus | undefined> => {
@@ -68,7 +69,7 @@ async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): P
 }
 
 async function look({ engine, host }: Cli, stack: string): Promise<Look> {
-  // A list needs a quorum, and brings a follower up to date. The status does neither.
+  // List the services first: unlike the status, a list needs a quorum, and brings a follower up to date.
   if ((await api.listServices(engine, { filters: [stackFilter(stack)] })).length === 0)
     throw new CliError(`nothing found in stack: ${stack}${await findHint(engine, stack, "stack")}`)
   const status = await fetchStatus(engine, host)

@@ -112,7 +112,7 @@ async function rotated(cli: Cli, quiet: boolean): Promise<boolean> {
     for (const node of down.filter((one) => !hasCertificate(one, TLSInfo))) {
       named.add(node.ID)
       cli.err(`Waiting: ${shownLine(nodeName(node))} is down. The rotation ends when that node is back, or removed\n`)
-      // The progress starts again below this.
+      // The progress line starts again below this message.
       if (cli.isTerminal) lastText = ""
     }
     return (settled && roots === nodes.length) || undefined

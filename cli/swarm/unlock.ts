@@ -24,7 +24,7 @@ export async function readHidden(cli: Cli, prompt: string): Promise<string> {
   const { Writable } = await import("node:stream")
   const output = new Writable({ write: (_chunk, _encoding, done) => done() })
   const lines = createInterface({ input: process.stdin, output, terminal: true })
-  // Only now is the echo off.
+  // The prompt is printed only now, when the echo is off.
   cli.out(prompt)
   const key = await new Promise<string>((resolve) => {
     lines.once("line", resolve)

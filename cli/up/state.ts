@@ -13,7 +13,7 @@ import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../nodes
 const Machine = Schema.Struct({
   name: Schema.String,
   role: Schema.Literals(["manager", "worker"]),
-  /** Its port on 127.0.0.1, on a host that has no other loopback addresses. */
+  /** The daemon's port on 127.0.0.1, on a host that has no other loopback addresses. */
   port: Schema.optionalKey(Schema.Number),
   /** The ID of the process that was started last. */
   pid: Schema.optionalKey(Schema.Number),
@@ -60,7 +60,7 @@ export class StateFolder {
     const made: Array<string> = []
     for (let path = this.path; !existsSync(path) && path !== dirname(path); path = dirname(path)) made.unshift(path)
     try {
-      // One by one, because Node's recursive mkdir never returns in some places (/proc).
+      // The folders are created one by one, because Node's recursive mkdir never returns in some places (/proc).
       for (const path of made) mkdirSync(path, { mode: 0o700 })
     } catch (error) {
       throw new CliError(`cannot create the state directory: ${messageOf(error)}`)
@@ -95,7 +95,7 @@ export class StateFolder {
     return join(this.path, `${machine}.sock`)
   }
 
-  /** The same as a value of DOCKER_HOST. */
+  /** The socket of a host's API, as a value of DOCKER_HOST. */
   host(machine: string): string {
     return `unix://${this.socketPath(machine)}`
   }

@@ -20,7 +20,7 @@ const listing: Listing = {
   quiet: "Name",
 }
 
-/** `volume ls --cluster`. */
+/** Prints the output of `volume ls --cluster`. */
 export async function showClusterVolumes(cli: Cli, style: ListStyle): Promise<void> {
   const { Volumes, Folders = [] } = await needing("volumes", api.listClusterVolumes(cli.engine))
   const rows = Volumes.toSorted(byName(({ Name }) => Name)).map(
@@ -34,7 +34,7 @@ export async function showClusterVolumes(cli: Cli, style: ListStyle): Promise<vo
     }),
   )
   const folders = folderRows(Folders.filter(({ HasAnchor }) => !HasAnchor))
-  // A script would pass their paths to `volume export`, and fail.
+  // Folders get no rows in output for a script, which would pass their paths to `volume export`, and fail.
   const isForScript = Boolean(style.quiet || style.format)
   cli.out(await renderList(listing, isForScript ? rows : [...rows, ...folders], style))
   for (const { Name, Home } of isForScript ? folders : [])

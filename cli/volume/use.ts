@@ -51,7 +51,7 @@ export const command = define({
     }
     await cli.engine.post(at("drydock/volumes", name, "/use"), { query })
 
-    // The node may have a copy to set aside first.
+    // With --empty, the node may have a copy to set aside first.
     const after = flags.empty ? await findVolume(cli, name) : undefined
     const id = (after?.Import ?? after?.LastImport)?.ID
     const aside = id && id !== volume?.LastImport?.ID ? describeAside(await awaitImport(cli, name, id)) : []
@@ -69,7 +69,8 @@ export function consequences(volume: ShownVolume, host: string, isEmpty: boolean
   const { Name, Home, Copies, Policy, IsUnconfirmed, IsMissing, Status } = volume
   const copy = Copies.find(({ Node }) => Node === host)
   if (Policy === "per-node" && isEmpty) return []
-  // The record's ages are from before the recovery. The status has the nodes' own answers.
+  // For an unconfirmed volume, show its status, which has the nodes' own answers. The record's ages are from before the
+  // recovery.
   if (IsUnconfirmed && !isEmpty) return [`${Name}: ${Status}.`, `Tasks will use the copy on ${host}. The others stay.`]
   if (Home === host && !isEmpty)
     return IsMissing ? [`${host} has lost the data of ${Name}. Tasks will use whatever has that name there now.`] : []

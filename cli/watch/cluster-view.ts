@@ -22,7 +22,7 @@ export interface ClusterView {
   readonly simulation: ClusterStatus["simulation"]
   readonly index: number
   readonly health: ClusterHealth
-  /** Their texts are not printable yet. */
+  /** The cluster's problems. Their texts have not been made printable yet. */
   readonly problems: ReadonlyArray<Problem>
   /** The real manager that reported this. */
   readonly via: string | undefined
@@ -32,7 +32,7 @@ export interface ClusterView {
   readonly outside: ReadonlyArray<string>
   readonly services: ReadonlyArray<ServiceRow>
   readonly waiting: ReadonlyArray<Waiting>
-  /** Newest first. */
+  /** The latest events, newest first. */
   readonly events: ReadonlyArray<LatestEvent>
 }
 
@@ -46,7 +46,7 @@ export interface ManagerRow extends Omit<ManagerView, "vote" | "host"> {
   readonly behind: boolean
 }
 
-/** More than any screen shows. */
+/** The most events in the view, which is more than any screen shows. */
 const events_max = 100
 
 /** Builds the overview of a status. Pure. */

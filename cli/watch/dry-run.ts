@@ -8,7 +8,7 @@ export const isWarning = (line: DryRunLine) => typeof line !== "string"
 
 export const textOfLine = (line: DryRunLine): string => (isWarning(line) ? `Warning: ${line.warning}` : line)
 
-/** A plan lists at most this many steps and warnings of each kind. */
+/** The most steps, and warnings of each kind, that a plan lists. */
 const listed_max = 200
 
 /** What a change would do, for a confirmation: first the totals and the warnings, then each step. */

@@ -6,10 +6,10 @@ import { drydockVersion } from "../../core/version.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { HistoryPosition, HistorySnapshot } from "./app/history.ts"
 
-/** How the screen and the dashboard appear in the history. */
+/** The user agent of the screen and the dashboard, under which they appear in the history. */
 export const userAgent = `Drydock-Watch/${drydockVersion}`
 
-/** A manager that has not answered in this time is assumed not to answer at all. */
+/** How long to wait for a manager before assuming that it does not answer at all. */
 export const timeout_ms = 5_000
 
 /**

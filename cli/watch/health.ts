@@ -82,7 +82,7 @@ function uncounted(problems: ReadonlyArray<Problem>, services: ReadonlyArray<Ser
   return [shownLine(first.Cause), ...(others.length > 0 ? [counted(others.length, "more problem")] : [])]
 }
 
-/** "2 nodes down", "1 node cut off". */
+/** Counts equal states, as in "2 nodes down" or "1 node cut off". */
 function tally(states: ReadonlyArray<string>, noun: string): ReadonlyArray<string> {
   const counts = new Map<string, number>()
   for (const state of states) counts.set(state, (counts.get(state) ?? 0) + 1)

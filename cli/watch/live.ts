@@ -24,7 +24,7 @@ const workShare_max = 0.09
 const slowdown_max = 3
 /** The longest pause between polls. Beyond it, a fresh picture matters more than the share of a core. */
 const pause_ms_max = 10_000
-/** An older picture shows its age. */
+/** The age above which the picture shows how old it is. */
 const fresh_ms_max = 3_000
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
@@ -91,7 +91,7 @@ class LiveView {
     })
     this.#enter()
     for (const signal of signals) process.on(signal, this.#quit)
-    // The terminal is gone.
+    // An error of stdout means that the terminal is gone.
     this.#io.stdout.on("error", this.#quit)
     this.#readInput()
     this.#polledCpu = process.cpuUsage()

@@ -12,7 +12,10 @@ export class MouseReader {
   readonly #onClick: (column: number, row: number) => void
   /** The part of a report "ESC [ < button ; column ; row M" that has arrived. A release ends in "m". */
   #report: string | undefined
-  /** A terminal without that form sends "ESC [ M" and three characters, which are dropped: they are not keys. */
+  /**
+   * How many characters are still to be dropped. A terminal without mode 1006 reports the mouse as "ESC [ M" and three
+   * characters, which are not keys.
+   */
   #toDrop = 0
 
   /** The wheel becomes the keys "up" and "down". Clicks are counted from 0. */

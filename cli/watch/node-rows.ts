@@ -13,14 +13,14 @@ export interface NodeRow {
   readonly name: string
   readonly role: "manager" | "worker"
   readonly leader: boolean
-  /** The result of `shownState`. */
+  /** The node's state in words, from `shownState`. */
   readonly state: string
   readonly outage: Outage | undefined
   readonly availability: string
   /** State and availability together: "ready", "drained", "down, paused". */
   readonly condition: string
   readonly level: Level
-  /** Undefined: unknown. */
+  /** The node's CPU use, or undefined if it is unknown. */
   readonly cpu: Use | undefined
   readonly memory: Use | undefined
   readonly tasks: NodeTasks
@@ -49,7 +49,7 @@ interface Known {
 
 const noTasks: NodeTasks = { count: 0, cells: () => [] }
 
-/** Managers first, then by name. */
+/** The rows of the nodes: managers first, then by name. */
 export function nodeRows(status: ClusterStatus, known: Known): ReadonlyArray<NodeRow> {
   // When all simulated managers are down, no store can be read. They are listed, so that they can be started again.
   const stopped = status.nodes.length === 0 ? status.managers.filter(({ running }) => !running) : []
@@ -102,7 +102,7 @@ const stoppedManagerRow = ({ name, nodeId }: ManagerView, { clean }: Known): Nod
   tasks: noTasks,
 })
 
-/** In a cluster with more nodes than this, some are off the screen. */
+/** The most nodes of a small cluster. With more, some are off the screen. */
 const fewNodes = 8
 
 /** In a large cluster, workers with a problem come right after the managers. In a small one, nodes keep their places. */

@@ -19,7 +19,7 @@ interface Grid {
 
 const narrowestBlock = 56
 const linesPerNode_max = 4
-/** More nodes than any screen has lines, so that no node gets a second line. */
+/** The number of nodes from which none gets a second line. It is more than any screen has lines. */
 const manyNodes = 200
 const faint: Style = { fg: "faint" }
 

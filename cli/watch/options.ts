@@ -33,12 +33,12 @@ export interface StartOptions {
   readonly engine?: {
     /** The client to use, given the latest status. */
     readonly client: (status: ClusterStatus) => Engine
-    /** The cluster runs in another process. */
+    /** Whether the cluster runs in another process. */
     readonly remote: boolean
   }
   readonly view?: View
   readonly isReadOnly?: boolean
-  /** The first view guides a new user through the first experiment. */
+  /** Whether the first view guides a new user through the first experiment. */
   readonly isDemo?: boolean
   /** Reads earlier states of the cluster, if it has a history. */
   readonly readHistory?: ReadHistory

@@ -24,7 +24,7 @@ export interface PictureOptions {
   readonly events_max?: number
 }
 
-/** From this width on, events have a column of their own at the right. */
+/** The screen width from which events have a column of their own at the right. */
 const wideFrom = 150
 const eventsWidth_max = 90
 

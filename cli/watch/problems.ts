@@ -20,7 +20,7 @@ const brief: Form = { cause: 2, evidence: 1, quotes: 1, advice: 1, hasCommand: t
 const quoting: Form = { ...brief, quotes: 5 }
 const full: Form = { cause: 3, evidence: 2, quotes: 5, advice: 3, hasCommand: true }
 
-/** More than any screen shows in full. */
+/** The most problems whose height is measured, which is more than any screen shows in full. */
 const measured_max = 30
 
 export const levelOf = ({ Level }: Problem): "bad" | "warn" => (Level === "failure" ? "bad" : "warn")
@@ -62,7 +62,10 @@ export const problemsHeading = ({ length }: ReadonlyArray<Problem>): Line => [
   span(length > 1 ? `  ${length}, root causes first` : "", { fg: "faint" }),
 ]
 
-/** Each problem gets a line, and the rest of the room goes to the selected one, and then to the worst. `selected` may be -1. */
+/**
+ * Draws the list of problems. Each gets a line, and the rest of the room goes to the selected one, and then to the
+ * worst. `selected` may be -1.
+ */
 export function problemsList(
   problems: ReadonlyArray<Problem>,
   selected: number,

@@ -19,7 +19,7 @@ export function programLine(output: string, unicode: boolean): Line {
   for (const { groups: { colours, text } = {} } of output.trimEnd().matchAll(token)) {
     if (colours !== undefined) style = styleAfter(style, colours)
     if (text === undefined) continue
-    // Word by word, because `printable` may merge spaces.
+    // The text is converted word by word, because `printable` may merge spaces.
     const shown =
       text === "\t"
         ? " ".repeat(tabStop - (column % tabStop))

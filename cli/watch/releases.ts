@@ -2,11 +2,11 @@ import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { ClusterStatus, ReleaseView } from "../../nodes/protocol/status.ts"
 
 export interface ReleaseRow extends ReleaseView {
-  /** Whether its stack is at this release. */
+  /** Whether the stack is currently at this release. */
   readonly isLatest: boolean
 }
 
-/** By stack, and in each the newest first. */
+/** The rows of the releases, by stack, and in each the newest first. */
 export const releaseRows = ({ releases = [] }: ClusterStatus): ReadonlyArray<ReleaseRow> =>
   releases
     .toSorted((a, b) => naturalCompare(a.Stack, b.Stack) || b.Number - a.Number)

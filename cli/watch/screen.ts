@@ -23,7 +23,7 @@ function startLines(options: StartOptions, io: WatchIo): ScreenOptionsWithSource
     options.onQuit?.()
   }
   for (const signal of signals) process.on(signal, quit)
-  // A closed pipe: nobody reads any more.
+  // An error of stdout means that the pipe is closed, so nobody reads any more.
   io.stdout.on("error", quit)
   const following = followLines({
     ...options,

@@ -110,7 +110,7 @@ function healthCell(health: ServiceRow["health"]): Line {
 
 export function progressStyle({ done, desired, condition }: ServiceRow): Style {
   if (done === desired) return { fg: "good" }
-  // A service that is starting, or a job at work, has no task to count either.
+  // Only a service in a bad condition is red at 0: one that is starting, or a job at work, also counts no task.
   return done === 0 && condition.level === "bad" ? { fg: "bad", bold: true } : { fg: "warn" }
 }
 

@@ -39,10 +39,10 @@ export interface ServiceRow {
   readonly update: string
   readonly stuck: boolean
   readonly health: Health | undefined
-  /** Only for a watching check. */
+  /** Whether the check passes. Only set for a watching check. */
   readonly isPassing?: boolean
   readonly condition: Condition
-  /** Its reason is in the list of problems. */
+  /** Whether the reason for the service's condition is in the list of problems. */
   readonly hasProblem: boolean
 }
 

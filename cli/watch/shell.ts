@@ -8,7 +8,7 @@ import { printable } from "./width.ts"
 
 export interface ShellTarget {
   readonly task: string
-  /** "web.2 on worker1" */
+  /** The task's name for messages, such as "web.2 on worker1". */
   readonly name: string
 }
 
@@ -45,7 +45,7 @@ export async function runShell(
     const caller = { engine, out: write, err: write }
     const code = await runInTask(caller, task, { Cmd, Env: ["TERM=xterm"], Tty: true }, { input, terminal })
     if (code === 0) return { text: `left the shell in ${name}`, tone: "good" }
-    // Also the exit code of a shell whose last command was not found.
+    // These codes mean that sh is missing, but a shell also exits with them if its last command was not found.
     const hint = code === 126 || code === 127 ? ": sh or the last command was not found" : ""
     return { text: `the shell in ${name} exited with code ${code}${hint}`, tone: "warn" }
   } catch (error) {

@@ -24,7 +24,10 @@ export interface Column<Row> {
   readonly minWidth?: number
   readonly maxWidth?: number
   readonly least?: number
-  /** Its cells end in a name. It exceeds `maxWidth` where there is room, and otherwise the name keeps its end. */
+  /**
+   * Whether the column's cells end in a name. The column exceeds `maxWidth` where there is room, and otherwise the name
+   * keeps its end.
+   */
   readonly isName?: boolean
   /** The column is left out while all its cells are empty. */
   readonly optional?: boolean
@@ -35,7 +38,7 @@ export interface Column<Row> {
 
 interface Measured<Row> extends Column<Row> {
   readonly width: number
-  /** The width of its longest cell. */
+  /** The width of the column's longest cell. */
   readonly widest: number
 }
 
@@ -63,7 +66,7 @@ export function table<Row>(
 
 /** The selected row of a list. */
 export interface Selection {
-  /** -1: none of this table's rows. */
+  /** The index of the selected row, or -1 if it is not in this table. */
   readonly index: number
   /** The row to keep at the top, if possible: after a click, the list must not move under the pointer. */
   readonly first?: number | undefined

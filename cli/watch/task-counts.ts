@@ -13,7 +13,7 @@ export interface TaskCounts {
   readonly conditions: ReadonlyMap<Service, ServiceCondition<Task>>
   /** By node ID: tasks that are there, and the last failure of each place where nothing runs. */
   readonly onNode: ReadonlyMap<string, ReadonlyArray<Task>>
-  /** Without a node. */
+  /** The tasks that should run, and have no node. */
   readonly waiting: ReadonlyArray<Task>
   /** IDs of the nodes whose tasks are not known to run: they are down, have an outage, or have lost their engine. */
   readonly down: ReadonlySet<string>

@@ -6,14 +6,14 @@ const csi = "\u001b["
 /** Switches to the alternate screen and clears it, without cursor and line wrapping. */
 export const enterScreen = `${csi}?1049h${csi}?25l${csi}?7l${csi}2J${csi}H`
 
-/** Clicks and the wheel are reported (1000), in the form that works at any width (1006). */
+/** Turns on reports of clicks and the wheel (1000), in the form that works at any width (1006). */
 const mouseOn = `${csi}?1000h${csi}?1006h`
 const mouseOff = `${csi}?1006l${csi}?1000l`
 
 /** Restores the terminal. */
 export const leaveScreen = `${mouseOff}${csi}0m${csi}?7h${csi}?25h${csi}?1049l`
 
-/** These enclose a frame. Terminals with synchronized output show it at once, and others ignore them. */
+/** `begin` and `end` enclose a frame. Terminals with synchronized output show it at once, and others ignore them. */
 const begin = `${csi}?2026h`
 const end = `${csi}?2026l`
 
@@ -46,7 +46,7 @@ export interface Terminal {
   readonly size: () => Size
   /** Shows these lines and nothing else. */
   show(lines: ReadonlyArray<string>): void
-  /** While the mouse is on, the terminal does not select text with it. */
+  /** Turns mouse reports on or off. While they are on, the terminal does not select text with the mouse. */
   useMouse(isOn: boolean): void
   /** Restores the terminal, only at the first call. Nothing is drawn afterwards. */
   leave(): void

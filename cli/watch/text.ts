@@ -107,7 +107,7 @@ export function wrap(text: string, width: number, indent = 0): ReadonlyArray<str
   let rest = text
   for (let prefix = ""; ; prefix = margin) {
     const head = takeWidth(rest, width - prefix.length)
-    // An empty head: not even one character fits.
+    // An empty head means that not even one character fits.
     if (head.length === rest.length || head === "") return [...lines, prefix + head]
     const space = rest.lastIndexOf(" ", head.length)
     const cut = space > head.length / 2 ? space : head.length

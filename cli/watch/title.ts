@@ -4,7 +4,7 @@ import type { Glyphs } from "./glyphs.ts"
 import type { ClusterHealth } from "./health.ts"
 import { clip, type Line, lineWidth, type Style, sized, span } from "./text.ts"
 
-/** Invalid times are shown as the epoch. */
+/** The date of an instant. An invalid one is shown as the epoch. */
 const dateAt = (at: Instant): Date => new Date(Math.abs(at) < 2.5e14 ? at : 0)
 
 /** The local date and time: "2026-03-01T12:03:27". */
@@ -16,7 +16,7 @@ function localTime(at: Instant): string {
 /** The local time of day, as `drydock why` prints it: 12:03:27. */
 export const clock = (at: Instant): string => localTime(at).slice(11)
 
-/** "UTC", "UTC+2", "UTC-3:30". */
+/** The name of the local time zone, such as "UTC", "UTC+2" or "UTC-3:30". */
 export function zoneName(at: Instant): string {
   const ahead = -dateAt(at).getTimezoneOffset()
   if (ahead === 0) return "UTC"
@@ -69,9 +69,9 @@ interface Part {
 
 export interface TitleOptions {
   readonly past?: TitlePast | undefined
-  /** No manager answers, so the picture is old. */
+  /** Whether no manager answers, so that the picture is old. */
   readonly isStale?: boolean
-  /** The picture is this old, although a manager answers. */
+  /** The age of the picture, if it is old although a manager answers. */
   readonly age_ms?: Millis | undefined
 }
 

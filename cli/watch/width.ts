@@ -3,7 +3,9 @@
  * printable first: no control character may reach the terminal, and every code point that stays has a known width.
  */
 const unprintable = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Zl}\p{Zp}]/gu
-/** Terminals disagree on the width of the characters that these marks follow. */
+/**
+ * Matches variation selectors and enclosing marks. Terminals disagree on the width of the characters that they follow.
+ */
 const emojiMarks = /\p{Variation_Selector}|\p{Me}/gu
 /** The most marks on one letter. No script needs more, and more would be drawn over other lines. */
 export const marks_max = 4

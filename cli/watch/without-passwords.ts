@@ -20,8 +20,8 @@ const freeFields = ["Env", "Command", "Args", "Cmd", "Test", "Labels", "Options"
 const isGenerated = (label: string): boolean => /^(drydock|com\.docker)\./.test(label) && label !== hooksLabel.name
 
 /**
- * Returns the status with all its fields, but with `***` for whatever quotes from logs would hide too, and after a flag
- * with a secret's name.
+ * Returns the status with `***` in place of passwords: values that quotes from logs would hide too, and those after a
+ * flag with a secret's name.
  */
 export const withoutPasswords = (status: ClusterStatus): ClusterStatus => ({
   ...status,

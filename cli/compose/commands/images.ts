@@ -12,7 +12,7 @@ import { openProject } from "../open.ts"
 import { progressFlags } from "../progress.ts"
 import type { projectFlags } from "../project.ts"
 
-/** docker-compose 1 had `--parallel` without a number after `build` and `pull`. */
+/** `--parallel` with an optional number, as docker-compose 1 had it after `build` and `pull`. */
 const bareParallel = { parallel: { ...progressFlags.parallel, implied: "-1" } }
 const withoutEffect = hidden(bool("Has no effect"))
 

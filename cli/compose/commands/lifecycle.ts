@@ -29,7 +29,7 @@ import {
 import { notOnEngine, openNamed, openOnEngine } from "../open.ts"
 
 /**
- * Removes the triggered jobs from a project. One that another depends on has left a container, which must not run
+ * Removes the triggered jobs from a project. A job that a service depends on has left a container, which must not run
  * again.
  */
 function withoutJobs(opened: OpenProject, named: ReadonlyArray<string>): OpenProject {

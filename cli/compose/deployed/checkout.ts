@@ -1,4 +1,5 @@
-// Under docker compose, `run`, `start` and `restart` see the checkout. On a cluster they get what was deployed.
+// Compares a deployed project with its checkout. Under docker compose, `run`, `start` and `restart` see the checkout,
+// but on a cluster they get what was deployed.
 
 import * as Result from "effect/Result"
 import { compareWithCheckout, type ImageWish, withCheckoutImage } from "../../../client/deploy/ahead.ts"
@@ -53,7 +54,8 @@ export async function noteDifferences(
       }
       if (files.length > 0)
         warn(`${key} uses the deployed files, but the checkout differs in ${files.join(", ")}. ${deploy}`)
-      // A restore ends with a start. Other commands stay quiet about what a local test has left.
+      // Only `start` and `restart` warn of local data, since they follow a restore. Other commands stay quiet about
+      // what a local test has left.
       for (const { name, volume } of use === "restart" ? unseen : []) {
         const copy = `tar -cf - -C ${shellWord(name)} . | drydock volume import ${volume}`
         warn(`${key} uses the cluster's data, not your local ${name}. If that is a backup to restore: ${copy}`)

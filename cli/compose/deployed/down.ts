@@ -34,7 +34,8 @@ export async function takeDownDeployed(
   if (volumes) await requireUpgrade(cli)
   const found = volumes ? await findVolumes(cli, deployed, [...services, ...oneOffs], keys.length === 0) : []
 
-  // A project's manual may reset its database with `down -v`, and count on its uploads to stay in their folder.
+  // Volumes that stand for project folders are treated separately: a project may reset its database with `down -v`, and
+  // expect its uploads to stay.
   const { isDry } = deployed.opened.progress
   const folders = await foldersAmong(cli, deployed, found)
   const asks = !yes && !isDry && cli.console?.isTerminal === true

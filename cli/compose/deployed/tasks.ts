@@ -44,7 +44,7 @@ export async function runningTasks(
 }
 
 export interface PlacedContainer extends ContainerSummary {
-  /** The host name of its node, if it is a task. */
+  /** The host name of the container's node, if it is a task. */
   readonly Node?: string
   readonly NodeID?: string | undefined
   readonly Slot?: number

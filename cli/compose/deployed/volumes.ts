@@ -13,7 +13,10 @@ import { isProjectFolder } from "../../../scheduler/data/outside.ts"
 import type { Cli } from "../../cli.ts"
 import { type Deployed, declaredVolumes, pathsByVolume } from "./find.ts"
 
-/** Containers are removed a little after their tasks have ended, and nodes then report the removal of a volume. */
+/**
+ * How long to wait for volumes to be removed. Containers are removed a little after their tasks have ended, and nodes
+ * then report the removal of a volume.
+ */
 const settle_ms = 30_000
 
 interface Survey {

@@ -51,7 +51,7 @@ export interface CreateOptions extends MembershipOptions {
   readonly package: string
   readonly yes: boolean
   readonly role: Role | undefined
-  /** The path of a backup; empty for none. */
+  /** The path of the backup to restore, or empty for none. */
   readonly restore: string
   readonly "passphrase-file": string
 }
@@ -61,7 +61,7 @@ interface Situation {
   readonly ssh: string
   readonly facts: Facts
   readonly cluster: SavedCluster
-  /** Undefined for the context's first server, and for a restore. */
+  /** The cluster to join. Undefined for the context's first server, and for a restore. */
   readonly view: ClusterView | undefined
   readonly backup: CheckedBackup | undefined
 }

@@ -36,7 +36,8 @@ export function adviseOn({ context, servers }: SavedCluster, answers: ReadonlyAr
   const managers = answers.filter((answer) => answer.state === "manager").filter(isFromOwnManager)
   if (managers.some(({ hasQuorum }) => hasQuorum)) return "The cluster is back now. Run this command again."
 
-  // They may only be cut off from each other, and one may have writes that the others lack.
+  // Several managers without a quorum may only be cut off from each other, and one may have writes that the others
+  // lack.
   if (managers.length > 1)
     return [
       `The managers ${serverNames(managers).join(", ")} answer, but have no quorum. Check that they reach each other.`,
@@ -51,7 +52,7 @@ export function adviseOn({ context, servers }: SavedCluster, answers: ReadonlyAr
       `${on(survivor)} swarm init --force-new-cluster --advertise-addr ${shellWord(survivor.address)}`,
     ].join("\n")
 
-  // Such a manager prevents a restore, because it may have the cluster from an earlier one.
+  // A manager of another swarm prevents a restore, because it may have the cluster from an earlier restore.
   const strangers = serverNames(answers.filter(isFromManager))
   if (strangers.length > 0)
     return [
@@ -106,7 +107,7 @@ export async function checkClusterIsLost(cli: Cli, cluster: SavedCluster, yes: b
 }
 
 export async function restoreCluster(cli: Cli, own: Peer, context: string, backup: CheckedBackup): Promise<void> {
-  // The installation has taken long enough for a manager to reboot.
+  // Check again, because the installation has taken long enough for a manager to reboot.
   await checkNoManager(readCluster(cli.env, context))
 
   const { CreatedAt, AutoLock } = await sendBackup(own.server.engine, backup, {

@@ -40,7 +40,7 @@ interface Target extends SavedServer {
 interface Upgrade {
   readonly cli: Cli
   readonly cluster: SavedCluster
-  /** Empty without autolock. */
+  /** The swarm's unlock key. Empty without autolock. */
   readonly unlockKey: string
 }
 
@@ -153,7 +153,8 @@ async function restart(upgrade: Upgrade, target: Target, act: () => Promise<void
 
   await retry(cli, async () => {
     await unlock(server, unlockKey)
-    // The others may not have noticed the restart. A manager lists nodes only when it is in touch with the leader.
+    // Ask a restarted manager itself, because the others may not have noticed the restart. It lists nodes only once it
+    // is in touch with the leader.
     const node = memberOf(target, await api.listNodes(isManager(before) ? server.engine : engine, withTimeout()))
     if (!isWell(node) || (release && labelOf(node, releaseLabel) !== release))
       throw new CliError(`${name} has not become ready: see 'journalctl -u drydock' there`)

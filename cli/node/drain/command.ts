@@ -49,7 +49,7 @@ export const command = define({
     const plan = await inSequence(cli, node, planDrain)
     const idle = plan ? await idleVolumesOn(cli, node) : []
     if (flags["dry-run"] && plan) return cli.out(renderPlan(plan) + idle.map((line) => `${shownLine(line)}\n`).join(""))
-    // A folder may be shared by all nodes, so it is only mentioned.
+    // Folders are only mentioned, unlike volumes, because a folder may be shared by all nodes.
     const { volumes: leftBehind, folders } = plan
       ? { volumes: [...leftBehindLines(plan), ...idle], folders: leftFolderLines(plan) }
       : await dataLeftOn(cli, node.ID, nodeName(node))
@@ -77,7 +77,7 @@ export const command = define({
     if (asks && !(await confirmed(cli, ""))) throw new CliError("Nothing was changed.")
     if (refusal) throw new CliError(refusal)
 
-    // The node may have been written while the question was open.
+    // Read the node again, because it may have changed while the question was open.
     const current = await api.inspectNode(cli.engine, node.ID)
     const drain = await beforeDrain(cli, current)
     if (current.Spec.Availability !== "drain") await inSequence(cli, current, setDrain)

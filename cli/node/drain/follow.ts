@@ -21,7 +21,7 @@ async function tasksOf(cli: Cli, serviceIds: ReadonlyArray<string>): Promise<Rea
   const wanted = new Set(serviceIds)
   const services = wanted.size === 0 ? [] : (await api.listServices(cli.engine)).filter(({ ID }) => wanted.has(ID))
   const tasks: Array<Task> = []
-  // In groups, to keep the URLs short.
+  // The services are queried in groups, to keep the URLs short.
   for (let i = 0; i < services.length; i += 100) {
     const filters = services.slice(i, i + 100).map(({ ID }) => ["service", ID] as const)
     tasks.push(...(await api.listTasks(cli.engine, { filters })))

@@ -16,7 +16,7 @@ export interface Observation {
   readonly now: Instant
   readonly nodes: ReadonlyArray<Node>
   readonly tasks: ReadonlyArray<Task>
-  /** Only Drydock reports volumes. */
+  /** The cluster's volumes. Only Drydock reports them. */
   readonly volumes?: ReadonlyArray<ShownVolume>
 }
 
@@ -37,9 +37,9 @@ interface Replica {
   readonly earlier: ReadonlySet<string>
   readonly failed: Set<string>
   said: string
-  /** When it entered the state that was last reported. */
+  /** When the replica entered the state that was last reported. */
   since: Instant
-  /** The node on which it was last seen running. */
+  /** The node on which the replica was last seen running. */
   runsOn?: string | undefined
 }
 
@@ -150,7 +150,7 @@ export class DrainProgress {
       return { kind: "failed", text: `${name} keeps failing${reasonOf(failures)}` }
     if (state === "running") return { kind: "running", text: `${name} is running ${on}`, runsOn: host }
     if (next?.NodeID && !waitsForFolder(next)) return { kind: "starting", text: `${name} is starting ${on}` }
-    // Without this, the command would seem to hang until the deadline.
+    // Say that the old task is held, or the command would seem to hang until the deadline.
     const meanwhile = isHeld ? `; the old task runs on for up to ${limits.drainHandover_ms / minutes(1)} minutes` : ""
     if (next?.Status.Err) return { kind: "stuck", text: `${name} is pending: ${next.Status.Err}${meanwhile}` }
     if (isHeld && hasMove) return { kind: "starting", text: `${name} stays until its data is copied` }

@@ -33,7 +33,7 @@ export async function pullOnTargets(deadline: Deadline<Cli>, drained: Node, plan
     const second = await pullAhead(deadline, service.Spec, others, slots)
     if (second && !second.isUntried) for (const step of steps) failed.set(step, first.reason)
   }
-  // A few at a time on each node, so that one stalled pull does not keep the others from being tried.
+  // Each node pulls a few images at a time, so that one stalled pull does not keep the others from being tried.
   await Promise.all(
     [...new Set(services.flatMap(startsOf).map(({ NodeID }) => NodeID))].flatMap((target) => {
       const queue = services.filter((service) => startsOf(service).some(({ NodeID }) => NodeID === target)).values()

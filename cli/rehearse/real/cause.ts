@@ -8,11 +8,11 @@ import { type Problem, quotedLines } from "../../../nodes/protocol/problem.ts"
 /** What a running task has logged. */
 export interface Testimony {
   readonly service: string
-  /** Whether it ran before the scenario, and so may hold an old connection or address. */
+  /** Whether the task ran before the scenario, and so may hold an old connection or address. */
   readonly isSurvivor: boolean
-  /** Its log since the scenario began. */
+  /** The task's log since the scenario began. */
   readonly whole: Quote | undefined
-  /** Its log during the last runs of the checks. */
+  /** The task's log during the last runs of the checks. */
   readonly recent: Quote | undefined
 }
 
@@ -26,9 +26,9 @@ export interface Clues {
   readonly problems: ReadonlyArray<Problem>
   /** A service that ran before the scenario, and has exited for good. The managers take it for a finished script. */
   readonly exited?: string | undefined
-  /** Services come before those that depend on them. */
+  /** What the running tasks have logged. Services come before those that depend on them. */
   readonly testimonies: ReadonlyArray<Testimony>
-  /** The shapes of the errors that were logged while the project worked without what is stuck. */
+  /** The shapes of the errors that were logged while the project worked, apart from its stuck services. */
   readonly usualErrors?: ReadonlySet<string>
   /** What a failing script has printed. The managers know only its run in the release. */
   readonly script: string | undefined

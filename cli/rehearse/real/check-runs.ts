@@ -1,4 +1,5 @@
-// One run of a check. The cluster runs a script once in a release, and a health check at its interval: too rarely to time an outage.
+// Runs a check once. The cluster runs a script once in a release, and a health check at its interval, which is too
+// rarely to time an outage.
 
 import * as api from "../../../client/api/index.ts"
 import { oneOffSpec } from "../../../client/compose/one-off.ts"
@@ -14,10 +15,10 @@ import { type Mode, modeVariable } from "./mode.ts"
 import { nodeNames } from "./project.ts"
 
 export interface RunResult {
-  /** "not run" means that the check itself had no container, or has lost it. */
+  /** The result of the run. "not run" means that the check itself had no container, or has lost it. */
   readonly verdict: "passed" | "failed" | "not run"
   readonly reason?: string
-  /** Its output, without secrets. */
+  /** The check's output, without secrets. */
   readonly output?: ReadonlyArray<string>
 }
 

@@ -21,7 +21,7 @@ import { nodeNames } from "./project.ts"
 
 export interface RealCluster {
   readonly id: ClusterId
-  /** Its engine is any manager that can serve a request. */
+  /** The command context for the cluster. Its engine is any manager that can serve a request. */
   readonly cli: Cli
   readonly folder: StateFolder
   readonly machines: ContainerMachines

@@ -25,7 +25,7 @@ export interface Evidence extends Cause {
 
 const logLines_max = 3
 
-/** An engine gives this exit code to the containers that it has lost with its host. */
+/** The exit code that an engine gives to the containers that it has lost with its host. */
 const lostCode = 255
 
 export async function gatherEvidence(watched: Watched, since: Instant): Promise<Evidence> {
@@ -45,7 +45,7 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
     const newestFirst = tasks
       .filter(({ ServiceID, Status }) => ServiceID === serviceId && Status.ContainerStatus?.ContainerID)
       .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt))
-    // After a rollback or in a crash loop, the newest task has no useful log.
+    // Crashed tasks come first: after a rollback or in a crash loop, the newest task has no useful log.
     const crashed = newestFirst.filter(
       ({ Status }) => Status.State === "failed" && Status.ContainerStatus?.ExitCode !== lostCode,
     )
@@ -66,7 +66,7 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
     if (lines.length > 0) logs.set(descope(stack, Spec.Name), lines)
   }
 
-  // Otherwise the services that run are not at fault, whatever they log.
+  // Unless a check fails, the services that run are not at fault, whatever they log.
   const isFailing = checks.some(({ lastFailure }) => lastFailure)
   const testimonies = isFailing ? await readTestimonies(watched, services, tasks, since) : []
   const [script] = checks.flatMap(({ name, lastFailure }) =>

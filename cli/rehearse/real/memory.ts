@@ -12,7 +12,10 @@ import { type Mode, modeVariable } from "./mode.ts"
 type RunCheck = (mode?: Mode) => Promise<RunResult>
 
 export interface Recall {
-  /** "broken": it fails although nothing has happened. "unknown": the data could not be checked. */
+  /**
+   * The state of the check's data. "broken" means that the check fails although nothing has happened, and "unknown"
+   * that the data could not be checked.
+   */
   readonly state: "kept" | "lost" | "broken" | "unknown"
   readonly reason: string
   /** The last lines of the run that has failed, if `reason` does not quote all of them. */
@@ -45,7 +48,8 @@ async function confirm(run: RunCheck, mode: Mode): Promise<RunResult> {
     if (result.verdict === "passed") return result
     if (result.verdict === "not run") continue
 
-    // The gaps grow. Otherwise a broken replica that gets every second request would get all runs of one kind.
+    // More plain runs follow each failure. With a fixed gap, a broken replica that gets every second request would get
+    // all runs of one kind.
     failures++
     for (let plain = 0; plain < failures; plain++) if ((await run()).verdict !== "passed") failures = 0
     if (failures === failuresNeeded) return result

@@ -62,7 +62,7 @@ export async function playScenarios(
   } catch (error) {
     // Exit code 1 means that the project was refused or could not be built.
     if (!(error instanceof CliError) || error.exitCode === 1) throw error
-    // Throws if that error was an interrupt.
+    // The sleep throws if the error came from an interrupt.
     await cli.sleep(0)
     const failure = { reason: await reasonOf(empty, error), ...(await gatherEvidence({ ...empty, checks: [] }, 0)) }
     findings.outcomes.push(...withRest([{ title: startTitle, ...untouched, failure }], scenarios, stillBroken))
@@ -180,7 +180,7 @@ async function recallAll(
         : check.recall(),
   )
   const all = [earlier, ...(await Promise.all(recalls))]
-  // Throws if an interrupt has ended their runs.
+  // The sleep throws if an interrupt has ended the runs of the checks.
   await cli.sleep(0)
   return worstOf(all)
 }
@@ -188,7 +188,7 @@ async function recallAll(
 async function withRepair(stage: Playing, outcome: RealOutcome): Promise<RealOutcome> {
   const { progress } = stage
   const repairedBy = await repair(stage, outcome.failure?.blamed)
-  // Throws if an interrupt has ended the repair.
+  // The sleep throws if an interrupt has ended the repair.
   await stage.cli.sleep(0)
   progress.say(repairedBy ? "the project works again" : "that did not help")
   const stuck = repairedBy ? undefined : await setAsideStuck(stage)
@@ -224,7 +224,7 @@ async function play(
       if (data?.state === "unknown") reason ??= await awaitRecovery(stage)
     } catch (error) {
       if (!(error instanceof CliError)) throw error
-      // Throws if that error was an interrupt.
+      // The sleep throws if the error came from an interrupt.
       await cli.sleep(0)
       reason = await reasonOf(stage, error)
     }

@@ -19,7 +19,7 @@ export interface Fitting {
   readonly released: ReadonlyArray<string>
 }
 
-/** The service that builds the image of this one, which may be itself. */
+/** The service that builds the image of the service `key`, which may be that service itself. */
 export function builderOf(project: Project, key: string): string | undefined {
   const nameOf = (service: string): string => taggedImage(imageOf(project, service))
   return [key, ...project.services.keys()].find(

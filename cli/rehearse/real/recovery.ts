@@ -27,7 +27,7 @@ export interface Watched {
   readonly checks: ReadonlyArray<RunningCheck>
   /** The services and checks that no restart has repaired. Nothing waits for them, or blames them again. */
   readonly stuck: Set<string>
-  /** The shapes of the errors that the other services log because of those. They explain no later failure. */
+  /** The shapes of the errors that the other services log because of the stuck ones. They explain no later failure. */
   readonly usualErrors: Set<string>
   /** The services, each before those that depend on it. */
   readonly order: ReadonlyArray<string>
@@ -36,10 +36,10 @@ export interface Watched {
   readonly killed: Set<string>
 }
 
-/** The time in which nodes and tasks start does not count against the project, up to this much. */
+/** How much of the time in which nodes and tasks start does not count against the project's timeout. */
 const starting_ms_max = minutes(5)
 
-/** A program may crash a little after its start. */
+/** How long a task must run before it counts as steady. A program may crash a little after its start. */
 const steady_ms = seconds(5)
 
 export const timeoutOf = ({ checks }: Watched): Millis =>

@@ -1,4 +1,4 @@
-// `drydock rehearse --real`
+// The command `drydock rehearse --real`.
 
 import * as api from "../../../client/api/index.ts"
 import { ensureImage } from "../../../client/container-nodes/image.ts"
@@ -103,7 +103,7 @@ export async function rehearseReal(
     await playScenarios(stage, project, scenarios, { survey, outcomes })
   })
   const interrupt = await playing.catch((error: unknown) => {
-    // After SIGHUP there is nobody to tell.
+    // Only SIGINT and SIGTERM lead to a partial report. After SIGHUP there is nobody to read it.
     const isAsked = error instanceof CliError && [interrupted, terminated].includes(error.exitCode)
     if (isAsked && outcomes.length > 0) return error
     throw error
@@ -143,7 +143,7 @@ async function pullImages(cli: Cli, outer: OuterEngine, project: Project): Promi
     if (builderOf(project, key) === undefined) await ensureImage(cli, outer, image, platform)
     if (!build || !asksForPull(service)) continue
     try {
-      // What the engine has under that name may be an old build.
+      // Always pull, because the engine may have an old build under that name.
       await pullImage(withParts(cli, { engine: outer.engine }), image, platform)
       pulled.push(key)
     } catch (error) {
@@ -184,7 +184,7 @@ async function quietly(cli: Cli, act: (log: Output) => Promise<unknown>): Promis
     await act({ out: () => {}, err, now: () => cli.now() })
   } catch (error) {
     if (!(error instanceof CliError)) throw error
-    // Throws if that error was an interrupt.
+    // The sleep throws if the error came from an interrupt.
     await cli.sleep(0)
     throw new CliError(
       `${output}${error instanceof BuildFailure ? error.cause.message : error.message}`.trim(),

@@ -8,7 +8,7 @@ import { listed } from "../../../rehearsal/words.ts"
 import { awaitRecovery, timeoutOf } from "./recovery.ts"
 import { restart, runningOn, type Stage, servicesOf } from "./scenarios.ts"
 
-/** How long a wrong guess is waited for, apart from the time in which tasks start. */
+/** How long to wait for recovery after a restart that is only a guess, apart from the time in which tasks start. */
 export const guess_ms = seconds(20)
 
 export interface Repairable {
@@ -50,14 +50,14 @@ export async function restartUntilWell(project: Repairable, blamed: string | und
   if (blamed !== undefined) {
     const hasStarted = await restarts(blamed)
     if (hasStarted && (await recovers(guess_ms))) return blamed
-    // Nothing else would be restarted before it.
+    // If the blamed service is first in the order, no earlier restart could help it to start.
     if (!hasStarted && order[0] === blamed) {
       await restartBeside(project, blamed, services.slice(1))
       return undefined
     }
   }
 
-  // It stops as soon as the project works, because the next restart may be the one that breaks it.
+  // Stop as soon as the project works, because the next restart may be the one that breaks it.
   for (const [index, key] of services.entries()) {
     if (!(await restarts(key))) {
       await restartBeside(project, key, services.slice(index + 1))

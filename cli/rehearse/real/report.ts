@@ -18,11 +18,11 @@ export interface RealOutcome extends Outage {
   readonly services: ReadonlyArray<string>
   readonly lasted_ms: Millis
   readonly note?: string
-  /** Why it was not run. */
+  /** Why the scenario was not run. */
   readonly skipped?: string
-  /** `hasRecovered` means that the project works, and only its data is wrong. */
+  /** How the scenario has failed. `hasRecovered` means that the project works, and only its data is wrong. */
   readonly failure?: Evidence & { readonly reason: string; readonly hasRecovered?: true }
-  /** Absent if the checks have found all that they wrote. */
+  /** What the checks report about their data. Absent if they have found all that they wrote. */
   readonly data?: Recall
   /** What had to be restarted after the failure. */
   readonly repairedBy?: string

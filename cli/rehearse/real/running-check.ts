@@ -40,7 +40,7 @@ export class RunningCheck {
     this.#memory = this.#kind === "script" ? new Memory(name, (mode) => this.#enqueue(mode)) : undefined
   }
 
-  /** The latest failure among its last few runs, since only some requests may fail. */
+  /** The latest failure among the check's last three runs, since only some requests may fail. */
   get lastFailure(): Run | undefined {
     return this.runs.slice(-3).findLast(({ verdict }) => verdict === "failed")
   }
@@ -61,7 +61,7 @@ export class RunningCheck {
     }
   }
 
-  /** Whether what it has written is still there. Undefined for a watching check. */
+  /** Whether the data that the check has written is still there. Undefined for a watching check. */
   async recall(): Promise<Recall | undefined> {
     this.#isRecalling = true
     try {
@@ -82,7 +82,7 @@ export class RunningCheck {
     const { cli } = this.#cluster
     const startedAt = cli.now()
     const spec = this.#placed(this.service.Spec)
-    // The time of a plain run says nothing about the others.
+    // The duration of a plain run says nothing about a run with a mode, so that gets the check's own timeout.
     const timeout_ms = mode ? checkTimeoutOf(spec) : this.#timeout()
     const running =
       this.#kind === "script" ? runScript(this.#cluster, spec, timeout_ms, mode) : runHealthCheck(this.#cluster, spec)

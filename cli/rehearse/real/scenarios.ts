@@ -19,25 +19,25 @@ import { isCheckService } from "./refusals.ts"
 
 /** A deployed project with its running checks. */
 export interface Stage extends RealCluster, Watched {
-  /** The services in its `depends_on`. */
+  /** The services in a service's `depends_on`. */
   dependenciesOf(key: string): ReadonlyArray<string>
   /** Runs a command of drydock on the cluster. Throws CliError with its output if it fails. */
   command(command: Command, ...args: ReadonlyArray<string>): Promise<void>
-  /** Runs `drydock deploy` in the same way, with a new version of these services. */
+  /** Runs `drydock deploy` as `command` runs others, with a new version of these services. */
   deploy(released: ReadonlyArray<string>): Promise<void>
 }
 
 export interface RealScenario {
   readonly title: string
-  /** The one node that it takes away. */
+  /** The node that the scenario takes away, if it is a single one. */
   readonly node?: string
-  /** The one service that it restarts. */
+  /** The service that the scenario restarts, if it is a single one. */
   readonly service?: string
-  /** Whether its steps end only once the replacements of their tasks run. */
+  /** Whether the scenario's steps end only once the replacements of their tasks run. */
   readonly waitsForTasks?: true
   /** Whether the scenario applies. `running` are the services that run on its node, or else in the cluster. */
   readonly applies?: (running: ReadonlyArray<string>) => boolean
-  /** The project has to recover after each step. A step may return a note for the report. */
+  /** The scenario's steps. The project has to recover after each. A step may return a note for the report. */
   readonly steps: ReadonlyArray<(stage: Stage) => Promise<unknown>>
 }
 

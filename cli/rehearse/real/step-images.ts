@@ -1,4 +1,5 @@
-// A deploy leaves it to the nodes to pull the image of a `pre_start` step. The nodes of a rehearsal reach no registry.
+// Copies the images of `pre_start` steps to the nodes. A deploy leaves it to the nodes to pull them, but those of a
+// rehearsal reach no registry.
 
 import { Readable } from "node:stream"
 import { at } from "../../../client/engine-client.ts"

@@ -24,14 +24,14 @@ export async function findStuck(project: Unrepaired): Promise<ReadonlyArray<stri
     if (project.checks.every((name) => names.includes(name))) return undefined
     if (!(await project.worksWithout(names))) continue
 
-    // Some may only have been starting.
+    // Look again, because some of the services may only have been starting.
     const later = await project.look()
     return names.filter((name) => later.services.includes(name) || later.checks.includes(name))
   }
   return undefined
 }
 
-/** Adds what it finds to `stage.stuck`, and returns it. */
+/** Finds the services and checks that are stuck, adds them to `stage.stuck`, and returns them. */
 export async function setAsideStuck(stage: Stage): Promise<ReadonlyArray<string> | undefined> {
   const { checks, cli } = stage
   const begun = cli.now()

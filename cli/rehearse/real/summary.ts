@@ -21,7 +21,7 @@ export function summarize({ essentials, text }: RealReport, took: string, { colu
     file = join(mkdtempSync(join(tmpdir(), "drydock-")), "rehearsal.txt")
     writeFileSync(file, hide(text))
   } catch {
-    // A long report is better than a lost one.
+    // If the file cannot be written, print the whole report rather than lose it.
     return text
   }
   return `${asText(essentials, took)}\nTo see the whole report and its advice:\n  cat ${shellWord(file)}\n`

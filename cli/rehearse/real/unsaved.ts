@@ -12,7 +12,7 @@ export interface UnsavedFolder {
   /** The path of the database's file, or else of the largest. */
   readonly example: string
   readonly database?: string
-  /** Whether the image has files there too, which a volume would keep from being updated. */
+  /** Whether the image also has files in the folder, which a volume would keep from being updated. */
   readonly isShared: boolean
 }
 
@@ -86,7 +86,7 @@ export function unsavedFolders(written: ReadonlyArray<WrittenFile>): ReadonlyArr
     // A database counts even in /tmp, which is the default of some programs.
     if (home || databaseOf(file)) return home ?? posix.dirname(path)
     if (isLog(path) || isTemporary(path) || isEditedSetting(file)) return undefined
-    // uploads/2027/01/a.jpg needs a volume at uploads.
+    // For example, uploads/2027/01/a.jpg needs a volume at uploads.
     return above.find((folder) => ![...homes].some((other) => isIn(folder, other))) ?? posix.dirname(path)
   }
 

@@ -2,7 +2,7 @@
 
 import { listed } from "../../../core/counted.ts"
 
-/** More lines of one kind than this become one. */
+/** The most lines of one kind that are shown separately. More are folded into one. */
 export const repeats_max = 3
 
 const list_columns_max = 70

@@ -75,7 +75,7 @@ export function changeRows(
   )
   if (rows.length > 0) return rows
 
-  // Other objects are usually named by the services that use them.
+  // Networks, secrets and configs get rows only if no service changes, because the rows of services usually name them.
   return Steps.filter(({ Action }) => Action !== "keep").map(({ Action, Kind, Name }) => [
     `${signs[Action]} ${Kind}`,
     Name,

@@ -9,7 +9,7 @@ import { nodePort } from "../addresses.ts"
 import { type Daemons, joinSwarm } from "../join.ts"
 import type { Machine, StateFolder } from "../state.ts"
 
-/** This timeout is only for a node that hangs. One that exits is noticed at once. */
+/** How long to wait for a node that hangs. One that exits is noticed at once. */
 const timeout_ms = 300_000
 
 export function checkPlatform(): void {

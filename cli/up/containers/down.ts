@@ -26,7 +26,7 @@ export async function downContainers(
   const kept: Array<string> = []
   for (const { name } of options.volumes ? [] : state.machines) {
     const volume = dataVolumeOf(cluster, name)
-    // A node that does not answer may have data too.
+    // The volume of a node that does not answer is kept, because it may have data.
     const inner = await ifAnswered(api.listVolumes(folder.engine(name), { signal: AbortSignal.timeout(10_000) }))
     if (inner?.length !== 0 && present.some(({ Name }) => Name === volume)) kept.push(volume)
   }

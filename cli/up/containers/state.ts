@@ -14,7 +14,7 @@ import { State, type StateFolder } from "../state.ts"
 const ContainerState = Schema.Struct({
   ...State.fields,
   id: Schema.NonEmptyString,
-  /** Only if the user has named one. */
+  /** The base image of the nodes, if the user has named one. */
   baseImage: Schema.optionalKey(Schema.String),
 })
 export interface ContainerState extends Schema.Schema.Type<typeof ContainerState> {}

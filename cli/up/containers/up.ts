@@ -70,7 +70,7 @@ async function create(caller: Cli, options: Options): Promise<ContainerState> {
       const env = passedOn(cli, ["DRYDOCK_ALLOW", "DRYDOCK_ELECTION_TIMEOUT", "DRYDOCK_LOG_LEVEL"])
       await createNodes(outer.engine, cluster, { names, image, isClosed: false, env: [...inherited, ...env] })
       await start(cli, folder, state, new ContainerMachines(outer.engine, cluster))
-      // Throws if the user has interrupted the last step.
+      // The sleep throws if the user has interrupted the last step.
       await cli.sleep(0)
     } catch (error) {
       await removeCluster(outer.engine, folder, state, []).catch((failed: unknown) =>

@@ -7,7 +7,7 @@ import { ifAnswered } from "../../../client/errors.ts"
 import { joinStreams } from "../../../nodes/transport/join-streams.ts"
 import type { StateFolder } from "../state.ts"
 
-/** Longer than an election. */
+/** How long to wait for a manager to answer a probe. It is longer than an election. */
 const timeout_ms = 5_000
 const check_ms = 1_000
 
@@ -37,7 +37,7 @@ export class AnyManager {
 
   async listen(): Promise<void> {
     await listenPrivately(this.#server, this.#folder.socketPath(temporarySocket))
-    // A client that keeps its connection would otherwise stay with a manager that is cut off.
+    // Choose again periodically, or a client that keeps its connection would stay with a manager that is cut off.
     this.#timer = setInterval(() => this.#clients.size > 0 && this.#choose(), check_ms)
   }
 
@@ -71,7 +71,7 @@ export class AnyManager {
     const own = [this.#current]
     for (const probe of [hasQuorum, isManager]) {
       const found = (await this.#first(own, probe)) ?? (await this.#first(this.#names, probe))
-      // The present one may only have waited for an election.
+      // Ask the present manager once more before switching: it may only have waited for an election.
       if (found) return found === this.#current ? found : ((await this.#first(own, probe, check_ms)) ?? found)
     }
     return this.#current

@@ -65,7 +65,7 @@ function removeAtExit({ path }: StateFolder): () => void {
 }
 
 async function runCommand(cli: Cli, [program = "", ...args]: ReadonlyArray<string>, host: string): Promise<number> {
-  // Each of these would lead some client to another engine, or away from the socket.
+  // Drop the variables that would lead a client to another engine, or away from the socket.
   const kept = Object.entries(cli.env).filter(([name]) => !/^DOCKER_(CONTEXT|TLS|TLS_VERIFY|CERT_PATH)$/.test(name))
   const env = { ...Object.fromEntries(kept), DOCKER_HOST: host }
   // Listen first: a signal can come as soon as the command runs.

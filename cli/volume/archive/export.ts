@@ -52,7 +52,7 @@ export const command = define({
   },
 })
 
-/** An archive ends with two empty blocks, padding up to a record of 128 blocks, and the checksum. */
+/** The size of an archive's ending: two empty blocks, padding up to a record of 128 blocks, and the checksum. */
 const ending_bytes = (2 + 128 + 1) * block
 
 /**

@@ -5,7 +5,7 @@ const redraw_ms = 100
 
 /** Shows progress as one line on standard error, if that is a terminal. */
 export class TransferProgress {
-  /** 0 means unknown. */
+  /** The total number of bytes, or 0 if it is unknown. */
   total = 0
   bytes = 0
   readonly #cli: Cli

@@ -230,7 +230,7 @@ export function setSpeed(state: State, speed: number): Transition {
   if (!isSpeed(speed)) return notASpeed(state)
   const { status } = state
   const simulation = status.simulation && { ...status.simulation, speed }
-  // Shown at once: the next key may come before the next status.
+  // The new speed is shown at once, because the next key may come before the next status.
   const shown: State = simulation ? { ...state, status: { ...status, simulation } } : state
   return time(shown, { Speed: speed }, `speed ${speed}x`)
 }

@@ -15,7 +15,7 @@ import type { State } from "./state.ts"
 const faint: Style = { fg: "faint" }
 const labelWidth = 12
 
-/** Facts whose value is "" are left out. */
+/** Labelled facts. Those whose value is "" are left out. */
 type Facts = ReadonlyArray<readonly [label: string, value: string]>
 
 /** The selected node or service of the first view: a few facts, then its tasks. */

@@ -127,7 +127,7 @@ function promptLine(state: State, prompt: Prompt): Line {
         span("  enter scales, esc cancels", faint),
       ]
     case "image": {
-      // The tag, which is what people edit, is at the end.
+      // Show the end of a long name, where the tag is, because that is what people edit.
       const text = clean(prompt.text).slice(-Math.max(10, state.size.columns - 12))
       return [span(" image: ", mark), span(text + cursor), span("  enter shows the dry run", faint)]
     }

@@ -21,7 +21,7 @@ export type Item = { readonly isFaulty?: boolean } & (
       readonly task: Task
       readonly name: string
       readonly host: string
-      /** "lost" on a node that is down, which cannot report that its tasks have stopped. */
+      /** The task's state. It is "lost" on a node that is down, which cannot report that its tasks have stopped. */
       readonly state: string
     }
   | { readonly type: "event"; readonly id: string; readonly words: string; readonly event: StatusEvent }

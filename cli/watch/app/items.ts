@@ -34,7 +34,10 @@ export function withPosition(state: State, change: Partial<ListPosition>): State
   return { ...state, positions: { ...positions, [view]: { ...positions[view], ...change } } }
 }
 
-/** Remembers its last result for each list, because a key and a frame ask several times. */
+/**
+ * Wraps a function that arranges a list, so that it remembers its last result for each list. A key and a frame ask
+ * several times.
+ */
 function remembering<How>(arrange: (items: ReadonlyArray<Item>, how: How) => ReadonlyArray<Item>): typeof arrange {
   const known = new WeakMap<ReadonlyArray<Item>, { readonly how: How; readonly result: ReadonlyArray<Item> }>()
   return (items, how) => {

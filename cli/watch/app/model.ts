@@ -101,7 +101,7 @@ export function tasksInOrder(tasks: ReadonlyArray<Task> | undefined): ReadonlyAr
   return sorted
 }
 
-/** The same for tasks of several services, by their names. */
+/** Like `tasksInOrder`, for tasks of several services, which are sorted by name. */
 export function tasksByName(tasks: ReadonlyArray<Task> | undefined, { services }: Model): ReadonlyArray<Task> {
   const byService = new Map<string, Task[]>()
   for (const task of tasks ?? []) add(byService, task.ServiceID, task)
@@ -114,7 +114,7 @@ export function tasksByName(tasks: ReadonlyArray<Task> | undefined, { services }
 const inHistory = (a: Task, b: Task): number =>
   (a.Slot ?? 0) - (b.Slot ?? 0) || fromRfc3339(b.CreatedAt) - fromRfc3339(a.CreatedAt)
 
-/** "web.2"; for a global service only its name. */
+/** A task's name, such as "web.2". For a global service, it is only the service's name. */
 export function taskName({ ServiceID, Slot }: Task, { services }: Model): string {
   const service = services.get(ServiceID)?.Spec.Name ?? ServiceID
   return Slot === undefined ? service : `${service}.${Slot}`

@@ -8,7 +8,7 @@ import { type Line, type Style, span } from "../text.ts"
 
 const faint: Style = { fg: "faint" }
 
-/** From this width on, CPU and memory have a bar beside their number. */
+/** The screen width from which CPU and memory have a bar beside their number. */
 const gaugesFrom = 108
 const gauge_cells = 8
 
@@ -16,7 +16,7 @@ export function nodeColumns(glyphs: Glyphs, width: number): ReadonlyArray<Column
   const useCell = (use: Use | undefined, textWidth: number): Line => {
     if (use === undefined) return [span("unknown", faint)]
     const style: Style = use.share >= 0.75 ? { fg: "warn", bold: use.share >= 0.9 } : {}
-    // A fixed width, so that the columns do not move with every new number.
+    // The number has a fixed width, so that the columns do not move when it changes.
     const text = span(use.text.padStart(textWidth), style)
     if (width < gaugesFrom) return [text]
     const [full, empty] = glyphs.gauge

@@ -15,16 +15,16 @@ import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
 
-/** From this size on, panels have borders, and the selected item has a panel beside the events. */
+/** The screen size from which panels have borders, and the selected item has a panel beside the events. */
 const roomy = { columns: 110, rows: 28 } as const
 
-/** Enough for two problems in full. Only a tall screen gives them more. */
+/** The most rows for problems, which is enough for two in full. Only a tall screen gives them more. */
 const problemRows_max = 12
 
 interface Panel {
   readonly title: string
   readonly hasSelection: boolean
-  /** Its preferred number of lines, including its heading. */
+  /** The panel's preferred number of lines, including its heading. */
   readonly preferred: number
   draw(width: number, height: number): Picture
 }
@@ -157,7 +157,7 @@ function eventsPanel({ cluster }: Model, hasHeading: boolean): Panel {
 
 const eventLines_max = 3
 
-/** Long events wrap, because their cause is at the end. */
+/** Draws an event. A long one wraps, because its cause is at the end. */
 function eventLines({ at, text, level }: LatestEvent, width: number): Picture {
   const time = ` ${clock(at)}  `
   const style: Style = level === "good" ? {} : { fg: level }

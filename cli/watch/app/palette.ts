@@ -21,13 +21,13 @@ export interface PaletteCommand {
   readonly name: string
   readonly takes: Operand
   readonly meaning: string
-  /** Only where hosts can be crashed. */
+  /** Set if the command is offered only where hosts can be crashed. */
   readonly fault?: true
-  /** In a simulated cluster only. */
+  /** Set if the command is offered only in a simulated cluster. */
   readonly simulated?: true
-  /** Only where one can go back in time. */
+  /** Set if the command is offered only where the screen can go back in time. */
   readonly past?: true
-  /** An abbreviation that also fits another command stands for that other one. */
+  /** Set if the command loses an abbreviation that also fits another command. */
   readonly yields?: true
 }
 

@@ -107,7 +107,7 @@ function rowSummary(entries: ReadonlyArray<LogEntryView | undefined>): string {
     .join("; ")
 }
 
-/** For a status without the entries' descriptions. */
+/** The description of each kind of log entry, for a status that has no descriptions of its own. */
 const kindWords = {
   command: "",
   configuration: "change the set of managers",
@@ -116,7 +116,7 @@ const kindWords = {
 
 const termColours = ["sky", "orange", "mint", "orchid", "gold", "violet", "aqua", "lime"] as const
 
-/** Entries of one term have one colour. */
+/** Draws a log entry. Entries of one term have one colour. */
 function entryCell(entry: LogEntryView | undefined, { commit }: ManagerRow, committed: string): Line {
   if (entry === undefined) return blank
   const colour = termColours[entry.term % termColours.length] ?? "sky"

@@ -24,7 +24,7 @@ import { type WhyAnswer, withWhy } from "./why.ts"
 /** Input of the screen. A key is a character or a name ("enter", "up", "ctrl-c"). */
 export type ScreenEvent =
   | { readonly type: "key"; readonly key: string }
-  /** Counted from 0. */
+  /** A mouse click. Columns and rows are counted from 0. */
   | { readonly type: "click"; readonly column: number; readonly row: number }
   | { readonly type: "dry run"; readonly request: number; readonly dryRun: DryRun }
   | { readonly type: "why"; readonly request: number; readonly answer: WhyAnswer }
@@ -32,7 +32,7 @@ export type ScreenEvent =
   | { readonly type: "measured"; readonly nodeId: string; readonly containers: ReadonlyArray<ContainerUsage> }
   | { readonly type: "status"; readonly status: ClusterStatus }
   | { readonly type: "silent"; readonly notice: string }
-  /** Undefined: the status is fresh. */
+  /** The age of the status has changed. `age_ms` is undefined if the status is fresh. */
   | { readonly type: "aged"; readonly age_ms: Millis | undefined }
   | { readonly type: "resized"; readonly size: Size }
   | { readonly type: "told"; readonly message: Message }
@@ -98,7 +98,7 @@ const messageLife_ms: Readonly<Record<Message["tone"], Millis>> = { good: 10_000
 function withOlderMessage(state: State, passed_ms: Millis): State {
   const { message } = state
   if (message === undefined || message.left_ms === Number.POSITIVE_INFINITY) return state
-  // The time before its first tick may have passed before it was shown.
+  // The first tick only starts the countdown, because its time may have passed before the message was shown.
   const left_ms = message.left_ms === undefined ? messageLife_ms[message.tone] : message.left_ms - passed_ms
   return { ...state, message: left_ms > 0 ? { ...message, left_ms } : undefined }
 }

@@ -5,7 +5,7 @@ import type { ScreenEvent } from "./reduce.ts"
 import { listResources } from "./resources.ts"
 import type { ResourceView } from "./views.ts"
 
-/** These lists change rarely, and each read goes to the leader. */
+/** How often a list is read again. The lists change rarely, and each read goes to the leader. */
 const refresh_ms = 2_000
 
 /** Keeps the list that is on the screen up to date. */

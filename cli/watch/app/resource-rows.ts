@@ -8,7 +8,7 @@ import type { Resource } from "./resources.ts"
 import type { ResourceView } from "./views.ts"
 
 export interface ResourceRow extends Resource {
-  /** Names of services. */
+  /** The names of the services that use the resource. */
   readonly usedBy: ReadonlyArray<string>
 }
 
@@ -45,7 +45,10 @@ function referencesOf({ Spec, Endpoint }: Service, view: ResourceView): Readonly
   ]
 }
 
-/** A manager lists only its own engine's volumes. Those of other nodes are known from the tasks that have run there. */
+/**
+ * The rows of volumes. A manager lists only its own engine's, so those of other nodes come from the tasks that have run
+ * there.
+ */
 function volumeRows(
   own: ReadonlyArray<Resource>,
   { services, tasksOfService, nodes, volumes }: Model,

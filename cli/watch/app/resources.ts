@@ -8,14 +8,14 @@ export interface Resource {
   readonly name: string
   readonly createdAt: string | undefined
   readonly labels: Readonly<Record<string, string>>
-  /** The node that has it, for what belongs to one engine. */
+  /** The node that has the resource, if it belongs to one engine. */
   readonly node?: string
   readonly driver?: string
   /** A network's subnets, or a config's size. */
   readonly detail?: string
   /** A config's content. The API never returns a secret's. */
   readonly content?: string
-  /** For `describe` and YAML. */
+  /** The API object, for the `describe` and YAML pages. */
   readonly object: unknown
 }
 

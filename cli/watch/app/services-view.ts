@@ -81,7 +81,7 @@ function heading({ name, services, done, desired, busy, unhealthy }: Stack): Lin
   ]
 }
 
-/** "updating 3/5", which counts the running tasks of the new version. */
+/** The cell for a service's update, such as "updating 3/5", which counts the running tasks of the new version. */
 function updateCell(row: ServiceRow, cell: Line, model: Model): Line {
   const service = model.services.get(row.id)
   if (row.update === "" || service === undefined) return cell

@@ -14,7 +14,7 @@ export type Effect =
   /** Restore the terminal and stop, as ctrl-Z does, until the shell continues the process. */
   | { readonly type: "suspend" }
   | { readonly type: "mouse"; readonly isOn: boolean }
-  /** The result comes as an event with the same `request`. */
+  /** Make a dry run of a change. The result comes as an event with the same `request`. */
   | { readonly type: "dry run"; readonly change: Change; readonly request: number }
   /** Carry out the change whose dry run was shown. */
   | { readonly type: "apply"; readonly change: Change; readonly request: number }
@@ -57,7 +57,7 @@ export type Page =
       readonly type: "text"
       /** The request whose answer will replace the lines. */
       readonly request?: number
-      /** The ID of the problem that it shows. */
+      /** The ID of the problem that the page shows. */
       readonly problem?: string
       readonly name: string
       readonly lines: ReadonlyArray<string>
@@ -94,16 +94,16 @@ export interface ChangePrompt {
   readonly type: "change"
   readonly change: Change
   readonly request: number
-  /** Undefined until it has arrived. */
+  /** The dry run, or undefined until it has arrived. */
   readonly dryRun: DryRun | undefined
-  /** The first of its lines that is visible. */
+  /** The first visible line of the dry run. */
   readonly scroll: number
 }
 
 export interface Message {
   readonly text: string
   readonly tone: "good" | "warn" | "bad"
-  /** How much longer it hides the keys, unless one is pressed. Default: by its tone. */
+  /** How much longer the message hides the key hints, unless a key is pressed. The default depends on its tone. */
   readonly left_ms?: number
 }
 
@@ -114,11 +114,11 @@ export interface State {
   readonly status: ClusterStatus
   readonly view: View
   readonly positions: Readonly<Record<View, ListPosition>>
-  /** The last one is on top. */
+  /** The open pages. The last one is on top. */
   readonly pages: ReadonlyArray<Page>
   readonly prompt: Prompt | undefined
   readonly help: boolean
-  /** All events since the beginning, newest last. */
+  /** The latest events, up to `remembered_max`, newest last. */
   readonly events: ReadonlyArray<StatusEvent>
   readonly leadership: ReadonlyArray<StatusEvent>
   readonly message: Message | undefined
@@ -132,7 +132,7 @@ export interface State {
   readonly listings: Readonly<Partial<Record<ResourceView, Listing>>>
   /** By node ID, the last measurement of the tasks that were on the screen. */
   readonly taskUsage: Readonly<Record<string, ReadonlyArray<ContainerUsage>>>
-  /** The first view has a guide for new users. */
+  /** Whether the first view has a guide for new users. */
   readonly isDemo: boolean
   readonly isReadOnly: boolean
   readonly usesMouse: boolean
@@ -200,7 +200,7 @@ export function opening({
     help: false,
     events: shown.events,
     leadership: shown.events.filter(isLeadership),
-    // Until the first key.
+    // The hint stays until the first key is pressed.
     message:
       hint.length === 0 ? undefined : { text: hint.join("   "), tone: "good", left_ms: Number.POSITIVE_INFINITY },
     notice: undefined,

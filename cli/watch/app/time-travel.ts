@@ -58,7 +58,7 @@ export function byTime(state: State, span_ms: Millis): Transition {
   return goToPast(state, { at: requestedTime(state) + span_ms })
 }
 
-/** Goes to the previous or next event. */
+/** Goes to the time of the previous or next line in the list of events. */
 export function byLines(state: State, direction: 1 | -1): Transition {
   const from = requestedTime(state)
   const times = allEvents(state).map(({ at }) => at)

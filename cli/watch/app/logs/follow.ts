@@ -60,7 +60,7 @@ async function readStack(reader: Reader, stack: string): Promise<void> {
     const services = await api
       .listServices(engine, { filters: [stackFilter(stack)], signal })
       .catch((error: unknown) => {
-        // The open logs outlast an election.
+        // While logs are open, a failed request is ignored, because they outlast an election.
         if (open === 0) throw error
         return []
       })

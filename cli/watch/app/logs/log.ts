@@ -3,24 +3,24 @@ import type { Line, Span } from "../../text.ts"
 /** Whose log is followed. */
 export interface LogSubject {
   readonly type: "task" | "service" | "stack"
-  /** For a stack, this is its name. */
+  /** The subject's ID. For a stack, this is its name. */
   readonly id: string
 }
 
 /** A line as it arrives. A message about the log itself has only its text. */
 export interface ReceivedLine {
   readonly text: string
-  /** RFC 3339 in UTC with nine decimals, so that times sort as text. */
+  /** When the line was written: RFC 3339 in UTC with nine decimals, so that times sort as text. */
   readonly time?: string
   readonly serviceId?: string
   readonly taskId?: string
 }
 
 export interface LogLine {
-  /** Stays the same while other lines come and go. */
+  /** The line's ID, which stays the same while other lines come and go. */
   readonly id: string
   readonly time: string
-  /** Its task's name. Empty in the log of one task. */
+  /** The name of the line's task. Empty in the log of one task. */
   readonly source: Span
   readonly content: Line
   /** What the filter searches. */
@@ -30,7 +30,7 @@ export interface LogLine {
 /** The lines of a log page, and how they are shown. */
 export interface Log {
   readonly subject: LogSubject
-  /** Oldest first. */
+  /** The log's lines, oldest first. */
   readonly lines: ReadonlyArray<LogLine>
   /** How many lines have arrived, including those that were dropped. */
   readonly received: number

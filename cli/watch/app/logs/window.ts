@@ -27,7 +27,7 @@ export class LogWindow {
   readonly lines: ReadonlyArray<LogLine>
   readonly height: number
   readonly sourceWidth: number
-  /** What the margin leaves for the text. */
+  /** The width for the text, without the margin. */
   readonly width: number
   readonly #page: LogPage
 
