@@ -20,7 +20,7 @@ export interface Choice {
   readonly world: World
   readonly n: number
   readonly m: number
-  /** Two hosts, which differ unless there is only one. */
+  /** The names of two hosts, `host` and `other`, which differ unless there is only one. */
   readonly host: string
   readonly other: string
   /** The names of a service and a network, which need not exist, and a spec for that service. */
@@ -33,10 +33,13 @@ export interface Choice {
 export const drawGroups = ["machines", "engines", "users", "membership", "conditions"] as const
 export type DrawGroup = (typeof drawGroups)[number]
 
-/** One way in which seeds draw a row. Saved schedules contain its name, so what it picks must not change. */
+/**
+ * One way in which a seed draws an action of a row. Saved schedules contain the draw's name, so what it picks must not
+ * change.
+ */
 export interface Draw<Action> {
   readonly group: DrawGroup
-  /** How often it is drawn, relative to the others of its group. */
+  /** How often the draw is chosen, relative to the others of its group. */
   readonly weight: number
   readonly pick: (choice: Choice) => Action | ReadonlyArray<Action> | undefined
 }
@@ -73,6 +76,9 @@ export const undoWhere =
   (hosts: ReadonlyArray<Host>): ReadonlyArray<Input> =>
     hosts.filter(hasFault).map(({ name }) => input(name))
 
-/** The field that makes a stop clean. Only a stop of Docker's swarm has it. */
+/**
+ * The field `clean` for the input that stops an engine. It is only set for Docker's swarm, which does not announce a
+ * stop.
+ */
 export const cleanStopIn = ({ policy }: World): { readonly clean?: CleanStop } =>
   policy.announcesStop ? {} : { clean: {} }

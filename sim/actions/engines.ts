@@ -141,7 +141,7 @@ export const engineRows: ClusterRows<EngineActions> = {
   "engine-down": {
     fields: { host },
     apply: ({ host }, world) => [inject(host, { kind: "down", ...cleanStopIn(world) })],
-    // Also wakes an engine that hangs.
+    // This undo also wakes an engine that hangs.
     undo: undoWhere(
       ({ hasEngine }) => !hasEngine,
       (host) => inject(host, { kind: "up" }),

@@ -17,7 +17,7 @@ export interface Field {
   /** Throws a TypeError that begins with `what`. */
   readonly check: (value: unknown, what: string, scope: Scope) => void
   readonly isOptional?: boolean
-  /** The kind of thing that it names. Property tests draw such fields from the existing hosts or members. */
+  /** The kind of thing that the field names. Property tests draw such fields from the existing hosts or members. */
   readonly names?: "host" | "manager" | "member"
 }
 

@@ -42,7 +42,7 @@ export const hostRows: ClusterRows<HostActions> = {
     kind: "crash",
     weight: 3,
     apply: ({ host }) => [{ type: "crash", host }],
-    // Also starts the hosts that were stopped.
+    // This undo also starts the hosts that were stopped.
     undo: undoWhere(
       ({ running }) => !running,
       (host) => ({ type: "start", host }),
@@ -82,7 +82,7 @@ export const hostRows: ClusterRows<HostActions> = {
     draws: { freeze: draw("conditions", 2, ({ host }) => ({ do: "freeze", host })) },
     ending: ({ host }) => ({ do: "thaw", host }),
   },
-  // The undo of "freeze" ends it too.
+  // This row needs no undo, because that of "freeze" ends the fault too.
   "kill-daemon": {
     fields: { host },
     apply: ({ host }) => [{ type: "freeze", host, isKilled: true }],
@@ -103,7 +103,7 @@ export const hostRows: ClusterRows<HostActions> = {
       }),
     },
   },
-  // It has no undo: setting the clock right would be another step, and so another fault.
+  // A clock step has no undo: setting the clock right would be another step, and so another fault.
   clock: {
     fields: { host, step_ms: signedMillis },
     kind: "clock",

@@ -41,7 +41,7 @@ export const linkRows: ClusterRows<LinkActions> = {
     weight: 2,
     samples: { oneWay: [false, true] },
     apply: ({ host, other, oneWay }) => between({ type: "cut", a: host, b: other, ...(oneWay && { oneWay }) }),
-    // Also ends `isolate`, `link` and `messages`.
+    // Healing also ends `isolate`, `link` and `messages`.
     undo: () => [{ type: "heal" }],
     draws: {
       cut: draw("machines", 1, ({ host, other }) => ({ do: "cut", host, other })),

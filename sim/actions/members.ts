@@ -8,7 +8,7 @@ import type { NoArguments, Row, Tagged } from "./row.ts"
 
 /** A process with a disk and a clock: a member of a Raft group, or of a user's state machine. */
 export interface Member {
-  /** Its name in the network. */
+  /** The member's name in the network. */
   readonly endpoint: string
   readonly device: { readonly disk: { conditions: DiskConditions } }
   diskFull: boolean
@@ -37,7 +37,7 @@ export interface GroupRow<A, Group extends MemberGroup> extends Row<A> {
   readonly undoOn?: (member: Group["members"][number]) => void
   /** The action that ends just this fault, for a step with `for_ms`. */
   readonly ending?: (fault: A) => MemberFault
-  /** How seeds draw its arguments, if it has any. */
+  /** How seeds draw the fault's arguments, if it has any. */
   readonly draw?: (choice: GroupChoice) => A
 }
 
@@ -193,7 +193,7 @@ export const memberRows: GroupRows<MemberActions, MemberGroup> = {
       oneWay
         ? `the link from member${from} to member${to} is cut`
         : `the link between member${from} and member${to} is cut`,
-    // Also ends all other partitions.
+    // This undo also ends all other partitions.
     undo: ({ network }) => network.heal(),
     ending: ({ from, to }) => ({ type: "reconnect", from, to }),
     draw: (choice) => ({ from: choice.member, to: drawMember(choice), oneWay: choice.random.chance(0.5) }),

@@ -18,7 +18,7 @@ export interface MembershipActions {
   "remove-node": OnHost & Requested & { readonly force?: boolean }
   "rotate-root": Requested
   "force-new-cluster": OnHost
-  /** `backup`: an unencrypted backup, in base64. The host must be in no swarm. */
+  /** Restores the swarm from `backup`, an unencrypted backup in base64. The host must be in no swarm. */
   restore: OnHost & { readonly backup: string }
 }
 

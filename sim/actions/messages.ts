@@ -31,7 +31,7 @@ export const messageRow: Row<MessageFault> = {
   kind: "message",
   weight: 3,
   samples: {
-    // Votes and appends decide safety, so they come more often.
+    // Votes and appends decide safety, so they are drawn more often.
     message: ["any", "any", "any", "vote-reply", "vote-reply", "append", "append", "append-reply", ...messageTypes],
     effect: messageEffects,
     count: [1, 5, 20, 100],

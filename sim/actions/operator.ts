@@ -25,7 +25,7 @@ export interface OperatorActions {
   drain: OnHost & Requested
   pause: OnHost & Requested
   activate: OnHost & Requested
-  /** `null` removes a label. */
+  /** Sets labels of a node. `null` removes a label. */
   label: OnHost & Requested & { readonly labels: Readonly<Record<string, string | null>> }
   /** Sets which standalone containers of a host are on the swarm's networks. */
   attach: OnHost & { readonly attachments: ReadonlyArray<AttachmentRequest> }

@@ -4,7 +4,7 @@ import type { AssumedNodes } from "./constraints.ts"
 import { nodesOf } from "./nodes.ts"
 
 const managers = 3
-/** A stack that needs more than the last of these probably has a typo. */
+/** The numbers of workers to try. A stack that needs more than the last probably has a typo. */
 const workerCounts = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
 const sizes = [1, 2, 4, 8, 16].map((factor) => ({ NanoCPUs: factor * 4e9, MemoryBytes: factor * 8 * 2 ** 30 }))
 const resources = ["NanoCPUs", "MemoryBytes"] as const
@@ -17,7 +17,10 @@ const reserved = ({ TaskTemplate }: ServiceSpec, resource: keyof Size): number =
 const constraintsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> =>
   (TaskTemplate.Placement?.Constraints ?? []).map((text) => text.replaceAll(" ", ""))
 
-/** Three managers and three workers, or as many and as large as the stack needs to start: it was written for a cluster on which it does. */
+/**
+ * The nodes for a stack: three managers and three workers, or more and larger ones if it needs them to start. It was
+ * presumably written for a cluster on which it does start.
+ */
 export function guessedNodes({ services }: StackSpecs): AssumedNodes {
   for (const [i, size] of sizes.entries()) {
     const workers = workerCounts.find((count) => fits(services, count, size))
@@ -42,7 +45,7 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Size)
     )
   const hasPlaces = (spec: ServiceSpec): boolean => {
     const own = constraintsOf(spec)
-    // More workers are of no use to what wants a manager or one host.
+    // More workers do not help a service that is constrained to managers or to one host.
     const isBound = own.some((text) => /^node\.(role==manager|role!=worker|hostname==|id==)/.test(text))
     const hasHostPort = spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort)
     const each = Math.min(
@@ -54,7 +57,7 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Size)
     const nodes = own.length === 0 ? all : workers
     // The engine refuses a limit of more CPUs than it has.
     if ((spec.TaskTemplate.Resources?.Limits?.NanoCPUs ?? 0) > size.NanoCPUs) return false
-    // A task that may run anywhere can be there first.
+    // An unconstrained task may be placed on the pinned node first, so both must fit.
     const guests = own.some((text) => /^node\.(hostname|id)==/.test(text))
       ? services.filter((other) => constraintsOf(other).length === 0)
       : []
@@ -64,7 +67,7 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Size)
       ? each > 0 && hasRoom(alike, isPinned ? 1 : managers)
       : tasksOf(spec) <= each * nodes && hasRoom(alike, isPinned ? Math.max(1, ...alike.map(tasksOf)) : nodes)
   }
-  // A node has one name, and one value of each label.
+  // A node has one name, and one value of each label, so each different value needs another node.
   const wanted = [...new Set(services.flatMap(constraintsOf))].flatMap(
     (text) => /^(node\.(?:hostname|labels\.[^!=]+))==/.exec(text)?.[1] ?? [],
   )

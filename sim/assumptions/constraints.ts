@@ -48,7 +48,7 @@ export function satisfyConstraints(
     })
     const lackOf = (node: PlannedNode) => wanted.filter(({ key, value }) => valueFor(node, key) !== value)
     const names = new Set(result.map(({ name }) => name))
-    // A node has all that a service asks for; what another service asks for is likely elsewhere.
+    // One node must meet all of a service's constraints. Those of another service are probably met by another node.
     const candidates = result
       .filter((node) => !isManagers || node.role === role)
       .filter(({ availability = "active" }) => !fixed.hosts || availability === "active")
@@ -120,7 +120,10 @@ function withValue(node: PlannedNode, key: string, value: string): PlannedNode {
     : { ...node, nodeLabels: { ...node.nodeLabels, ...label } }
 }
 
-/** Simulated nodes have IDs and a platform of their own, and no devices. A node's ID becomes a label; the rest is taken to be there. */
+/**
+ * Rewrites what a simulated node cannot offer: a constraint on a node's ID becomes one on a label, and platforms and
+ * devices are assumed to be there.
+ */
 export function withKnowableConstraints(stack: StackSpecs): {
   readonly specs: StackSpecs
   readonly assumed: ReadonlyArray<string>

@@ -5,7 +5,10 @@ import type { ReadFile } from "../../compose/index.ts"
 import { withSlashes } from "../../core/client-path.ts"
 import { relative } from "../../core/platform/path.ts"
 
-/** Valid as an environment file, as most configs, and as a secret, which must not be empty. */
+/**
+ * The default stand-in for a file. It is valid as an environment file, as most configs, and as a secret, which must not
+ * be empty.
+ */
 const comment = "#\n"
 
 const nginxServer = "server { listen 80; root /usr/share/nginx/html; }\n"
@@ -36,7 +39,7 @@ export class StandInFiles {
     return Result.succeed(new TextEncoder().encode(this.contents.get(path) ?? comment))
   }
 
-  /** The same for the loader of projects. Nothing can stand in for a missing `include` or `extends`. */
+  /** Like `readFile`, for the loader of projects. Nothing can stand in for a missing `include` or `extends`. */
   readonly readSource: ReadFile = (path) => (isYaml(path) ? this.#read(path) : this.readFile(path))
 }
 

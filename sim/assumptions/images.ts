@@ -3,7 +3,9 @@ import { familiarName, registryHost, repositoryOf } from "../../core/image-name.
 import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
 import { statement } from "./words.ts"
 
-/** A registry on a node or in a private network. A simulated engine would try to reach it, and get no answer. */
+/**
+ * Whether a registry is on a node or in a private network. A simulated engine would try to reach it, and get no answer.
+ */
 const isPrivate = (host: string): boolean => /^([^.]+|[\d.]+(:\d+)?)$/.test(host)
 
 /**

@@ -12,7 +12,7 @@ import { statement } from "./words.ts"
 /** A project whose mounted paths can all be deployed. */
 export interface AssumedMounts {
   readonly project: DeployableProject
-  /** The values of `--path` that it needs, without the user's own. */
+  /** The values of `--path` that the project needs, without the user's own. */
   readonly answers: Answers
   readonly assumed: ReadonlyArray<string>
 }
@@ -33,7 +33,8 @@ export function assumeMounts(
   const absent = loaded.binds.filter((bind) => bind.isOfProject && (isExcluded(bind.source) || isLacking(bind)))
   const project = withoutBinds(loaded, absent)
 
-  // Files are shipped if they can be. The others are data, or too large.
+  // Refused paths are first answered with "ship". Those that are still refused are data or too large, and become
+  // "empty".
   const answers = new Map<string, Answer>()
   for (const answer of ["ship", "empty"] as const)
     for (const { source = "" } of pathRefusals(project, new Map([...answers, ...given])))

@@ -22,7 +22,8 @@ export function templatesIn(node: Node, path: string): ReadonlyArray<Template> {
 }
 
 /**
- * The images in whose names these variables have a part, by name. What a file gives a default for is its own as long as nobody sets the variable.
+ * For each image whose name in the file uses variables that `env` sets, the names of those variables. A variable that
+ * is unset and has a default does not count.
  */
 export function namedByEnvironment(
   { services, namespace }: StackSpecs,
@@ -41,13 +42,16 @@ export function namedByEnvironment(
   )
 }
 
-/** Ports from here on stand for variables that are not set. */
+/** The first of the port numbers that are made up for unset variables. */
 export const madeUpPorts = 64_000
 
-/** Paths that stand for variables that are not set begin so. */
+/** The prefix of the paths that are made up for unset variables. */
 export const unsetFolder = "/unset/"
 
-/** What fits for a variable, by the keys and the text around it, in which it is "§". The first that matches anywhere counts. */
+/**
+ * The made-up value for a variable, by a pattern for its keys and the text around it, in which the variable is "§". The
+ * first row that matches any use of the variable counts.
+ */
 const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index: number) => string]> = [
   [
     /\.(expose|ports(\.published|\.target)?)=(?!.*\/§)/,
@@ -77,7 +81,7 @@ const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index
   [/\.(delay|\w*interval|timeout|monitor|window|\w+_period|retries)=/, () => "5"],
   [/\.(replicas|scale|parallelism|soft|hard|ulimits\.\w+)=/, () => "1"],
   [/\.(external|attachable|internal|read_only|tty|stdin_open|disable|nocopy|privileged)=/, () => "false"],
-  // These names have 64 characters at most.
+  // The names of secrets and configs have at most 64 characters, so the value is short.
   [/^(secrets|configs)\.[^=]*\.name=(?!§$)/, (_, i) => `v${i}`],
   [/\.subnet=§$/, (_, i) => `10.200.${i % 256}.0/24`],
   [/^networks\..*\.driver=/, () => "overlay"],
@@ -91,7 +95,7 @@ const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index
 
 const madeUpWord = (name: string): string => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")
 
-/** What stands in the same lists as a variable. */
+/** The scalar items of the lists in which a variable is used. */
 function listedWith(name: string, node: Node): ReadonlyArray<unknown> {
   if (node.kind === "mapping") return [...node.fields.values()].flatMap((field) => listedWith(name, field.node))
   if (node.kind !== "sequence" || !variablesOf(node).has(name)) return []
@@ -128,7 +132,7 @@ function declaredFor(
   return left.find((key) => plain(name).includes(plain(key))) ?? left[0] ?? keys[0] ?? "default"
 }
 
-/** Where any text will do, the empty one too. */
+/** Matches the keys at which any text is valid, even an empty one. */
 const free = /^x-|\.(environment|labels|command|entrypoint|test|options|build)(\.|$)/
 
 const useWithoutDefault = (name: string): RegExp => new RegExp(`\\$(${name}\\b|\\{${name}(:?\\?[^}]*)?\\})`)
@@ -146,7 +150,10 @@ export function unsetVariables(
   return { all: [...new Set(uses.map(({ name }) => name))], empty: [...new Set(bare.map(({ name }) => name))] }
 }
 
-/** Values for the variables that a stack cannot do without, and that a bare checkout does not have. `paths`: the keys whose values are made up so. */
+/**
+ * Made-up values for the variables that a stack cannot do without, and that a bare checkout does not have. `paths` are
+ * the keys that get such a value.
+ */
 export function madeUpVariables(
   documents: ReadonlyArray<Document>,
   env: Environment,
@@ -158,7 +165,8 @@ export function madeUpVariables(
   for (const { path, text, node } of templates) {
     for (const { name, required } of variablesOf(node).values()) {
       const use = useWithoutDefault(name)
-      // CI systems set the variables of secrets that a fork does not get to nothing.
+      // A required variable counts as missing even if it is set but empty, as CI systems set the secrets that a fork
+      // does not get.
       const isMissing = required
         ? !env[name]
         : !Object.hasOwn(env, name) && !free.test(path) && !optional.includes(name)

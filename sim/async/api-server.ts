@@ -37,7 +37,7 @@ export class VirtualRequests extends ClusterRequests {
     let readers = 0
     this.#zone = zone
     this.session = {
-      // Goes through JSON, so that the input is exactly what a replay will read.
+      // The input goes through JSON, so that it is exactly what a replay will read.
       apply: (input, callbacks) => apply(JSON.parse(JSON.stringify(input)), callbacks),
       newReader: () => ++readers,
       recordMoment: () => true,
@@ -69,7 +69,7 @@ function virtualContext(zone: Zone): Context.Context<never> {
   }
   return Context.make(Clock.Clock, clock).pipe(
     Context.add(Scheduler.Scheduler, new Scheduler.MixedScheduler("async", (task) => later(zone, 0, task))),
-    // Otherwise the number of turns would depend on what earlier runs in this process have cached.
+    // With yielding, the number of turns would depend on what earlier runs in this process have cached.
     Context.add(Scheduler.PreventSchedulerYield, true),
   )
 }

@@ -30,7 +30,7 @@ import { VirtualTimer } from "./timers.ts"
 import { ToolNetwork, type ToolRequest, urlOf } from "./tool-network.ts"
 import { currentZone, outside } from "./zone.ts"
 
-/** The options of `Cluster`, and one more. */
+/** The options of `Cluster`, and `allow`. */
 export interface AsyncClusterOptions extends ClusterOptions {
   /** The kinds of unrepeatable behaviour to accept. They are listed in `doubts` instead of failing the run. */
   readonly allow?: ReadonlyArray<Unrepeatable>

@@ -18,17 +18,17 @@ export interface CommandOptions {
   readonly within?: Duration
   /** Variables to add to those of this process. */
   readonly env?: Readonly<Record<string, string>>
-  /** Its working directory. Default: that of this process. */
+  /** The process's working directory. Default: that of this process. */
   readonly cwd?: string
 }
 
 /** What a child process did. */
 export interface CommandResult {
-  /** Its standard output. */
+  /** The process's standard output. */
   readonly stdout: string
-  /** Its standard error. */
+  /** The process's standard error. */
   readonly stderr: string
-  /** Its exit code, or null if a signal killed it. */
+  /** The process's exit code, or null if a signal killed it. */
   readonly exitCode: number | null
 }
 
@@ -101,7 +101,7 @@ export class Command {
   }
 
   #accept(socket: net.Socket): void {
-    // Every user of this machine can reach the port, and a bind mount would show them this user's files.
+    // Refuse other users of this machine: they can reach the port, and a bind mount would show them this user's files.
     if (!isOwnClient(socket)) {
       socket.destroy()
       return

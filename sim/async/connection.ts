@@ -5,7 +5,10 @@ import { socketError } from "./errors.ts"
 import { MemorySocket, type Packet } from "./memory-socket.ts"
 import type { Zone } from "./zone.ts"
 
-/** Linux sends a packet again after 200 ms, doubles the wait up to two minutes, and gives up after 15 retries. */
+/**
+ * The delay before the first retransmission. Linux starts with 200 ms, doubles the wait up to two minutes, and gives up
+ * after 15 retries.
+ */
 const firstRetry_ms: Millis = 200
 const longestRetry_ms: Millis = 120_000
 const retries_max = 15

@@ -9,7 +9,10 @@ import { type FileWrite, wrap, type ZoneFiles } from "./zone.ts"
 type Args = Array<unknown>
 type Module = Record<string, ((...args: Args) => unknown) | undefined>
 
-/** Not imported: jest copies a built-in module's exports at its first import, which must come after the wrapping. */
+/**
+ * The module `node:fs`. It is not imported: jest copies a built-in module's exports at its first import, which must
+ * come after the wrapping.
+ */
 const fs: Module = createRequire(import.meta.url)("node:fs")
 
 const readers = "access exists fstat lstat read readdir readFile readlink readv realpath stat statfs".split(" ")

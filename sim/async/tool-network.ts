@@ -16,20 +16,22 @@ import { type Destination, outside, Zone, type ZoneClock } from "./zone.ts"
 
 const apiPort = 2375
 
-/** Linux gives up on a silent neighbour after three ARP requests. */
+/**
+ * How long it takes until a host counts as unreachable. Linux gives up on a silent neighbour after three ARP requests.
+ */
 const unreachable_ms: Millis = 3_000
 
 /** A request that reached a simulated host. */
 export interface ToolRequest {
-  /** When it arrived, on the clock of `cluster.now`. */
+  /** When the request arrived, on the clock of `cluster.now`. */
   readonly at: Instant
   /** The name of the host. */
   readonly host: string
-  /** Such as "POST". */
+  /** The HTTP method, such as "POST". */
   readonly method: string
   /** The path with its query, such as "/services/web/update?version=12". */
   readonly path: string
-  /** Whether `loseNextAnswer` chose it. */
+  /** Whether `loseNextAnswer` chose this request. */
   readonly answerLost: boolean
 }
 

@@ -4,7 +4,7 @@ import { counted } from "../../core/counted.ts"
 type Lines = ReadonlyArray<string>
 
 interface Fold {
-  /** How many lines it replaces. */
+  /** How many lines the fold replaces. */
   readonly length: number
   readonly lines: Lines
 }

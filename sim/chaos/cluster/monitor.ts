@@ -28,7 +28,7 @@ const enginesEvery_ms = 250
  */
 export class Monitor {
   store: ClusterStore
-  /** How many entries it has seen. */
+  /** How many entries the monitor has seen. */
   entries = 0
   leaderships = 0
   /** Whether replicas had to be replaced while their hosts stayed down. */

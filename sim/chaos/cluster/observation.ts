@@ -54,7 +54,7 @@ export interface ObservedRaftGroup {
 export interface SentMessage {
   readonly at: Instant
   readonly envelope: Envelope
-  /** Whether its sender leads in the highest term. */
+  /** Whether the message's sender leads in the highest term. */
   readonly isFromLeader: boolean
 }
 

@@ -4,12 +4,11 @@ import type { ManagerOutput } from "../../../nodes/manager/io.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 
-/** Within this time the rest of a cycle is committed, or another leader has begun. */
+/** The longest time until the rest of a cycle is committed, or another leader has begun. */
 export const cycle_ms_max = seconds(5)
 
 /**
- * After this many heartbeat periods of silence, a leader has a reason to avoid a node. Agents vary their period by a
- * tenth.
+ * How many heartbeat periods of silence give a leader a reason to avoid a node. Agents vary their period by a tenth.
  */
 const silentPeriods = 1.25
 

@@ -15,7 +15,7 @@ export interface ClusterPlan {
   readonly spares: number
   readonly raftLimits: Partial<Limits>
   readonly network: NetworkFaults
-  /** Without a load, the cluster starts empty, and work takes no time. */
+  /** The load to put on the cluster. Without one, the cluster starts empty, and work takes no time. */
   readonly load?: Load | undefined
   /** An outage to cause once the cluster has settled. */
   readonly outage?: Outage | undefined
@@ -77,17 +77,17 @@ export function withConditions(plan: ClusterPlan): ClusterPlan {
   return { ...plan, steps: plan.steps.flatMap((step) => (random.chance(0.3) ? [step, drawStep()] : [step])) }
 }
 
-/** In a third of all plans, joins and forwarded requests arrive again, long after they were answered. */
+/** Changes a third of all plans, so that joins and forwarded requests arrive again, long after they were answered. */
 export function withRepeatedRequests(plan: ClusterPlan): ClusterPlan {
   const random = new Random(`repeated requests ${plan.seed}`)
   if (!random.chance(1 / 3)) return plan
   const repeat: TimedOperation = { act: { kind: "repeat requests", n: random.int(1_000), m: 0 }, run_ms: 0 }
-  // Healing ends the fault.
+  // Healing ends the fault, so it is added again after each heal.
   const steps = plan.steps.flatMap((step) => (step.act.kind === "heal" ? [step, repeat] : [step]))
   return { ...plan, steps: [repeat, ...steps] }
 }
 
-/** In a third of all plans, hosts withdraw their tasks from traffic before they stop. */
+/** Changes a third of all plans, so that hosts withdraw their tasks from traffic before they stop. */
 export function withShutdowns(plan: ClusterPlan): ClusterPlan {
   if (!new Random(`shutdowns ${plan.seed}`).chance(1 / 3)) return plan
   const replace = (step: TimedOperation): TimedOperation =>

@@ -41,7 +41,7 @@ export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunU
     if (isStopping && conditions.isFrozen) cluster.apply({ type: "thaw", host: name })
   runUntil(() => !cluster.world.hosts.some(({ isStopping }) => isStopping), within_ms)
 
-  // The hosts that are down stay so at first, and one more fails.
+  // The hosts that are down stay down at first, and one more fails.
   const { hosts } = cluster.world
   const dead = [...hosts.filter(({ running }) => !running), nth(hosts, watch.entries) ?? []].flat()
   const losses = bearableLosses(
@@ -127,7 +127,8 @@ function heal(cluster: Cluster): void {
   // CPU faults are not undone: a cluster under load must settle even while its CPUs are slow.
   for (const input of undoFaults(cluster.world, ["cpu"])) cluster.apply(input)
   for (const host of cluster.world.hosts) {
-    // The host that it tries to join through may no longer be a manager, and it would retry for ever.
+    // A host that is still joining leaves: the one that it joins through may no longer be a manager, and it would retry
+    // for ever.
     if (host.node?.state === "pending" && host.nodeId === "") cluster.leave(host.name)
   }
 }
@@ -260,7 +261,7 @@ function historyTooLong(store: ClusterStore): string | undefined {
   const limit = cluster?.Spec.Orchestration.TaskHistoryRetentionLimit ?? 5
   for (const task of limit < 0 ? [] : store.all("tasks")) {
     const count = store.find("tasks", "slot", slotKey(task)).length
-    // Attempts are counted in the history.
+    // A slot may keep more tasks than the limit, because restart attempts are counted in its history.
     const attempts = store.get("services", task.ServiceID)?.Spec.TaskTemplate.RestartPolicy?.MaxAttempts ?? 0
     if (count > Math.max(5, limit, attempts + 2)) return `slot ${slotKey(task)} keeps ${count} tasks`
   }

@@ -11,7 +11,7 @@ import { type Release, shopSpecs } from "./shop.ts"
 /** One run of the deploy command. */
 interface Client {
   readonly release: Release
-  /** The last release that it saw before its first attempt. */
+  /** The last release that the client saw before its first attempt. */
   after?: number
   attempts: number
   retryAt: Instant

@@ -6,7 +6,7 @@ export interface Release {
   readonly number: number
   readonly database: number
   readonly fails: boolean
-  /** Whether the managers refuse its last service. */
+  /** Whether the managers refuse the last service of this release. */
   readonly isInvalid: boolean
 }
 

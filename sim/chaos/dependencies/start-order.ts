@@ -18,7 +18,7 @@ const numberIn = (container: SimulatedContainer, variable: string): number => Nu
 export class StartOrder {
   /** The IDs of the containers that have started. */
   readonly #started = new Set<string>()
-  /** The releases of these containers. */
+  /** The releases to which the started containers belong. */
   readonly #releases = new Set<number>()
   readonly #migrated = new Set<number>()
   /** The newest database that has been healthy, and the newest release of the application that has started. */

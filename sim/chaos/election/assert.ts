@@ -62,8 +62,8 @@ function resultOf(
 }
 
 /**
- * The number of runs up to which a short search is extended if its random faults have all missed the leader. This is
- * the default length.
+ * The number of runs up to which a short search is extended if its random faults have all missed the leader. It equals
+ * the default number of runs.
  */
 const shortSearch_runs_max = 100
 

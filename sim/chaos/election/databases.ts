@@ -88,7 +88,7 @@ class Connection {
   isClosedBySimulation = false
   readonly #database: Database
   readonly #file: string
-  /** Identifies the file, whose path is new at each boot. */
+  /** The inode of the database's file. It identifies the file, whose path is new at each boot. */
   readonly #inode: bigint | undefined
   readonly #opener: NodeProcess | undefined
   #isExclusive = false
@@ -185,7 +185,7 @@ export function retireDatabases(world: NodeProcess["world"]): void {
 }
 
 function closeAllBut(newest: number): void {
-  // A later test may use any of them. The garbage collector closes those that no module has.
+  // A later test may use any connection that a module keeps. The garbage collector closes the others.
   if (doModulesKeepConnections) ofFinishedRuns.clear()
   for (const connection of ofFinishedRuns) if (ofFinishedRuns.size > newest) connection.close()
 }

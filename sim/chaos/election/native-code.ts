@@ -60,7 +60,8 @@ function lookForNodeSqlite(): void {
 }
 
 /**
- * Looks for node:sqlite after an `import()`. That has no hook, but this one runs before the code that has awaited it.
+ * A hook that looks for node:sqlite after an `import()`. Imports have no hook of their own, but this one runs before
+ * the code that has awaited one.
  */
 const afterImports = createHook({ before: lookForNodeSqlite })
 

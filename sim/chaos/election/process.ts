@@ -25,7 +25,7 @@ export interface Host {
   readonly id: string
   readonly peers: ReadonlyArray<string>
   readonly random: Random
-  /** The speed of its clock. */
+  /** The speed of the host's clock. */
   readonly rate: number
   readonly durable: Map<string, string>
   /** Performs each write when it becomes durable. */
@@ -109,15 +109,17 @@ export class NodeProcess implements ZoneClock {
   /** Stands in for `process` as an emitter of signals and uncaught errors. */
   readonly events = new EventEmitter()
   readonly disconnectListeners: Array<(id: string) => unknown> = []
-  /** The messages that it has received from the store since it last took the lead, and the one before those. */
+  /**
+   * The messages that the process has received from the store since it last took the lead, and the one before those.
+   */
   readonly storeNews: Array<StoreNews> = []
-  /** The last messages that it has read in its present term, for the report of a failure. */
+  /** The last messages that the process has read in its present term, for the report of a failure. */
   readonly inbox: Array<Received> = []
   /** The function that `start` returned, which reports the node's status. */
   readStatus: (() => NodeStatus) | undefined
   /** The last status that was read. */
   status: NodeStatus | undefined
-  /** Whether it has died with its host, so that no kernel has closed its connections. */
+  /** Whether the process has died with its host, so that no kernel has closed its connections. */
   hasVanished = false
   readonly #host: Host
   readonly #bootedAt: Instant
@@ -126,7 +128,7 @@ export class NodeProcess implements ZoneClock {
   /** The senders of messages since this process last sent one to them. */
   readonly #unanswered = new Set<string>()
   readonly #held: Array<{ readonly fire: () => void; readonly isTimer: boolean }> = []
-  /** Its timers, sockets and writes. Each reports whether it keeps the event loop running. */
+  /** The process's timers, sockets and writes. Each reports whether it keeps the event loop running. */
   readonly #handles = new Set<{ readonly hasRef: () => boolean }>()
   #isShuttingDown = false
   #isFrozen = false
@@ -149,7 +151,10 @@ export class NodeProcess implements ZoneClock {
     return this.#wallClock(this.world.timeline.now)
   }
 
-  /** The time of its boot, on its wall clock. It moves with a clock step, so that `performance.now()` does not. */
+  /**
+   * The time of the process's boot, on its wall clock. It moves with a clock step, so that `performance.now()` does
+   * not.
+   */
   get start(): Instant {
     return this.#wallClock(this.#bootedAt)
   }
@@ -163,7 +168,8 @@ export class NodeProcess implements ZoneClock {
   }
 
   /**
-   * Whether it is shutting down and has nothing left to wait for. Node exits then, without a call of `process.exit`.
+   * Whether the process is shutting down and has nothing left to wait for. Node exits then, without a call of
+   * `process.exit`.
    */
   get hasDrained(): boolean {
     return this.#isShuttingDown && this.#replies.size === 0 && ![...this.#handles].some(({ hasRef }) => hasRef())
@@ -282,7 +288,7 @@ export class NodeProcess implements ZoneClock {
     })
   }
 
-  /** Its `process.emit`. A node may also start its own shutdown with it. */
+  /** The node's `process.emit`. A node may also start its own shutdown with it. */
   emit(event: string, ...args: Array<unknown>): boolean {
     if (event === "SIGTERM" || event === "SIGINT") this.exitWhenIdle()
     return this.events.emit(event, ...args)

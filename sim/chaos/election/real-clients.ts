@@ -1,5 +1,5 @@
-// A client that is connecting or busy queues a node's command, and writes it later from a callback of its own. No socket
-// can tell that write from those of the test, so the clients of the simulated stores are stopped before their queues.
+// Guards the clients of the simulated stores before their queues. A client that is connecting or busy queues a node's
+// command, and writes it later from a callback of its own, where no socket can tell that write from those of the test.
 import { createRequire } from "node:module"
 import { type Call, currentNode, type NodeProcess, wrapInNodes } from "./process.ts"
 import { isOwnedByNode, noteOwner, ownerOf, refuseUse } from "./real-sockets.ts"
@@ -7,7 +7,7 @@ import { noteConnectionUse } from "./sharing.ts"
 
 interface ClientClass {
   readonly name: string
-  /** Matches the file that exports it. */
+  /** Matches the file that exports the client's class. */
   readonly file: RegExp
   /** The methods that connect or queue. A version need not have all of them. */
   readonly methods: ReadonlyArray<string>

@@ -107,7 +107,7 @@ function guardStreams(): void {
       return original()
     })
   }
-  // For a module that has bound `write` before it was wrapped.
+  // `_writeGeneric` is wrapped too, for a module that has bound `write` before it was wrapped.
   wrapInNodes(net.Socket.prototype, "_writeGeneric", ({ node, self, original }, ...args: Array<() => void>) => {
     if (!isReal(self)) return original()
     refuseWrite(node, self)
@@ -146,7 +146,7 @@ function guardDatagrams(): void {
     refuseNodeAddress(node, self, args)
     if (simulated.has(Object(self))) original()
     else if (!isOwnedByNode(self)) refuseWrite(node, self)
-    // Otherwise the node's own socket was reported when it was created.
+    // Without real sockets nothing is sent. The node's own socket was reported when it was created.
     else if (node.world.hasRealSockets) original()
   })
 }

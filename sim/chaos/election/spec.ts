@@ -23,7 +23,7 @@ export interface ElectionNode<Message = unknown> {
   readonly id: string
   /** The IDs of the other nodes, without the store. */
   readonly peers: ReadonlyArray<string>
-  /** Its IPv4 address, at which it can listen on any port. */
+  /** The node's IPv4 address, at which it can listen on any port. */
   readonly address: string
   /** The address of every node by its ID, including this one. IDs also work as host names. */
   readonly addresses: Readonly<Record<string, string>>
@@ -38,7 +38,7 @@ export interface ElectionNode<Message = unknown> {
   /** Reports that another process has died, as a closed connection would. It needs the transport "stream". */
   onDisconnect(listener: (id: string) => unknown): void
   /**
-   * A real temporary folder of its own, which is empty in each run and survives its restarts. An asynchronous call of
+   * The node's own real temporary folder, which is empty in each run and survives its restarts. An asynchronous call of
    * `node:fs` there takes virtual time, so a crash can come before it.
    */
   readonly folder: string
@@ -108,8 +108,8 @@ export interface ElectionSpec<Message = unknown> {
   /** The numbers of nodes to draw from. Default: 3, 4 and 5. */
   readonly sizes?: ReadonlyArray<number>
   /**
-   * The faults to draw. Default: all but "late-replies", "stop" (SIGTERM) and "vanish" (a power cut).
-   * `["default", "stop"]` adds one.
+   * The faults to draw. Default: all but "late-replies", "stop" (SIGTERM), "vanish" (a power cut), and the "outage" of
+   * a store of your own. `["default", "stop"]` adds one.
    */
   readonly faults?: ReadonlyArray<ElectionFault>
   /** The share by which a clock may run fast or slow. Default: 0.01. */
@@ -118,7 +118,7 @@ export interface ElectionSpec<Message = unknown> {
   readonly overlap_ms?: Millis
   /** How long "recovery" and "failover" wait for a steady leader. Default: 20 timeouts. */
   readonly recover_ms?: Millis
-  /** More timers and messages than this within one timeout fail the run. Default: 10,000. */
+  /** The most timers and messages within one timeout. More fail the run. Default: 10,000. */
   readonly maxEvents?: number
   /** The kinds of unrepeatable behaviour to accept. A run may then not repeat with the same seed. */
   readonly allow?: ReadonlyArray<Unrepeatable>

@@ -104,7 +104,7 @@ interface Row {
   readonly fields: ReadonlyArray<"host" | "other" | "step_ms" | "share" | "latency_ms" | "grace_ms">
   readonly fits?: (setup: Setup) => boolean
   readonly describe: (step: ElectionStep) => string
-  /** Whether it stops the messages of a link. */
+  /** Whether the step stops the messages of a link. */
   readonly cuts?: (step: ElectionStep, from: string, to: string) => boolean
 }
 
@@ -198,15 +198,18 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     fields: ["host", "other"],
     describe: ({ host, other }) => `${host} and ${other} are frozen, and the other nodes are down`,
   },
-  // "bounce" spends most of its restarts on answers to heartbeats, and on the candidates.
+  // This step restarts less often than "bounce", which spends most of its restarts on answers to heartbeats, and on the
+  // candidates.
   flap: {
     kind: "crash",
     fields: ["host"],
     describe: ({ host }) => `${host} restarts after each new kind of answer`,
   },
-  // Unlike "mute", it also holds what is on its way, such as the first heartbeat. So a rival can still win the same term.
+  // Unlike "mute", this step also holds what is on its way, such as the first heartbeat. So a rival can still win the
+  // same term.
   hide: { kind: "link", fields: ["host"], describe: ({ host }) => `the messages of ${host} are held` },
-  // "late-replies" holds every link, so a node that needs pre-votes never gets to its next term.
+  // This step holds only one link. "late-replies" holds all, so a node that needs pre-votes never gets to its next
+  // term.
   postpone: {
     kind: "link",
     fields: ["host", "other"],

@@ -14,8 +14,8 @@ interface Connection {
   /** What the server has read since it last wrote. */
   readonly unanswered: Array<Exchange>
   /**
-   * Whether it was reset. Replies that are still on their way are lost then, so the client cannot tell whether its
-   * command has run.
+   * Whether the connection was reset. Replies that are still on their way are lost then, so the client cannot tell
+   * whether its command has run.
    */
   isReset: boolean
 }

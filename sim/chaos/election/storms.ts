@@ -115,7 +115,7 @@ function variantsOf(
     case "duplicate":
       return [[{ do: name, share: 0.5, for: calm }]]
     case "crash":
-      // Between the first request of a rival and its second.
+      // The rival restarts between its first request and its second.
       return [[{ do: name, host: second, after_ms: 2, for: 0 }], []]
     case "clock": {
       const step_ms = Math.floor(-2 * timeout_ms)

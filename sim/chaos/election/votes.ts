@@ -16,9 +16,9 @@ export interface Win {
   readonly pid: number
   readonly term: number | undefined
   readonly at_ms: Millis
-  /** When it entered that term, if it did so before it led. */
+  /** When the leader entered the term, if it did so before it led. */
   readonly candidacy_ms: Millis | undefined
-  /** The last messages that it has read in that term. */
+  /** The last messages that the leader has read in the term. */
   readonly inbox: ReadonlyArray<Received>
 }
 

@@ -58,7 +58,7 @@ export class Warnings {
     if (!this.has(kind)) this.#texts.set(kind, `${what}${describeLine()}. ${advice}.`)
   }
 
-  /** Takes over the kinds that it lacks, and returns their texts. */
+  /** Adds the warnings of `other` whose kinds are new, and returns their texts. */
   merge(other: Warnings): ReadonlyArray<string> {
     const added = [...other.#texts].filter(([kind]) => !this.has(kind))
     for (const [kind, text] of added) this.#texts.set(kind, text)

@@ -14,7 +14,10 @@ export interface Loss {
   readonly host: string
 }
 
-/** The first of these losses that leave a majority of the managers, and at least half of the workers. */
+/**
+ * The first of these losses that a cluster can bear: fewer than half of the managers, and half of the workers, but at
+ * least one.
+ */
 export function bearableLosses(world: World, losses: ReadonlyArray<Loss>): ReadonlyArray<Loss> {
   const distinct = losses.filter((loss, i) => losses.findIndex(({ host }) => host === loss.host) === i)
   const among = (role: string): ReadonlyArray<Loss> => distinct.filter(({ host }) => world.host(host)?.role === role)

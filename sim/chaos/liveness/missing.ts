@@ -82,7 +82,7 @@ function idleTask(scene: Scene, service: Service, task: Task): string | undefine
   const label = taskLabel(store, task)
   if (running.has(ID) || WaitsFor) return undefined
 
-  // Its network has no address left.
+  // A new task with an error waits because its network has no address left.
   if (Status.State === "new" && Status.Err) return undefined
   if (Status.State === "pending") {
     const isBound = isHeldByData(store, service) || companionsOf(store, service).length > 0

@@ -46,7 +46,7 @@ export function unfinishedRelease(
     if (Release.Outcome?.State === "deploying" && services.every((service) => runsWell(scene, service)))
       return `${title} runs, but has no outcome`
 
-    // Only a running job may hold it up.
+    // Only a running job may hold up a pending rollback.
     if (
       Release.Outcome?.Undo?.State === "pending" &&
       services.every((service) => !runsOnce(store, service) && !service.JobStatus)
@@ -83,7 +83,7 @@ function mustBeUndone(
   const broken = Services.find(isBroken)
   if (!broken?.Mode?.Replicated || (broken.UpdateConfig?.FailureAction ?? "rollback") !== "rollback") return false
 
-  // If its nodes were cut off, the leader may have learned of the crashes only after the monitoring period.
+  // If the service's nodes were cut off, the leader may have learned of the crashes only after the monitoring period.
   if (Release.Outcome?.State === "failed later") return false
 
   // After a later change of the stack, only the operator can say what should run.

@@ -24,7 +24,7 @@ export const endedByItself = ({ Status }: Task): boolean => ["complete", "failed
 /** The longest delay of a service that a run waits for. */
 export const delay_ms_max = minutes(2)
 
-/** For how long its own settings may hold up the replacement of one task. */
+/** For how long a service's own settings may hold up the replacement of one task. */
 function delayOf({ Spec, PreviousSpec = Spec }: Service): Millis {
   const delays = [Spec, PreviousSpec].map(({ TaskTemplate, UpdateConfig, RollbackConfig }) => {
     const { StopGracePeriod, Healthcheck } = TaskTemplate.ContainerSpec ?? {}

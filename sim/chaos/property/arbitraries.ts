@@ -38,7 +38,7 @@ export function timed<Action extends object>(
   maxSteps: number,
   maxWait_ms = 2_000,
 ): Arbitrary<ReadonlyArray<{ readonly action: Action; readonly wait_ms: number }>> {
-  // Within a round trip or two, or long enough for an election timeout, or for a heartbeat's.
+  // The waits range from a round trip or two to an election timeout and a heartbeat's timeout.
   const spans = [1, 4, 10, 30, 200, 700, 1_300, 2_000, 8_000, 20_000].filter((span) => span < maxWait_ms)
   const wait = fc.constantFrom(...spans, maxWait_ms)
   const item = fc.oneof({ arbitrary: action, weight: 3 }, { arbitrary: wait, weight: 2 })

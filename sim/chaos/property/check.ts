@@ -29,11 +29,13 @@ export type Rule<Run> =
 /** Something that must hold in a run. `always`, `eventually`, `sometimes` and the ready-made checks create them. */
 export interface Check<Run extends TimedRun = ChaosRun> {
   readonly name: string
-  /** Whether it judges all runs of a property together. */
+  /** Whether the check judges all runs of a property together. */
   readonly spansRuns?: true
-  /** Whether it counts on no particular members, so that runs may draw their size and change their membership. */
+  /**
+   * Whether the check counts on no particular members, so that runs may draw their size and change their membership.
+   */
   readonly fitsAnyMembers?: true
-  /** Whether it asks for `ClusterSchedule.failover`. */
+  /** Whether the check asks for `ClusterSchedule.failover`. */
   readonly failover?: true
   /** Checkers that see every step of every member of a Raft group. */
   readonly raftCheckers?: () => ReadonlyArray<Checker>

@@ -19,7 +19,7 @@ export class GoodReleasesRan implements Checker {
   }
 
   committed({ changes, after: store }: CommittedEntry): string | undefined {
-    // A container is removed only after an entry has said so, so none is missed.
+    // Reading the engines at each entry misses no container, because one is removed only after an entry has said so.
     if ([...store.all("releases")].some(({ Services }) => Services.some(versionOf))) this.#readEngines()
 
     for (const { table, after } of changes) {

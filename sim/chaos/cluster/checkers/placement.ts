@@ -89,8 +89,8 @@ function meets(node: Node, constraint: string): boolean {
 }
 
 /**
- * How long the managers may take to learn of it. Every heartbeat reports the engine's state, but networks lose and
- * delay them.
+ * How long the managers may take to learn that an engine does not respond. Every heartbeat reports the engine's state,
+ * but networks lose and delay them.
  */
 const timeout_ms = seconds(15)
 

@@ -65,7 +65,8 @@ export class RequestsTakeEffect implements Checker {
   }
 
   committed({ after }: CommittedEntry): undefined {
-    // In one entry, a request can overwrite another before any state shows it.
+    // Concurrent requests are not checked, because one can overwrite another within an entry, before any state shows
+    // it.
     const open = this.#requests.filter(({ outcome }) => outcome === "unknown")
     if (open.length > 1) for (const sent of open) this.#settled.add(sent)
 

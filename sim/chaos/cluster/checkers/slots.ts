@@ -162,7 +162,7 @@ const beginsRollback = (changes: CommittedEntry["changes"], { ID, UpdateStatus }
 function wasRight(store: ClusterStore, service: Service, task: Task, made: ReadonlySet<string>): boolean {
   const mode = modeOf(service.Spec)
   if (mode !== "replicated" && mode !== "global") return false
-  // Somebody asked for it to be moved.
+  // A task that somebody has asked to move may be stopped.
   if (isLeaving(task) || isForVolume(task.StopCause)) return false
   if (isTerminal(task.Status.State) || task.NodeID === undefined) return false
   if (!isKept(store, task)) return false

@@ -66,7 +66,7 @@ const joinsAnother = (reader: Reader, { ServiceID, Slot, NodeID = "" }: Task): b
     .find("tasks", "node", NodeID)
     .some((other) => other.ServiceID === ServiceID && other.Slot !== Slot && isWanted(other) && isAlive(other))
 
-/** Whether neither data, nor another service, nor a preference chooses its node. */
+/** Whether a task's node is chosen neither by data, nor by another service, nor by a preference. */
 function mayRunAnywhere(reader: Reader, task: Task): boolean {
   const service = reader.get("services", task.ServiceID)
   const { ContainerSpec, Placement } = specOf(reader, task) ?? {}

@@ -36,9 +36,9 @@ export const isLostTo = ({ Status }: Node, task: Task): boolean =>
 
 /** When an object was written. Its wall-clock timestamp is of no use, because clocks are set. */
 export interface Written {
-  /** When its leader decided it, in steady time. */
+  /** When the leader decided the write, in steady time. */
   readonly decided: Instant
-  /** When it was committed, in the simulation's time. */
+  /** When the write was committed, in the simulation's time. */
   readonly committed: Instant
 }
 

@@ -19,7 +19,7 @@ export class UpdateOrder implements Checker {
 
       const wanted = store.find("tasks", "slot", slotKey(old)).filter(isWanted)
       const created = wanted.find(({ ID }) => changes.some((change) => change.id === ID && !change.before))
-      // With several, an earlier update has left a task there.
+      // Several wanted tasks mean that an earlier update has left one in the slot.
       if (created === undefined || wanted.length > 1 || created.SpecVersion.Index === old.SpecVersion.Index) continue
 
       // Two tasks must not write to one volume, whatever the order.

@@ -13,7 +13,7 @@ interface Wire {
   readonly local?: AddressInfo
   readonly remote: AddressInfo
   readonly transmit: Transmit
-  /** Called when the socket is destroyed. Default: the connection ends as after `end()`. */
+  /** Called when the socket is destroyed. By default, the connection ends as after `end()`. */
   readonly close?: (isAbrupt: boolean) => void
 }
 

@@ -120,7 +120,7 @@ export class ConnectionEnd {
       return
     }
 
-    // The third step of the handshake.
+    // This is the third step of the handshake.
     if (segment === "accept" && this.#sent === 0) this.send("accept")
     this.#unread.push(arrival)
     this.node.enter(() => this.#read())
