@@ -6,7 +6,7 @@ export type Attempts<Value> = ReadonlyArray<() => Value>
 /** The parts of a list to try without: all of it, its halves, and ever smaller ones (Zeller's delta debugging). */
 export function* removableParts(length: number): Generator<readonly [start: number, count: number]> {
   for (let size = length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    // From the end, as later steps depend on earlier ones.
+    // Parts are removed from the end first, because later steps depend on earlier ones.
     for (let end = length; end > 0; end -= size) yield [Math.max(0, end - size), Math.min(size, end)]
   }
 }
@@ -36,7 +36,7 @@ export interface Shrunk<Plan> {
   readonly runs: number
 }
 
-/** The plan with only these steps and clients. Absent: all. */
+/** The plan with only these steps and clients. If a list is absent, all of its kind stay. */
 export function selectParts<Plan extends ChaosPlan>(plan: Plan, { steps, clients }: Partial<PlanParts>): Plan {
   return {
     ...plan,

@@ -4,7 +4,7 @@ export interface TimelineCall {
   readonly text: string
   readonly call: number
   readonly end: number | undefined
-  /** Whether no order explains its result. */
+  /** Whether no order of the calls explains this one's result. */
   readonly isSuspect: boolean
 }
 

@@ -253,7 +253,7 @@ export class Cluster extends Simulation {
     this.act({ do: "isolate", host: this.host(name).name })
   }
 
-  /** Ends every cut, and the latency and loss of single links. */
+  /** Ends every cut, the latency, loss and bandwidth of single links, and the faults of single messages. */
   heal(...more: []): void {
     refuseMore("heal takes no host (healLink does)", more)
     this.act({ do: "heal" })

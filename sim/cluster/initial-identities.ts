@@ -11,7 +11,7 @@ import { testCertificate, testRoot, testTokens } from "./test-ca.ts"
 interface Founder {
   readonly nodeId: string
   readonly role: Role
-  /** An IP address. */
+  /** The host's IP address. */
   readonly addr: string
 }
 

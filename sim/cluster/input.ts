@@ -23,7 +23,7 @@ export type Input =
   | { readonly type: "request"; readonly host: string; readonly request: ControlRequest }
   | { readonly type: "init"; readonly host: string; readonly request: InitRequest }
   | { readonly type: "join"; readonly host: string; readonly request: JoinRequest }
-  /** `backup`: in base 64. */
+  /** Restores the swarm from `backup`, which is in base 64. */
   | { readonly type: "restore"; readonly host: string; readonly request: RestoreRequest; readonly backup: string }
   | { readonly type: "leave"; readonly host: string; readonly force: boolean }
   | { readonly type: "unlock"; readonly host: string; readonly key: string }
@@ -63,7 +63,7 @@ export type Disturbance =
   /** Like "stop", but the host first withdraws its tasks from traffic. */
   | { readonly type: "shut-down"; readonly host: string; readonly clean?: CleanStop }
   | { readonly type: "create"; readonly host: string; readonly size: HostSize }
-  /** `oneWay`: only messages from a to b are lost. */
+  /** Cuts a link. With `oneWay`, only messages from a to b are lost. */
   | { readonly type: "cut"; readonly a: string; readonly b: string; readonly oneWay?: boolean }
   /** Gives the link conditions of its own, until it is healed. */
   | {
@@ -81,7 +81,10 @@ export type Disturbance =
   | { readonly type: "skip"; readonly span_ms: number }
   | { readonly type: "rejoin"; readonly host: string }
   | ({ readonly type: "messages" } & MessageFault)
-  /** `isKilled`: the thaw starts a new daemon, which knows only what is on its disk and in its engine. */
+  /**
+   * Freezes the daemon. With `isKilled`, the thaw starts a new daemon, which knows only what is on its disk and in its
+   * engine.
+   */
   | { readonly type: "freeze"; readonly host: string; readonly isKilled?: true }
   | { readonly type: "thaw"; readonly host: string }
   | { readonly type: "clock"; readonly host: string; readonly step_ms: number }

@@ -1,4 +1,5 @@
-// Notices a database that has moved and left its volume behind, as in Docker. A test that only waits for it would not.
+// Notices a database that has moved and left its volume behind, as in Docker. A test that only waits for convergence
+// would miss that.
 
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"

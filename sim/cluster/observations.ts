@@ -42,9 +42,9 @@ export function readLogs(world: World, store: Reader, tasks: ReadonlyArray<Task>
 export interface RaftMemberView {
   readonly name: string
   readonly role: ManagerView["role"]
-  /** Its term. Like the indexes, it is 0 while the manager is stopped. */
+  /** The member's term. Like the indexes, it is 0 while the manager is stopped. */
   readonly term: number
-  /** The manager that it takes for the leader. */
+  /** The manager that this member takes for the leader. */
   readonly leader: string | undefined
   readonly commitIndex: number
   readonly lastIndex: number
@@ -55,7 +55,7 @@ export interface RaftView {
   readonly term: number
   /** The manager that leads in the highest term. It may have lost its quorum without knowing. */
   readonly leader: string | undefined
-  /** Whether that leader reaches a majority of managers that can write to their disks. It ignores loss and slowness. */
+  /** Whether the leader reaches a majority of managers that can write to their disks. It ignores loss and slowness. */
   readonly canCommit: boolean
   readonly members: ReadonlyArray<RaftMemberView>
   /** Every election that was won, oldest first. */

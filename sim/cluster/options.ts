@@ -35,7 +35,7 @@ export interface LinkOptions {
   readonly loss?: number
   /** Bits per second, at least 1,000. It slows only the messages between daemons. A good link has no limit. */
   readonly bandwidth?: number
-  /** Only from the first host to the second. */
+  /** Whether the conditions apply only from the first host to the second. */
   readonly oneWay?: boolean
 }
 

@@ -53,7 +53,7 @@ const testPage = "answers every request with a test page"
 /** Whether a placeholder is only a stock web server's test page, which a real engine shows too. */
 export const isTestPage = ({ reason }: Placeholder): boolean => reason.endsWith(testPage)
 
-/** Whether it replaces the task's own program, and so never exits. */
+/** Whether a placeholder replaces the task's own program, and so never exits. */
 export const standsForProgram = ({ reason }: Pick<Placeholder, "reason">): boolean =>
   /^the program of |runs until it is stopped$/.test(reason)
 

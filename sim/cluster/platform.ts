@@ -43,7 +43,7 @@ export interface WireObserver {
 }
 
 export interface SimulatedPlatformOptions {
-  /** Its name in the network. */
+  /** The host's name in the network. */
   readonly endpoint: string
   readonly address: string
   readonly queue: EventQueue
@@ -108,7 +108,7 @@ export class SimulatedPlatform implements Platform {
   readonly #asked = new Map<number, (outcome: CertificateOutcome) => void>()
   #asks = 0
   #self: Identity | undefined
-  /** The identity that its messages carry. */
+  /** The identity that the node's messages carry. */
   #peer: Peer | undefined
   #ended = false
 

@@ -53,8 +53,8 @@ const warnOfKeys = (place: string, options: object | undefined, known: ReadonlyA
   warnOfUnknown(`in ${place}, the option`, Object.keys(options ?? {}), known)
 
 /**
- * Warns of options that are passed to a method without any. It has always ignored them, so an error would fail tests
- * that pass.
+ * Warns of options that are passed to a method that takes none. They have always been ignored, so an error would fail
+ * tests that pass.
  */
 export function warnOfMore(method: string, [extra]: ReadonlyArray<unknown>): void {
   if (typeof extra === "object" && extra !== null && !Array.isArray(extra)) warnOfKeys(method, extra, [])

@@ -85,7 +85,7 @@ export class Simulation {
   }
 
   get events(): ReadonlyArray<StatusEvent> {
-    // Users compare whole events, so these get no further fields.
+    // The facts are left out, because users compare whole events.
     return this.journal.events.map(({ facts: _, ...event }) => event)
   }
 

@@ -14,7 +14,7 @@ export class SlowLink {
   readonly #queue: EventQueue
   readonly #bandwidth: () => number | undefined
   readonly #outbox: Outbox<Body>
-  /** When the last piece has left. Unlike the clock, it has fractions of a millisecond. */
+  /** When the last piece has left. Unlike the clock, this time has fractions of a millisecond. */
   #freeAt = 0
   #isBusy = false
 

@@ -26,7 +26,7 @@ export class UnmatchedImages {
 
   constructor(images: ReadonlyArray<ImageBehaviour> = []) {
     this.#catalogue = ImageCatalogue.of()
-    // The others have had their warning when the options were read.
+    // Entries that cannot match have had their warning when the options were read.
     this.#names = images
       .map(({ repository }) => repository)
       .filter((name) => typeof name === "string" && withoutHub(name) === name)

@@ -235,7 +235,10 @@ export class ClusterTarget implements Target, ClusterRun {
     return this.#schedule.atRest ?? true
   }
 
-  /** Whether there is more to judge than Raft. A locked manager stays down until somebody unlocks it. */
+  /**
+   * Whether there is more to judge than Raft. It is false with autolock, since a locked manager stays down until
+   * somebody unlocks it.
+   */
   get hasOrchestration(): boolean {
     const [swarm] = this.cluster.world.bestStore()?.all("clusters") ?? []
     const isLocked = swarm?.Spec.EncryptionConfig?.AutoLockManagers
@@ -272,12 +275,12 @@ export class ClusterTarget implements Target, ClusterRun {
     }
     if (writeEvery_ms !== undefined) this.#writeAt = this.now + writeEvery_ms / 2
 
-    /** Returns false if the action was skipped. */
+    /** Carries out an action. Returns false if it was skipped. */
     const carryOut = (action: ClusterAction): boolean => {
       const before = this.#actions
       if (action.do === "partial-partition") this.#partition(action, runUntil)
       else {
-        // A refusal can come at once, and belongs after its step.
+        // The step's place in the list is noted first, because a refusal can come at once, and belongs after it.
         const place = this.steps.length
         const words = this.#perform(action)
         this.steps.splice(place, 0, `${offset(this.now)} ${words}`)
@@ -397,7 +400,7 @@ export class ClusterTarget implements Target, ClusterRun {
     this.cluster.recover()
   }
 
-  /** Ends the faults. What an operator has done is no fault, so the step names the nodes that stay without tasks. */
+  /** Ends the faults. What an operator has done is no fault, so the log names the nodes that stay without tasks. */
   #endAllFaults(runUntil: RunUntil): void {
     this.#endFaults("all faults end", runUntil)
     const lasting = unusableNodes(this.cluster.world)

@@ -32,7 +32,7 @@ export class CoverageMeter {
   partialPartitions = 0
   readonly #run: Pick<Target, "elections" | "acknowledgedWrites">
   #electionsSeen = 1
-  /** The acknowledged writes at the first change of leader that came after any. */
+  /** The number of acknowledged writes at the first change of leader that followed a write. */
   #writesAtChange = 0
 
   constructor(run: Pick<Target, "elections" | "acknowledgedWrites">) {

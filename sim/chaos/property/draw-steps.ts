@@ -14,14 +14,14 @@ export interface StepSource<Action> {
   readonly faults: ReadonlyArray<FaultKind>
   /** The values of the fields that name a host, a manager or a member. */
   readonly names: Readonly<Record<string, ReadonlyArray<unknown>>>
-  /** Ways to draw the actions that are no faults. */
+  /** Ways to draw the actions that are not faults. */
   readonly others: ReadonlyArray<() => Action>
-  /** Events beyond those of every run. */
+  /** Events that steps may wait for, besides those of every run. */
   readonly events: ReadonlyArray<ProtocolEvent>
   /** The longest election timeout. Waits and faults scale with it. */
   readonly timeout_ms: Millis
   readonly maxWait_ms: Millis
-  /** Ends the schedule early once its waits add up to this. */
+  /** The sum of waits at which the schedule ends early. */
   readonly length_ms: Millis
   readonly ending: (action: Action) => Action | undefined
 }

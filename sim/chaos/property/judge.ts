@@ -17,7 +17,7 @@ export class CheckFailed extends Error {
 interface Hook {
   readonly name: string
   readonly look: () => string | undefined
-  /** Whether it is being called now, and may be letting time pass. */
+  /** Whether the hook is being called now, and may be letting time pass. */
   isLooking: boolean
 }
 

@@ -32,7 +32,7 @@ export interface Stage<Action> {
   perform(action: Action, isTriggered: boolean): void
   /** Performs an ending whose time has come. */
   end(ending: Action): void
-  /** The action that ends this one's fault. */
+  /** The action that ends the fault of `action`. */
   ending(action: Action): Action | undefined
 }
 

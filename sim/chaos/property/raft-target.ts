@@ -27,7 +27,7 @@ import { ProtocolEvents } from "./protocol-events.ts"
 import type { RaftAction, RaftSchedule } from "./schedule.ts"
 import { lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
 
-/** Time for the first election. */
+/** The time without faults at the start, for the first election. */
 const calm_ms = 1_500
 
 const nameOf = (id: number): string => `member${id}`

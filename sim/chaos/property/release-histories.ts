@@ -1,4 +1,5 @@
-// Steps that are drawn one by one rarely give a release the time to become good, so a rollback would have nothing to choose from.
+// Draws series of releases. Steps that are drawn one by one rarely give a release the time to become good, so a
+// rollback would have nothing to choose from.
 import type { Random } from "../../../core/random.ts"
 import { choose, drawSteps, type StepSource } from "./draw-steps.ts"
 import type { Step } from "./player.ts"

@@ -23,7 +23,10 @@ export type RunOf<S extends WrittenSchedule> = S extends ClusterSchedule ? Clust
 export interface RunOptions extends ClusterTargetOptions {
   /** Runs once the faults have ended and the cluster has settled. It may use `exec` and `fetch`. If it throws or returns false, the run fails. */
   readonly afterRun?: ((cluster: Cluster) => unknown) | undefined
-  /** More events in one second of virtual time fail the run. Default: 100,000, and 2,000 for each worker or client. */
+  /**
+   * The most events in one second of virtual time. More fail the run. Default: 100,000, plus 2,000 for each worker or
+   * client.
+   */
   readonly maxEvents?: number | undefined
   /** Replacements for the parts of a Raft group's world, with which tests plant bugs. */
   readonly raft?: Pick<WorldOptions, "trace" | "server" | "client">
@@ -148,7 +151,7 @@ function targetOf(schedule: WrittenSchedule, checks: ReadonlyArray<Pick<Check, "
       .flatMap((check) => check.raftCheckers?.() ?? [])
       .filter((checker, i, all) => all.findIndex(({ name }) => name === checker.name) === i)
   if (schedule.target === "cluster") return new ClusterTarget(schedule, options, createCheckers)
-  // `strict` has always been accepted here.
+  // `strict` is accepted for Raft groups too, because existing tests pass it.
   const misplaced = runOptionNames.find((name) => name !== "maxEvents" && name !== "strict" && options[name])
   if (misplaced) throw new TypeError(`${misplaced} is for schedules of whole clusters`)
   return new RaftTarget(withDefaults(schedule), {

@@ -17,7 +17,7 @@ export class ChaosError<S = Schedule> extends Error {
 
   constructor(message: string, schedule?: S) {
     super(message)
-    // Not enumerable: test runners would print it again below the message.
+    // The schedule is not enumerable, or test runners would print it again below the message.
     Object.defineProperty(this, "schedule", { value: schedule, enumerable: false })
   }
 }

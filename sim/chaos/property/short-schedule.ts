@@ -1,4 +1,4 @@
-// A Raft group's schedule is printed without its defaults. Saved schedules rely on these values.
+// Shortens a Raft group's schedule for printing, by leaving out its defaults. Saved schedules rely on these values.
 import { defaultBehaviour, defaultLimits, defaultTiming } from "../../../raft/index.ts"
 import { goodDisk } from "../../disk/disk.ts"
 import { goodConditions } from "../../network/conditions.ts"

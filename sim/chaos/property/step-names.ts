@@ -25,7 +25,7 @@ export class StepNames {
       if (Spec.Role === "manager") managers.push(this.#world.host(ID)?.name ?? ID)
     }
     for (const [i, step] of this.#schedule.steps.entries()) {
-      // These may create any service or manager.
+      // After a step that may create any service or manager, no name can be checked.
       if (step.do === "operation" || step.do === "request" || step.do === "restore") return
       if (step.do === "create-service") services.push(step.spec.Name)
       const service = servicesIn(step).find(

@@ -19,7 +19,10 @@ export interface ChaosRun {
 
 /** A run on a whole cluster. */
 export interface ClusterRun extends ChaosRun {
-  /** A check should only read it. To use `exec` or `fetch`, which let time pass, prefer the option `afterRun`. */
+  /**
+   * The cluster, which a check should only read. To use `exec` or `fetch`, which let time pass, prefer the option
+   * `afterRun`.
+   */
   readonly cluster: Cluster
 }
 

@@ -7,7 +7,7 @@ import { registerOfUniqueValues } from "./registers.ts"
 const context_max = 6
 
 export interface HistoryVerdict {
-  /** Why it is not linearizable, with a timeline. */
+  /** Why the history is not linearizable, with a timeline. */
   readonly violation?: string
   /** The number of registers whose search took too many steps. */
   readonly undecided: number

@@ -10,8 +10,8 @@ import { type Answer, type ClientMessage, serverEndpoint } from "./server.ts"
 export interface ClientPlan {
   readonly id: ClientId
   /**
-   * Whether it repeats an action, under the same number, until it is answered. Otherwise it gives up, and the outcome
-   * is unknown.
+   * Whether the client repeats an action, under the same number, until it is answered. If not, it gives up, and the
+   * outcome is unknown.
    */
   readonly persistent: boolean
   readonly patience_ms: number
@@ -21,7 +21,7 @@ export interface ClientPlan {
   readonly writes: number
   readonly swaps: number
   readonly keys: number
-  /** Whether it sends requests to any member rather than the leader. */
+  /** Whether the client sends requests to any member rather than the leader. */
   readonly asksAnyMember: boolean
 }
 
@@ -121,7 +121,7 @@ export class Client {
   #send(pending: Pending): void {
     const { network, queue, plan, members, random } = this.parts
     const next = () => members[this.#turn++ % members.length]
-    // At the end it asks the leader, so that a random choice does not delay the answer.
+    // Once stopped, the client asks the leader, so that a random choice does not delay the answer.
     const asksAnyMember = plan.asksAnyMember && !this.#stopped
     const to = (asksAnyMember ? random.pick(members) : this.#leader === none ? next() : this.#leader) ?? none
     const id = ++this.#request
@@ -147,7 +147,7 @@ export class Client {
       return
     }
     pending.sent.delete(answer.id)
-    // A late answer: the latest request is still in flight.
+    // Ignore a late answer, because the latest request is still in flight.
     if (answer.id !== this.#request) return
     this.#cancel(pending)
     this.#leader = answer.leader === from ? none : answer.leader

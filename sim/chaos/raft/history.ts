@@ -13,7 +13,7 @@ export type Action =
   | { readonly type: "cas"; readonly expected: Value; readonly value: Value }
   | { readonly type: "read" }
 
-/** Write: true. Compare-and-set: whether it succeeded. Read: the value. */
+/** The result of an action: true for a write, whether a compare-and-set succeeded, or the value that was read. */
 export type Result = Value | boolean
 
 /**
@@ -43,7 +43,7 @@ export class ClientHistory {
     return this.#operations
   }
 
-  /** Returns the operation's index. */
+  /** Records the call of an operation, and returns its index. */
   call(client: ClientId, key: Key, action: Action): number {
     const call = ++this.#order
     return this.#operations.push({ client, key, action, call, end: undefined, result: undefined }) - 1

@@ -18,11 +18,11 @@ export interface Model<State, Op extends Span = Operation> {
    * shortens the search. Being without effect in one state is not enough: a reset of 0 undoes a concurrent write.
    */
   isReadOnly?(operation: Op): boolean
-  /** For objects that never return to a former state: shortens the search. */
+  /** Hints that shorten the search, for objects that never return to a former state. */
   readonly once?: {
     /**
-     * Key of the only state in which this result is possible; of an operation with unknown outcome, in which it has an
-     * effect.
+     * The key of the only state in which the operation's result is possible. If its outcome is unknown, that of the
+     * state in which it has an effect.
      */
     finds(operation: Op): string | undefined
     /** Key of the state after the operation, if it has an effect. */
@@ -70,7 +70,7 @@ interface Frame<State> {
 
 interface Next {
   readonly candidates: ReadonlyArray<number>
-  /** Idle operations that are not taken yet. */
+  /** The indexes of the idle operations (see `idleOperations`) that are not taken yet. */
   readonly idle: ReadonlyArray<number>
   readonly end: number
 }
@@ -80,7 +80,7 @@ class Search<State, Op extends Span> {
   readonly #operations: ReadonlyArray<Op>
   readonly #steps_max: number
   readonly #taken: boolean[]
-  /** All operations before this index are taken. */
+  /** The index before which all operations are taken. */
   #low = 0
   /** Number of operations with a result that are not taken. */
   #open: number

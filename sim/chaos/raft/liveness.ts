@@ -26,7 +26,7 @@ const answers_ms_max = 60_000
  */
 export function checkLiveness(world: World): string | undefined {
   const { cluster, clients } = world
-  // Starts all, to see the configurations on their disks.
+  // Start all members, to see the configurations on their disks.
   for (const member of cluster.members) member.start()
   const core = drawCore(world)
   world.log(`heals ${core.join(", ")}; the others are dead`)

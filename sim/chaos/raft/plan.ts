@@ -40,7 +40,7 @@ export function drawPlan(seed: number): RaftPlan {
   const plan = drawBasicPlan(seed)
   const random = new Random(`rare faults ${seed}`)
   const short: ReadonlyArray<TimedFault> = random.chance(0.15) ? [{ fault: { type: "short-appends" }, run_ms: 0 }] : []
-  // Long enough for the others to elect a leader and commit.
+  // The stall is long enough for the others to elect a leader and commit.
   const for_ms = 3 * plan.timing.election_ms_max
   const stall: ReadonlyArray<TimedFault> = random.chance(0.1)
     ? [

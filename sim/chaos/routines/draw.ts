@@ -1,4 +1,4 @@
-// Steps that are drawn one by one almost never add up to an operator's routine, so routines are drawn whole.
+// Draws an operator's routines whole, because steps that are drawn one by one almost never add up to one.
 import type { Random } from "../../../core/random.ts"
 import { choose, drawSteps, type StepSource } from "../property/draw-steps.ts"
 import { isNumbered } from "../property/operator-steps.ts"

@@ -5,7 +5,7 @@ export interface Site {
   readonly port: number
   readonly replicas: number | "global"
   readonly hasVolume?: true
-  /** The only host on which it may run. */
+  /** The only host on which the site may run. */
   readonly host?: string
 }
 

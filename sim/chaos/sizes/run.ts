@@ -104,7 +104,10 @@ const noElection = (handovers: () => number): Check<ClusterRun> => ({
   },
 })
 
-/** Completes a reboot. It is no step, because a plan that is shrunk could lose it. */
+/**
+ * Starts the hosts that are off, which completes a reboot. It is a check and not a step, because shrinking could remove
+ * a step.
+ */
 const startsHosts: Check<ClusterRun> = {
   name: "hosts start",
   watch: ({ cluster }) => ({

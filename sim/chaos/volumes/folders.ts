@@ -35,9 +35,9 @@ const isServing = ({ hasEngine, engine }: Host): boolean =>
 
 class Database {
   readonly #cluster: Cluster
-  /** How many rows it has acknowledged since it was last reset. */
+  /** How many rows the database has acknowledged since it was last reset. */
   #rows = 0
-  /** The host on which it last wrote. */
+  /** The host on which the database last wrote. */
   #home: Host | undefined
   /** The files of the home's disk, while that is not mounted. */
   #unmounted: Entry | undefined

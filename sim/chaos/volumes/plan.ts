@@ -114,7 +114,7 @@ export function drawVolumePlan(seed: number): ClusterPlan {
     steps.push(drawMoveStep(), drawMoveStep())
     if (!(clusterStep.act.kind in excluded)) steps.push(clusterStep)
   }
-  // These come last, so that a saved seed still begins with the steps that it had.
+  // These steps come last, so that a saved seed still begins with the steps that it had.
   if (random.chance(0.5))
     steps.push(step("heal", 0, 5_000), ...drawSequence([restartSequences]), ...drawSequence([restartSequences]))
   // Most pauses outlast a failover. The short ones meet a task that has its node, and has yet to start.

@@ -7,16 +7,19 @@ export interface CopyChoice {
   /** What the chosen copy held. */
   latest: Write
   readonly askedAt: Instant
-  /** When the managers accepted it. If absent, there was no response, so it may take effect at any time, or never. */
+  /**
+   * When the managers accepted the choice. If absent, there was no response, so it may take effect at any time, or
+   * never.
+   */
   acceptedAt?: Instant
 }
 
 /** What the tasks of one protected volume must find in it. */
 export class Protection {
   readonly since: Instant
-  /** The latest write of its services. */
+  /** The latest write of the volume's services, which its tasks must find. */
   required: Write
-  /** Whether the operator has deleted a copy that its next task might have used. */
+  /** Whether the operator has deleted a copy that the volume's next task might have used. */
   isDeleted = false
   readonly choices = new Set<CopyChoice>()
   readonly #copies: Copies

@@ -12,7 +12,7 @@ export interface Running {
   readonly host: Host
   readonly container: SimulatedContainer
   readonly spec: ContainerSpec
-  /** Undefined for a standalone container. */
+  /** The container's service. Undefined for a standalone container. */
   readonly service: string | undefined
 }
 
@@ -64,7 +64,7 @@ export const serversOn = (running: ReadonlyArray<Running>, spec: ContainerSpec, 
       isServer(other.spec) && !mayShare(other.service) && filesOf(other.spec, other.host) === filesOf(spec, host),
   )
 
-/** Simulated hosts share no files, so each gets its own copy of the share. */
+/** Mounts the share on every host. Simulated hosts share no files, so each gets its own copy. */
 export function mountShare({ hosts }: World): void {
   for (const { engine } of hosts)
     for (const [index, path] of ["", "/main", "/other"].entries())

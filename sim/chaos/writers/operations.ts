@@ -28,7 +28,7 @@ import {
 export interface Scene {
   readonly cluster: Cluster
   readonly site: Site
-  /** Makes names and versions unique. */
+  /** A counter that makes names and versions unique. */
   serial: number
 }
 

@@ -35,7 +35,7 @@ export interface Site {
   readonly seed: number
   readonly storage: Mount
   readonly directory: string
-  /** The projects' databases have `homeLayout`, and `directory` is their home. */
+  /** Whether the projects' databases have `homeLayout`, with `directory` as their home. */
   readonly mountsHome: boolean
 }
 
@@ -44,7 +44,7 @@ export const targetOf = ({ mountsHome }: Site): string => (mountsHome ? homeLayo
 export interface ProjectFile {
   readonly name: string
   readonly database: string
-  /** A new version replaces all tasks. */
+  /** The project's version. A new one replaces all tasks. */
   readonly version: number
   readonly extra: Extra
 }
@@ -62,7 +62,7 @@ export const extras: ReadonlyArray<Extra> = [
   "apps",
 ]
 
-/** A service keeps its form of mount during a run. */
+/** How a service mounts its data directory. A service keeps its form of mount during a run. */
 function mountFor(site: Site, service: string, directory: string) {
   const { seed, storage, mountsHome } = site
   const target = targetOf(site)
@@ -106,7 +106,7 @@ function servicesOf(site: Site, { name, database, version, extra }: ProjectFile)
     case "other directory":
       return { [database]: db, other: server("other", "other") }
     case "apps": {
-      // They mount the data for the server's socket, which is of no use on network storage.
+      // The apps mount the data for the server's socket, which is of no use on network storage.
       const isShare = site.storage.VolumeOptions !== undefined || site.storage.Source === sharedFolder
       const app = { ...server("db", site.directory), image: appImage }
       return { [database]: db, ...(!isShare && { app, "second-app": app }) }

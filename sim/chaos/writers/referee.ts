@@ -71,7 +71,7 @@ export class Referee {
     })
   }
 
-  /** Call it after every event. Throws the first violation. */
+  /** Checks the rules, and throws the first violation. Call it after every event. */
   check(): undefined {
     if (this.#started.length === 0 && this.#world.now < this.#dueAt) return
     this.#dueAt = this.#world.now + seconds(1)
@@ -241,7 +241,10 @@ const idleApps = (store: ClusterStore, running: ReadonlyArray<Running>): Readonl
 const projectAround = (store: ClusterStore, { Spec }: Service): ReadonlyArray<Service> =>
   store.find("services", "stack", projectOf(Spec.Name))
 
-/** A step that waits, or that a fault has killed, holds its release as any migration does. */
+/**
+ * Whether a service's project has an unfinished `pre_start` step. One that waits, or that a fault has killed, holds its
+ * release as any migration does.
+ */
 const hasUnfinishedStep = (store: ClusterStore, service: Service): boolean =>
   projectAround(store, service).some(
     ({ ID, Spec }) =>

@@ -46,7 +46,7 @@ function drawPlan(seed: number): ReleasePlan {
   const drawn = Array.from({ length: random.range(2, 4) }, () => [...drawStory(), drawOne(), "recover"])
   const steps = ["deploy", ...drawn.flat()].map((kind) => ({
     act: { kind, n: random.int(1_000), m: random.int(1_000) },
-    // The short ones meet a task that is about to start.
+    // The short pauses meet a task that is about to start.
     run_ms: random.range(0, random.pick([seconds(1), seconds(8), seconds(40), minutes(2)]) ?? 0),
   }))
   return { seed, steps }

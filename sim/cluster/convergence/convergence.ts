@@ -15,7 +15,7 @@ import { isOneOffAtWork, serviceProblem, verifiedAt, wasRolledBack } from "./ser
 const poll_ms = 100
 
 export type ConvergenceResult =
-  /** `reachedAt`: when the state began that then stayed stable. */
+  /** The cluster has converged. `reachedAt` is when the state began that then stayed stable. */
   | { readonly outcome: "converged"; readonly reachedAt: Instant }
   | { readonly outcome: "failed" | "timed out"; readonly problems: ReadonlyArray<Problem> }
 

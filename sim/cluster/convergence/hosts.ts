@@ -106,7 +106,8 @@ function* workingNode(store: ClusterStore, node: Node, host: Host): Generator<Pr
     yield { text: `${host.name} is up, but the managers list it as ${node.Status.State}` }
     return
   }
-  // The managers may never have missed it. Without tasks, nothing else shows that its published ports are still closed.
+  // The managers may never have noticed the restart. Without tasks, nothing else shows that the host's published ports
+  // are still closed.
   if (host.awaitsNetworks) yield { text: `${host.name} has restarted, and has not got its networks yet` }
   const { engine } = host
   const last = agreed.get(engine)
@@ -155,7 +156,7 @@ function taskDisagreement(task: Task, host: Host): string | undefined {
   return task.Status.CheckTrend?.Rate ? undefined : lastFailedCheck(host, task)
 }
 
-/** Whether it is the running container of a task that should not run. One that a user has started again stays. */
+/** Whether a container runs although its task should not. One that a user has started again does not count. */
 function isLeftOver(store: ClusterStore, { Request, State }: SimulatedContainer): boolean {
   const taskId = Request.labels[taskIdLabel]
   if (taskId === undefined || !isUp(State)) return false

@@ -4,7 +4,7 @@ import type { Service } from "../../../core/model/service.ts"
 export interface Problem {
   /** A sentence for the user, without a full stop. */
   readonly text: string
-  /** The service that it is about. */
+  /** The service that the problem is about. */
   readonly service?: Service
   /** Whether waiting cannot help: the update was paused, or the restart policy allows no further attempt. */
   readonly isFinal?: boolean

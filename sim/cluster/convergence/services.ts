@@ -43,7 +43,7 @@ export const serviceProblem = perEntry((store, service): Problem | undefined => 
   return waitsFor && { ...waitsFor, service }
 })
 
-/** Whether it is a container of `compose run` that has not ended yet. */
+/** Whether a service is a container of `compose run` that has not ended yet. */
 export const isOneOffAtWork = (store: ClusterStore, service: Service): boolean =>
   kindOf(service.Spec) === "one-off" && outlooks[conditionOf(store, service).state] === "changing"
 
@@ -71,6 +71,6 @@ export function verifiedAt(world: World, store: ClusterStore, service: Service):
   return latest
 }
 
-/** Whether its last update failed and was undone. A rollback that a user asks for keeps the previous spec. */
+/** Whether a service's last update failed and was undone. A rollback that a user asks for keeps the previous spec. */
 export const wasRolledBack = ({ UpdateStatus, PreviousSpec }: Service): boolean =>
   UpdateStatus?.State === "rollback_completed" && PreviousSpec === undefined

@@ -108,7 +108,7 @@ const readBody = (socket: Duplex, head: Buffer, length: number): Effect.Effect<s
     const take = (data: Buffer): void => {
       received = Buffer.concat([received, data])
       if (received.length < length) return
-      // Before `resume`, because the caller may continue at once and read the rest.
+      // Pause the socket before `resume`, because the caller may continue at once and read the rest.
       socket.off("data", take).pause()
       if (received.length > length) socket.unshift(received.subarray(length))
       resume(Effect.succeed(received.toString("utf8", 0, length)))

@@ -18,7 +18,7 @@ import type { LocalEngine } from "./local-engine.ts"
 /** A client's connection with the standard streams of a container or of a command in one. */
 export interface Attachment {
   readonly id: string
-  /** Whether its output has no frames. */
+  /** Whether the process's output has no frames. */
   readonly isRaw: boolean
   /**
    * Whether the client's input goes to the process, and whether that input ends ("once") or stays open when the client

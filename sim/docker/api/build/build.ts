@@ -56,13 +56,13 @@ export interface Build extends BuildOptions {
 /** A stage that is being built. */
 export interface StageState {
   readonly name: string | undefined
-  /** The ID of its latest image, or "" if there is none yet. */
+  /** The ID of the stage's latest image, or "" if there is none yet. */
   id: string
   settings: ImageSettings
   /** The variables that ARG has declared and that have a value. */
   readonly args: Map<string, string>
-  /** Whether it has run commands. */
+  /** Whether the stage has run commands. */
   runs: boolean
-  /** Whether it has a CMD of its own. */
+  /** Whether the stage has a CMD of its own. */
   hasCommand?: boolean
 }

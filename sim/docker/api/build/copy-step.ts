@@ -95,7 +95,7 @@ const originOf = (build: Build, stages: ReadonlyArray<StageState>, from: string)
     return { files: build.engine.imageFiles(id), runs: stage?.runs === true }
   })
 
-/** Unpacks a source of ADD if it is an archive, whatever its name. */
+/** Unpacks a source of ADD if it is a tar archive, plain or gzipped. Its content decides, or else the suffix ".tar". */
 const unpacked = (source: Source): Effect.Effect<Source> =>
   Effect.gen(function* () {
     const { name, entry } = source

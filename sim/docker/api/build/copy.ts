@@ -23,7 +23,7 @@ export interface CopyRequest {
   readonly directory: string
   /** The files of the image that receives the copy. */
   readonly target: Folder
-  /** "user:group", names or numbers. */
+  /** The value of `--chown`: "user:group", as names or numbers. */
   readonly owner?: string | undefined
   /** The value of `--chmod`, in octal. */
   readonly mode?: string | undefined
@@ -36,7 +36,7 @@ export interface CopyRequest {
 /** What a COPY adds to an image, and the digest of what is copied. */
 export interface Copied {
   readonly layer: Layer
-  /** "file:5b1c..." or "dir:..." */
+  /** The digest of the sources, such as "file:5b1c..." or "dir:...". */
   readonly digest: string
 }
 

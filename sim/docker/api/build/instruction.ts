@@ -8,9 +8,9 @@ export interface HereDocument {
 export interface Instruction {
   /** The instruction's name, in capitals. */
   readonly name: string
-  /** Its first line, counted from 1. */
+  /** The instruction's first line, counted from 1. */
   readonly line: number
-  /** Its last line, including continuations and here-documents. */
+  /** The instruction's last line, including continuations and here-documents. */
   readonly end: number
   /** The instruction as it was written, on one line and without here-documents. */
   readonly source: string
