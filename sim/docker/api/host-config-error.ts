@@ -27,7 +27,10 @@ const ownNetwork: ReadonlyArray<readonly [key: string, why: string]> = [
   ["ExposedPorts", "port exposing and the container type network mode"],
 ]
 
-/** Each validates one setting, with Docker's message. Most settings have no effect here, but are still validated. */
+/**
+ * The checks of a HostConfig. Each validates one setting, with Docker's message. Most settings have no effect here, but
+ * are still validated.
+ */
 const checks: ReadonlyArray<(host: Json, machine: Machine, config: Json) => string | false | undefined> = [
   (host, _, config) => {
     const mode = text(host, "NetworkMode")

@@ -35,7 +35,7 @@ export function readHostFolder(path: string, leftOut: (path: string) => void = (
     if (entries.length >= entries_max) leftOut(from)
     else if (stats.isSymbolicLink()) entries.push([name, symlink(bytesOf(readlinkSync(from)), given)])
     else if (stats.isDirectory()) {
-      // A project's packages would use up all room: see mounted-packages.ts.
+      // A project's node_modules is left out, because it would use up all room: see mounted-packages.ts.
       const children =
         name.endsWith("/node_modules") && existsSync(join(from, "../package.json")) ? [] : readdirSync(from).sort()
       entries.push([name, folder(given)])
@@ -69,7 +69,7 @@ export function hostFilePieces(path: string): Iterable<string> | undefined {
   return (function* () {
     const chunk = Buffer.allocUnsafe(piece_bytes)
     for (let at = 0; at < size; at += piece_bytes) {
-      // The consumer may stop after any chunk.
+      // The file is opened for each chunk, because the consumer may stop after any of them.
       const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
       let data: string
       try {

@@ -20,7 +20,7 @@ export const askImages = Effect.fnUntraced(function* (
 ): Effect.fn.Return<ImageOutcome, ApiError> {
   const outcome: ImageOutcome = yield* fromAnswer(yield* engine.request(request))
   const made = request.op === "make-image" || request.op === "load-image" ? engine.image(outcome.id ?? "") : undefined
-  // Otherwise the image's first container would unpack it all in one turn.
+  // Unpack the image now in steps, or its first container would unpack it all in one turn.
   if (made) yield* inTurns(engine.unpackImage(made))
   return outcome
 })

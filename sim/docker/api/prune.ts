@@ -96,7 +96,9 @@ const pruneNetworks = Effect.fnUntraced(function* (gateway: Gateway, engine: Loc
   return json({ NetworksDeleted: orNull(removed) })
 })
 
-/** The networks that are never pruned. Every engine has them, and the swarm keeps the last one in use. */
+/**
+ * The networks that are never pruned: those that every engine has, and docker_gwbridge, which the swarm keeps in use.
+ */
 const kept = [...predefinedNetworks, "docker_gwbridge"]
 
 const orNull = <A>(list: ReadonlyArray<A>): ReadonlyArray<A> | null => (list.length > 0 ? list : null)

@@ -23,7 +23,10 @@ import { DaemonNetwork } from "./network.ts"
 export interface SimulatedRunnerOptions {
   readonly now: () => Instant
   readonly random: Random
-  /** Called in a later turn, so that it never re-enters the sender of a command. */
+  /**
+   * Receives the engine's events for the agent. It is called in a later turn, so that it never re-enters the sender of
+   * a command.
+   */
   readonly event: (event: EngineEvent) => void
   /** Receives the engine's messages for GET /events. */
   readonly message: (message: EngineMessage) => void
@@ -62,7 +65,7 @@ export class SimulatedRunner {
     this.#driver = new StateMachineDriver<EngineInput, EngineOutput>(this.engine, {
       now,
       setAlarm: alarm.set,
-      // Runs before any listener is notified.
+      // The state is saved before any listener is notified.
       observe: () => {
         file.save(this.engine)
         this.engineClients.changed()

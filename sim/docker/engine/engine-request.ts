@@ -21,7 +21,7 @@ export type EngineRequest =
       readonly op: "create"
       readonly containerId?: string
       readonly container: ContainerRequest
-      /** Absent for the container of a task. */
+      /** The settings of a standalone container. Absent for the container of a task. */
       readonly settings?: ContainerSettings
       readonly files?: Readonly<Record<string, string>>
     }
@@ -80,7 +80,7 @@ export type EngineRequest =
       readonly archive: string
       readonly appends?: boolean
     }
-  /** `volumes`: also remove its anonymous volumes. */
+  /** Removes a container, and with `volumes` also its anonymous volumes. */
   | { readonly op: "remove"; readonly containerId: string; readonly volumes?: boolean }
   | ImageRequest
   /** Replaces the list of installed plugins. */

@@ -17,7 +17,7 @@ export type EngineFault =
   /** The container ends by itself. */
   | { readonly kind: "exit"; readonly containerId: string; readonly exitCode: number; readonly error?: string }
   | { readonly kind: "out-of-memory"; readonly containerId: string }
-  /** Its program stops working without exiting. */
+  /** The container's program stops working without exiting. */
   | { readonly kind: "hang"; readonly containerId: string }
   /** Ends "hang". */
   | { readonly kind: "resume"; readonly containerId: string }

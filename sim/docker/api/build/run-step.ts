@@ -67,7 +67,7 @@ const needsBuildKit =
   "the --mount option requires BuildKit. Refer to https://docs.docker.com/go/buildkit/ to learn how to build images with BuildKit enabled"
 
 export interface Command {
-  /** As in a request to create a container. */
+  /** The container's settings, as in a request to create one. */
   readonly config: {
     readonly Image: string
     readonly Cmd: ReadonlyArray<string>

@@ -20,7 +20,7 @@ export function splitWords(text: string): ReadonlyArray<string> {
   return word === "" ? words : [...words, word]
 }
 
-/** Matches `$name`, `${name}`, `${name:-word}`, `${name:+word}` and their forms without a colon. */
+/** Matches `$name`, `${name}`, `${name:-word}`, `${name:+word}`, `${name:?word}` and their forms without a colon. */
 const variable = /^\$(?:([a-zA-Z_]\w*)|\{([a-zA-Z_]\w*)(?:(:?[-+?])((?:[^{}]|\$\{[^}]*\})*))?\})/
 
 /** Replaces the variables in a word, and removes its quotes. `quotes` keeps them, as for a part of a longer text. */
@@ -31,7 +31,7 @@ export function expand(word: string, variables: Variables, quotes = false): stri
     const char = word.charAt(at)
     if (char === "\\" && quote !== "'" && at + 1 < word.length) {
       const next = word.charAt(++at)
-      // In double quotes a backslash stands for itself before all but these.
+      // In double quotes, a backslash stands for itself unless a quote, a dollar sign or a backslash follows.
       result += quotes || (quote === '"' && !/["$\\]/.test(next)) ? `\\${next}` : next
     } else if (char === quote || (quote === "" && /["']/.test(char))) {
       quote = char === quote ? "" : char

@@ -7,7 +7,7 @@ import type { Progress } from "./progress.ts"
 
 /** The image that a FROM names. */
 export interface Base {
-  /** "docker.io/library/alpine:3.20" */
+  /** The image's full name, such as "docker.io/library/alpine:3.20". */
   readonly name: string
   readonly image: SimulatedImage
 }

@@ -1,5 +1,6 @@
-// No stream is ever reset from this side. If one that has unsent data is destroyed or closed, Node 20's HTTP/2 can write
-// empty frames for ever, and the process freezes. A call ends in the ordinary way, or its whole connection is dropped.
+// A gRPC server and client that never reset a stream. If one that has unsent data is destroyed or closed, Node 20's
+// HTTP/2 can write empty frames for ever, and the process freezes. A call ends in the ordinary way, or its whole
+// connection is dropped.
 import type {
   ClientHttp2Session,
   Http2Session,

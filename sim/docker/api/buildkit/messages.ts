@@ -114,7 +114,7 @@ export const PongResponse = {
 
 export const BuildHistoryRequest = { isActive: [1, "bool"], ref: [2, "string"] } as const satisfies Fields
 
-/** `type` is 0 for a running build, and 1 for a finished one. */
+/** An event of the build history. `type` is 0 for a running build, and 1 for a finished one. */
 export const BuildHistoryEvent = {
   type: [1, "int"],
   record: [
@@ -157,7 +157,10 @@ const Stat = {
   target: [7, "string"],
 } as const satisfies Fields
 
-/** `type`: 0 describes a file, 1 asks for its data, 2 brings some, 3 ends, 4 is an error. */
+/**
+ * A packet of fsutil's file transfer. `type` 0 describes a file, 1 asks for its data, 2 brings some, 3 ends, and 4 is
+ * an error.
+ */
 export const Packet = {
   type: [1, "int"],
   stat: [2, Stat],

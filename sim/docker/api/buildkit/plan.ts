@@ -11,20 +11,20 @@ import { mountsOf } from "./mounts.ts"
 /** An instruction that changes files, with the state that earlier instructions leave. */
 export interface BuildStep {
   readonly instruction: Instruction
-  /** Its title as clients show it: "[build 2/6] WORKDIR /app". */
+  /** The step's title as clients show it: "[build 2/6] WORKDIR /app". */
   readonly title: string
   readonly settings: ImageSettings
   /** Variables of the image and of the build. */
   readonly variables: Variables
-  /** Its index in the image's history. */
+  /** The step's index in the image's history. */
   readonly entry: number
-  /** The paths that it needs from the build context. */
+  /** The paths that the step needs from the build context. */
   readonly contextPaths: ReadonlyArray<string>
 }
 
 export interface PlannedStage {
   readonly name: string | undefined
-  /** The title of its FROM, or undefined if that names no image. */
+  /** The title of the stage's FROM, or undefined if that names no image. */
   readonly title: string | undefined
   /** An image's reference, an earlier stage, or undefined for scratch. */
   readonly base: string | PlannedStage | undefined

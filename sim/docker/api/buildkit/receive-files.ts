@@ -28,7 +28,7 @@ type Stat = NonNullable<MessageOf<typeof Packet>["stat"]>
 interface Arrival {
   readonly path: string
   readonly pieces: Array<string>
-  /** The data that has arrived after those pieces. */
+  /** The data that has arrived after `pieces`. */
   readonly chunks: Array<Uint8Array>
 }
 

@@ -16,9 +16,9 @@ import { mountedFiles, runStep } from "./run.ts"
 /** A stage whose steps are done. */
 export interface BuiltStage {
   readonly plan: PlannedStage
-  /** The image in the build cache that has its files, or "" if it has none. */
+  /** The image in the build cache that has the stage's files, or "" if it has none. */
   readonly id: string
-  /** Whether it has run commands. */
+  /** Whether the stage has run commands. */
   readonly runs: boolean
   /** The image's whole history, with times. */
   readonly history: ReadonlyArray<HistoryEntry>

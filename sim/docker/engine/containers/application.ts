@@ -7,9 +7,9 @@ import type { NetworkSandbox } from "../networks/sandbox.ts"
 
 /** The container that an application runs in. All of the application's state is in its files. */
 export interface AppHost {
-  /** Its host's wall clock. */
+  /** The wall clock of the container's host. */
   readonly now: Instant
-  /** A time that ignores jumps of that clock. Default: `now`. */
+  /** A time that ignores jumps of the wall clock. Default: `now`. */
   readonly monotonic?: Instant
   readonly hostname: string
   readonly env: ReadonlyMap<string, string>
@@ -27,7 +27,7 @@ export type Application = (request: AppRequest, host: AppHost) => AppResponse
 /** The running container of a server that keeps connections. */
 export interface StreamHost {
   readonly host: () => AppHost
-  /** The command lines of its processes, one after the other. */
+  /** The command lines of the container's processes, one after the other. */
   readonly argv: () => ReadonlyArray<string>
   readonly after: (delay_ms: Millis, act: () => void) => void
 }

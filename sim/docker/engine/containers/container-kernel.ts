@@ -34,11 +34,11 @@ const processes_max = 1_000
 
 export interface KernelEnvironment {
   readonly disks: Disks
-  /** The kernel's option of the same name. */
+  /** Passed on as the kernel's option `heap`. */
   readonly heap: Quota
   /** Returns a container's network. Undefined if no network is simulated. */
   readonly sandbox?: ((container: SimulatedContainer) => NetworkSandbox | undefined) | undefined
-  /** The kernel's option of the same name. */
+  /** Passed on as the kernel's option `woken`. */
   readonly woken?: () => void
   readonly wallOffset?: (() => number) | undefined
   readonly host?: (container: SimulatedContainer) => HostAccess

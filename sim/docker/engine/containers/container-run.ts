@@ -21,38 +21,38 @@ export type RunEvent =
   | { readonly kind: "print"; readonly print: Print }
   | { readonly kind: "signal"; readonly signal: number }
   | { readonly kind: "call"; readonly act: () => void }
-  /** `kernel`: a process is ready to run. `probe`: a health check is due or has timed out. */
+  /** `kernel`: a process is ready to run. `probe` and `probe-timeout`: a health check is due, or has timed out. */
   | { readonly kind: "kernel" | "probe" | "probe-timeout" | "restart" }
 
 /** What runs in a container from one start to its end: a plain program, or processes with a kernel. */
 export class ContainerRun {
-  /** An injected fault: its program has stopped working, but has not exited. */
+  /** Whether the program has stopped working without exiting, as an injected fault. */
   isHung = false
   /** The run's number. Events that were scheduled for another run are ignored. */
   readonly number: number
   readonly since: Instant
-  /** Its program, if that needs no kernel. */
+  /** The container's program, if that needs no kernel. */
   readonly plain: PlainProgram | undefined
   readonly probe: HealthProbe | undefined
-  /** The stop commands that wait for its end. */
+  /** The stop commands that wait for the end of this run. */
   readonly stops: Array<number> = []
   /** The output of the last health check before the first stop command, if that check failed. */
   failedCheck: string | undefined
-  /** Whether it was stopped through the engine's API. */
+  /** Whether the container was stopped through the engine's API. */
   manuallyStopped = false
-  /** Whether `docker kill` has killed it, after which no restart policy applies. */
+  /** Whether `docker kill` has killed the container, after which no restart policy applies. */
   isKilled = false
   kernel: Kernel | undefined
   console: Console | undefined
-  /** Its application's server, from the first connection on, and the connections that end with it. */
+  /** The application's server, from the first connection on, and the connections that end with it. */
   server: { readonly accept: Acceptor; readonly sockets: Set<Socket> } | undefined
   /** When a client outside the container last tried to connect to it. */
   askedAt: Instant = Number.NEGATIVE_INFINITY
-  /** When its kernel runs next. */
+  /** When the container's kernel runs next. */
   alarm: Instant = Number.POSITIVE_INFINITY
-  /** How its first process has ended, once it has. */
+  /** How the container's first process has ended, once it has. */
   outcome: ExitOutcome | undefined
-  /** The events that came due during a pause. Undefined unless it is paused. */
+  /** The events that came due during a pause. Undefined unless the container is paused. */
   paused: Array<RuntimeEvent> | undefined
 
   constructor(number: number, since: Instant, container: SimulatedContainer) {
@@ -62,20 +62,20 @@ export class ContainerRun {
     this.probe = probeOf(container)
   }
 
-  /** Whether its program accepts connections by now. */
+  /** Whether the container's program accepts connections by now. */
   serves(now: Instant, port: number | true = true): boolean {
     if (this.isHung) return false
     if (this.kernel) return this.kernel.listens(now, port)
     return port === true && this.plain?.serves !== undefined && this.since + this.plain.serves.after_ms <= now
   }
 
-  /** Whether it accepts connections by now, or is not a server. */
+  /** Whether the container's program accepts connections by now, or is not a server. False while it hangs. */
   works(now: Instant): boolean {
     if (this.isHung) return false
     return this.kernel ? this.kernel.isReady(now) : this.plain?.serves === undefined || this.serves(now)
   }
 
-  /** The exit code after a signal, while it has no kernel. Undefined if it ignores the signal. */
+  /** The exit code after a signal, for a container without a kernel. Undefined if its program ignores the signal. */
   plainExitCode({ StopExitCode, StopSignal }: SimulatedContainer, signal: number): number | undefined {
     if (this.plain?.ignoresSignals) return undefined
     return signal === signalNumber(StopSignal) ? StopExitCode : 128 + signal

@@ -54,7 +54,7 @@ const standIn = (
           isLoopback(from) ? 200 : 501,
         )
 
-/** Responds with its names and the request, which shows what a proxy forwards. */
+/** Responds with the container's names and the request, which shows what a proxy forwards. */
 function whoami(
   { hostname, name }: Pick<Server, "hostname" | "name">,
   { method, path, headers = {} }: AppRequest,

@@ -18,9 +18,9 @@ export interface SimulatedContainer {
   readonly Created: string
   readonly Image: string
   readonly ImageID: string
-  /** The registry image that its image is built on, if the two differ. */
+  /** The registry image that the container's image is built on, if the two differ. */
   readonly Base?: string
-  /** Its image's defaults. */
+  /** The default settings of the container's image. */
   readonly Defaults?: ImageSettings
   readonly Argv: ReadonlyArray<string>
   readonly Request: ContainerRequest
@@ -34,11 +34,11 @@ export interface SimulatedContainer {
   /** The image's startup time and defect, as in ImageBehaviour. */
   readonly StartupMillis?: Millis
   readonly Defect?: NonNullable<ImageBehaviour["defect"]>
-  /** Whether it is a task that fails where a real one would. */
+  /** Whether the container is a task that fails where a real one would. */
   readonly IsStrict?: boolean
   /** Whether a strict task's database may have been initialised before, and then needs no password. */
   readonly MayHaveData?: boolean
-  /** Its settings. Only standalone containers have them. */
+  /** The settings from POST /containers/create. Only standalone containers have them. */
   readonly Settings?: ContainerSettings
   readonly State: ContainerState
 }
@@ -53,7 +53,7 @@ export interface ContainerSettings {
   readonly Endpoints?: Readonly<Record<string, Json>>
   readonly RestartPolicy?: { readonly Name?: string; readonly MaximumRetryCount?: number }
   readonly AutoRemove?: boolean
-  /** Whether it runs a step of a build, where a program that is not simulated succeeds at once. */
+  /** Whether the container runs a step of a build, where a program that is not simulated succeeds at once. */
   readonly IsBuildStep?: boolean
 }
 
@@ -67,9 +67,9 @@ export interface ContainerState {
   readonly FinishedAt: string
   readonly Health?: Health
   readonly RestartCount?: number
-  /** Whether it is connected to `fenceNetwork`. */
+  /** Whether the container is connected to `fenceNetwork`. */
   readonly IsFenced?: true
-  /** While it runs: its address in each network of the engine, and its ports on the host. */
+  /** The container's address in each network of the engine, and its ports on the host, while it runs. */
   readonly Addresses?: ReadonlyArray<EndpointAddress>
   readonly Ports?: ReadonlyArray<PortConfig>
 }
@@ -188,7 +188,7 @@ export const anonymousVolumes = ({ Request, Volumes }: SimulatedContainer): Read
 export const hostnameOf = ({ Id, Request }: Pick<SimulatedContainer, "Id" | "Request">): string =>
   Request.hostname || Id.slice(0, 12)
 
-/** Whether it is a task's container that runs again after it has exited. */
+/** Whether a task's container runs again after it has exited. */
 export const isRevived = ({ Settings, State }: SimulatedContainer): boolean =>
   Settings === undefined && isUp(State) && State.FinishedAt !== zeroTime
 

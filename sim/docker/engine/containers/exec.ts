@@ -12,9 +12,9 @@ import type { Print } from "./program.ts"
 /** A command that was started in a running container, and what it has done so far. */
 export interface ExecResult {
   readonly containerId: string
-  /** Its most recent output. */
+  /** The command's most recent output. */
   readonly prints: ReadonlyArray<Print>
-  /** Its exit code, or undefined while it runs. */
+  /** The command's exit code, or undefined while it runs. */
   readonly exitCode: number | undefined
 }
 

@@ -13,13 +13,13 @@ export interface Print {
 
 /** A program that only serves or sleeps. It needs no kernel until a client looks into its container. */
 export interface PlainProgram {
-  /** When it exits, and with which code. If it is undefined, it runs until it is stopped. */
+  /** When the program exits, and with which code. If undefined, it runs until it is stopped. */
   readonly ends?: { readonly after_ms: Millis; readonly exitCode: number }
   /** For a server: when it starts to accept connections. */
   readonly serves?: { readonly after_ms: Millis }
-  /** Whether it ignores signals. A first process ignores those that it has no handler for. */
+  /** Whether the program ignores signals. A first process ignores those that it has no handler for. */
   readonly ignoresSignals: boolean
-  /** What it writes at once. */
+  /** What the program writes when it starts. */
   readonly banner?: string
 }
 
@@ -101,7 +101,7 @@ export function misconfiguration(container: SimulatedContainer): Refusal | undef
   return missing ? { exitCode: 2, text: `panic: unable to configure authorization (htpasswd): ${why}` } : undefined
 }
 
-/** Its command line, after the entrypoint that only the table of images knows. */
+/** A container's command line, with the entrypoint that only the table of images knows in front of it. */
 export function withEntrypoint(container: SimulatedContainer): ReadonlyArray<string> {
   const { Argv, Defaults, Request } = container
   const hasOwn = Request.spec.ContainerSpec?.Command?.length || Defaults?.Entrypoint?.length

@@ -12,7 +12,7 @@ import type { ImageBehaviour } from "./image-behaviour.ts"
 export interface CatalogueLayer {
   readonly DiffID: string
   readonly files: Layer
-  /** The size of its archive in bytes. */
+  /** The size of the layer's archive in bytes. */
   readonly length: number
 }
 
@@ -34,7 +34,7 @@ export const catalogueLayers = (reference: string): ReadonlyArray<CatalogueLayer
 /** What a distribution adds to the size of the images that are built on it. */
 const distributionSizes: Readonly<Record<string, number>> = { alpine: 8_310_000, debian: 74_800_000 }
 
-/** Official images get a build time in the half year before this date. */
+/** The newest build time of the catalogue's images. Each gets a time in the half year before it. */
 const newest = Date.parse("2025-12-01T00:00:00Z")
 
 /** The image of a reference as registries have it: the same on every engine, since all of it follows from its name and behaviour. */

@@ -9,26 +9,29 @@ export interface ImageBehaviour {
    * With a tag, the entry applies only to that release: "nginx:1.29".
    */
   readonly repository: string
-  /** False if no registry has it. */
+  /** False if no registry has the image. */
   readonly exists?: boolean
   /** The image's entrypoint. If undefined, it is a server that only runs until it is stopped. */
   readonly entrypoint?: ReadonlyArray<string>
   readonly cmd?: ReadonlyArray<string>
   /** Image settings that the other fields do not imply. */
   readonly settings?: ImageSettings
-  /** What its entrypoint puts before options that are given without a program: `--appendonly yes` runs redis-server. */
+  /**
+   * The program that the entrypoint puts before options that are given without one: `--appendonly yes` runs
+   * redis-server.
+   */
   readonly server?: string
   readonly healthcheck?: Healthcheck
   readonly stopSignal?: string
-  /** The exit code after its stop signal. 143 when left out, as for a process that SIGTERM kills. */
+  /** The exit code after the image's stop signal. Default: 143, as for a process that SIGTERM kills. */
   readonly stopExitCode?: number
   readonly size?: number
-  /** What its server writes when it starts. */
+  /** What the image's server writes when it starts. */
   readonly banner?: string
-  /** Its server's ports. Undefined if they are unknown, and empty if it is no server. */
+  /** The ports of the image's server. Undefined if they are unknown, and empty if it is not a server. */
   readonly ports?: ReadonlyArray<number>
-  /** The time from its start until it accepts connections. Default: 0. */
+  /** The time from a container's start until it accepts connections. Default: 0. */
   readonly startup_ms?: Millis
-  /** Makes it a broken release. Whatever its command, it exits with 1 at once, or runs without responding. */
+  /** Makes the image a broken release. Whatever its command, it exits with 1 at once, or runs without responding. */
   readonly defect?: "exits" | "hangs"
 }

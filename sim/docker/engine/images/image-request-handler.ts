@@ -95,7 +95,7 @@ export class ImageRequestHandler {
     }
   }
 
-  /** Whether a pull would have to fetch it. */
+  /** Whether a pull would have to download the image. */
   needsDownload(image: string): boolean {
     return !this.#engine.images.find(image) && this.#engine.registries.pullError(image) === undefined
   }

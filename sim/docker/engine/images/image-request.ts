@@ -17,7 +17,7 @@ export type ImageRequest =
         | { readonly upload: string }
       readonly author?: string
       readonly reference?: string
-      /** Whether it is a step of a build, cached for the next build and hidden from users. */
+      /** Whether the image is a step of a build, cached for the next build and hidden from users. */
       readonly isCache?: boolean
     }
   /** Adds an image as another engine has described it. `layers`: their archives (tar, base64); null where this engine is thought to have one. */
