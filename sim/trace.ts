@@ -3,7 +3,7 @@ import { createHash, type Hash } from "../core/platform/crypto.ts"
 
 /**
  * The whole course of a run as one hash: every input that a state machine got and every output it gave, with its
- * instant. Two runs of one seed and program have the same, to the last message.
+ * instant. Two runs of the same seed and program have the same hash.
  */
 export class Trace {
   readonly #hash: Hash = createHash("sha256")
@@ -18,7 +18,7 @@ export class Trace {
     this.#hash.update(`${at} ${machine} ${stable(input)} ${stable(outputs)}\n`)
   }
 
-  /** The hash of all so far; recording may go on. */
+  /** The hash of everything so far; recording may go on. */
   digest(): string {
     return this.#hash.copy().digest("hex")
   }

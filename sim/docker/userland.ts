@@ -9,13 +9,13 @@ import type { LockStores } from "./lock-store.ts"
 export interface Userland {
   /** The simulated program with this name, if there is one. */
   knownProgram(name: string): Program | undefined
-  /** Stands in for any other program. */
+  /** Stands in for any program that is not simulated. */
   unsimulated(process: Process, args: ReadonlyArray<string>, ends?: boolean): Run<number>
-  /** docker-init. */
+  /** The simulated docker-init. */
   readonly init: Program
   applicationOf(image: string): Application | undefined
   streamServerOf(image: string): StreamServer | undefined
-  /** Redis and Postgres for the tests of elections. */
+  /** Loads the simulated Redis and Postgres, for the tests of elections. */
   loadLockStores(): Promise<LockStores>
   /** Why nginx would reject one of its configuration files. */
   nginxMistake(path: string, text: string): string | undefined

@@ -7,10 +7,10 @@ import { isUp } from "../docker/engine/containers/container.ts"
 import type { EngineRequest } from "../docker/engine/engine-request.ts"
 import { ClusterRequests, type RequestSession } from "./cluster-requests.ts"
 
-/** A step of a build that takes longer is killed. */
+/** The longest time that a step of a build may take before it is killed. */
 const buildStep_ms_max = seconds(600)
 const answer_ms_max = seconds(600)
-/** Time for the nodes to send their next lines. */
+/** How long the nodes are given to send their next log lines. */
 const logs_ms = 100
 
 /** Lets virtual time pass for each request until it is answered, so that the speed of the client changes nothing. */

@@ -20,7 +20,7 @@ const longestStep_ms = 60_000
 
 /** Where the APIs of a simulated cluster's hosts can be reached. */
 export interface ApiListener {
-  /** "tcp://127.0.0.1:2375"; undefined while there is none. */
+  /** The address of a host's API, such as "tcp://127.0.0.1:2375". Undefined while there is none. */
   readonly hostOf: (host: Host) => string | undefined
   /** Starts to serve a new host's API. */
   readonly open: (host: Host) => Effect.Effect<void, ApiError>

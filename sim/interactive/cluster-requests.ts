@@ -45,7 +45,7 @@ export abstract class ClusterRequests {
     return this.#ask(host, { type: "request", host: host.name, request })
   }
 
-  /** `docker swarm init`, `join`, `leave`, `unlock` and `update` on a host. */
+  /** The backend of `docker swarm init`, `join`, `leave`, `unlock` and `update` on a host. */
   swarm(host: Host): SwarmBackend {
     const { name } = host
     return {

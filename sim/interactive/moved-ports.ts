@@ -8,7 +8,7 @@ export const substituteFor = (port: number): number => 8_000 + port
 export const describeMovedPort = (port: number, local: number): string =>
   `Port ${port} needs root on this machine, so it is open at 127.0.0.1:${local}`
 
-/** What `why` says of the moved ports among these. */
+/** What `why` says about those of `ports` that were opened under another number. */
 export const movedPortStatements = (
   moved: ReadonlyMap<number, number>,
   ports: ReadonlyArray<number | undefined>,

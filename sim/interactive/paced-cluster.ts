@@ -142,7 +142,7 @@ export class PacedCluster extends ClusterRequests {
 
   /** Applies an input now. */
   apply(input: Input): Effect.Effect<void> {
-    // If it cannot be recorded there is no response: the simulation is ending.
+    // If the input cannot be recorded, there is no response, because the simulation is ending.
     return Effect.flatMap(this.catchUp, () => (this.session.apply(input) ? Effect.void : Effect.never))
   }
 

@@ -62,7 +62,7 @@ export const servePublishedPorts = (
           if (next !== undefined) return listen(server, next)
           if (!closedPorts.has(port)) onUnavailable(port, message)
           closedPorts.set(port, message)
-          // The next look tries again.
+          // The next periodic look at the published ports tries this one again.
           close(port)
         })
         server.on("listening", () => {
@@ -83,7 +83,8 @@ export const servePublishedPorts = (
       if (Type === "container" && Action === "start") queueMicrotask(look)
     })
     yield* Effect.addFinalizer(() => Effect.sync(deaf))
-    // A detached deploy asks about its ports before any container starts.
+    // Ports open as soon as a service publishes them, because a detached deploy asks about them before any container
+    // starts.
     const stopObserving = world.observe((_, output) => {
       if (output.type === "applied" && output.changes.some(publishesPorts)) queueMicrotask(look)
     })

@@ -20,9 +20,14 @@ const portsToTry = 100
 export interface ServersOptions {
   /** The first manager's port; the other managers and then the workers take the next ones. 0: any. */
   readonly port: number
-  /** Is called with each port that is in use, and the next one is then tried. Without it, listening fails at once. */
+  /**
+   * Called with each port that is in use, and the next one is then tried. Without this callback, listening fails at
+   * once.
+   */
   readonly onTaken?: ((port: number) => void) | undefined
-  /** While the first host is down, another manager answers the requests about the cluster at its port. */
+  /**
+   * Whether, while the first host is down, another manager answers the requests about the cluster at that host's port.
+   */
   readonly hasStandIn?: boolean
 }
 
@@ -63,7 +68,7 @@ export class Servers {
     return servers
   })
 
-  /** "tcp://127.0.0.1:2375", for DOCKER_HOST. */
+  /** The address of a host's API for DOCKER_HOST, such as "tcp://127.0.0.1:2375". */
   hostOf(host: Host): string | undefined {
     const address = this.#addresses.get(host.name)
     return address && `tcp://${address.host}:${address.port}`
@@ -77,7 +82,7 @@ export class Servers {
     return { ...this.#apis.status(), usage: this.#apis.usage() }
   }
 
-  /** Listens for a host until that is removed. */
+  /** Serves a host's API until the host is removed. */
   #open(host: Host, onTaken: ServersOptions["onTaken"]): Effect.Effect<ApiAddress, ServeError> {
     return Effect.gen({ self: this }, function* () {
       const scope = yield* Scope.fork(this.#scope)

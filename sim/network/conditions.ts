@@ -12,8 +12,8 @@ export interface Conditions {
   readonly extra_ms_min: number
   readonly extra_ms_max: number
   /**
-   * Messages may overtake each other. Otherwise a link keeps their order, as TCP does, and a late one holds up those
-   * behind it.
+   * Whether messages may overtake each other. If not, a link keeps their order, as TCP does, and a late one holds up
+   * those behind it.
    */
   readonly reorder: boolean
   /** Bits per second, for the messages between a cluster's daemons. Absent: their size takes no time. */

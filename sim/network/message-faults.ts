@@ -6,13 +6,19 @@ export const messageEffects = ["drop", "delay", "duplicate", "replay"] as const
 
 /** A fault of single messages. */
 export interface MessageFault {
-  /** A type of Raft's messages, or "any" of them. In a cluster also "request": joins, renewals and forwarded requests. */
+  /**
+   * The type of Raft message that the fault hits, or "any". In a cluster it can also be "request", for joins, renewals
+   * and forwarded requests.
+   */
   readonly message: string
-  /** `replay`: an old request arrives again before a new one, and an old reply as soon as a new request is sent. */
+  /**
+   * What happens to the messages. With `replay`, an old request arrives again before a new one, and an old reply as
+   * soon as a new request is sent.
+   */
   readonly effect: (typeof messageEffects)[number]
   /** The fault ends after it has hit this many messages. */
   readonly count: number
-  /** The probability that it hits each matching message. Default: 1. */
+  /** The probability that the fault hits each matching message. Default: 1. */
   readonly share?: number
   /** The longest time by which a delayed message or a duplicate is late. Default: a second. */
   readonly late_ms?: Millis

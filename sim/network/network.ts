@@ -34,11 +34,14 @@ export interface NetworkCounts {
   sent: number
   duplicated: number
   delivered: number
-  /** Lost at random. */
+  /** Messages that were lost at random. */
   lost: number
-  /** Dropped because the link was cut, when they were sent or when they were due. */
+  /** Messages that were dropped because the link was cut, when they were sent or when they were due. */
   cut: number
-  /** Dropped because the receiver was down or had restarted: a process that crashes loses its sockets. */
+  /**
+   * Messages that were dropped because the receiver was down or had restarted: a process that crashes loses its
+   * sockets.
+   */
   unreachable: number
 }
 
@@ -87,13 +90,13 @@ export class Network<Message> {
     return new Set([...this.#isolated, ...cut])
   }
 
-  /** An endpoint comes up. Messages sent before this do not reach it. */
+  /** Brings an endpoint up. Messages sent before this do not reach it. */
   attach(name: EndpointName, receive: Receive<Message>): void {
     this.#endpoints.set(name, { receive })
     this.#changed()
   }
 
-  /** An endpoint goes down, and what is on its way to it is lost. What it has sent still arrives. */
+  /** Takes an endpoint down. Messages on their way to it are lost, and those that it has sent still arrive. */
   detach(name: EndpointName): void {
     this.#endpoints.delete(name)
     this.#changed()
@@ -128,7 +131,9 @@ export class Network<Message> {
     }
   }
 
-  /** Nothing passes from `a` to `b`, nor back unless `oneWay`. Messages that are due while it is cut are lost. */
+  /**
+   * Cuts the link from `a` to `b`, and the link back unless `oneWay`. Messages that are due during the cut are lost.
+   */
   cut(a: EndpointName, b: EndpointName, options: { readonly oneWay?: boolean } = {}): void {
     this.#setCut(a, b, true)
     if (options.oneWay !== true) this.#setCut(b, a, true)
@@ -140,7 +145,7 @@ export class Network<Message> {
     if (options.oneWay !== true) this.#setCut(b, a, false)
   }
 
-  /** Nothing passes between different groups. Endpoints in no group keep all their links. */
+  /** Cuts all links between different groups. Endpoints in no group keep all their links. */
   partition(...groups: ReadonlyArray<ReadonlyArray<EndpointName>>): void {
     for (const [i, group] of groups.entries()) {
       for (const other of groups.slice(i + 1)) {

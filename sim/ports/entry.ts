@@ -65,7 +65,7 @@ export class LoadBalancer {
       return host?.dataPlane.accept(port, { turn: ownTurn }) ?? { state: "unreachable" }
     }
 
-    // One count for all nodes, so that a user who repeats a request sees the tasks take turns.
+    // All nodes share one count, so that a user who repeats a request sees the tasks take turns.
     const turn = ownTurn ?? this.#turns.get(port) ?? 0
     if (ownTurn === undefined) this.#turns.set(port, turn + 1)
     const running = this.#world.hosts.filter((host) => host.running)
@@ -75,7 +75,7 @@ export class LoadBalancer {
 
   #choose(hosts: ReadonlyArray<Host>, port: number, turn: number): Host | undefined {
     const kinds = hosts.map((host) => ownerOfPort(host, port, this.#world.queue.now)?.kind)
-    // Standalone containers are not replicas of each other.
+    // Standalone containers are not replicas of each other, so the first one always gets the connection.
     if (kinds.includes("standalone")) return hosts[kinds.indexOf("standalone")]
 
     const open = hosts.filter((_, i) => kinds[i] !== undefined)

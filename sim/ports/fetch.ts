@@ -13,7 +13,7 @@ import { exchange, failureTexts, type HttpResult } from "./exchange.ts"
 import type { FailureCode } from "./stream.ts"
 
 export interface FetchOptions {
-  /** Default: GET. */
+  /** The HTTP method. Default: GET. */
   readonly method?: string
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string

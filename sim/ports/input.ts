@@ -18,7 +18,7 @@ interface Http {
 /** What a client outside the cluster does at a published port. */
 export type PortInput =
   | ({ readonly type: "port-connect" } & Opening)
-  /** Bytes as latin1; "" is the client's half-close. */
+  /** Sends bytes as latin1; "" is the client's half-close. */
   | { readonly type: "port-send"; readonly client: number; readonly data: string }
   | ({ readonly type: "port-request"; readonly client: number } & Http)
   | ({ readonly type: "port-traffic"; readonly rate: number } & Opening & Http)

@@ -24,7 +24,7 @@ export class Load {
     this.#queue = queue
     this.#connect = connect
     this.#request = request
-    // A damaged recording must not stop the clock.
+    // The rate is capped here too, because a damaged recording must not stop the clock.
     this.#interval_ms = Math.max(1_000 / rate, 1_000 / rate_max)
     this.#startedAt = queue.now
     this.tally = new Tally(this.#interval_ms)
@@ -49,7 +49,7 @@ export class Load {
       if (Result.isFailure(result)) this.tally.addFailed(number, result.failure)
       else if (result.success.status < 400) this.tally.addGood()
       else this.tally.addFailed(number, `HTTP ${result.success.status}`)
-      // The server is still in the middle of its write.
+      // The stream is closed in a later event, because the server is still in the middle of its write.
       this.#queue.after(0, () => stream.close())
     })
   }

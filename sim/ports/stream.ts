@@ -23,7 +23,7 @@ const codes = { refused: "ECONNREFUSED", unreachable: "EHOSTUNREACH", silent: "E
 
 /** The TCP connection of a client outside the cluster. It does what a container's kernel does for a process. */
 export class OutsideStream implements Stream {
-  /** Whether its server is a built-in application or a placeholder, which takes one whole HTTP request. */
+  /** Whether the server is a built-in application or a placeholder, which takes one whole HTTP request. */
   readonly isBuiltIn: boolean
   readonly #queue: EventQueue
   readonly #listener: StreamListener | undefined
@@ -40,7 +40,7 @@ export class OutsideStream implements Stream {
     this.isBuiltIn = connection.state === "open" && serverOf(connection)?.open === undefined
     if (timeout_ms !== undefined) this.#deadline = queue.after(timeout_ms, () => this.#fail("ETIMEDOUT"))
 
-    // Without a delay it needs no event, so a paused simulation responds too.
+    // A handshake without delay needs no event, so even a paused simulation responds.
     const handshake_ms = connectTime(connection)
     if (handshake_ms === 0) this.#open(connection)
     else this.#timer = queue.after(handshake_ms, () => this.#open(connection))

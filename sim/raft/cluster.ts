@@ -19,7 +19,7 @@ export interface ClusterOptions {
   readonly timing?: Partial<Timing>
   readonly limits?: Partial<Limits>
   readonly behaviour?: Partial<Behaviour>
-  /** Default: allCheckers(). */
+  /** The checkers that see every event. Default: allCheckers(). */
   readonly checkers?: ReadonlyArray<Checker>
   /** Receives every event, after the checkers. */
   readonly trace?: (at: number, event: Observation) => void
@@ -125,7 +125,7 @@ export class RaftCluster {
     return true
   }
 
-  /** Gives the disk of whichever member leads these conditions. Undefined restores its own. */
+  /** Applies these conditions to the disk of whichever member leads. Undefined restores the disk's own conditions. */
   setLeaderDisk(conditions: Partial<DiskConditions> | undefined): void {
     for (const id of [...this.#ownDisks.keys()]) this.#changeDisk(id, false)
     this.#leaderDisk = conditions

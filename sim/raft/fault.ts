@@ -38,7 +38,7 @@ interface RaftActions extends MemberActions {
   split: { readonly group: ReadonlyArray<MemberId> }
   "deafen-leader": NoArguments
   "mute-leader": NoArguments
-  /** The leader's messages are lost, and replies reach it only when another member leads. */
+  /** The leader's messages are lost, and replies take `late_ms` to reach it, by when another member may lead. */
   "late-leader": { readonly late_ms: number }
   /** The leader's clock almost stops, as on a suspended machine, so it sends no heartbeat. */
   "stall-leader": { readonly for_ms: number }

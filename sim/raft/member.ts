@@ -54,7 +54,7 @@ interface Process {
   readonly applied: Entry[]
   /** Ticket of the first failed save that the process does not know of yet. */
   refused: Ticket | undefined
-  /** The events that arrive during a pause. Undefined unless it is paused. */
+  /** The events that arrive during a pause. Undefined unless the process is paused. */
   missed: (() => void)[] | undefined
 }
 
@@ -72,11 +72,11 @@ export class SimulatedMember implements MemberView {
   readonly disk = new MemoryLogStorage()
   readonly device: RaftDisk
   readonly clock: SkewedClock
-  /** Whether its disk is damaged, so that it never starts again. */
+  /** Whether the member's disk is damaged, so that it never starts again. */
   lost = false
   /** Whether all saves fail. */
   diskFull = false
-  /** If set, it decides which appends lose entries at their end. */
+  /** If set, this generator decides which append messages lose entries at their end. */
   shortening: Random | undefined
   readonly #options: MemberOptions
   #wasClockSetBack = false

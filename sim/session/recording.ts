@@ -28,26 +28,26 @@ export interface Checkpoint extends Moment {
 
 export interface RecordedCheckpoint extends Checkpoint {
   readonly line: number
-  /** Number of inputs before it. Others may follow at the same moment. */
+  /** The number of inputs before the checkpoint. Others may follow at the same moment. */
   readonly inputs: number
 }
 
 export interface Recording {
-  /** The version of the program that recorded it. */
+  /** The version of the program that made the recording. */
   readonly program: string
   readonly options: SessionOptions
   readonly entries: ReadonlyArray<Entry>
   readonly checkpoints: ReadonlyArray<RecordedCheckpoint>
   /** The last recorded moment. */
   readonly end: Moment
-  /** The last line was incomplete and is left out. */
+  /** Whether the last line was incomplete and is left out. */
   readonly cutShort: boolean
 }
 
 export interface RecordingError {
   readonly line: number
   readonly message: string
-  /** The version of the program that recorded it, if it says so. */
+  /** The version of the program that made the recording, if the header says so. */
   readonly program?: string
 }
 

@@ -13,7 +13,7 @@ export class Replay {
   readonly session: Session
   readonly #entries: ReadonlyArray<Entry>
   #next = 0
-  /** Number of events after which an input was applied or time passed. */
+  /** The event count at which an input was last applied, or time last passed without an event. */
   #beyond = -1
 
   /** `entries` may grow while it is replayed. */

@@ -5,13 +5,13 @@ import type { Entry, SessionOptions } from "./session.ts"
 /** A session from its beginning. Repeating it gives the same result, message for message. */
 export interface Run {
   readonly options: SessionOptions
-  /** The release that recorded it. Empty for releases that did not say. */
+  /** The release that recorded the run. Empty for releases that did not say. */
   readonly program?: string
-  /** All its inputs. */
+  /** All inputs of the run. */
   readonly entries: ReadonlyArray<Entry>
-  /** The moment at which it was shared, and its digest at that moment. */
+  /** The moment at which the run was shared, and its digest at that moment. */
   readonly end?: Checkpoint
-  /** The time from which it is shown. Undefined means its end. */
+  /** The time from which the run is shown. Undefined means its end. */
   readonly from?: Instant
   /** The commands that were typed, for display only. */
   readonly acts?: ReadonlyArray<Act>

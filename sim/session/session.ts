@@ -32,7 +32,7 @@ export interface Entry extends Moment {
   readonly input: Input
 }
 
-/** The inputs of a replay do not fit its world: it differs from the recorded one. */
+/** Thrown when the inputs of a replay do not fit its world, which therefore differs from the recorded one. */
 export class Diverged extends Error {
   override readonly name = "Diverged"
 }

@@ -16,7 +16,7 @@ import type { MemberFault } from "./schedule.ts"
 export interface GroupOptions extends Pick<DriverOptions, "sessions"> {
   readonly seed: number
   readonly members: number
-  /** With this, tests plant bugs in the driver. */
+  /** Replaces the driver, so that tests can plant bugs in it. */
   readonly createDriver?: ((machine: AnyMachine, options: DriverOptions, platform: Platform) => Driver) | undefined
   readonly applied?: (host: string, index: number, state: unknown, change: Change | undefined) => void
 }

@@ -45,7 +45,7 @@ export class CallHistory {
     const operation: Operation = { client, what, call: ++this.#order, end: undefined, result: undefined }
     this.#operations.add(operation)
     return (outcome) => {
-      // The client was promised that it had no effect, so the results must be explained without it.
+      // The client was promised that the call had no effect, so the results must be explained without it.
       if (outcome.type === "not applied") this.#operations.delete(operation)
       if (outcome.type !== "result") return
       operation.end = ++this.#order

@@ -13,7 +13,7 @@ export interface HostOptions {
   readonly queue: EventQueue
   readonly random: Random
   readonly network: Network<{ readonly from: MemberId; readonly frame: Uint8Array }>
-  /** Carries JSON, as a real connection does. */
+  /** The network between clients and members. It carries JSON, as a real connection does. */
   readonly clientNetwork: Network<string>
   readonly createDriver: (platform: Platform) => Driver
   readonly applied: NonNullable<Platform["applied"]>
@@ -32,7 +32,7 @@ export class Host {
   driver: Driver | undefined
   readonly #options: HostOptions
   #timer: WakeTimer | undefined
-  /** The events that arrive during a freeze. Undefined unless it is frozen. */
+  /** The events that arrive during a freeze. Undefined unless the host is frozen. */
   #missed: Array<() => void> | undefined
 
   constructor(options: HostOptions) {

@@ -5,15 +5,15 @@ import { describeCall, describeResult } from "./history.ts"
 
 /** A command that the group applied. A retry that was answered from its session is not one. */
 export interface AppliedCommand<M extends AnyMachine> {
-  /** Its name, then its arguments. */
+  /** The command's name, then its arguments. */
   readonly call: CommandCall<M>
-  /** The state that it found. */
+  /** The state before the command. */
   readonly before: M["initial"]
-  /** The state that it left. */
+  /** The state after the command. */
   readonly after: M["initial"]
-  /** What it returned; undefined if it threw. */
+  /** What the command returned; undefined if it threw. */
   readonly result: unknown
-  /** The message of the error that it threw. */
+  /** The message of the error that the command threw. */
   readonly error: string | undefined
 }
 

@@ -10,7 +10,10 @@ import { shown } from "../cluster/arguments.ts"
 
 const faultKinds = ["crash", "partition", "freeze", "link", "disk", "clock", "answer"] as const
 
-/** As in `drydock/chaos`, without `transfer`. `answer`: a client's call takes effect, and its answer is lost. */
+/**
+ * The kinds of faults: those of `drydock/chaos`, without `transfer`. With `answer`, a client's call takes effect, and
+ * its answer is lost.
+ */
 export type MachineFaultKind = (typeof faultKinds)[number]
 
 export type { MemberFault }

@@ -1,13 +1,13 @@
 /** The handle of a scheduled event, with which it can be cancelled. It is opaque to all but the queue. */
 export interface ScheduledEvent {
-  /** When it is due, in virtual milliseconds. */
+  /** When the event is due, in virtual milliseconds. */
   readonly at: number
 }
 
 class Event implements ScheduledEvent {
   readonly at: number
   readonly seq: number
-  /** Undefined once it has run or was cancelled. */
+  /** The event's action. Undefined once it has run or was cancelled. */
   run: (() => void) | undefined
   readonly about: unknown
   constructor(at: number, seq: number, run: () => void, about: unknown) {
@@ -18,7 +18,7 @@ class Event implements ScheduledEvent {
   }
 }
 
-/** A queue has run more events than its `maxEvents` allows. */
+/** Thrown when a queue has run more events than its `maxEvents` allows. */
 export class EventLimitError extends Error {
   override readonly name = "EventLimitError"
 }

@@ -3,7 +3,7 @@ import { familiarName } from "../../../core/image-name.ts"
 /** A managed plugin. It runs no code: it makes the name of a driver known, which then works as the built-in one does. */
 export interface InstalledPlugin {
   readonly Id: string
-  /** Its name, with its tag. */
+  /** The plugin's name, with its tag. */
   readonly Name: string
   readonly Reference: string
   readonly Type: "Volume" | "Network" | "Log"

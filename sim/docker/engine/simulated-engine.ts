@@ -64,7 +64,7 @@ export type { EngineOutput }
 
 /** Everything that the engine has on disk. It survives a crash. */
 export interface DurableEngine {
-  /** Distinguishes its folders from those of other hosts. Without it, the host's name is used. */
+  /** Distinguishes the engine's folders from those of other hosts. Without it, the host's name is used. */
   readonly diskId?: string
   readonly images: ReadonlyArray<SimulatedImage>
   readonly layers?: ReadonlyArray<StoredLayer>
@@ -80,7 +80,7 @@ export interface DurableEngine {
 export interface SimulatedEngineOptions {
   readonly random: Random
   readonly now: Instant
-  /** The name of its host. */
+  /** The name of the engine's host. */
   readonly hostname?: string
   /** The ID of a new disk. A restored engine keeps its own. */
   readonly diskId?: string
@@ -92,15 +92,15 @@ export interface SimulatedEngineOptions {
   readonly latencies?: Partial<Latencies>
   /** Whether a path of the host exists, for bind mounts. */
   readonly hostPath?: (path: string) => boolean
-  /** The size of the host that it runs on. */
+  /** The size of the engine's host. */
   readonly size?: HostSize
-  /** Its share of the real computer's memory. By default, it shares that with no other engine. */
+  /** The engine's share of the real computer's memory. By default, it shares that with no other engine. */
   readonly budget?: EngineBudget
   /** The state on disk after a crash. Containers that were running have exited with 137. */
   readonly restored?: DurableEngine
   /** A container's network. Without one, network programs succeed silently. */
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
-  /** What its node knows of the swarm's networks. Undefined outside a swarm. */
+  /** What the engine's node knows of the swarm's networks. Undefined outside a swarm. */
   readonly view?: () => NetworkView | undefined
   /** How standalone containers reach the ports of hosts. */
   readonly connectToHost?: ConnectToHost
@@ -110,7 +110,7 @@ export interface SimulatedEngineOptions {
    * The time, and a way to ask for a step. Sockets to other hosts need them, because those are written between steps.
    */
   readonly driver?: { readonly now: () => Instant; readonly wakeAfter: (delay_ms: Millis) => void }
-  /** How far its host's wall clock is ahead. Containers see it; the engine's own timestamps do not. */
+  /** How far the host's wall clock is ahead. Containers see it; the engine's own timestamps do not. */
   readonly wallOffset?: () => Millis
   /** When to repeat a health check that has passed. Default: when it is due. */
   readonly postponeCheck?: (due: Instant) => Instant
@@ -174,7 +174,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     const at = toRfc3339(options.now)
     this.#logs = new ContainerLogs(restored?.outputs, budget)
     const clock = options.driver?.now ?? (() => this.#now)
-    // One object that all parts share, and that grows with them: a large cluster has thousands of engines.
+    // All parts share this one object, which grows with them, because a large cluster has thousands of engines.
     const base = {
       random: options.random,
       containers: this.#containers,
@@ -411,7 +411,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return run !== undefined && run.stops.length > 0 ? "is being stopped" : undefined
   }
 
-  /** The images that its agent is pulling. */
+  /** The images that the agent is pulling. */
   get pulling(): ReadonlyArray<string> {
     return [...this.#agent.pulls.values()].map(({ image }) => image)
   }

@@ -13,7 +13,7 @@ export interface Mount {
   /** The part of the tree that is mounted; all of it by default. */
   readonly source?: string
   readonly readOnly?: boolean
-  /** For a tmpfs: its options. */
+  /** The mount's options, if it is a tmpfs. */
   readonly tmpfs?: string
 }
 

@@ -8,7 +8,7 @@ export interface TreeLimits {
   readonly bytes: number
   /** The most entries that may be created. */
   readonly entries: number
-  /** The quota that it shares with other trees. */
+  /** The quota that the tree shares with other trees. */
   readonly quota?: Quota
 }
 

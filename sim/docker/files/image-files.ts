@@ -41,7 +41,7 @@ const distributions = {
     programs: `${coreutils} apt-get`,
   },
   ubuntu: { id: "ubuntu", name: "Ubuntu", version: "24.04", shell: "/bin/bash", programs: `${coreutils} apt-get` },
-  /** An unknown image has everything that a script may look for. */
+  /** The distribution for an unknown image, which has everything that a script may look for. */
   unknown: {
     id: "debian",
     name: "Debian GNU/Linux",

@@ -71,7 +71,7 @@ export function parseResponse(data: string, method: string, hasEnded: boolean): 
   if (message === undefined) return undefined
   const status = Number(message.startLine[1])
   if ([100, 102, 103].includes(status)) return parseResponse(message.body, method, hasEnded)
-  // What follows belongs to the other protocol.
+  // What follows a 101 response belongs to the other protocol.
   if (status === 101) return { status, headers: message.headers, body: message.body }
   const isEmpty = method === "HEAD" || [204, 304].includes(status)
   const body = isEmpty ? "" : bodyOf(message, hasEnded ? message.body : undefined)

@@ -8,7 +8,7 @@ export interface AppRequest {
   /** The headers, by their names as they are written. Repeated ones are joined with a line feed. */
   readonly headers?: Readonly<Record<string, string>>
   readonly cookie?: string
-  /** "Basic ..." */
+  /** The value of the Authorization header, such as "Basic ...". */
   readonly authorization?: string
 }
 

@@ -1,5 +1,5 @@
 export interface Url {
-  /** "name:password" */
+  /** The credentials, as "name:password". */
   readonly user: string | undefined
   /** Host and port as they are written. */
   readonly authority: string

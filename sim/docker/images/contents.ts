@@ -10,17 +10,20 @@ import { distributionOf, factsOf, hasBuildTools, missingClients } from "./look-u
 import { hasUnknownPackages, installedPackages, releasePath } from "./packages.ts"
 import { type ImageRow, imageTable } from "./table.ts"
 
-/** What a container finds in the image of a registry. */
+/** What a container finds in an image that comes from a registry. */
 export interface ImageContents extends Pick<ImageRow, "command" | "entrypoint" | "user"> {
   readonly files: Folder
-  /** Whether the table of images describes it. */
+  /** Whether the table of images describes the image. */
   readonly isListed: boolean
   readonly needs?: KnownImage["needs"]
-  /** Its variables as "NAME=value". Those of its settings override them. */
+  /** The image's variables as "NAME=value". Those in its settings override them. */
   readonly env: ReadonlyArray<string>
-  /** Whether it may have users that its /etc/passwd lacks. `isLoose`: it may stand for an image that is built on it. */
+  /**
+   * Whether the image may have users that its /etc/passwd lacks. With `isLoose`, the image may stand for another one
+   * that is built on it.
+   */
   readonly mayHaveUsers: (isLoose: boolean) => boolean
-  /** Whether it may have a program that is not among a container's files. */
+  /** Whether the image may have a program that is not among a container's files. */
   readonly mayHave: (name: string, files: FileSystem, isLoose: boolean) => boolean
 }
 
@@ -36,7 +39,7 @@ export function contentsOf(reference: string): ImageContents {
   return found
 }
 
-/** Tools that people often miss in an image. If its distribution is known, so is whether it has them. */
+/** Tools that people often miss in an image. If an image's distribution is known, so is whether it has these tools. */
 const oftenMissing =
   /(^|\/)(apk|apt|apt-get|yum|bash|curl|wget|ping|nc|ps|sudo|useradd|groupadd|vim|nano|git|gcc|g\+\+|make|jq|dig)$/
 const buildTools = "curl wget git gcc g++ make ssh unzip openssl ps top free kill pgrep pkill"
@@ -65,7 +68,7 @@ function makeContents(reference: string): ImageContents {
     distribution === distributions.debian && version.localeCompare(row.bookwormSince ?? "", "en", { numeric: true }) < 0
   const named = repository === row.distribution ? tag : tag.replace(/^[\d.]+/, "")
   const release = releaseOf(distribution, isOld && !distributionOfTag(tag) ? "bullseye" : named)
-  // A tag such as 3.9 moves on to new releases; 3.9.7 stays on that of its day.
+  // A tag such as 3.9 moves on to new releases of the distribution; 3.9.7 stays on the release of its day.
   const parts = (text: string): number => text.replace(/-.*/, "").split(".").length
   const movesOn = !/\d/.test(tag) || (!isOld && !!row.bookwormSince && parts(tag) <= parts(row.bookwormSince))
   const isSure = isKnown && (movesOn || repository === row.distribution || tag.includes(release.codeName))
@@ -97,7 +100,10 @@ function makeContents(reference: string): ImageContents {
   }
 }
 
-/** Whether an image that may have any program does not have this one. Node's packages differ in whether they bring npm. */
+/**
+ * Whether a program is missing from an image that may otherwise have any program. Packages of Node differ in whether
+ * they bring npm.
+ */
 const isMissing = ({ lacks, programs }: ImageRow, name: string, files: FileSystem): boolean =>
   oftenMissing.test(name) ||
   (wordsOf(lacks).includes(name) && !installedPackages(files).includes("nodejs")) ||

@@ -2,17 +2,19 @@ import { applets, coreutils } from "../files/image-files.ts"
 
 /** The operating system that an image is built on. Lists are words, separated by blanks. */
 export interface Distribution {
-  /** Its ID in /etc/os-release, or "" if it has no such file. */
+  /** The distribution's ID in /etc/os-release, or "" if it has no such file. */
   readonly id: string
   readonly name: string
   /** Version numbers by code name. The first is that of a tag that names none. */
   readonly releases: Readonly<Record<string, string>>
   readonly shell: string
-  /** Its programs, by folder. */
+  /** The distribution's programs, by folder. */
   readonly programs: Readonly<Record<string, string>>
-  /** Its users as "name:uid:gid:home". The group is the user's own unless one of `groups` has its number. */
+  /**
+   * The distribution's users as "name:uid:gid:home". The group is the user's own unless one of `groups` has its number.
+   */
   readonly users: string
-  /** Its groups as "name:gid". */
+  /** The distribution's groups as "name:gid". */
   readonly groups: string
 }
 

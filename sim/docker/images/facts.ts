@@ -10,49 +10,55 @@ export interface KnownImage {
   readonly role?: "proxy" | "cache" | "swarm tool"
   /** The folder with data that must outlive a container. */
   readonly data?: string | undefined
-  /** The image's anonymous volume hides a mount above that folder, and a mount below it is not used. */
+  /**
+   * Whether a mount must be exactly at `data`: the image's anonymous volume hides a mount above that folder, and a
+   * mount below it is not used.
+   */
   readonly needsExactMount?: boolean
-  /** Its config files cannot choose another folder. */
+  /** Set if the server's config files cannot choose another data folder. */
   readonly hasFixedData?: true
   /** Where a cache or queue saves its contents, if it saves them. */
   readonly savesTo?: RegExp
-  /** Its data folder is named after its hostname, unless one of these variables is set. */
+  /** The server's data folder is named after its hostname, unless one of these variables is set. */
   readonly usesHostname?: RegExp
-  /** How many parts of its version number determine the format of its files. */
+  /** How many parts of the server's version number determine the format of its files. */
   readonly formatParts?: number
-  /** It refuses files in another format, instead of converting them. */
+  /** Set if the server refuses files in another format, instead of converting them. */
   readonly refusesOldData?: true
-  /** A new version converts the data, and only a backup can undo that. */
+  /** Set if a new version converts the data, and only a backup can undo that. */
   readonly migratesOneWay?: true
-  /** All ports that it listens on by default. */
+  /** All ports that the server listens on by default. */
   readonly ports?: ReadonlyArray<number>
-  /** The variables that change its port. Default: any variable may. */
+  /** Matches the variables that change the server's port. Without it, any variable may do so. */
   readonly portVariable?: RegExp
   /** The port that clients of a database or queue connect to. */
   readonly clientPort?: number
-  /** The port of its web page for operators, which clients cannot use. */
+  /** The port of the server's web page for operators, which clients cannot use. */
   readonly consolePort?: number
-  /** It accepts any client, unless its command or environment matches. */
+  /** The server accepts any client, unless its command or environment matches this pattern. */
   readonly protectedBy?: RegExp
-  /** The prefix of the _USER and _PASSWORD variables that it applies to an empty data folder. */
+  /** The prefix of the _USER and _PASSWORD variables that the image applies to an empty data folder. */
   readonly login?: string
-  /** With that prefix, the variable that names the database which it creates. */
+  /** The variable that names the database which the image creates, without the `login` prefix: "DB" for POSTGRES_DB. */
   readonly database?: string
   /** The user that exists without a _USER variable. */
   readonly superuser?: string
-  /** It exits at its first start unless a variable matches. `message`: what it logs then, if that is simulated. */
+  /**
+   * The server exits at its first start unless a variable matches `pattern`. `message` is what it logs then, if that is
+   * simulated.
+   */
   readonly needs?: { readonly name: string; readonly pattern: RegExp; readonly message?: string }
-  /** It does not respond until it has reached its configured peers. */
+  /** Set if the server does not respond until it has reached its configured peers. */
   readonly needsPeers?: true
-  /** It resolves the host names in its config file once, at startup. */
+  /** Set if the server resolves the host names in its config file only once, at startup. */
   readonly resolvesOnce?: true
-  /** With its own settings, its server exits unless it can write to these folders. */
+  /** With the image's own settings, the server exits unless it can write to these folders. */
   readonly writesAtStart?: ReadonlyArray<string>
-  /** The user that it runs as, if that is not root. */
+  /** The user that the server runs as, if that is not root. */
   readonly uid?: number
   /**
-   * Its minimum memory in MiB. With less, it is killed at startup or under light load. This is far below what its
-   * makers recommend.
+   * The server's minimum memory in MiB. With less, it is killed at startup or under light load. This is far below what
+   * its makers recommend.
    */
   readonly memory_min?: number
   readonly startup_ms?: Millis
@@ -62,7 +68,9 @@ export interface KnownImage {
   readonly check?: string
   /** The image has curl, and its server speaks HTTP on these ports. */
   readonly httpPorts?: ReadonlyArray<number>
-  /** HTTP clients that it lacks, where table.ts does not know its distribution. Use `missingClients` to read it. */
+  /**
+   * The HTTP clients that the image lacks, if table.ts does not know its distribution. Read them with `missingClients`.
+   */
   readonly lacks?: ReadonlyArray<string>
   readonly removed?: ReadonlyArray<Removal>
 }
@@ -78,7 +86,10 @@ export interface Removal {
 
 /** The facts of some images. Every row that matches applies, and later rows override earlier ones. */
 export interface Row extends KnownImage {
-  /** Repositories, separated by spaces: they have no health check, unless a later row says so. Or a pattern for any maker's image. */
+  /**
+   * The images that the row describes: repositories separated by spaces, or a pattern for any publisher's image. Named
+   * repositories have no health check, unless a later row says so.
+   */
   readonly images: string | RegExp
   readonly since?: ReadonlyArray<number>
   readonly before?: ReadonlyArray<number>
@@ -126,7 +137,7 @@ const both = ["curl", "wget"]
 
 // biome-ignore format: one row for each line
 export const factRows: ReadonlyArray<Row> = [
-  // These apply to any publisher's image.
+  // These rows apply to any publisher's image.
   { images: anyMaker("neo4j|influxdb|dragonfly|mosquitto|activemq|openldap|opentsdb|nats-streaming|prometheus|loki|registry|jenkins|gitea|portainer"), state: "own" },
   { images: anyMaker("couchdb|cassandra|scylla|clickhouse(-server)?|solr|nats|redpanda|zookeeper|consul|vault|alertmanager|galera|patroni|cluster"), state: "replicated" },
   { images: anyMaker("minio|etcd|cockroach"), state: "replicated", needsPeers: true },

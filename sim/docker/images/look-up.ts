@@ -57,7 +57,7 @@ export const tagOf = (image: string): string => familiarName(image).slice(reposi
 export const versionOf = (image: string): ReadonlyArray<number> | undefined =>
   (/(?:^|-)pg(\d+)\b/.exec(tagOf(image)) ?? /^v?(\d+(?:\.\d+)*)(-|$)/.exec(tagOf(image)))?.[1]?.split(".").map(Number)
 
-/** Whether its tag follows the newest version. */
+/** Whether an image's tag follows the newest version. */
 export const isFloating = (image: string): boolean =>
   /^(latest|stable|mainline|lts|alpine|apache)(-[a-z]+)*$/.test(tagOf(image)) && !image.includes("@")
 

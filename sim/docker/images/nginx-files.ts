@@ -35,7 +35,7 @@ export const nginxFiles: Readonly<Record<string, string>> = {
   "/etc/nginx/scgi_params": "",
 }
 
-/** The files of the unprivileged nginx image, whose server is not root, and so has another port. */
+/** The files of the unprivileged nginx image, whose server does not run as root and so listens on port 8080. */
 export const unprivilegedNginxFiles: Readonly<Record<string, string>> = {
   ...nginxFiles,
   "/etc/nginx/nginx.conf":

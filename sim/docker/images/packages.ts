@@ -1,8 +1,8 @@
 import type { FileSystem } from "../files/file-system.ts"
 
-/** What a package of apt, apk or dnf brings. */
+/** What a package of apt, apk or dnf installs. */
 export interface Package {
-  /** Its programs, which are in /usr/bin unless they have a path. */
+  /** The package's programs, which are in /usr/bin unless they have a path. */
   readonly programs: ReadonlyArray<string>
   readonly user?: string | undefined
 }
@@ -121,6 +121,9 @@ export function installedPackages(files: FileSystem): ReadonlyArray<string> {
   return entry?.type === "file" ? entry.data.split("\n").filter(Boolean) : []
 }
 
-/** Whether something was installed that may have brought any program, as pip does in its turn. */
+/**
+ * Whether a package was installed that may have brought any program: an unknown one, or one with pip, which can install
+ * more.
+ */
 export const hasUnknownPackages = (files: FileSystem): boolean =>
   installedPackages(files).some((name) => packageOf(name)?.programs.includes("pip") ?? true)

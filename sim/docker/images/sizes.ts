@@ -1,4 +1,4 @@
-/** Rough megabytes of the full image and of its variants. Learners compare them. */
+/** The rough sizes in megabytes of each full image and of its slim and Alpine variants. Learners compare them. */
 const megabytes: ReadonlyMap<string, readonly [full: number, slim: number, alpine: number]> = new Map([
   ["node", [1_130, 225, 160]],
   ["python", [1_020, 125, 50]],

@@ -4,38 +4,41 @@ import { nginxFiles, unprivilegedNginxFiles } from "./nginx-files.ts"
 
 /** What is in the images of a repository beside their distribution. Lists are words, separated by blanks. */
 export interface ImageRow {
-  /** Its distribution if the tag names none. Default: Debian. */
+  /** The image's distribution if the tag names none. Default: Debian. */
   readonly distribution?: keyof typeof distributions
-  /** Its version if the tag names none, and the variable that has it. */
+  /** The image's version if the tag names none, and the environment variable that holds the version. */
   readonly version?: readonly [version: string, variable: string]
   /** Full versions, for tags that name only the beginning of one. */
   readonly releases?: string
-  /** Its programs, which are in /usr/local/bin unless they have a path. */
+  /** The image's programs, which are in /usr/local/bin unless they have a path. */
   readonly programs?: string
-  /** Whether it gets programs in ways that are not simulated, so that whatever is called counts as present. */
+  /** Whether the image gets programs in ways that are not simulated, so that whatever is called counts as present. */
   readonly isOpen?: boolean
-  /** Programs that it lacks despite `isOpen`, until a package brings them. */
+  /** Programs that the image lacks despite `isOpen`, until a package brings them. */
   readonly lacks?: string
-  /** Whether its tags without "slim" or "alpine" have compilers, git, curl and wget. */
+  /** Whether the tags without "slim" or "alpine" have compilers, git, curl and wget. */
   readonly hasBuildTools?: boolean
-  /** Its users as "name:uid:gid:home:shell". The end may be left out. */
+  /** The image's users as "name:uid:gid:home:shell". The last fields may be left out. */
   readonly users?: string
-  /** Its folders. They belong to the first of `users`, as do the `files` in them. */
+  /** The image's folders. They belong to the first of `users`, as do the `files` in them. */
   readonly folders?: string
-  /** Its files by path. One that begins with "#!" is executable. */
+  /** The image's files by path. One that begins with "#!" is executable. */
   readonly files?: Readonly<Record<string, string>>
   readonly env?: string
-  /** The command that it runs unless its settings have one. Without it, a stand-in only accepts connections. */
+  /**
+   * The command that the image runs unless its settings have one. Without a command, a stand-in only accepts
+   * connections.
+   */
   readonly command?: ReadonlyArray<string>
-  /** Its entrypoint, unless its settings have one. */
+  /** The image's entrypoint, unless its settings have one. */
   readonly entrypoint?: string
-  /** The user that runs its programs, unless its settings name one. */
+  /** The user that runs the image's programs, unless its settings name one. */
   readonly user?: string
-  /** The repository that it is built on, whose server it has. */
+  /** The repository that the image is built on, and whose server it has. */
   readonly origin?: string
-  /** Its tags before this version are built on a Debian before 12. */
+  /** The first version that is built on Debian 12 (bookworm). Earlier tags are built on an older Debian. */
   readonly bookwormSince?: string
-  /** What differs in its Alpine variants. */
+  /** What differs in the image's Alpine variants. */
   readonly alpine?: ImageRow
 }
 

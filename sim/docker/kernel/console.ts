@@ -29,7 +29,7 @@ export interface ConsoleOptions {
   /** Whether standard input is open. */
   readonly stdin: boolean
   readonly write: (stream: "stdout" | "stderr", data: string) => void
-  /** Is called for keys that send signals. */
+  /** Called for keys that send signals. */
   readonly signal: (group: number, signal: number) => void
 }
 

@@ -4,7 +4,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 const commandsPerMs = 500
 /** A busy process skips ahead by this share of its runtime, so an endless loop gets ever cheaper to simulate. */
 const skipShare = 0.0125
-/** The same for an interpreter that has computed for a long time without blocking. */
+/** Like `skipShare`, for an interpreter that has computed for a long time without blocking. */
 const computingSkipShare = 0.01
 const fullSpeed_ms = 3_000
 
@@ -14,7 +14,7 @@ export class CpuTime {
   #usedAtRest_ms = 0
   #commands = 0
   #busySince: Instant
-  /** The period that it skips while it counts as computing. */
+  /** The period of virtual time that the process is skipping, during which it counts as computing. */
   #busy: { readonly from: Instant; readonly end: Instant; readonly used: Millis } | undefined
 
   constructor(now: Instant) {

@@ -1,11 +1,11 @@
 import type { OpenFile } from "./open-file.ts"
 
-/** The open files of a process by their descriptors. It holds each of them until another one takes its place. */
+/** The open files of a process by their descriptors. The table holds each file until another one takes its place. */
 export class DescriptorTable extends Map<number, OpenFile> {
   readonly #saved: Array<DescriptorTable> = []
 
   override set(fd: number, file: OpenFile): this {
-    // It is retained first, because it may be the file that it replaces.
+    // The new file is retained first, because it may be the same as the file that it replaces.
     file.retain()
     this.get(fd)?.release()
     return super.set(fd, file)

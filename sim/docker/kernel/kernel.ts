@@ -21,24 +21,24 @@ export interface KernelOptions {
   readonly random: Random
   readonly files: FileSystem
   readonly hostname: string
-  /** Bytes that its processes may hold together. */
+  /** The bytes of memory that the container's processes may hold together. */
   readonly memory: number
-  /** See `System`. */
+  /** The memory that the interpreters in all containers of the host may hold together. */
   readonly heap?: Quota
-  /** How many CPUs they may use. */
+  /** How many CPUs the container's processes may use. */
   readonly cpus: number
   readonly pids: number
   /** The configured limits, for `ulimit`. */
   readonly ulimits?: ReadonlyArray<Ulimit>
   /** Returns the program with a name, even one that is not simulated. */
   readonly program: (name: string) => Program
-  /** Returns its network, or undefined if none is simulated. */
+  /** Returns the container's network, or undefined if none is simulated. */
   readonly network: () => NetworkSandbox | undefined
   /** Returns a substitute for a missing program. By default there is none. */
   readonly missing?: (name: string) => Program | undefined
-  /** See `System`. Default: true. */
+  /** False if the real container may have files that this one lacks. Default: true. */
   readonly hasAllFiles?: boolean
-  /** See `UnknownFiles`. */
+  /** The mount points below which a real task may have files that the simulated one lacks. See `UnknownFiles`. */
   readonly unknownMounts?: ReadonlyArray<string>
   /** How servers behave. */
   readonly server?: {
@@ -50,9 +50,9 @@ export interface KernelOptions {
   readonly policy?: Policy
   readonly isBuildStep?: boolean
   readonly host?: () => HostAccess | undefined
-  /** Is called when data arrives at a socket between two calls of `run`, which must then be called soon. */
+  /** Called when data arrives at a socket between two calls of `run`, which must then be called soon. */
   readonly woken?: () => void
-  /** Is called when the first process has ended, and with it all others. */
+  /** Called when the first process has ended, and with it all others. */
   readonly ended: (exitCode: number, outOfMemory: boolean) => void
 }
 
@@ -174,7 +174,7 @@ export class Kernel implements System<Process> {
     this.#listening.set(port, this.now + (port === true ? (this.#options.server?.startup_ms ?? 0) : 0))
   }
 
-  /** Whether all its servers accept connections by now. */
+  /** Whether all servers in the container accept connections by now. */
   isReady(now: Instant): boolean {
     return [...this.#listening.values()].every((since) => since <= now)
   }
@@ -283,10 +283,7 @@ export class Kernel implements System<Process> {
     throw new SystemError(refused ? "EACCES" : "ENOENT")
   }
 
-  /**
-   * Sends a signal from within the container. The first process gets only signals that it handles. Errors: ESRCH,
-   * EPERM.
-   */
+  /** Sends a signal from within the container. PID 1 gets only signals that it handles. Errors: ESRCH, EPERM. */
   kill(sender: Process, pid: number, signal: number): void {
     const targets =
       pid > 0
@@ -304,7 +301,7 @@ export class Kernel implements System<Process> {
     if (!found) throw new SystemError("ESRCH")
   }
 
-  /** Delivers a signal from any sender. Only KILL ends a first process that has no handler. */
+  /** Delivers a signal from any sender. If PID 1 has no handler, only KILL ends it. */
   deliver(process: Process, signal: number): void {
     if (process.exitCode !== undefined) return
     const handler = signal === signals.KILL || signal === signals.STOP ? undefined : process.handlers.get(signal)
@@ -352,7 +349,7 @@ export class Kernel implements System<Process> {
     this.#listening.clear()
   }
 
-  /** The CPU time that its processes have used by now, including those that have ended. */
+  /** The CPU time that the container's processes have used by now, including those that have ended. */
   cpuTime(now: Instant): Millis {
     // Observers call this outside the recorded inputs, so it must leave no trace.
     const { clock } = this
@@ -369,7 +366,7 @@ export class Kernel implements System<Process> {
   }
 
   /**
-   * If a process has taken more memory than the container may have: the time until it reaches the limit. Otherwise
+   * The time until the container reaches its memory limit, if a process has asked for more than it may have. Otherwise
    * undefined.
    */
   timeToOverflow(process: Process): Millis | undefined {

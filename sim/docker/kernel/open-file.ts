@@ -5,7 +5,9 @@ import type { FileSystem } from "../files/file-system.ts"
 
 /** A process that waits for a file, a child or a signal. When woken, it checks its condition again. */
 export interface Sleeper {
-  /** `isRemote` means that a socket wakes it, so its own kernel may not be the one that is running. */
+  /**
+   * Wakes the process. `isRemote` means that a socket wakes it, so its own kernel may not be the one that is running.
+   */
   wake(isRemote?: boolean): void
 }
 
@@ -29,14 +31,14 @@ export abstract class OpenFile {
   readonly queue = new WaitQueue()
   #holders = 0
   #unread = ""
-  /** `isReadable` has consumed the EOF, which a terminal reports only once. */
+  /** Whether `isReadable` has consumed the EOF, which a terminal reports only once. */
   #isAtEnd = false
 
-  /** Up to `max` bytes, "" at EOF, or undefined if it would block. */
+  /** Reads up to `max` bytes. Returns "" at EOF, or undefined if the read would block. */
   protected abstract read(max: number): string | undefined
   /** Writes data, and returns how much of it was taken. Errors: EPIPE, ENOSPC, EBADF. */
   abstract write(data: string): number
-  /** Called when its last descriptor is closed. */
+  /** Called when the file's last descriptor is closed. */
   protected closed(): void {}
 
   /** The polling interval, for a file that cannot wake its sleepers. */

@@ -12,7 +12,9 @@ import { Terminal } from "./terminal.ts"
 
 export type { Run }
 
-/** A program: what runs in a process, and its exit code. The first argument is the second word of the command line. */
+/**
+ * A program, which runs in a process and returns its exit code. `args` is the command line without the program's name.
+ */
 export type Program = (process: Process, args: ReadonlyArray<string>) => Run<number>
 
 /** One process of a simulated container, and the system calls of its program. Those that are not generators never wait. */
@@ -25,29 +27,29 @@ export class Process implements Sleeper {
   readonly env: Map<string, string>
   readonly descriptors: DescriptorTable
   readonly children = new Set<Process>()
-  /** The signals that it catches or ignores. All others have their default effect. */
+  /** The signals that the process catches or ignores. All others have their default effect. */
   readonly handlers = new Map<number, "catch" | "ignore">()
-  /** Caught signals that it has not handled yet. */
+  /** Caught signals that the process has not handled yet. */
   readonly pending: Array<number> = []
   readonly #childEnded = new WaitQueue()
-  /** Files that it holds without a descriptor, so that no child inherits them. */
+  /** Files that the process holds without a descriptor, so that no child inherits them. */
   readonly #adopted = new Set<OpenFile>()
   argv: ReadonlyArray<string>
   directory: string
-  /** Its process group. */
+  /** The ID of the process group. */
   group: number
   umask = 0o022
-  /** The hostname of its UTS namespace. */
+  /** The hostname of the process's UTS namespace. */
   hostname: string
   files: FileSystem
   user: User
   exitCode: number | undefined
-  /** Whether a signal ended it. */
+  /** Whether a signal ended the process. */
   killed = false
   stopped = false
-  /** Called when it exits. */
+  /** Called when the process exits. */
   onEnd: ((exitCode: number) => void) | undefined
-  /** Bytes that it holds. */
+  /** The bytes of memory that the process holds. */
   memory = 0
   readonly #cpu: CpuTime
   #run: Run<number> | undefined
@@ -69,14 +71,14 @@ export class Process implements Sleeper {
     this.descriptors = new DescriptorTable(options.descriptors)
   }
 
-  /** Its name in `ps` and in messages. */
+  /** The process's name in `ps` and in messages. */
   get name(): string {
     const [path = ""] = this.argv
     // Some servers write their role after their name.
     return path.slice(path.lastIndexOf("/") + 1).replace(/: .*/, "")
   }
 
-  /** The terminal that it has open. */
+  /** The terminal that the process has open. */
   get terminal(): Terminal | undefined {
     for (const file of this.descriptors.values()) if (file instanceof Terminal) return file
     return undefined
@@ -91,7 +93,7 @@ export class Process implements Sleeper {
     if (this.exitCode === undefined && !this.stopped) this.kernel.ready(this, isRemote)
   }
 
-  /** Runs it until it waits or ends. */
+  /** Runs the process until it waits or ends. */
   resume(): void {
     if (this.#run === undefined || this.exitCode !== undefined || this.stopped) return
     try {
@@ -133,7 +135,7 @@ export class Process implements Sleeper {
     }
     const entry = this.files.find(path)
     const final = this.files.find(path, false)
-    // A log file may be a link to an output of its program.
+    // A log file may be a symbolic link to the program's standard output or error.
     if (final?.type === "symlink" && /^\/(dev\/std|proc\/self\/fd\/)/.test(final.target))
       return this.open(final.target, mode)
     if (entry?.type === "device") return new DeviceFile(entry.device, () => this.kernel.random.uint32())
@@ -252,13 +254,13 @@ export class Process implements Sleeper {
     while (this.kernel.now < end) yield* this.#wait(end === Number.POSITIVE_INFINITY ? undefined : end)
   }
 
-  /** Waits until something happens to it: a signal that it catches, the end of a child. */
+  /** Waits until the process catches a signal or one of its children ends. */
   *pause(): Run<void> {
     this.watchChildren()
     yield* this.#wait(undefined)
   }
 
-  /** Makes its next wait end when a child exits. */
+  /** Makes the process's next wait end when a child exits. */
   watchChildren(): void {
     this.#childEnded.add(this)
   }
@@ -300,12 +302,12 @@ export class Process implements Sleeper {
     this.#cpu.end(used)
   }
 
-  /** The CPU time that it has used, in milliseconds. */
+  /** The CPU time that the process has used, in milliseconds. */
   get cpu_ms(): number {
     return this.#cpu.used_ms(this.kernel.clock)
   }
 
-  /** Sets its memory use. Over the container's limit, a process is killed. */
+  /** Sets the process's memory use. Over the container's limit, the process is killed. */
   *hold(bytes: number): Run<void> {
     this.memory = bytes
     const left_ms = this.kernel.timeToOverflow(this)
@@ -341,7 +343,7 @@ export class Process implements Sleeper {
     return child
   }
 
-  /** Replaces its program with another one. */
+  /** Replaces the process's program with another one. */
   *exec(argv: ReadonlyArray<string>, env: ReadonlyMap<string, string> = this.env): Run<number> {
     const found = this.kernel.load(this, argv)
     this.descriptors.forgetAll()
@@ -354,7 +356,7 @@ export class Process implements Sleeper {
     return yield* found.program(this, found.argv.slice(1))
   }
 
-  /** Is called by the kernel when the process has ended. */
+  /** Called by the kernel when the process has ended. */
   ended(exitCode: number): void {
     this.exitCode = exitCode
     this.#run = undefined

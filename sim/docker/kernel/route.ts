@@ -5,7 +5,7 @@ export type Direction = "out" | "back"
 
 /** The path between two containers. Its methods reflect the current state of the network. */
 export interface Route {
-  /** False in a partition, and while one of the hosts is down. */
+  /** Whether packets get through. False in a partition, and while one of the hosts is down. */
   passes(): boolean
   /** Whether the client's host answers the client's packets with a reset. */
   isCutOff?(): boolean

@@ -5,7 +5,7 @@ import { type Direction, type Route, retransmission_ms, transitTime } from "./ro
 
 /** How many bytes may be sent but unread before a writer has to wait. */
 const window = 256 * 1_024
-/** The same limit for a writer that cannot wait. Above it, the connection is closed. */
+/** How many bytes may be sent but unread for a writer that cannot wait. Above that, the connection is closed. */
 const unread_max = 64 * 2 ** 20
 /** How many connections may wait to be accepted. */
 const backlog_max = 511
@@ -16,14 +16,14 @@ export class Socket extends OpenFile {
   #received = ""
   #isShutDown = false
   #isClosed = false
-  /** Whether data was sent to it during a partition. */
+  /** Whether data was sent to this end during a partition. */
   #isStalled = false
   /** Whether the other end's half-close and close have arrived. */
   #hasEnded = false
   #isReset = false
   #route: Route | undefined
   #direction: Direction = "out"
-  /** What it has sent over a slow link, oldest first, and the bytes in that. */
+  /** What this end has sent over a slow link, oldest first. */
   readonly #inFlight: Array<{ isDue: boolean; readonly arrive: () => void }> = []
   #inFlightBytes = 0
   /** The IPv4 address of the other end. */
@@ -139,7 +139,7 @@ export class Socket extends OpenFile {
     reader.wake()
   }
 
-  /** Half-close: it writes no more, and may still read. */
+  /** Half-closes the connection: this end writes no more, and may still read. */
   shutDown(): void {
     if (this.#isShutDown) return
     this.#isShutDown = true
@@ -168,7 +168,7 @@ export class Socket extends OpenFile {
 /** A listening socket. Its queue is woken when there is a connection to accept. */
 export class Listener extends OpenFile {
   readonly port: number
-  /** "0.0.0.0", or the one address that it is bound to. */
+  /** "0.0.0.0", or the one address that the listener is bound to. */
   readonly address: string
   readonly #backlog: Array<Socket> = []
   readonly #unbind: () => void
@@ -181,7 +181,7 @@ export class Listener extends OpenFile {
     this.#unbind = unbind
   }
 
-  /** The client's end of a new connection. */
+  /** Opens a new connection, and returns the client's end. */
   connect(from: string): Socket {
     const [client, server] = Socket.pair()
     server.remoteAddress = from

@@ -36,7 +36,7 @@ const settings = valuesOf({
   vm: valuesOf({ drop_caches: 0, max_map_count: 65_530, overcommit_memory: 0, swappiness: 60 }),
 })
 
-/** What the kernel itself shows: /dev, /proc and the interfaces in /sys. */
+/** The mounts that the kernel itself provides: /dev, /proc and the interfaces in /sys. */
 export function systemMounts(kernel: () => Kernel, shm_bytes: number = 64 * 2 ** 20): ReadonlyArray<Mount> {
   let shown: { readonly processes: string; readonly tree: FileTree } | undefined
   return [
@@ -52,7 +52,7 @@ export function systemMounts(kernel: () => Kernel, shm_bytes: number = 64 * 2 **
     {
       path: "/proc",
       readOnly: true,
-      // Built on demand, and again when the processes or the time have changed.
+      // The tree is built on demand, and again when the processes or the time have changed.
       get tree() {
         const processes = kernel()
           .processes.map(({ pid, argv }) => `${pid} ${argv.join(" ")}`)

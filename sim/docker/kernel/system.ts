@@ -21,7 +21,7 @@ export interface ProcessOptions {
   readonly directory: string
   readonly user: User
   readonly descriptors: ReadonlyMap<number, OpenFile>
-  /** It runs its parent's program. */
+  /** Whether the process runs its parent's program. */
   readonly isFork?: boolean
 }
 
@@ -41,7 +41,7 @@ export interface System<P> {
   readonly cpus: number
   readonly memory: number
   readonly memoryLimit: number
-  /** The memory that the interpreters in all containers of its host may hold together. */
+  /** The memory that the interpreters in all containers of the host may hold together. */
   readonly heap: Quota | undefined
   readonly processes: ReadonlyArray<P>
   /** False if the real container may have files that this one lacks. A missing script is then not an error. */
@@ -54,10 +54,10 @@ export interface System<P> {
   /** The program for which a placeholder server runs. */
   standsFor: string | undefined
   readonly ports: PortTable
-  /** The ports of its processes, and those of a server that has no socket. */
+  /** The ports at which the container's processes listen, and those of a server that has no socket. */
   readonly listeningPorts: ReadonlyArray<{ readonly address: string; readonly port: number }>
   readonly policy: Policy
-  /** Whether a part of its server that is not simulated may listen at any port. */
+  /** Whether a part of the container's server that is not simulated may listen at any port. */
   hasUnknownPorts: boolean
   /** Set by a server that goes on although the real one may have exited. Returns the real one's error, if any. */
   forgiven?: () => string | undefined
@@ -99,8 +99,8 @@ export interface HostAccess {
 
 /** How a container's programs deal with what the simulation cannot know. */
 export interface Policy {
-  /** The container has everything that its real counterpart has, so its errors are real ones. */
+  /** Whether the container has everything that its real counterpart has, so that its errors are real ones. */
   readonly isExact: boolean
-  /** What is not simulated is reported and counts as done, so that no correct task fails for it. */
+  /** Whether what is not simulated is reported and counts as done, so that no correct task fails because of it. */
   readonly skipsGaps: boolean
 }

@@ -1,7 +1,7 @@
 import { OpenFile } from "./open-file.ts"
 import { signals } from "./signals.ts"
 
-/** Limits of a line's length, and of unread lines. */
+/** The maximum length of a line, and the maximum number of unread lines. */
 const line_max = 4_096
 const unread_max = 1_000
 
@@ -15,12 +15,12 @@ export class Terminal extends OpenFile {
   readonly #lines: Array<string> = []
   #line = ""
   #hungUp = false
-  /** What programs may turn off with stty. */
+  /** Terminal modes that programs may turn off with stty. */
   echo = true
   canonical = true
   rows = 24
   columns = 80
-  /** The process group that gets its signals. */
+  /** The process group that gets the terminal's signals. */
   foreground = 0
 
   constructor(output: (data: string) => void, signal: (group: number, signal: number) => void) {
@@ -48,7 +48,7 @@ export class Terminal extends OpenFile {
     this.queue.wake()
   }
 
-  /** Ends the input for its readers, because the other side is gone. */
+  /** Ends the input for the terminal's readers, because the other side is gone. */
   hangUp(): void {
     this.#hungUp = true
     this.queue.wake()

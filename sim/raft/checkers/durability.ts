@@ -13,7 +13,10 @@ import type { Checker, MemberView, Observation } from "../observation.ts"
 /** A committed entry is durable on a quorum; in a joint configuration, on both. */
 export class CommittedIsDurable implements Checker {
   readonly name = "committed is durable"
-  /** Entries up to here are durable. A restored log begins with its first member's snapshot. */
+  /**
+   * The index up to which entries are known to be durable. It starts at the first member's snapshot, where a restored
+   * log begins.
+   */
   #durable: Index | undefined
   /** Each member's configuration before this event, which may have changed it. */
   readonly #before = new Map<MemberId, ConfigurationData>()

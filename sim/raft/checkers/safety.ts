@@ -47,7 +47,7 @@ export class LeaderAppendOnly implements Checker {
 
 interface Known {
   readonly entry: Entry
-  /** The term of the entry before it. Undefined until a member with that entry was seen. */
+  /** The term of the previous entry. Undefined until a member with that entry was seen. */
   previousTerm: Term | undefined
 }
 
@@ -113,9 +113,9 @@ function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
 /** An entry committed in a term is in the log of the leader of every later term (figure 3, Leader Completeness). */
 export class LeaderCompleteness implements Checker {
   readonly name = "leader completeness"
-  /** A restored log begins with its first member's snapshot. */
+  /** The index after which entries are checked: that of the first member's snapshot, where a restored log begins. */
   #base: Index | undefined
-  /** By index after that: the committed entry's term, and the term in which it was committed. */
+  /** For each committed entry after `#base`: its term, and the term in which it was committed. */
   readonly #committed: { readonly term: Term; readonly committedIn: Term }[] = []
   readonly #leading = new Map<MemberId, Term>()
 

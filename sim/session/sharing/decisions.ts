@@ -156,7 +156,7 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
   fault: { fault: "text" },
   visit: { ...onContainer, request: "text" },
   connect: { ...onContainer, id: "text", port: "plain" },
-  // Any protocol may have a password in it.
+  // The data is hidden, because any protocol may have a password in it.
   send: { id: "text", data: "hidden" },
   disconnect: { id: "text" },
   // Typed keys arrive one by one, and `cleaner.ts` joins them into lines.

@@ -37,5 +37,8 @@ function* inString(value: string, name: string): Generator<string> {
   else if (name === "cookie" || name === "authorization" || name === "token" || name === "SigningCAKey") yield value
 }
 
-/** Each line of a secret counts as a secret. Those of a config may be anything. */
+/**
+ * The secrets in the content of a secret: each line counts as one. A config's lines may be anything, so `secretsIn`
+ * skips them.
+ */
 const secretsInText = (text: string): ReadonlyArray<string> => text.split("\n").map((line) => line.trim())

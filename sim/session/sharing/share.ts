@@ -11,7 +11,7 @@ import { Cleaner, type OwnSecret } from "./cleaner.ts"
 /** Which of the swarm's own secrets an input contained, and which image it created. */
 interface Fact {
   readonly own?: OwnSecret | undefined
-  /** The ID of the image that it created. */
+  /** The ID of the image that the input created. */
   readonly image?: string | undefined
 }
 
@@ -28,7 +28,7 @@ export function sharedRun(run: Run): Run {
   const isSame = (entry: Entry, at: number) => JSON.stringify(entry.input) === JSON.stringify(cleaned[at]?.input)
   if (JSON.stringify(options) === JSON.stringify(run.options) && entries.every(isSame)) return { ...run, ...sharedActs }
   const facts = factsOf(run)
-  // If even the original run diverges here, the effects of cleaning cannot be told from that.
+  // If even the original run diverges here, the effects of cleaning cannot be told apart from that divergence.
   if (facts === undefined) return { ...run, options, entries: cleaned, ...sharedActs }
   const session = new CleanSession(options, cleaner, facts)
   const last = end ?? entries.at(-1)

@@ -7,7 +7,7 @@ const word = /[A-Za-z0-9]+/g
 const places: ReadonlyArray<RegExp> = [
   // What goes into a secret, a config or a login by a pipe.
   /()(^[^\n]{0,4000})(?=\|\s{0,9}(?:(?:docker|drydock)\s.{0,200}\b(?:secret|config|login)\b|(?:\S+\s)?chpasswd\b))/gm,
-  // ... or by a here-string or here-document.
+  // What goes into a secret, a config or a login by a here-string or here-document.
   /(\b(?:docker|drydock)\s[^\n]{0,200}\b(?:secret|config|login)\b[^\n]{0,200}<<<)([^\n]+)/g,
   /(\b(?:docker|drydock)\s[^\n]{0,200}\b(?:secret|config|login)\b[^\n]{0,200}<<[^\n]*\n)([\s\S]+)/g,
   // Passwords that are hashed.

@@ -32,6 +32,9 @@ export interface ImageBehaviour {
   readonly ports?: ReadonlyArray<number>
   /** The time from a container's start until it accepts connections. Default: 0. */
   readonly startup_ms?: Millis
-  /** Makes the image a broken release. Whatever its command, it exits with 1 at once, or runs without responding. */
+  /**
+   * Makes the image a broken release. Whatever its command, it exits with 1 after half a second, or runs without
+   * responding.
+   */
   readonly defect?: "exits" | "hangs"
 }

@@ -110,7 +110,7 @@ export class ImageStore {
     for (const reference of image.References) this.tag(image.Id, reference)
   }
 
-  /** Gives an image a name. Another one that has it loses it. */
+  /** Gives an image a name, and takes that name from any other image that has it. */
   tag(id: string, reference: string): void {
     const before = this.#names.get(reference)
     if (before !== undefined && before !== id) this.#untag(reference)

@@ -46,7 +46,7 @@ const ImageFile = Schema.Struct({
   history: Schema.optionalKey(Schema.Array(HistoryEntry)),
   /** The base image, which determines its programs' behaviour. */
   "drydock.base": text,
-  /** Whether it is a step of a build, cached for the next build. */
+  /** Whether the image is a step of a build, cached for the next build. */
   "drydock.cache": Schema.optionalKey(Schema.Boolean),
 })
 export interface ImageFile extends Schema.Schema.Type<typeof ImageFile> {}
@@ -59,26 +59,26 @@ export interface ImageLayer {
 
 /** An image on an engine. It never changes except for its names. */
 export interface SimulatedImage {
-  /** Its ID, such as "sha256:...". */
+  /** The image's ID, such as "sha256:...". */
   readonly Id: string
-  /** Its description as it was written. */
+  /** The image's description as it was written. */
   readonly Text: string
   readonly File: ImageFile
   readonly Settings: ImageSettings
-  /** When it was created, in RFC 3339. */
+  /** When the image was created, in RFC 3339. */
   readonly Created: string
-  /** Its layers, the lowest first. */
+  /** The image's layers, the lowest first. */
   readonly Layers: ReadonlyArray<ImageLayer>
   readonly Size: number
-  /** Its names, such as "nginx:alpine". Without any, it is dangling. */
+  /** The image's names, such as "nginx:alpine". Without any, it is dangling. */
   readonly References: ReadonlyArray<string>
-  /** What registries call it: "nginx@sha256:..." */
+  /** The names by which registries know the image, such as "nginx@sha256:...". */
   readonly Digests: ReadonlyArray<string>
-  /** The ID of the image that a build made it from, or "". */
+  /** The ID of the image that a build made this one from, or "". */
   readonly Parent: string
-  /** The registry image that it is built on, such as "nginx:alpine", or "". */
+  /** The registry image that this one is built on, such as "nginx:alpine", or "". */
   readonly Base: string
-  /** Whether it belongs to the build cache, and is hidden from users. */
+  /** Whether the image belongs to the build cache, and is hidden from users. */
   readonly IsCache: boolean
 }
 

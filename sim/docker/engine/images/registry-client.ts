@@ -16,7 +16,7 @@ interface Machine {
 export interface RemoteImage {
   readonly digest: string
   readonly description: string
-  /** The archives of its layers. */
+  /** The archives of the image's layers. */
   readonly layers: ReadonlyArray<Buffer>
 }
 

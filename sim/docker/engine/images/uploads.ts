@@ -31,7 +31,7 @@ export interface ReadArchive {
 export class Uploads {
   readonly #uploads = new Map<string, Upload>()
 
-  /** Appends a piece to an upload. Returns false if that is too large. */
+  /** Appends a piece to an upload. Returns false if the upload's size is invalid or too large. */
   append(id: string, size: number, piece: Buffer): boolean {
     if (!Number.isInteger(size) || size < 0 || size > held_max) return false
     const upload = this.#uploads.get(id) ?? uploadOf(size)

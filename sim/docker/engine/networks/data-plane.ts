@@ -14,15 +14,15 @@ import type { Connection, NetworkSandbox } from "./sandbox.ts"
 /** A host as the networks of containers see it. */
 export interface DataPlaneHost {
   readonly name: string
-  /** Its IP address, if containers reach its ports there. */
+  /** The host's IP address, if containers reach its ports there. */
   readonly addr?: string
   readonly dataPlane: DataPlane
   readonly nodeId: string
   readonly running: boolean
   readonly engine: SimulatedEngine
-  /** What its node believes of its networks. */
+  /** What the host's node believes of its networks. */
   readonly view: NetworkView | undefined
-  /** A part of that view, which needs no index of all endpoints. */
+  /** A part of `view` that needs no index of all endpoints. */
   readonly outline: NetworkOutline | undefined
 }
 
@@ -33,7 +33,7 @@ export interface DataPlaneOptions {
   /** Whether packets get from one host to another, and how long the next one takes (undefined if it is lost). */
   readonly passes: (from: string, to: string) => boolean
   readonly packet_ms: (from: string, to: string) => Millis | undefined
-  /** A stand-in's page says which server it stands for, because nothing else tells the user. */
+  /** Whether a stand-in's page says which server it stands for, because nothing else tells the user. */
   readonly namesStandIns?: boolean
 }
 

@@ -14,7 +14,7 @@ export interface LocalNetwork {
   readonly Scope: "local"
   readonly Driver: string
   readonly IPAM: Ipam
-  /** Whether the user chose its subnet. */
+  /** Whether the user chose the network's subnet. */
   readonly HasOwnSubnet?: boolean
   readonly EnableIPv6?: boolean
   readonly Internal?: boolean

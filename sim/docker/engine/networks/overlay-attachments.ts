@@ -28,7 +28,7 @@ export interface OverlayNews {
 /** A container's addresses on overlay networks, by the name or ID with which it asks for the network. */
 export type OverlayAddresses = ReadonlyMap<string, EndpointAddress>
 
-/** Those addresses, or why it does not get them, in Docker's words. */
+/** A container's overlay addresses, or why it does not get them, in Docker's words. */
 export type Attached = OverlayAddresses | string
 
 interface EngineParts {

@@ -5,7 +5,7 @@ import type { Socket } from "../../kernel/socket.ts"
 
 /** The present state of the network as a container sees it. The network's simulation implements this. */
 export interface NetworkSandbox {
-  /** Its address in each of its networks, such as "172.17.0.2/16", and the gateway if there is one. */
+  /** The container's address in each of its networks, such as "172.17.0.2/16", and the gateway if there is one. */
   interfaces(): ReadonlyArray<{ readonly address: string; readonly gateway?: string; readonly mac?: string }>
   /**
    * The IPv4 addresses of a name. Empty for a service without tasks, and undefined if there is no such name (NXDOMAIN).
@@ -13,7 +13,7 @@ export interface NetworkSandbox {
   resolve(name: string): ReadonlyArray<string> | undefined
   /** Opens a TCP connection, or without a port sends an ICMP echo. */
   connect(address: string, port?: number): Connection
-  /** The service of a placeholder in its stack that has had a connection since then, from it or from another client. */
+  /** The service of a placeholder in the container's stack that has had a connection since `since`, from any client. */
   askedPlaceholder?(since: Instant): string | undefined
 }
 
