@@ -25,7 +25,7 @@ export class HostGateways {
   readonly #nodes: SimulatedNodes
   readonly #gateways = new WeakMap<Host, SimulatedGateway>()
   readonly #events = new Map<Host, EventLog>()
-  /** The folder settings are shared by all hosts, because images and volumes move between them. */
+  /** The use of real folders. All hosts share this record, because images and volumes move between them. */
   readonly #hostFolders: HostFolders = { areMounted: false }
 
   constructor(world: World, requests: ClusterRequests) {
