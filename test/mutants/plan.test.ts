@@ -9,6 +9,7 @@ describe("npm run mutate", () => {
     ["in the folder that mirrors the file", "raft/roles.ts", "raft/elections"],
     ["in a folder below that", "raft/roles.ts", "raft/golden/golden"],
     ["in the nearest folder above", "scheduler/orchestrator/update/slot-update.ts", "scheduler/orchestrator/update"],
+    ["above a mirror that has few tests", "raft/snapshot/outgoing.ts", "raft/golden/golden"],
     ["with one simulated engine", "nodes/agent/agent.ts", "nodes/agent/task-life"],
     ["that --tests names", "scheduler/placement/placer.ts --tests test/scheduler/", "scheduler/plan"],
   ])("runs a test %s", (_, line, test) => {

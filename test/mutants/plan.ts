@@ -31,13 +31,15 @@ const testsIn = (places: ReadonlyArray<string>, file: string): ReadonlyArray<str
     .filter((path) => places.some((place) => isWithin(path, place)) && !isOptional(path) && !usesHost(path))
     .filter((path) => loads(path, file) && !wholeClusters.some((cluster) => loads(path, cluster)))
 
-/** Those of the folder that mirrors the file's, or else of the nearest one above it that has any. */
+/** A folder with fewer test files than this leaves much of its source to the scenarios of the folder above. */
+const tests_min = 5
+
+/** The tests of the folder that mirrors the file's. If they are few, those of the nearest folder above with enough. */
 function nearestTests(file: string): ReadonlyArray<string> {
-  for (let folder = posix.dirname(file); folder !== "."; folder = posix.dirname(folder)) {
-    const tests = testsIn([`test/${folder}`], file)
-    if (tests.length > 0) return tests
-  }
-  return []
+  let tests: ReadonlyArray<string> = []
+  for (let folder = posix.dirname(file); folder !== "." && tests.length < tests_min; folder = posix.dirname(folder))
+    tests = testsIn([`test/${folder}`], file)
+  return tests
 }
 
 function parseTarget(argument: string): { readonly file: string; readonly target: string } {
