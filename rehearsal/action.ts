@@ -7,7 +7,7 @@ export type Release = "good" | "exits" | "hangs" | "missing"
 export interface ServiceChange {
   readonly image?: string
   readonly release?: Release
-  /** The number of replicas to update. */
+  /** Makes the update a canary, which updates only this many replicas. */
   readonly canary?: number
 }
 
@@ -15,7 +15,7 @@ type ByService<Value> = Readonly<Record<string, Value>>
 
 /**
  * One thing that happens to a cluster or to its traffic, named as in docker and `drydock machine`. file/schema.ts
- * describes each. Services are named as in the stack file, nodes by a selector.
+ * describes each kind. Services are named as in the stack file, nodes by a selector.
  *
  * @example [{ crash: "node of db.1" }, { wait: 30_000 }, { start: "worker1" }]
  */
@@ -54,7 +54,7 @@ export type ActionKind = KeyOf<Action>
 /** The name by which `rotate` refers to the swarm's own root certificate. */
 export const rootCertificate = "swarm CA"
 
-/** What each kind of action applies to: the services or nodes that it names, or everything. */
+/** What each kind of action applies to: the services or nodes that it names, the whole cluster, or nothing. */
 const reach: Readonly<Record<ActionKind, "services" | "nodes" | "all" | "nothing">> = {
   crash: "nodes",
   stop: "nodes",

@@ -37,7 +37,7 @@ export interface BaselineOptions<Earlier> {
   readonly open: (sources: Sources, read: ReadFile) => Promise<OpenedRehearsal>
   readonly schema: Schema.Codec<Earlier>
   readonly play: (opened: OpenedRehearsal) => Promise<Earlier>
-  /** The stack files that a report was made from. */
+  /** Returns the stack files that a report was made from, if the report includes them. */
   readonly filesIn?: (report: Earlier) => ReadonlyArray<SourceFile> | undefined
 }
 
@@ -80,7 +80,7 @@ export async function baselineOf<Earlier>(
       `--baseline ${name} is neither a file nor a git revision (a shallow clone has to fetch it first)`,
     )
   const known = paths.filter((path) => Result.isSuccess(earlier(path)))
-  // Environment files that git ignores are the same for both.
+  // A file that the revision lacks, such as an environment file that git ignores, is read from the working tree.
   const either: ReadFile = (path) => Result.orElse(earlier(path), () => read(path))
   const baseline = known.length > 0 ? await unlessInvalid(() => run(readSources(known, earlier), either)) : undefined
   if (baseline === undefined)

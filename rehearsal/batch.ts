@@ -20,8 +20,8 @@ export interface Batch {
 export const threadCost = 300
 
 /**
- * Groups scenarios of the same kind that do not affect each other: updates of services that do not call each other, and
- * the loss of nodes that have no service in common. All others stay alone.
+ * Groups scenarios of the same kind that do not affect each other: those of services that do not call each other, and
+ * those of nodes that have no replicated service in common. Every other scenario is a batch of its own.
  */
 export function batchesOf(scenarios: ReadonlyArray<Scenario>, surroundings: Surroundings): ReadonlyArray<Batch> {
   const batches: Array<Scenario[]> = []
@@ -40,8 +40,8 @@ export function batchesOf(scenarios: ReadonlyArray<Scenario>, surroundings: Surr
 }
 
 /**
- * Groups batches that can probably be played on one cluster, one after the other. The longest chains come first.
- * `nodes` is the size of the cluster. On a small one there is only one chain, because it is over before a second thread
+ * Groups batches into chains that can probably run on one cluster, one after the other. The longest chains come first.
+ * `nodes` is the size of the cluster. A small rehearsal gets only one chain, because it is over before a second thread
  * has started.
  */
 export function chainsOf(batches: ReadonlyArray<Batch>, nodes: number): ReadonlyArray<ReadonlyArray<Batch>> {
@@ -94,7 +94,8 @@ export function partOf(
   const services = outcome.services.flatMap((own): ReadonlyArray<ServiceOutcome> => {
     if (scenario.service !== undefined) return own.service === scenario.service ? [own] : []
     if (isHere(own.service, scenario)) return [own]
-    // Services that run everywhere lost one task with each of the nodes.
+    // A service on none of the batch's nodes is global, and lost one task with each node, so its failures are split
+    // evenly.
     return parts.some((part) => isHere(own.service, part))
       ? [unharmed(own)]
       : [{ ...own, failed_ms: own.failed_ms / parts.length }]
@@ -102,7 +103,7 @@ export function partOf(
   return { ...outcome, scenario, services }
 }
 
-/** The ways in which scenarios could affect each other. */
+/** The facts about a stack and its cluster that decide which scenarios can share a batch. */
 export interface Surroundings {
   /** By service, the services that its simulated program calls. */
   readonly asks: ReadonlyMap<string, ReadonlyArray<string>>
@@ -111,7 +112,7 @@ export interface Surroundings {
   /** The most nodes that are lost at once. Only one of them may be a manager, to keep a quorum. */
   readonly nodes_max: number
   readonly managers: ReadonlySet<string>
-  /** Whether there is room for everything twice. */
+  /** Whether the cluster has room for an extra copy of every task, so that updates can run at the same time. */
   readonly isRoomy: boolean
 }
 

@@ -1,4 +1,4 @@
-// What lets a problem pass: the user has accepted it, or the baseline has it too.
+// Excuses a problem, so that it does not fail the rehearsal, if the user has accepted it or the baseline has it too.
 import { seconds } from "../core/instant.ts"
 import type { Acceptance } from "./file/settings.ts"
 import { type Finding, identityOf } from "./finding.ts"
@@ -6,7 +6,8 @@ import { ruleOf } from "./findings/all.ts"
 import { staleAcceptance } from "./findings/stale-acceptance.ts"
 
 /**
- * Marks what is accepted, and adds a problem for each acceptance that has ended. `today` is a date such as 2027-01-31.
+ * Marks the accepted findings, and adds a problem for each acceptance that has expired or no longer matches a finding.
+ * `today` is a date such as 2027-01-31.
  */
 export function withAcceptances(
   findings: ReadonlyArray<Finding>,
@@ -23,7 +24,8 @@ export function withAcceptances(
   const ended = acceptances.flatMap((entry): ReadonlyArray<Finding> => {
     const { finding, service, until, file, position } = entry
     const applies = findings.some((one) => covers(entry, one))
-    // A finding about a deployment disappears once that is done, which is no reason to fail the next run.
+    // A finding about a deployment disappears once it is deployed, so its leftover acceptance does not fail the next
+    // run.
     if (applies ? !isOver(entry) : ruleOf(finding).isOfChange) return []
     const facts = { finding, ...(applies && { until }) }
     return [
@@ -44,10 +46,10 @@ export function withAcceptances(
   return [...marked, ...ended]
 }
 
-/** What a baseline needs of a finding; reports of every release have it. */
+/** The fields that a baseline needs of a finding. The reports of every Drydock version have them. */
 export interface EarlierFinding
   extends Pick<Finding, "theme" | "service" | "level" | "harm_ms" | "accepted" | "condition"> {
-  /** The finding's proposal. A note that has one would have become a problem, had it been tested. */
+  /** The finding's proposal. A baseline's proposals are not tested, so a note that has one counts as a problem. */
   readonly proposal?: unknown
 }
 

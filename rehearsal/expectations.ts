@@ -26,7 +26,7 @@ export class Expectations {
   readonly #rehearsal: Rehearsal
   readonly #settings: Pick<Traffic, "loads" | "calls">
   readonly #started: Instant
-  /** The expectations that held, each with its period, and the services that did not respond at its end. */
+  /** The `expect` steps that held, each with its period, and the services that did not respond at the end of it. */
   readonly #met = new Map<
     Expected,
     { readonly from: Instant; readonly to: Instant; readonly down: ReadonlyArray<string> }
@@ -57,9 +57,9 @@ export class Expectations {
   }
 
   /**
-   * Checks the end of a test, which must not pass because it looked too early. After the cluster has settled, limits on
-   * errors and outages have to hold for the whole outage in which they were checked, and for everything that followed
-   * from the last action. No service of the test may be down unless the test expects that.
+   * Checks a test again after the cluster has settled, so that it cannot pass by checking too early. Limits on errors
+   * and outages have to hold for the whole outage in which they were checked, and for everything that followed from the
+   * last action. No service of the test may be down unless the test expects that.
    */
   checkAftermath(steps: ReadonlyArray<TestStep>): Missed | undefined {
     const rehearsal = this.#rehearsal
@@ -121,8 +121,8 @@ export class Expectations {
   }
 
   /**
-   * The value of a figure, now or over the measured period. For replicas with `always`, it is the first count that did
-   * not fit.
+   * The value of an expectation's figure, now or over the measured period. With `always`, the value for replicas is the
+   * first count in the period that missed the expectation.
    */
   #actual(
     expectation: Expectation,
@@ -187,7 +187,7 @@ const releaseOf = ({ ContainerSpec: { Image, Secrets = [], Configs = [] } = {} }
 
 const isOfFailures = ({ figure }: Expectation): boolean => figure === "errors" || figure === "outage"
 
-/** Whether an expectation is a limit that more failures can break. */
+/** Whether an expectation is an upper limit on errors or outages, which further failures could break. */
 const isLimit = (one: Expectation): boolean => isOfFailures(one) && holds(one, 0)
 
 /** Whether an expectation says that a service is down: "db: 0/1", "web errors: 100%", or a job that is done. */
@@ -206,7 +206,7 @@ function holds({ comparison, value }: Expectation, actual: number): boolean {
     case ">=":
       return actual >= value
     case "=":
-      // Shares are sums of fractions.
+      // An error rate is a sum of fractions, so the comparison allows for rounding errors.
       return Math.abs(actual - value) < 1e-6
   }
 }

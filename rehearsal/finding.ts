@@ -34,19 +34,19 @@ export interface Finding extends Told<unknown>, Location {
   readonly theme: string
   readonly severity: Severity
   readonly condition?: string | undefined
-  /** The facts of has-no-volume, where reports of 0.2.0 have them. */
+  /** The unmounted data folder of a has-no-volume finding. It repeats `facts` for readers of 0.2.0's reports. */
   readonly folder?: string
-  /** The outcomes that show it, worst first. */
+  /** The outcomes that show the finding, worst first. */
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
-  /** The harm in the scenario that shows it worst. */
+  /** The harm in the scenario that shows the finding worst, as the length of an outage. */
   readonly harm_ms: Millis
   /** The harm after the proposal was applied and tested. Undefined if no proposal helps. */
   readonly mended_ms?: Millis
-  /** The reason why the user has accepted it. */
+  /** The reason that the user gave for accepting the finding. */
   readonly accepted?: string
-  /** Set if the baseline has it too, and no milder. */
+  /** Set if the baseline has this problem too, and it has not become much worse: see `withBaseline`. */
   readonly isKnown?: true
-  /** Its effect, if the rehearsed deployment triggers it. */
+  /** The finding's effect, in words, if the rehearsed deployment triggers it. */
   readonly inDeployment?: string
 }
 
@@ -60,7 +60,8 @@ export function harmIn(outcome: ScenarioOutcome | undefined, rule: Rule, service
 /** Finds everything that is wrong with a service. */
 export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Location>> {
   const service = subject.service.name
-  // One cause is one finding. Every scenario goes badly for a service that never ran, or without a quorum.
+  // Every scenario goes badly for a service that never ran, or without a quorum. Those outcomes are left out, so that
+  // one cause gives one finding.
   const hasQuorum = ({ services }: ScenarioOutcome): boolean => services.every(({ reason }) => reason !== noQuorum)
   const failed = doesNotStart.find(subject)
   const counted = failed?.outcomes
@@ -81,7 +82,7 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   const dangers = problems.flatMap(({ rule }) => (rule.endangersData ? rule : []))
   const isUnconditional = (draft: Draft | undefined): boolean =>
     draft !== undefined && draft.caveat === undefined && conditionsOfRollingBack(subject, draft.edits).length === 0
-  // A remedy without a caveat is written together with all other safe changes.
+  // A problem whose fix has no caveat is no hurdle, because `--fix` writes that fix along with all other safe changes.
   const hurdles = problems.flatMap(({ rule, symptom: { proposal } }) =>
     rule.spoilsUpdates && !isUnconditional(proposal) ? rule : [],
   )
@@ -109,7 +110,7 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   })
 }
 
-/** The rules of a service's problems that put its data at risk, and of those that keep an update from going well. */
+/** The rules that have found problems in a service: `dangers` put its data at risk, and `hurdles` spoil its updates. */
 type Obstacles = Readonly<Record<"dangers" | "hurdles", ReadonlyArray<Rule>>>
 
 /**
@@ -170,7 +171,7 @@ export function worstFirst(a: Finding, b: Finding): number {
   )
 }
 
-/** Whether a finding is true of nearly every file, so that a report folds it into one line. */
+/** Whether a finding is general advice: it is true of nearly every file, so a report folds it into one line. */
 export const isAdvice = ({ id, facts, severity, level, isDoubtful }: Finding): boolean =>
   ruleOf(id).advice?.(facts) !== undefined &&
   (severity === "hardening" || (ruleOf(id).severity === "short-outage" && level === "note" && !isDoubtful))
@@ -181,7 +182,7 @@ export interface Statement extends ReturnType<Rule["words"]> {
   readonly findings: readonly [Finding, ...Array<Finding>]
 }
 
-/** Turns findings into statements. Each is made once for all services that it is true of. */
+/** Turns findings into statements. Findings that differ only in their service share one statement. */
 export function statementsOf(findings: ReadonlyArray<Finding>): ReadonlyArray<Statement> {
   const groups = grouped(findings, (finding) => {
     const { id, facts, accepted, isDoubtful, severity, condition } = finding

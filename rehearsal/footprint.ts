@@ -5,19 +5,22 @@ import { isBadRelease, type Scenario } from "./scenario.ts"
 import { releaseImage } from "./stack/stand-ins.ts"
 import { boundData } from "./stack/storage.ts"
 
-/** Where a service of the stack is. */
+/** The spec of one service, and where its tasks and data are. */
 interface Place {
-  /** The desired state. */
+  /** The service's spec, as JSON. */
   readonly spec: string
   /** How many of its tasks run on each node. */
   readonly tasks: ReadonlyMap<string, number>
-  /** The IDs of its tasks on each node, if restarts are counted, because a later task has fewer left. */
+  /**
+   * The IDs of the service's tasks on each node. Filled only under `max_attempts`, where a replacement has fewer
+   * restarts left.
+   */
   readonly counted?: ReadonlyMap<string, string>
-  /** The nodes that have its data. Undefined if it leaves none. */
+  /** The nodes that have the service's local volumes, joined by commas. Undefined if it keeps no data on its node. */
   readonly data: string | undefined
 }
 
-/** All that one scenario on a cluster may change for the next one. */
+/** The state of a cluster that one scenario may change for the next. */
 export interface Footprint {
   readonly leader: string | undefined
   readonly places: ReadonlyMap<string, Place>
@@ -42,7 +45,7 @@ export function footprintOf(rehearsal: Rehearsal): Footprint {
       const own = localVolumes(Spec.TaskTemplate)
       const nodes = volumes.flatMap((one) => (own.some((volume) => one.volumes.has(volume)) ? [one.name] : []))
       const data = own.length > 0 || boundData(ContainerSpec) !== undefined ? nodes.join() : undefined
-      // A good release counts as the same as the image that it follows.
+      // A good release behaves like the image that it replaced, so both get the same name here.
       const Image = releaseImage(ContainerSpec.Image ?? "", "good")
       const TaskTemplate = { ...Spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image } }
       return [rehearsal.shortName(Spec.Name), { spec: JSON.stringify({ ...Spec, TaskTemplate }), tasks, counted, data }]
@@ -52,7 +55,8 @@ export function footprintOf(rehearsal: Rehearsal): Footprint {
 }
 
 /**
- * The services that earlier scenarios have moved to the nodes of this one. On a new cluster they would not be there.
+ * The services that earlier scenarios have moved to the nodes that this scenario affects. On a new cluster they would
+ * not be there.
  */
 export function guestsOf({ node, steps }: Scenario, first: Footprint, now: Footprint): ReadonlyArray<string> {
   const nodes = node === undefined ? [] : steps.flatMap((step) => targetOf(step).names)
@@ -62,9 +66,9 @@ export function guestsOf({ node, steps }: Scenario, first: Footprint, now: Footp
 }
 
 /**
- * Whether everything that a scenario concerns is as it was at first, so that it goes as on a new cluster. A lost node
- * must have the same tasks, and where else they run does not matter. For a bad release, it does not matter where its
- * service runs. `isAloof` returns whether no other service depends on what happens to this one.
+ * Whether everything that a scenario concerns is the same in `first` and `now`, so that it runs as on a new cluster. A
+ * lost node must have the same tasks, but where else their services run does not matter. For a bad release, it does not
+ * matter where its service runs. `isAloof` returns whether no other service depends on a given service.
  */
 export function isUntouched(
   scenario: Scenario,
@@ -81,7 +85,7 @@ export function isUntouched(
     JSON.stringify([spec, [...tasks].sort(), [...(counted ?? [])].sort(), data])
   const names = [...first.places.keys()].filter((name) => !guests.includes(name))
   const isAllSame = (): boolean => first.leader === now.leader && names.every((name) => isSame(name, whole))
-  // An update resets the count of restarts.
+  // Used-up restarts do not matter for an update, because it resets their count.
   const needsPlace = ({ data, counted }: Place): boolean =>
     (data !== undefined && !isBadRelease(scenario)) || (Boolean(counted?.size) && scenario.release === undefined)
   return scenario.steps.every((step) => {
@@ -90,7 +94,8 @@ export function isUntouched(
     if (reach === "nothing") return true
     if (reach === "services")
       return targets.every((name) => isSame(name, (place) => (needsPlace(place) ? whole(place) : place.spec)))
-    // A cut concerns both of its sides, and which node `leader` or `node of vote.1` is depends on everything.
+    // A network cut affects both sides, and a selector such as `leader` or `node of vote.1` depends on the whole
+    // cluster.
     if (reach === "all" || "isolate" in step || selectorOf(node).by !== "name") return isAllSame()
     const onNode = ({ spec, tasks, counted, data }: Place): string =>
       tasks.has(node) ? JSON.stringify([spec, tasks.get(node), counted?.get(node), data]) : ""

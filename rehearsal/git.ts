@@ -4,8 +4,8 @@ import type { ReadFile } from "../compose/index.ts"
 import { relative, resolve } from "../core/platform/path.ts"
 
 /**
- * Reads files as a revision of the repository around `folder` has them, without touching the working tree. Undefined if
- * there is no such revision.
+ * Returns a reader of files at a git revision of the repository around `folder`, which leaves the working tree alone.
+ * Undefined if there is no such revision.
  */
 export function filesAt(revision: string, folder: string): ReadFile | undefined {
   const git = (...args: ReadonlyArray<string>): Buffer | undefined => {

@@ -2,7 +2,9 @@ import type { ScenarioOutcome } from "./outcome.ts"
 import { runScenarios, type ScenarioRun } from "./run-scenario.ts"
 import { runTest, type TestOutcome, type TestRun } from "./run-test.ts"
 
-/** Scenarios or a test, which run on clusters of their own. Plain data. */
+/**
+ * A unit of work for a thread: scenarios or a test, which get their own clusters. It is plain data, so it can be sent.
+ */
 export type Job =
   | { readonly kind: "scenarios"; readonly run: ScenarioRun }
   | { readonly kind: "test"; readonly run: TestRun }
@@ -16,7 +18,7 @@ export interface Player {
   tests(runs: ReadonlyArray<TestRun>): Promise<ReadonlyArray<TestOutcome>>
 }
 
-/** Runs them on this thread, one after the other. */
+/** A player that runs scenarios and tests on the calling thread, one after the other. */
 export const player: Player = {
   scenarios: async (runs) => runs.map(runScenarios),
   tests: async (runs) => runs.map(runTest),

@@ -59,8 +59,8 @@ function timeToRun(cluster: Simulation, { name, hosts }: ServiceMove): number {
 }
 
 /**
- * A simulated cluster like these nodes, with hosts named by node ID. One manager is enough, because constraints are
- * decided on the real nodes.
+ * A simulated cluster with nodes of the same sizes, named by node ID. One manager is enough, because constraints are
+ * evaluated against the real nodes.
  */
 const clusterLike = (nodes: ReadonlyArray<Node>): Simulation =>
   new Simulation({

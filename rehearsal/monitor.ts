@@ -16,7 +16,7 @@ export interface Sample {
   readonly at: Instant
   /** The desired number of tasks. */
   readonly desired: number
-  /** Containers that run and do their work, wherever the managers believe them to be. */
+  /** The containers that run and work, even if the managers believe otherwise. */
   readonly running: number
   /** The share of new requests that succeed, 0 to 1, if clients connect to every node that is up. */
   readonly answered: number
@@ -33,10 +33,10 @@ interface Belief {
   readonly endpoints: ReadonlyMap<string, ReadonlyArray<Endpoint>>
 }
 
-/** The working tasks of a host. Valid until its engine reports a change. */
+/** The tasks on a host that run and respond. Valid until the host's engine reports a change. */
 interface Work {
   readonly engine: Host["engine"]
-  /** The services of the tasks, by the tasks' IDs. */
+  /** The service ID of each working task, by task ID. */
   readonly tasks: ReadonlyMap<string, string>
   /** Whether some container has started, and may still begin to answer. */
   readonly isStarting: boolean
@@ -51,9 +51,9 @@ interface Replicas extends Pick<Sample, "desired" | "running"> {
 type Answers = Pick<Sample, "answered" | "cause">
 
 /**
- * Records what users of the services get, over time. A node sends requests to the containers in its own view, and
- * whether they answer depends on what really runs. Shares are constant between two changes, so nothing is sampled then.
- * Only the services that a change concerns are checked again.
+ * Records over time which share of each service's requests succeeds. A node sends requests to the containers in its own
+ * view, and whether they answer depends on what really runs. A sample is taken only after a change, and only the
+ * services that the change concerns are checked again.
  */
 export class Monitor {
   readonly samples = new Map<string, Array<Sample>>()
@@ -61,11 +61,13 @@ export class Monitor {
   readonly #beliefs = new Map<NetworkView, Belief>()
   readonly #works = new Map<Host, Work>()
   readonly #answers = new Map<string, Answers>()
-  /** The nodes and the tasks that the answers are about. */
+  /**
+   * The views of the nodes that clients connect to. The cached answers rest on these and on the working tasks below.
+   */
   #entries: ReadonlyArray<NetworkView> = []
   #entryWorks: ReadonlyArray<Work> = []
   #working: ReadonlyMap<string, string> = new Map()
-  /** The managers' last state: services can fail while no manager runs. */
+  /** The managers' last known store. It is kept because services can fail while no manager runs. */
   #store: ClusterStore | undefined
   #storeIndex = 0
   #replicas: ReadonlyArray<Replicas> = []
@@ -92,7 +94,7 @@ export class Monitor {
     return this.#entryWorks.some(({ isUndecided }) => isUndecided)
   }
 
-  /** How often the services were sampled. As long as this stays the same, so do they. */
+  /** The number of times that the services were sampled. While it stays the same, so do the samples. */
   get revision(): number {
     return this.#revision
   }
@@ -123,7 +125,7 @@ export class Monitor {
     this.#noteViews(entries.map(({ view }) => view).filter((view) => view !== undefined))
     const store = world.bestStore() ?? this.#store
     if (store === undefined) return
-    // Most samples are taken because a node has learnt of a change, which only affects who gets requests.
+    // Most samples follow a change in a node's view, which affects who gets requests but not the counts of replicas.
     const isKnown = !isOtherWork && store === this.#store && store.index === this.#storeIndex
     this.#store = store
     this.#storeIndex = store.index
@@ -151,13 +153,15 @@ export class Monitor {
       if (State.Health === "starting" || (State.Health === "healthy" && !works)) isUndecided = true
     }
     const isSame = known?.engine === engine && known.tasks.size === tasks.size && isStarting
-    // Without an event from the engine, tasks can only begin to work.
+    // Without an event from the engine, tasks can only begin to work, so the same count means the same tasks.
     const work = isSame && known.isUndecided === isUndecided ? known : { engine, tasks, isStarting, isUndecided }
     this.#works.set(host, work)
     return work
   }
 
-  /** Forgets the answers of services whose tasks began or ceased to work. Returns whether there may be any. */
+  /**
+   * Forgets the cached answers of services whose tasks began or ceased to work. Returns whether `works` has changed.
+   */
   #noteWork(works: ReadonlyArray<Work>): boolean {
     if (areSame(works, this.#entryWorks)) return false
     const working = new Map<string, string>()
@@ -237,7 +241,7 @@ export class Monitor {
 const areSame = <A>(a: ReadonlyArray<A>, b: ReadonlyArray<A>): boolean =>
   a.length === b.length && a.every((item, i) => item === b[i])
 
-/** The replicas of all services except jobs. `working` has the services of the working tasks, by task ID. */
+/** The replica counts of all services except jobs. `working` maps the ID of each working task to its service's ID. */
 function replicasIn(store: ClusterStore, working: ReadonlyMap<string, string>): ReadonlyArray<Replicas> {
   const counts = new Map<string, number>()
   for (const [task, service] of working)

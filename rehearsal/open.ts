@@ -30,10 +30,10 @@ export interface OpenOptions {
   readonly workers?: number | undefined
   /** The swarm on whose copy the stack is rehearsed. */
   readonly like?: Snapshot | undefined
-  /** Its complete specs, if it was queried. */
+  /** The complete specs of the `like` swarm, if it was queried and not read from a snapshot. */
   readonly lists?: SwarmLists | undefined
   readonly as?: AskedTarget | undefined
-  /** Overrides the choice by content: a baseline is read in the same way as the new version. */
+  /** Overrides the runner that the files' content suggests, so that a baseline is read like the new version. */
   readonly runner?: Runner | undefined
   readonly readFile?: ReadFile
 }
@@ -42,7 +42,7 @@ export interface OpenOptions {
 export interface OpenedRehearsal
   extends Omit<RehearseOptions, "seed" | "player">,
     Pick<RehearsalSettings, "tests" | "loads"> {
-  /** How the files were read, and why. */
+  /** Which command's rules the files were read by. `why` gives the reason for that choice. */
   readonly runner: Runner
   readonly why: string
   /** The file that has the tests. */
@@ -87,7 +87,7 @@ function describe(
   }
 }
 
-/** The option or setting that says that the files are for a cluster. */
+/** Names the option or setting which shows that the files are for a cluster, or returns undefined if none does. */
 function clusterSetting(
   { like, managers, workers }: OpenOptions,
   all: ReadonlyArray<RehearsalSettings>,
@@ -166,7 +166,7 @@ export function openRehearsal(from: string | Sources, options: OpenOptions = {})
     service,
     accepting: [...service, wholeStack],
     dependency: [...service, ...(last.outside ?? [])],
-    // A constraint may have given a node another name.
+    // A node may have been renamed to meet a constraint, so its original name counts too.
     node: [...new Set([...nodes, ...made].map(({ name }) => name))],
     label: [...new Set(nodes.flatMap(labelsOf))],
     image: [...specs.services, ...(like?.services ?? [])].flatMap(
@@ -242,7 +242,7 @@ function hasExternal(like: Snapshot | undefined, { kind, name }: External): bool
   return names?.includes(name) ?? false
 }
 
-/** Opens a rehearsal of what runs on a swarm, without a file that could be changed. */
+/** Opens a rehearsal of the services that run on a swarm. There is no stack file, so no change can be proposed. */
 export function openSnapshot(like: Snapshot, as?: AskedTarget): OpenedRehearsal {
   if (as === "compose" || as === "deploy") throw new StackError(`--as ${as} needs a compose file`)
   const { specs, assumed } = withKnowableConstraints(othersIn(like, undefined))

@@ -19,28 +19,30 @@ export interface ServiceOutcome {
   /** Replicas that worked in the end, and the share of requests that they answered. */
   readonly running: number
   readonly answered: number
-  /** Why it does not run as it should in the end. */
+  /** Why the service does not run as it should when the scenario ends. */
   readonly reason?: string
-  /** Whether the reason is in its program, which exits, is unhealthy or never finishes. Not part of the JSON report. */
+  /**
+   * Whether the service's own program is at fault: it exits, is unhealthy or never finishes. Not in the JSON report.
+   */
   readonly programFails?: boolean
-  /** Set if its containers started without the data that earlier ones have left on another node. */
+  /** Set if the service's containers started without the data that earlier ones left on another node. */
   readonly data?: { readonly volume: string; readonly from: string; readonly to: string }
-  /** What became of an update: "paused", "rollback_completed", ... */
+  /** The final state of the service's update: "paused", "rollback_completed", ... */
   readonly update?: string
-  /** Why a task of that update has no node in the end. */
+  /** Why a new task of the update still has no node when the scenario ends. */
   readonly waiting?: string
-  /** Whether it runs as it should once the scenario is undone, e.g. when the lost node is back. */
+  /** Whether the service runs as it should once the scenario is undone, e.g. when the lost node is back. */
   readonly returned?: boolean
-  /** Whether a deployment replaced its containers. */
+  /** Whether a deployment replaced the service's containers. */
   readonly isReplaced?: boolean
 }
 
 /** A part of a deployment that was refused, such as "config site", and the services that use it. */
 export interface Refusal {
   readonly what: string
-  /** Whether it is a secret or config that exists with other content. */
+  /** Whether the refused object is a secret or config that exists with other content. */
   readonly isChangedFile?: boolean
-  /** Whether it is a service that exists in another mode. */
+  /** Whether the refused object is a service that exists in another mode. */
   readonly isChangedMode?: boolean
   readonly reason: string
   readonly services: ReadonlyArray<string>
@@ -51,7 +53,7 @@ export interface Moment {
   readonly at: number
   readonly service: string
   readonly what: string
-  /** What it waited for. */
+  /** The dependencies that the service waited for before it started, such as "db is healthy". */
   readonly after?: string
 }
 
@@ -59,12 +61,12 @@ export interface ScenarioOutcome {
   readonly scenario: Scenario
   readonly lasted_ms: Millis
   readonly services: ReadonlyArray<ServiceOutcome>
-  /** The nodes that ran tasks of the stack before, with their services. */
+  /** The services that ran on each node before the scenario, by node name. */
   readonly placed: Readonly<Record<string, ReadonlyArray<string>>>
-  /** The manager that leads after the stack's start. Only that scenario has it. */
+  /** The leader after the stack's start. Only the outcome of the start scenario has this field. */
   readonly leader?: string | undefined
   readonly links?: Links
-  /** The order in which a project started. `failure` is the error of `compose up`. */
+  /** The order in which a project's services started. `failure` below is the error of `compose up`. */
   readonly timeline?: ReadonlyArray<Moment>
   readonly failure?: string
   readonly refusals?: ReadonlyArray<Refusal>
@@ -97,7 +99,7 @@ export const unharmed = ({ service, desired }: Pick<ServiceOutcome, "service" | 
 /** The outcome for a service that was down for this long. */
 export const goneFor = (time: Millis) => ({ fewest: 0, outage_ms: time, short_ms: time, failed_ms: time })
 
-/** Sums up samples from `from` to `to`. */
+/** Sums up a service's samples between `from` and `to`: its outages, its missing replicas and its final state. */
 export function measure(
   samples: ReadonlyArray<Sample>,
   from: Instant,

@@ -87,7 +87,7 @@ function selected(stage: Stage, text: string): ReadonlyArray<string> {
   if (selector.by === "label") return those((node) => labelsOf(node).includes(`${selector.key}=${selector.value}`))
   if (selector.by !== "task") return those(({ role }) => text === "all" || text === `${role}s`)
   const { service, slot } = selector
-  // Tasks of global services have no slots, so they are counted.
+  // Tasks of global services have no slots, so their position in the list stands in for the slot.
   const task = cluster
     .running(stage.serviceName(service))
     .find(({ Slot }, i) => slot === undefined || (Slot || i + 1) === slot)
@@ -111,7 +111,7 @@ function reboot(
     stage.recover()
   }
   shutDown(stage, node)
-  // The shutdown itself may take a second.
+  // The node stays down for at least 2 s, because the shutdown itself may take a second.
   stage.run(Math.max(down_ms, seconds(2)))
   cluster.act({ do: "start", host: node })
   stage.recover()
@@ -127,7 +127,7 @@ function fail(stage: Stage, spans: Readonly<Record<string, Millis>>): void {
   const failing = (): ReadonlyArray<string> =>
     Object.keys(spans).filter((name) => cluster.now < from + (spans[name] ?? 0))
   for (let names = failing(); names.length > 0; names = failing()) {
-    // What is outside the stack has no tasks.
+    // A dependency outside the stack has no tasks to kill.
     const inside = names.map((name) => stage.serviceName(name)).filter((name) => stage.specs.has(name))
     for (const task of inside.flatMap((name) => cluster.tasks(name))) {
       const container = task.Status.ContainerStatus?.ContainerID
@@ -161,8 +161,8 @@ function updateAll(stage: Stage, given: Readonly<Record<string, ServiceChange>>)
 const week_ns = 7 * 86_400e9
 
 /**
- * Updates one service. A canary is an update with a very long delay, as on a real swarm. The next update has the file's
- * settings again.
+ * Updates one service. A canary is an update with a very long delay, as on a real swarm. The next update restores the
+ * file's `update_config`.
  */
 function update({ cluster, specs }: Stage, name: string, { image, release = "good", canary }: ServiceChange): void {
   const usual = specs.get(name)?.UpdateConfig
@@ -176,8 +176,8 @@ function update({ cluster, specs }: Stage, name: string, { image, release = "goo
 }
 
 /**
- * Rotates a secret or config. They never change, so a new one replaces the old in all services that have it, at once,
- * as with `docker stack deploy`.
+ * Rotates a secret, a config or the swarm's root certificate. Secrets and configs are immutable, so a new one replaces
+ * the old in all services at once, as with `docker stack deploy`.
  */
 function rotate(stage: Stage, name: string): void {
   const { cluster } = stage
@@ -192,7 +192,8 @@ function rotate(stage: Stage, name: string): void {
   const secret = { SecretName: next, SecretID: cluster.createSecret(next, name) }
   const config = { ConfigName: next, ConfigID: cluster.createConfig(next, name) }
   for (const [service, { TaskTemplate }] of stage.specs) {
-    // It is found by its place in the list, because an earlier rotation may have changed its name.
+    // Secrets and configs are matched by position in the deployed spec, because an earlier rotation may have renamed
+    // them.
     const secrets = (TaskTemplate.ContainerSpec?.Secrets ?? []).map(({ SecretName }) => SecretName === name)
     const configs = (TaskTemplate.ContainerSpec?.Configs ?? []).map(({ ConfigName }) => ConfigName === name)
     if (![...secrets, ...configs].includes(true)) continue

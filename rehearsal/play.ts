@@ -14,7 +14,7 @@ import { hostsOf } from "./wiring.ts"
 
 export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "record" | "running" | "as" | "ports"> {
   readonly stack: RehearsedStack
-  /** What will run it, if the user or the file says so. */
+  /** What will run the stack, if the user or the file says so. */
   readonly as?: Target | undefined
   /** The version that a deployment of the stack replaces. */
   readonly previous?: DescribedStack | undefined
@@ -25,7 +25,7 @@ export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "recor
   /** The nodes of the user's swarm on which each service runs now. */
   readonly runsOn?: ReadonlyMap<string, ReadonlyArray<string>>
   readonly accept?: ReadonlyArray<Acceptance>
-  /** Today's date, such as 2027-01-31, for acceptances with a date. */
+  /** Today's date, such as 2027-01-31, which decides whether an acceptance has expired. */
   readonly today?: string
   readonly baseline?: ReadonlyArray<EarlierFinding> | undefined
   /** All services of the baseline's stack. */
@@ -35,7 +35,7 @@ export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "recor
   readonly player: Player
 }
 
-/** What every run of a rehearsal has in common. */
+/** The options that every run of a rehearsal shares. */
 export const runOptions = (
   { nodes, stack, others, images = [], as, previous }: Omit<RehearseOptions, "seed" | "player">,
   seed: string | number,
@@ -51,7 +51,9 @@ export const runOptions = (
   previous: previous?.specs,
 })
 
-/** The subjects to examine: each service with these outcomes, of which the first is the stack's start. */
+/**
+ * Makes one `Subject` for each service, for the rules to examine. The first of `outcomes` must be the stack's start.
+ */
 export function subjectsOf(options: RehearseOptions, outcomes: ReadonlyArray<ScenarioOutcome>): ReadonlyArray<Subject> {
   const { stack, images, nodes, runsOn = new Map(), as, previous, stackName } = options
   const profiles = profilesOf(stack, images)
@@ -60,13 +62,15 @@ export function subjectsOf(options: RehearseOptions, outcomes: ReadonlyArray<Sce
   return profiles.map((service) => ({ ...shared, service, before: before.find(({ name }) => name === service.name) }))
 }
 
-/** The outcomes of a project on one host. Only this loads the simulation into the calling thread. */
+/**
+ * Runs the scenarios of a project on one host. The import is lazy, because it loads the simulation into this thread.
+ */
 export const playProject = async (
   options: RehearseOptions,
   project: Project,
 ): Promise<ReadonlyArray<ScenarioOutcome>> => (await import("./project/run.ts")).runProject(options, project)
 
-/** The outcome of each scenario. Scenarios run together where that changes nothing. */
+/** Runs the scenarios, and returns the outcome of each. Those that do not affect each other run at the same time. */
 export async function playAll(
   opened: RehearseOptions,
   surroundings: Surroundings,
@@ -89,7 +93,8 @@ export async function playAll(
   }
   const batches = batchesOf(scenarios, surroundings)
   await play(batches)
-  // A service may only have lacked a node or room because two nodes were lost at once, so each is lost again alone.
+  // A service may have lacked a node or room only because several nodes were lost at once, so those scenarios run again
+  // alone.
   const doubtful = batches.flatMap(({ parts }) =>
     parts.filter((part) => parts.length > 1 && part.node && !outcomes.get(part)?.services.every(isWhole)),
   )

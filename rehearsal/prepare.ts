@@ -50,12 +50,12 @@ export async function prepare(
           withheld: withheldFrom(read.named, flags.registry),
         },
       )
-  // One host can run an image that was built there, and that no registry has.
+  // An image that no registry has is not missing under compose, because it may have been built on that host.
   const mayBeLocal = (Image: string): boolean => read.as === "compose" && knownOf({ Image }).hasCheck === undefined
   const images = found.images.filter(({ exists, repository }) => exists !== false || !mayBeLocal(repository))
   return {
     ...read,
-    // What the file says of images takes precedence.
+    // The file's settings for images come last, so that they override what the registries returned.
     images: [...images, ...(read.images ?? [])],
     assumed: [...read.assumed, ...found.assumed],
     today: new Date(caller.now()).toISOString().slice(0, 10),

@@ -1,4 +1,4 @@
-// Follows the links of a stack on its cluster, including those of services without a running container.
+// Tests a stack's host names and ports on its cluster, including those of services without a running container.
 import { seconds } from "../core/instant.ts"
 import type { ServiceSpec } from "../core/model/index.ts"
 import { serviceIdLabel } from "../nodes/agent/container-request.ts"
@@ -7,7 +7,7 @@ import { followLinks, type Hosts, type Links } from "./wiring.ts"
 
 const probeTimeout = seconds(30)
 
-/** An idle container on the networks of a service, without its DNS names. */
+/** The spec of a probe: an idle container on the networks of a service, without that service's DNS names. */
 const probeOf = ({ TaskTemplate: { ContainerSpec = {}, Networks = [] } }: ServiceSpec, Name: string): ServiceSpec => ({
   Name,
   TaskTemplate: {
@@ -23,8 +23,8 @@ const probeOf = ({ TaskTemplate: { ContainerSpec = {}, Networks = [] } }: Servic
 })
 
 /**
- * Follows the links of all services. A finished job, or a service that has no replica or does not start, gets a
- * temporary probe to connect from.
+ * Tests the host names and ports that each service uses. A finished job, or a service that has no replica or does not
+ * start, gets a temporary probe to connect from.
  */
 export function probeLinks(rehearsal: Rehearsal, hosts: Hosts): Links {
   const { cluster } = rehearsal

@@ -29,7 +29,7 @@ import { behavioursOf, type OpenPorts, withStandIns } from "./stack/stand-ins.ts
 
 /**
  * Like `drydockTimeout`, for Docker Swarm. Its managers wait 30 s for a node that a new leader has not heard from, and
- * a tie costs another election.
+ * a tied vote costs another election.
  */
 const swarmTimeout: Millis = seconds(75)
 
@@ -46,17 +46,23 @@ export interface RehearsalOptions {
   /** The orchestrator whose behaviour the cluster has. Default: Drydock. */
   readonly as?: Orchestrator | undefined
   /**
-   * Whether, as in `drydock deploy`, deploys replace changed secrets and configs, and a failed release is undone as a
-   * whole.
+   * Whether deploys work as in `drydock deploy`: they replace changed secrets and configs, and roll back a failed
+   * release as a whole.
    */
   readonly isProjectDeploy?: boolean
-  /** The version of this program, if the rehearsal is to be recorded. */
+  /** Drydock's version, which goes into the recording. The rehearsal is recorded only if this is set. */
   readonly record?: string | undefined
 }
 
-/** How long to wait for a change: longer than a dead node stays unnoticed, and than an update watches a new task. */
+/**
+ * How long to wait for the next change on a Drydock cluster. It is longer than a dead node stays unnoticed, and than an
+ * update monitors a new task.
+ */
 const drydockTimeout: Millis = seconds(45)
-/** When every update has ended, and the managers know which nodes are up, only restarts are still to come. A new task shows within this time. */
+/**
+ * How long a replacement task takes to appear. It is the timeout once all updates have ended and the managers know
+ * which nodes are up, since only restarts are then still to come.
+ */
 const restartTimeout: Millis = seconds(3)
 /** Minimum sampling interval. A sample's cost grows with the number of nodes. */
 const resolutionFor = (nodes: number): Millis => Math.max(10, nodes)
@@ -77,7 +83,7 @@ export class Rehearsal implements Stage {
   readonly #stack: StackSpecs
   readonly isProjectDeploy: boolean
   readonly #ports: OpenPorts | undefined
-  /** Undefined unless the rehearsal is recorded. */
+  /** The session that records the rehearsal, or undefined if it is not recorded. */
   readonly #session: LiveSession | undefined
   readonly #recorded: Array<string> = []
   /** After this long without a change, none is expected. */
@@ -148,7 +154,7 @@ export class Rehearsal implements Stage {
     const services = stack.services.flatMap((spec) => {
       const Image = images.get(spec.Name)
       if (Image === undefined) return []
-      // Earlier steps may have scaled it, or rotated its secrets.
+      // The spec is based on the live service, because earlier steps may have scaled it or rotated its secrets.
       const { Mode, TaskTemplate } = this.cluster.service(spec.Name).Spec
       const ContainerSpec = { ...TaskTemplate.ContainerSpec, Image }
       return { ...spec, ...(Mode && { Mode }), TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
@@ -185,7 +191,7 @@ export class Rehearsal implements Stage {
     return this.cluster.now
   }
 
-  /** Marks where the interesting part begins, with a checkpoint in the recording. */
+  /** Writes a checkpoint into the recording, to mark where the interesting part begins. */
   mark(): void {
     this.#session?.recordCheckpoint()
   }
@@ -245,7 +251,7 @@ export class Rehearsal implements Stage {
       known = present
       const state = isNew ? this.#progress(best) : seen
       if (this.monitor.isUndecided) undecidedAt = this.now
-      // What a check has just decided is still on its way to the managers.
+      // A health check still counts as undecided for a moment, because its result has yet to reach the managers.
       const isUndecided = this.now - undecidedAt < restartTimeout
       if (state !== seen) changedAt = this.now
       else if (this.now - changedAt > restartTimeout && this.now - changedAt > this.#quietTimeoutNow(isUndecided)) break
@@ -255,14 +261,14 @@ export class Rehearsal implements Stage {
     return false
   }
 
-  /** Undoes earlier steps. Returns whether every node is up, and every service is healthy. */
+  /** Runs the actions that undo a scenario. Returns whether every node is up afterwards, and every service healthy. */
   restore(undo: ReadonlyArray<Action>): boolean {
     for (const step of undo) this.do(step)
     return this.#recovers(false) && this.#isKnown() && this.cluster.world.hosts.every(({ running }) => running)
   }
 
   recover(): void {
-    // What has just happened to a node takes a moment to show.
+    // The cluster needs a moment to react to what has just happened to a node.
     this.run(seconds(2))
     this.#recovers(true)
   }
@@ -309,7 +315,7 @@ export class Rehearsal implements Stage {
   #isCalm(): boolean {
     if (this.cluster.leader() === undefined) return false
     const store = this.cluster.world.bestStore()
-    // A task can go on running on a drained node while its volume is copied.
+    // A task can keep running on a drained node while its volume is copied, so the service has not settled yet.
     const isStaying = (node: string): boolean => store?.get("nodes", node)?.Spec.Availability !== "drain"
     return this.services().every((service) => {
       const { Spec, UpdateStatus } = service
@@ -317,7 +323,7 @@ export class Rehearsal implements Stage {
       const sample = this.monitor.present(Spec.Name)
       if (UpdateStatus?.State === "updating" || UpdateStatus?.State === "rollback_started" || !sample) return false
       if (sample.running !== sample.desired || (sample.answered < 1 && sample.desired > 0)) return false
-      // A task that is about to end still works, but does not count.
+      // A task that is about to be replaced still works, so the slots are checked as well as the sample.
       if (store === undefined) return false
       const { running, slots } = complete(conditionIn(store, service, this.now))
       return (
@@ -329,7 +335,10 @@ export class Rehearsal implements Stage {
     })
   }
 
-  /** A summary that changes while there is progress. Containers that exit and restart are no progress. */
+  /**
+   * A summary of the cluster's state that changes while there is progress. `best` keeps each service's highest count of
+   * running tasks, so that containers that exit and restart do not count as progress.
+   */
   #progress(best: Map<string, number>): string {
     const store = this.cluster.world.bestStore()
     const lines = this.services().map(({ ID, Spec, SpecVersion, UpdateStatus }) => {

@@ -41,7 +41,7 @@ export async function diagnose(options: RehearseOptions) {
   const locate = locatorOf(stack.files)
   const found = subjectsOf(options, outcomes)
     .flatMap(examine)
-    // Placeholder values are not the user's fault.
+    // Findings about made-up values are dropped, because those are not the user's fault.
     .filter(({ path }) => !((path[2] === "deploy" || path[2] === "networks") && stack.madeUp?.has(path.join("."))))
     .map((finding) => ({ ...finding, ...locate(finding.path) }))
   return {
@@ -58,7 +58,8 @@ async function playStack(
   surroundingsAt: (started: ScenarioOutcome) => Surroundings,
 ): Promise<ReadonlyArray<ScenarioOutcome>> {
   const { stack, nodes, previous } = options
-  // Most scenarios depend on where the tasks are. The power cut does not, so it reuses the cluster that shows that.
+  // The start runs first, since most scenarios depend on where the tasks are. The power cut does not, so it reuses that
+  // cluster.
   const [[started, cut] = []] = await options.player.scenarios([
     { ...runOptions(options, options.seed), hosts: hostsOf(profiles), scenarios: [start, powerCut] },
   ])

@@ -6,9 +6,9 @@ import type { Sample } from "./monitor.ts"
 
 /** Errors and response times of a service's requests over a period. */
 export interface RequestFigures {
-  /** The share that failed, 0 to 1. */
+  /** The share of requests that failed, 0 to 1. */
   readonly errors: number
-  /** How long all of them failed. */
+  /** The total time during which every request failed. */
   readonly outage_ms: Millis
   /** Percentiles of the response time, among the requests that were answered. */
   readonly p50: Millis
@@ -24,13 +24,14 @@ export interface TrafficChange {
 /** What is known of a stack's traffic. */
 export interface Traffic {
   /**
-   * The samples of each service. One without any, such as an external database, responds unless a step makes it fail.
+   * The samples of each service. A dependency without samples, such as an external database, responds unless a step
+   * makes it fail.
    */
   readonly samples: ReadonlyMap<string, ReadonlyArray<Sample>>
   readonly loads: ReadonlyMap<string, ServiceLoad>
-  /** Which services call which. A request that needs another service fails with it. */
+  /** Which services call which. A request fails if a service that it needs fails. */
   readonly calls: ReadonlyMap<string, ReadonlyArray<string>>
-  /** The changes, in the order of time. */
+  /** The actions of the test so far, oldest first. */
   readonly changes?: ReadonlyArray<TrafficChange>
 }
 
@@ -40,7 +41,7 @@ const hour: Millis = 3_600_000
 /** Load that grows over time does so in this many steps. */
 const rampSteps = 50
 
-/** A period in which everything is constant. `weight` is how many requests come in. */
+/** A period in which a service's state and load are constant. `weight` is proportional to its number of requests. */
 interface Span extends State {
   readonly at: Instant
   readonly length: Millis
@@ -61,7 +62,7 @@ export function spansOf(service: string, traffic: Traffic, from: Instant, to: In
   return times.map((at, i) => {
     const length = (times[i + 1] ?? to) - at
     const answered = involved.reduce((share, name) => share * stateOf(name, traffic, at).answered, 1)
-    // A single instant gets the weight of its state.
+    // A period of length 0 counts as 1 ms, so that a single instant still has a weight.
     return {
       ...stateOf(service, traffic, at),
       at,
@@ -118,7 +119,7 @@ function rateOf(service: string, traffic: Traffic, at: Instant): number {
   return hours.findLast(([begins]) => begins <= (time / hour) % 24)?.[1] ?? rate
 }
 
-/** What `slow` adds to each answer of a service: its own, and that of all that it needs. */
+/** The delay that `slow` steps add to a service's responses: its own, plus those of all services that it calls. */
 function delayOf(service: string, traffic: Traffic, at: Instant): Millis {
   const delays = new Map(
     changesUntil(traffic, at).flatMap(({ action }) => ("slow" in action ? Object.entries(action.slow) : [])),
@@ -126,7 +127,7 @@ function delayOf(service: string, traffic: Traffic, at: Instant): Millis {
   return [...calledBy(service, traffic.calls)].reduce((sum, name) => sum + (delays.get(name) ?? 0), 0)
 }
 
-/** The service, and all that it needs to answer. */
+/** The service, and every service that it calls, directly or through others. */
 export function calledBy(service: string, calls: Traffic["calls"], seen: Set<string> = new Set()): ReadonlySet<string> {
   if (seen.has(service)) return seen
   seen.add(service)
@@ -167,7 +168,7 @@ function stateOf(service: string, traffic: Traffic, at: Instant): State {
   // Little's law: a task handles a fixed number of requests at once, and those that take longer leave room for fewer.
   const capacity = delay_ms === 0 ? usually : (usually * latency_ms) / (latency_ms + delay_ms)
   const perTask = (rateOf(service, traffic, at) * answered) / running
-  // What comes faster than it is answered queues up until clients give up.
+  // When requests arrive faster than they are answered, they queue up until clients time out.
   if (perTask >= capacity) return state((answered * capacity) / perTask, 1, timeout_ms)
   return state(answered, perTask / capacity, 1_000 / (capacity - perTask))
 }
@@ -177,7 +178,7 @@ const spread = [
   -1.89, -1.35, -1.05, -0.82, -0.63, -0.46, -0.3, -0.15, 0, 0.15, 0.3, 0.46, 0.63, 0.82, 1.05, 1.35, 1.89,
 ].map((z) => Math.exp(0.6 * z))
 
-/** The time within which this share of the answered requests had their answer. */
+/** A quantile of the response time: `share` of the answered requests were answered within it. */
 function latencyQuantile(spans: ReadonlyArray<Span>, median: Millis, total: number, share: number): Millis {
   if (total <= 0) return clientTimeout
   const within = (time: Millis): number =>

@@ -6,8 +6,8 @@ import type { Refusal } from "./outcome.ts"
 import type { Rehearsal } from "./rehearsal.ts"
 
 /**
- * Deploys a stack over the one that runs. A real deploy that is refused changes nothing. This one is tried again without
- * the refused objects, so that one report also has the effects of the rest.
+ * Deploys a stack over the one that runs, and returns the refusals. A real deploy that is refused changes nothing. Here
+ * it is tried again without the refused objects, so that one report also shows the effects of the other changes.
  */
 export function deployWhatIsAccepted(rehearsal: Rehearsal, stack: StackSpecs): ReadonlyArray<Refusal> {
   const refusals = rehearsal.tryDeploy(stack)

@@ -15,7 +15,7 @@ import { isJob } from "./stack/profile.ts"
 import { boundData, writableMounts } from "./stack/storage.ts"
 import type { Hosts } from "./wiring.ts"
 
-/** All that scenarios need: plain data, which another thread can be given. */
+/** The input for running scenarios. It is plain data, so that it can be sent to another thread. */
 export interface ScenarioRun extends RehearsalOptions {
   readonly scenarios: ReadonlyArray<Scenario>
   /** The host names to resolve once the stack has started. */
@@ -25,8 +25,8 @@ export interface ScenarioRun extends RehearsalOptions {
 }
 
 /**
- * The outcome of each scenario, as if it had been played on a new cluster on which the stack has settled. A scenario
- * reuses the cluster of earlier ones as long as that makes no difference.
+ * Runs scenarios, and returns the outcome that each would have on a new cluster on which the stack has settled. A
+ * scenario reuses the cluster of earlier ones as long as that makes no difference.
  */
 export function runScenarios({ scenarios, hosts, previous, ...options }: ScenarioRun): ReadonlyArray<ScenarioOutcome> {
   const outcomes = new Map<Scenario, ScenarioOutcome>()
@@ -74,9 +74,9 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
 }
 
 function runDeployment(options: RehearsalOptions, previous: StackSpecs, scenario: Scenario): ScenarioOutcome {
-  // A cluster that is not a copy must also have the labels that the old version asks for.
+  // Unless the cluster is a copy of a real swarm, its nodes get the labels that the old version's constraints need.
   const { nodes } = options.others ? options : satisfyConstraints(options.nodes, previous)
-  // The ports are those of the new version. Its start has checked them.
+  // No ports are closed here, because they describe the new version, and its start scenario has checked them.
   const rehearsal = new Rehearsal({ ...options, nodes, running: previous, ports: undefined })
   const { cluster, monitor } = rehearsal
   rehearsal.settle(false)
@@ -107,7 +107,9 @@ function runDeployment(options: RehearsalOptions, previous: StackSpecs, scenario
   )
 }
 
-/** The order of scenarios: first those that need most of the cluster unchanged, and last those that damage it. */
+/**
+ * The sort key of a scenario: those that need most of the cluster unchanged run first, and those that damage it last.
+ */
 function turnOf(scenario: Scenario): number {
   const { steps, node, service, kind } = scenario
   if (steps.length === 0) return 0
@@ -116,8 +118,8 @@ function turnOf(scenario: Scenario): number {
 }
 
 /**
- * Which services are independent: they compete for no resources, and their simulated programs neither call nor are
- * called by others.
+ * Returns a test of whether a service is independent: it competes for no resources, and its simulated program neither
+ * calls nor is called by others.
  */
 function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) => boolean {
   const { asks, isRoomy } = surroundingsOf(stack, nodes, {})
@@ -129,8 +131,8 @@ function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) 
 }
 
 /**
- * Shortens the start periods of health checks. One that is longer than any server needs only delays the failure of a
- * release that hangs, and is slow to simulate.
+ * Shortens the start periods of health checks to what the slowest server needs, but at least 30 s. A longer one only
+ * delays the failure of a release that hangs, and is slow to simulate.
  */
 function withShortStartPeriods({ stack, images = [] }: RehearsalOptions): StackSpecs {
   const period_max = 1e6 * Math.max(30_000, ...images.map(({ startup_ms = 0 }) => startup_ms))
@@ -230,8 +232,8 @@ function servicesByNode(rehearsal: Rehearsal): ScenarioOutcome["placed"] {
 }
 
 /**
- * The data that a service has left on another node. A volume of the same name on the new node, such as another
- * service's, is no help.
+ * The data that a service has left behind by moving to another node, if any. A volume of the same name on the new node,
+ * such as another service's, does not count as its data.
  */
 function dataLeftBehind(
   { cluster, namespace }: Rehearsal,
@@ -240,7 +242,7 @@ function dataLeftBehind(
 ): ServiceOutcome["data"] {
   if (cluster.leader() === undefined) return undefined
   const container = Spec.TaskTemplate.ContainerSpec ?? {}
-  // Such a task runs on another node only once its volumes have moved there.
+  // A task with protected volumes runs on another node only once they have moved there.
   if (cluster.world.policy.knowsVolumes && boundClaims(Spec).length > 0 && boundData(container) === undefined)
     return undefined
   const volume =

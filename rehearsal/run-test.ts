@@ -8,7 +8,7 @@ import { ActionError } from "./perform.ts"
 import { Rehearsal, type RehearsalOptions } from "./rehearsal.ts"
 import { calledBy } from "./requests.ts"
 
-/** All that one test needs: plain data, which another thread can be given. */
+/** The input for running one test. It is plain data, so that it can be sent to another thread. */
 export interface TestRun extends RehearsalOptions {
   readonly test: RehearsalTest
   readonly loads: ReadonlyMap<string, ServiceLoad>
@@ -16,14 +16,14 @@ export interface TestRun extends RehearsalOptions {
 }
 
 export interface TestFailure {
-  /** E.g. "vote errors: < 1%". */
+  /** The expectation that was missed, such as "vote errors: < 1%". */
   readonly expected: string
-  /** E.g. "8.3%". */
+  /** The value that was measured instead, such as "8.3%". */
   readonly actual: string
   /** The time since the first step. */
   readonly after_ms: Millis
   readonly position: Position
-  /** The first events in the cluster. */
+  /** The cluster's first events since the test began, at most `shownEvents`. */
   readonly events: ReadonlyArray<{ readonly after_ms: Millis; readonly text: string }>
   /** The task that failed to answer, and why, if requests did fail. */
   readonly cause?: string
@@ -33,7 +33,7 @@ export interface TestOutcome {
   readonly title: string
   readonly seed: string | number
   readonly lasted_ms: Millis
-  /** Undefined if everything was as expected. */
+  /** The first missed expectation or failed action. Undefined if the test passed. */
   readonly failure?: TestFailure
   readonly recording?: string
 }

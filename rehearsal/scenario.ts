@@ -22,29 +22,31 @@ export interface Scenario {
     | "dependency lost"
     | "crash"
     | "deployment"
-  /** E.g. "worker1 is lost". */
+  /** The name in reports and for `--only`, such as "worker1 is lost". */
   readonly title: string
   readonly steps: ReadonlyArray<Action>
-  /** Steps that undo it, for when the stack does not recover by itself. */
+  /** The steps that undo the scenario, if the cluster does not recover by itself. */
   readonly undo?: ReadonlyArray<Action>
-  /** The one service that it is about. Undefined if it concerns all. */
+  /** The service that the scenario is about. Undefined if it concerns all services. */
   readonly service?: string
-  /** The one node that it is about. */
+  /** The node that the scenario is about, if it concerns a single one. */
   readonly node?: string
   readonly release?: Release
-  /** The cluster to run it on, if that is not the rehearsal's own. */
+  /** The cluster to run the scenario on, if that is not the rehearsal's own. */
   readonly cluster?: { readonly name: string; readonly nodes: ReadonlyArray<RehearsedNode> }
-  /** A service that counts as down for this long. Its callers are made to fail, but it is not stopped itself. */
+  /**
+   * A service that counts as down for `for_ms`. The scenario crashes its callers, but does not stop the service itself.
+   */
   readonly gone?: { readonly service: string; readonly for_ms: Millis }
 }
 
-/** The stack is deployed, and nothing else happens. */
+/** The scenario in which the stack is deployed, and nothing else happens. */
 export const start: Scenario = { kind: "start", title: "the stack starts", steps: [] }
 
-/** The stack is deployed over its previous version. */
+/** The scenario in which the stack is deployed over its previous version. */
 export const deployment: Scenario = { kind: "deployment", title: "this change is deployed", steps: [] }
 
-/** A scenario for a project on one host. project/run.ts runs it without steps. */
+/** The scenario in which all containers of a project on one host crash. It has no steps: project/run.ts performs it. */
 export const hostCrash: Scenario = { kind: "crash", title: "every service crashes", steps: [] }
 export const hostReboot: Scenario = { kind: "node rebooted", title: "the host is rebooted", steps: [] }
 
@@ -65,7 +67,10 @@ export const updateOf = (service: string, release: Release): Scenario => ({
   release,
 })
 
-/** Good releases of the services that need a free place for them, on small clusters and on one that their replicas just fill. */
+/**
+ * Scenarios that update start-first services on clusters with little room: a single node, and clusters that the
+ * replicas just fill. Only services whose new task needs a host port, a free slot or reserved resources get them.
+ */
 export const tightUpdates = (stack: StackSpecs, services: ReadonlyArray<ServiceProfile>): ReadonlyArray<Scenario> =>
   services
     .filter(
@@ -85,7 +90,7 @@ export const tightUpdates = (stack: StackSpecs, services: ReadonlyArray<ServiceP
       })
     })
 
-/** Converts a title of an earlier release, which `--only` still accepts, to the current one. */
+/** Converts a scenario's title from an earlier Drydock version, which `--only` still accepts, to the current one. */
 export const currentTitle = (title: string): string =>
   title.replace(/ that answers nobody$/, " that hangs").replace(/ is gone for a minute$/, " is down for a minute")
 
@@ -114,7 +119,7 @@ export function allScenarios(
       undo: [{ activate: name }],
     }
   })
-  // To all other services a reboot is a short loss of the node.
+  // Only services with `on-failure` get a reboot scenario. For all others, a reboot is just a short loss of the node.
   const rebooted = services
     .filter(({ mode, spec }) => mode !== "job" && spec.TaskTemplate.RestartPolicy?.Condition === "on-failure")
     .flatMap(({ name }) => busy.findLast((node) => placed[node]?.includes(name)) ?? [])
@@ -146,7 +151,10 @@ export function allScenarios(
   return [...lost, ...drained, ...reboots, ...clusterScenarios(nodes), ...updates, ...scaled, ...crashLoops(services)]
 }
 
-/** Services with `max_attempts` crash for a minute: while a service that they call is down, or else for any other reason. */
+/**
+ * Scenarios in which services with `max_attempts` crash for a minute: while a service that they call is down, or by
+ * themselves if they call none.
+ */
 function crashLoops(services: ReadonlyArray<ServiceProfile>): ReadonlyArray<Scenario> {
   const limited = services.filter(({ mode, spec }) => mode !== "job" && spec.TaskTemplate.RestartPolicy?.MaxAttempts)
   const for_ms = seconds(60)

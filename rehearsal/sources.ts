@@ -24,7 +24,7 @@ export function readSources(paths: ReadonlyArray<string>, readFile: ReadFile = r
       Result.mapError(decodeText(bytes), ({ message }) => `${path}: ${message}`),
     )
     const saved = Result.getOrThrowWith(decoded, (why) => new StackError(why))
-    // The library that finds places and makes changes does not take a lone carriage return for the end of a line.
+    // Lone carriage returns become newlines, because the YAML library does not take them for the end of a line.
     const text = saved.includes("\n") ? saved : saved.replaceAll("\r", "\n")
     const settings = Result.getOrThrowWith(
       readSettings(text, path),
@@ -36,7 +36,8 @@ export function readSources(paths: ReadonlyArray<string>, readFile: ReadFile = r
     const named = [file.settings?.stack ?? []]
       .flat()
       .map((name) => read(isAbsolute(name) ? name : join(dirname(file.path), name)))
-    // Only the rehearsal file's own tests count.
+    // Tests in a stack file are dropped when a rehearsal file names it, so that only the rehearsal file's own tests
+    // run.
     return [...named.map((one) => ({ ...one, settings: one.settings && { ...one.settings, tests: [] } })), file]
   })
   const stack = files.filter(({ text, settings }) => settings === undefined || isStackFile(text))
@@ -57,7 +58,7 @@ export function swarmNamedIn({ said }: Sources): string | undefined {
   const file = resolve(dirname(path), like)
   if (existsSync(file) && statSync(file).isFile()) return file
   if (/^[\w.+-]+$/.test(like)) return like
-  // A pipe or a device may never end.
+  // Only regular files are read, because a pipe or a device may never end.
   if (existsSync(file)) throw new StackError(`like in ${path} names ${like}, which is not a regular file`)
   throw new StackError(
     `like in ${path} names the address ${JSON.stringify(like)}. Addresses are only accepted on the command line, with --like`,

@@ -13,7 +13,7 @@ import { editStack, isEditable, type StackEdit } from "./stack/edit.ts"
 import { locatorOf } from "./stack/locate.ts"
 import { profilesOf, type RehearsedStack } from "./stack/profile.ts"
 
-/** The stack with every change that helps and is safe. */
+/** The stack's files after every safe change that helps has been applied. */
 export interface Mended {
   readonly files: ReadonlyArray<SourceFile>
   /** The text of the first file. */
@@ -22,7 +22,7 @@ export interface Mended {
   readonly labels: ReadonlyArray<{ readonly node: string; readonly label: string }>
 }
 
-/** Why a proposal is left to the user, untested. */
+/** The caveat for a proposal whose edit cannot be made automatically, and which is therefore not tested. */
 const byHand = ({ files }: RehearsedStack): string =>
   files.every(({ text }) => isEditable(text))
     ? "edit this yourself: the value comes from a variable or another file, or other services share it (not tested)"
@@ -109,7 +109,7 @@ async function trial(
     ...(options.isClusterGuessed ? tightUpdates(options.stack.specs, changed) : []),
   ]
   const distinct = [...new Map(scenarios.map((one) => [one.title, one])).values()]
-  // Services that stay with their data wait for their nodes: that shows when each is lost alone.
+  // Nodes are lost one at a time (`nodes_max: 1`), because a service that now stays with its data waits for its node.
   const { project } = options.stack
   const outcomes = await (project
     ? playProject({ ...options, previous: undefined }, project)
@@ -147,7 +147,7 @@ function withEdits(
 ): { readonly stack: RehearsedStack; readonly refused: ReadonlyArray<Finding> } {
   const edits = [...editsOf(findings).values()]
   const locate = locatorOf(stack.files)
-  // An old version of the format does not know keys such as `order`.
+  // If the edited files are refused, they are tried with version 3.8, since older versions lack keys such as `order`.
   for (const version of [[], [{ path: ["version"], value: "3.8" }]]) {
     const edited = stack.files.map(({ path, text }) => ({
       path,

@@ -43,7 +43,7 @@ export class ThreadPool implements Player {
   #add<Outcome>(job: Job): Promise<Outcome> {
     this.#progress(this.#done, ++this.#all)
     return new Promise((done, failed) => {
-      // A thread answers a job with its own kind of outcome.
+      // The cast is safe, because each kind of job returns its own kind of outcome.
       this.#queue.push({ job, done: (outcome) => done(outcome as Outcome), failed })
       const waiting = this.#queue.length * job.run.nodes.length
       if (this.#threads < this.#threads_max && waiting >= this.#threads * threadCost) {

@@ -8,12 +8,12 @@ export interface Thread {
   readonly end: () => Promise<unknown>
 }
 
-// Most rehearsals end before it pays to optimize all that V8 does by default: a quarter of their CPU time went into that.
-// V8 complains of flags that it does not know on standard error: this one went with version 12 (Node 22).
+// These flags make V8 optimize less. Most rehearsals end before optimizing pays off, and it costs a quarter of their
+// CPU time. `--interrupt-budget` was removed in V8 12 (Node 22), which would report it as unknown on standard error.
 if (Number.parseInt(process.versions.v8, 10) < 12) setFlagsFromString("--interrupt-budget=250000")
 setFlagsFromString("--max-inlined-bytecode-size-cumulative=200")
 
-/** Whether the calling thread may compute for some seconds. A page must not. */
+/** Whether the calling thread may block for several seconds. It may in Node, but not in a web page. */
 export const mayBlock: boolean = true
 
 export const threads_max = (): number => availableParallelism()

@@ -7,23 +7,29 @@ import { routedBy } from "./stack/traefik.ts"
 import { usedPortsOf } from "./stack/used-ports.ts"
 
 interface Destination {
-  /** If absent, the destination is the container itself. */
+  /** The host name to connect to. If absent, the destination is the container itself. */
   readonly host?: string
   readonly port?: number | undefined
 }
 
-/** What a destination leads to, for one service. It does not repeat the name, which may come from a secret file. */
+/**
+ * What a service finds when it resolves a destination and connects to it. The host name is not included, because it may
+ * come from a secret file.
+ */
 export interface Link {
   readonly resolves: boolean
-  /** Whether it is the container's own hostname, which needs no DNS. */
+  /** Whether the name is the container's own hostname, which needs no DNS. */
   readonly isOwnName: boolean
-  /** The services at its addresses. */
+  /** The services whose containers have the resolved addresses. */
   readonly services: ReadonlyArray<string>
-  /** Whether they are ready, and refuse a connection to the port. */
+  /** Whether all containers at those addresses are ready, and refuse a connection to the port. */
   readonly isRefused: boolean
 }
 
-/** A service's addresses, its own ports that others use, and the services that it has routes to. */
+/**
+ * One value for each connection of a service: the addresses that it uses, its own ports that others use, and the
+ * services that it routes to as a proxy.
+ */
 type Wires<A> = Readonly<Record<"addresses" | "ports" | "routes", ReadonlyArray<A>>>
 
 /** The connections to try, by service. */
@@ -59,7 +65,7 @@ export function followLinks(world: World, hosts: Hosts, serviceOf: (container: S
     if (container === undefined || network === undefined) return []
     const follow = ({ host, port }: Destination): Link => {
       const found = host === undefined ? ["127.0.0.1"] : network.resolve(host)
-      // Any of the container's networks may answer first, so ask each of them too.
+      // The name may exist on several of the container's networks, and any may answer first, so each is queried too.
       const networks = host === undefined ? [] : (container.Request.networks ?? [])
       const others = networks.flatMap(({ name }) => network.resolve(`${host}.${name}`) ?? [])
       const reached = [...new Set([...(found ?? []), ...others])].flatMap((address) => {

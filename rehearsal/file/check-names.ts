@@ -7,7 +7,7 @@ import type { Reference, RehearsalSettings, TestStep } from "./settings.ts"
 /** The known names of each kind. For images, they are the references that services have. */
 export type KnownNames = Readonly<Record<Reference["kind"], ReadonlyArray<string>>>
 
-/** The names in a rehearsal's file that neither the stack nor the cluster has, with their places in `text`. */
+/** Returns an error for each name in a rehearsal's file that is not in `known`, with its location in `text`. */
 export function unknownNames(
   { tests, references }: Pick<RehearsalSettings, "tests" | "references">,
   known: KnownNames,

@@ -12,7 +12,7 @@ export function perSecond(text: string): number {
   return Number(amount) / (unit === "h" ? 3_600 : unit === "m" ? 60 : 1)
 }
 
-/** The actions that a file writes in another form, with units or in short. */
+/** The actions as a file writes them, where that differs from `Action`: with units, or in a short form. */
 interface Written {
   readonly wait?: string
   readonly clock?: string

@@ -57,7 +57,7 @@ const formats = {
   size: (text: string) => Result.isSuccess(parseSize(text)),
   rate: /^\d+(\.\d+)?\/(s|m|h)$/,
   date: /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/,
-  // Docker refuses numbers as keys, even under x-rehearsal.
+  // An hour needs its "h", because Docker refuses numbers as keys, even under x-rehearsal.
   "whole hour": /^([01]?\d|2[0-3])h$/,
   "time of day": /^([01]?\d|2[0-3]):[0-5]\d$/,
 }
@@ -70,7 +70,7 @@ export const isStackFile = (text: string): boolean =>
   /(^|[\s{,])["']?(services|x-rehearsal)["']?\s*:/.test(text) &&
   ["services", extensionKey].some((key) => parseYaml(text).has(key))
 
-/** Finds the locations in a file, by the keys that lead to them. */
+/** A parsed YAML file, which can return the line and column of a path of keys. */
 class FileLocations {
   readonly #counter = new LineCounter()
   readonly #lines: ReadonlyArray<string>
@@ -124,7 +124,7 @@ export function readSettings(
   const whole = locations.json as Readonly<Record<string, unknown>> | null
   const has = (key: string): boolean => whole !== null && typeof whole === "object" && key in whole
   const inStack = has("services") || has(extensionKey)
-  // A file that is neither is left for the stack's loader to refuse.
+  // A file with neither a stack's keys nor a rehearsal's is left for the stack's loader to refuse.
   if (!inStack && !Object.keys(settingsSchema.properties).some(has)) return Result.succeed(undefined)
   const root = inStack ? [extensionKey] : []
   const json: unknown = inStack ? whole?.[extensionKey] : whole
@@ -141,7 +141,7 @@ export function readSettings(
   return settingsOf(json, (path) => locations.of([...root, ...path]))
 }
 
-/** One error for each wrong value. If a value may have several forms, the first error is the most specific. */
+/** Keeps one error for each wrong value. If a value may have several forms, the first error is the most specific. */
 function distinct(errors: ReadonlyArray<ErrorObject>): ReadonlyArray<ErrorObject> {
   const seen = new Set<string>()
   return errors.filter(({ instancePath, keyword, params }) => {

@@ -4,7 +4,7 @@ import type { Action } from "../action.ts"
 import type { RehearsedNode } from "../shape.ts"
 import type { AskedTarget } from "../stack/target.ts"
 
-/** An expectation about a service: a count of its tasks, or a figure of its requests. */
+/** What an expectation measures: a count of a service's tasks, or a figure of its requests. */
 export type Figure = "replicas" | "updated" | "completed" | "errors" | "outage" | "p50" | "p95" | "p99"
 
 export interface Expectation {
@@ -26,7 +26,7 @@ export type TestStep =
       readonly expectations: ReadonlyArray<Expectation>
       /** All expectations must come true within this time. */
       readonly within?: Millis
-      /** They must hold for this long, and only that period is measured. */
+      /** How long the expectations must hold. If this is set, only that period is measured. */
       readonly during?: Millis
       readonly position: Position
     }
@@ -42,7 +42,7 @@ export interface RehearsalTest {
   readonly steps: ReadonlyArray<TestStep>
 }
 
-/** How a service's image behaves towards requests. */
+/** The requests that a service gets, and how fast its tasks answer them. */
 export interface ServiceLoad {
   /** The incoming requests per second. */
   readonly rate: number
@@ -58,19 +58,19 @@ export interface ServiceLoad {
 
 /** A finding that the user has accepted. */
 export interface Acceptance {
-  /** Its rule's ID. */
+  /** The ID of the finding's rule. */
   readonly finding: string
   readonly service: string
   readonly reason: string
-  /** The last day on which it applies, such as 2027-01-31. */
+  /** The last day on which the acceptance applies, such as 2027-01-31. */
   readonly until?: string
   readonly file: string
   readonly position: Position
 }
 
 /**
- * A name that must refer to something. A dependency is a service, or something outside the stack. "accepting" is a
- * service, or the whole stack.
+ * A name in a rehearsal's file that must refer to something of its `kind`. A "dependency" is a service, or something
+ * outside the stack. "accepting" is the subject of an acceptance: a service, or the whole stack.
  */
 export interface Reference {
   readonly kind: "service" | "accepting" | "dependency" | "node" | "label" | "image" | "secret" | "finding"
@@ -80,10 +80,10 @@ export interface Reference {
 
 /** A rehearsal as its file describes it. What is left out has its default. */
 export interface RehearsalSettings {
-  /** The stack's files, relative to this one; undefined inside a stack file. */
+  /** The stack's files, relative to the rehearsal's file. Undefined if the settings are inside a stack file. */
   readonly stack?: string | ReadonlyArray<string>
   readonly nodes?: ReadonlyArray<RehearsedNode>
-  /** The swarm whose copy is used. */
+  /** The swarm on whose copy the stack is rehearsed: a docker context, an address or a snapshot. */
   readonly like?: string
   readonly as?: AskedTarget
   readonly images: ReadonlyArray<ImageBehaviour>

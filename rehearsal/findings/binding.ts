@@ -1,4 +1,5 @@
-// The change that keeps services with their data: a label on the node that has it and a constraint, or on Drydock a service label.
+// Proposes the change that keeps services with their data: a label on the node that has the data plus a constraint, or
+// on Drydock a service label.
 
 import { descope, namespaceLabel } from "../../compose/index.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
@@ -25,10 +26,10 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
         "you accept an outage while its node is down (a drain then moves its data, and needs rsync on the nodes)",
       ],
     }
-  // A label cannot bring together what other constraints may keep apart.
+  // A node label cannot bring together services that their other constraints may keep apart.
   const places = new Set(together.flatMap(constraintsOf))
   const isApart = together.some((one) => bindingOf(one).length > 0)
-  // A host port can be used only once on a node.
+  // Replicas with a host port, or with a limit per node, may not all fit on one node.
   if (together.some((one) => one.replicas > 1 && (one.hasHostPort || one.spec.TaskTemplate.Placement?.MaxReplicas)))
     return undefined
   if (together.length > 1 && (isApart || places.size > 1)) return undefined

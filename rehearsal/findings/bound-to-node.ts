@@ -17,7 +17,7 @@ export const boundToNode: Rule<{
       "services: { app: { image: nginx:1.27, deploy: { placement: { constraints: [ node.labels.app == true ] } } } }",
   },
   find(subject) {
-    // A global service that fits one node asks for no task while that is down.
+    // A global service that fits only one node has no desired task while that node is down, so it looks complete.
     const waits = (own: ServiceOutcome): boolean =>
       isWhole(own) ? own.desired === 0 && own.outage_ms > 0 && subject.service.mode === "global" : own.returned === true
     const seen = seenIn(subject, ["node lost", "node drained"], waits)

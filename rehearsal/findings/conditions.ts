@@ -1,4 +1,5 @@
-// What has to be true before a change may be deployed. Most changes replace a service's tasks, and a new task may have less than the old one.
+// The conditions for deploying a proposed change safely. Most changes replace a service's tasks, and a new task may
+// lack data or files that the old one had.
 
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { boundClaims } from "../../scheduler/volumes/claims.ts"
@@ -11,7 +12,10 @@ import { listed } from "../words.ts"
 import type { Subject } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
 
-/** Whether deploying an edit replaces a service's tasks. Everything does, except labels and the settings of updates. */
+/**
+ * Whether deploying an edit counts as replacing a service's tasks. Every edit does, except those of `deploy.labels`,
+ * `deploy.update_config` and `deploy.rollback_config`.
+ */
 export const replacesTasks = ({ path }: StackEdit): boolean =>
   !/^((update|rollback)_config|labels)$/.test(path[3] ?? "")
 
@@ -19,8 +23,8 @@ export const replacesTasks = ({ path }: StackEdit): boolean =>
 const groupLabel = /labels\.(.*[._-])?(zone|region|az|dc|datacenter|rack|tier|env|environment|pool|group|os|arch)$/i
 
 /**
- * Whether a service is only constrained by labels such as a zone. Even if one node has them here, others will in
- * reality.
+ * Whether a service is constrained only by labels such as a zone. Even if only one simulated node has such a label,
+ * several real nodes probably do.
  */
 export function isBoundToGroup({ spec }: ServiceProfile): boolean {
   const keys = constraintsOf(spec.TaskTemplate).flatMap(({ key, equal }) => (equal && isBinding(key) ? key : []))
@@ -38,7 +42,10 @@ export const hasHome = ({ as }: Subject, { spec }: ServiceProfile): boolean =>
 export const mayMove = (subject: Subject): boolean =>
   subject.service.mode !== "global" && fitsSeveralNodes(subject) && !hasHome(subject, subject.service)
 
-/** What another node needs to run the service as this one does, each in words that follow "only if". */
+/**
+ * The conditions for moving a service to another node: shared folders, host paths and host ports. Each is worded to
+ * follow "only if".
+ */
 export function conditionsOfMoving(subject: Subject): ReadonlyArray<string> {
   if (!mayMove(subject)) return []
   const { data, container, hasHostPort, hasHostNetwork, isServer } = subject.service
@@ -55,7 +62,7 @@ export function conditionsOfMoving(subject: Subject): ReadonlyArray<string> {
   ]
 }
 
-/** The conditions about local volumes, which no other node has, whatever the user prepares there. */
+/** The conditions for moving a service away from its local volumes, which no other node can have. */
 export function conditionsOfLeaving(subject: Subject): ReadonlyArray<string> {
   const { name, container, localVolumes, isSaidStateless } = subject.service
   if (!mayMove(subject) || isSaidStateless) return []
@@ -63,7 +70,10 @@ export function conditionsOfLeaving(subject: Subject): ReadonlyArray<string> {
   return volumes.length > 0 ? [`${name} can start with an empty ${listed(volumes.map(mountName), "and")}`] : []
 }
 
-/** The conditions for turning rollbacks on. A rollback starts the old version on what the new one has left. */
+/**
+ * The conditions for turning automatic rollbacks on. A rollback starts the old version on data that the new one may
+ * have converted.
+ */
 export const conditionsOfRollingBack = ({ stack }: Subject, edits: ReadonlyArray<StackEdit>): ReadonlyArray<string> =>
   stack
     .filter(({ name }) => edits.some(({ path, value }) => path[1] === name && value === "rollback"))
@@ -77,8 +87,8 @@ export const conditionsOfRollingBack = ({ stack }: Subject, edits: ReadonlyArray
 const storePorts: ReadonlyArray<number> = [1433, 1521, 3306, 4222, 5432, 5672, 5984, 6379, 9042, 9092, 9200, 27017]
 
 /**
- * The conditions about data that is lost with its container, even on the same node. What an image writes there is
- * unknown.
+ * The conditions for replacing a service's container, even on the same node: data outside named volumes is lost, and it
+ * is unknown what an image writes there.
  */
 export function conditionsOfRenewing(service: ServiceProfile): ReadonlyArray<string> {
   const { name, spec, container, known, state, data } = service

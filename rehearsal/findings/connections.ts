@@ -13,7 +13,7 @@ function startsAfter(service: ServiceProfile, server: string, stack: ReadonlyArr
     for (const other of stack.filter(({ name }) => source.waitsFor.has(name))) {
       const condition = source.waitsFor.get(other.name)
       if (condition === "service_healthy" && other.name === server) return true
-      // A job that uses the server cannot succeed before that is ready.
+      // A job that uses the server cannot succeed before the server is ready.
       if (condition === "service_completed_successfully" && other.calls.includes(server)) return true
       earlier.add(other)
     }

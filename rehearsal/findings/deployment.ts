@@ -58,7 +58,7 @@ export const fixedName = faultRule(
   },
   function* ({ service: { source }, previous }) {
     const [first] = source.fixedNames
-    // With a previous version, the simulated deployment shows whether it has changed.
+    // With a previous version, deploy-refused reports the configs and secrets that have really changed.
     if (first === undefined || previous) return
     const kind = first.slice(0, first.indexOf("."))
     yield fault(
@@ -67,7 +67,7 @@ export const fixedName = faultRule(
       `${kind} are immutable, so each version needs a new name`,
       {
         condition: "if one of their files has changed",
-        // Secrets seldom change.
+        // Secrets seldom change, so their finding is less severe.
         ...(kind === "secrets" && { severity: "short-outage" }),
       },
     )
@@ -99,7 +99,7 @@ export const changesData = faultRule(
     const isStore = Boolean(before.known.data ?? before.known.clientPort)
     for (const old of before.data) {
       const source = shownPath(old.source, previous?.workingDir)
-      // Under --like, a relative path was expanded in another checkout.
+      // Under --like, the deployed path was expanded in another checkout, so only its relative part is compared.
       const isSame = (one: string): boolean =>
         shownPath(one, file.workingDir) === source ||
         (one !== shownPath(one, file.workingDir) &&

@@ -22,7 +22,7 @@ export const ambiguousHost = faultRule(
   function* (subject) {
     const { service, stack, stackName } = subject
     for (const { host, key, where, link, target } of usedBy(subject)) {
-      // Services with one image and one alias are meant to share the load.
+      // Services with the same image and alias are meant to share the load, so only different images are ambiguous.
       const images = new Set(
         link.services.map(
           (name) => stack.find((one) => one.name === name)?.container.Image?.replace(/:[^/]*$/, "") ?? name,
@@ -82,7 +82,7 @@ export const waitsForName = faultRule(
       yield fault(advertised.key, text, `set hostname: ${advertised.host}`, { condition })
     }
     const own = needs(service)
-    // A Set iterates over what is added meanwhile.
+    // Iterating over a Set visits entries added meanwhile, so the loop collects indirect dependencies too.
     const awaited = new Set(own.flatMap(({ target }) => target ?? []))
     for (const one of awaited) for (const { target } of needs(one)) if (target) awaited.add(target)
     const first = own.find(({ target }) => target === service) ?? own.find(({ target }) => target)

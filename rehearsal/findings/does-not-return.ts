@@ -23,7 +23,7 @@ export const doesNotReturn: Rule<{
     const { restarts, known } = service
     const { MaxAttempts, Window } = service.spec.TaskTemplate.RestartPolicy ?? {}
     const staysDown = (own: ServiceOutcome): boolean => !isWhole(own) && own.returned !== true
-    // Programs often exit without their database. Well-known servers retry.
+    // Programs often exit when their database is down, but well-known servers retry.
     const isNeeded = (name = ""): boolean =>
       !known.ports && !known.role && stack.some((one) => one.name === name && (one.known.state ?? "none") !== "none")
     const certain =
@@ -36,7 +36,7 @@ export const doesNotReturn: Rule<{
     const seen = certain ?? seenIn(subject, ["dependency lost", "crash"], staysDown)
     const key = as === "compose" ? "restart" : "deploy.restart_policy"
     const attempts = `max_attempts allows ${counted(MaxAttempts ?? 0, "restart")}, whatever the cause`
-    // Attempts that outlast the scenario still run out one day.
+    // Even if no scenario has used up `max_attempts`, it runs out one day unless there is a `window`.
     if (seen === undefined)
       return MaxAttempts && !Window && service.mode !== "job" && !(as === "compose" && restarts === "any")
         ? { level: "note", key, facts: { when: "it has used up its restart attempts", reason: attempts } }

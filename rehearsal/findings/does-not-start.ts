@@ -23,7 +23,7 @@ export const doesNotStart: Rule<Facts> = {
   },
   find(subject) {
     const { service, as } = subject
-    // `compose up` can also fail because of a job.
+    // `seenIn` skips jobs, but a job can make `compose up` fail, so on one host it counts as a server.
     const asServer = as === "compose" ? { ...service, mode: "replicated" as const } : service
     const seen = seenIn({ ...subject, service: asServer }, ["start"], (own) => !isWhole(own))
     if (seen === undefined) return lacksWritableFolder(subject)

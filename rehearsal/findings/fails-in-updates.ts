@@ -19,7 +19,7 @@ export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom
       const { service } = subject
       const seen = seenIn(subject, ["update"], (own, { release }) => release === "good" && own.failed_ms >= noticed)
       if (seen === undefined || !service.isCalled) return undefined
-      // It lacks a health check, which perhaps only the user can write.
+      // A missing health check is a problem even without a proposal, since perhaps only the user can write one.
       const level = mayOverlap(service) && !service.hasHealthcheck ? "problem" : "note"
       const isChosen = service.spec.UpdateConfig?.Order === "stop-first" && !service.source.hasDefaultOrder
       const found = {
@@ -28,7 +28,7 @@ export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom
         facts: { time_ms: seen.worst.failed_ms, needsRoom: service.hasReservations, ...(isChosen && { isChosen }) },
       }
       if (!service.servesUsers) return { ...found, level: "note" }
-      // Where a task is left to answer, a check of the image's own would keep requests from the new one until it is ready.
+      // If an old task keeps answering during the update, a health check in the image would prevent the failures.
       const { Parallelism = 0 } = service.spec.UpdateConfig ?? { Parallelism: 1 }
       const isOneLeft =
         startsFirst(service) || (Parallelism > 0 && (service.mode === "global" || Parallelism < service.replicas))

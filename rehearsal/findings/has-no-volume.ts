@@ -30,7 +30,7 @@ export const hasNoVolume: Rule<string> = {
     if (isAnonymous && service.state !== "stateless") return { ...found, key: "volumes", level: "note", facts: "" }
     return keepsNothing(service) ? { ...found, level: "note", facts: "" } : undefined
   },
-  // Where the folder is known, changes-data reports the loss.
+  // If the data folder is known, changes-data reports the loss instead.
   inDeployment: (folder, { as }) =>
     folder === "" && as !== "compose" ? "any data in its container is lost" : undefined,
   endangersData: true,
@@ -47,7 +47,7 @@ export const hasNoVolume: Rule<string> = {
   },
 }
 
-/** Moves a volume that is mounted in the wrong place, or adds one. */
+/** Proposes a volume at `folder`: moves one that is mounted in the wrong place, or adds one. */
 function mountAt(service: ServiceProfile, folder: string): Draft | undefined {
   const { name, data, replicas, mode } = service
   if (replicas !== 1 || mode !== "replicated") return undefined

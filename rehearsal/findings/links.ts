@@ -8,9 +8,9 @@ import { type Draft, replacement, type Subject } from "./rule.ts"
 
 export interface Followed extends Address {
   readonly link: Link
-  /** The service of the stack that it leads to, or that has its name. */
+  /** The service of the stack that the address resolves to, or else the one with that host name. */
   readonly target: ServiceProfile | undefined
-  /** The other services that have the same variable with the same value. */
+  /** The other services that have the address's variable with the same value. */
   readonly sharedWith: ReadonlyArray<ServiceProfile>
 }
 
@@ -41,8 +41,8 @@ export function followed(subject: Subject): ReadonlyArray<Followed> {
 }
 
 /**
- * The addresses that a service connects to. A database, or a well-known server with another service's variables, does
- * not read those.
+ * The addresses that a service really connects to. This leaves out those in the environment of a database, and those in
+ * variables that a well-known server shares with another service, because neither reads them.
  */
 export function usedBy(subject: Subject): ReadonlyArray<Followed> {
   const { clientPort, state } = subject.service.known
@@ -52,11 +52,14 @@ export function usedBy(subject: Subject): ReadonlyArray<Followed> {
   return followed(subject).filter((address) => address.isSure && !isUnread(address))
 }
 
-/** Whether a report may show an address's host. Environment files can hold secrets. */
+/**
+ * Whether a report may show an address's host. A host from a variable must appear in the stack's files, because
+ * environment files can hold secrets.
+ */
 export const isWritten = ({ file }: Subject, { host, key }: Address): boolean =>
   !key.startsWith("environment") || file.files.some(({ text }) => text.includes(host))
 
-/** Replaces an address's host by a service's name. */
+/** Proposes to replace an address's host by the name of `target`. */
 export function pointTo(subject: Subject, address: Address, target: ServiceProfile): Draft | undefined {
   const { key, host } = address
   if (!isWritten(subject, address) || key === "volumes" || key === "configs") return undefined

@@ -20,7 +20,7 @@ export const listensOnLoopback = faultRule(
     if (sharesNetwork(service, stack)) return
     const text = `nobody can reach ${them}: it listens only on localhost`
     const detail = "listen on 0.0.0.0 instead"
-    // What comes before the last command only prepares for it.
+    // In a chain of commands, only the last is the server.
     const command = commandOf(container).split(/&&|;/).at(-1) ?? ""
     const [, host] =
       /(?:--(?:host|bind|bind_ip|listen|address)|\s-[bS]|runserver)[= ](127\.0\.0\.1|localhost)\b/.exec(command) ?? []

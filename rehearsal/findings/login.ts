@@ -25,7 +25,7 @@ export function* loginFaults(subject: Subject): Iterable<Symptom<Words>> {
   for (const { login, database, target, key, where, beside } of usedBy(subject)) {
     if (target?.known.login === undefined) continue
     const { name, known, container } = target
-    // MariaDB prefers variables of its own name to those of MySQL.
+    // MariaDB prefers its MARIADB_ variables to the MYSQL_ ones.
     const variable = (end = ""): string =>
       variableOf(container, `MARIADB_${end}`) === undefined ? `${known.login}_${end}` : `MARIADB_${end}`
     const setting = (end = ""): string | undefined => variableOf(container, variable(end))

@@ -28,7 +28,7 @@ export const losesVolume: Rule<string> = {
     if (seen === undefined || volume === undefined) return inGroup(subject)
     const { known, replicas } = subject.service
     return {
-      // The other members of a cluster fill a new one.
+      // A cluster with more than two members copies its data to a new member, so that is only a note.
       level: known.state === "replicated" && replicas > 2 ? "note" : "problem",
       key: "volumes",
       outcomes: seen.outcomes,
@@ -38,7 +38,7 @@ export const losesVolume: Rule<string> = {
     }
   },
   harm: ({ data }) => (data === undefined ? 0 : forGood),
-  // Which node the scheduler picks cannot be known, so it does not count where the task lands in the simulation.
+  // The real scheduler may pick any node, so it does not matter where the task lands in the simulation.
   inDeployment: (volume) => `the new task may start on another node, without ${mountName(volume)}`,
   endangersData: true,
   settles: "moving",

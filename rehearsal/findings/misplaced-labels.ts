@@ -18,7 +18,7 @@ export const misplacedLabels: Rule<{ readonly reader: string; readonly isPublish
     const [inner, outer] = [container.Labels ?? {}, spec.Labels ?? {}]
     const misplaced = Object.keys(inner).filter((key) => !Object.hasOwn(outer, key) && inner[key] !== "false")
     const [reader] = Object.entries(readers).find(([, label]) => misplaced.some((key) => label.test(key))) ?? []
-    // Where no label names a route, a file of the proxy does.
+    // If no label defines a route, the proxy's own files do, and the container labels are harmless leftovers.
     const isStray =
       !misplaced.some((key) => /^traefik\.(?!enable$|docker\.network$)/i.test(key)) &&
       !Object.keys(outer).some((key) => readers.Traefik.test(key))
@@ -45,8 +45,8 @@ export const misplacedLabels: Rule<{ readonly reader: string; readonly isPublish
 }
 
 /**
- * Whether it is known which labels a reader uses. A proxy outside the file, or with its settings in a file of its own,
- * may read container labels. swarm-cronjob never does.
+ * Whether it is certain that `reader` (Traefik, Caddy or swarm-cronjob) ignores container labels. A proxy outside the
+ * stack, or with a settings file, may read them. swarm-cronjob never does.
  */
 function isReaderKnown(reader: string, stack: ReadonlyArray<ServiceProfile>): boolean {
   if (reader === "Caddy") return stack.some(({ container }) => container.Image?.includes("caddy"))

@@ -44,14 +44,14 @@ export const noCommonNetwork = faultRule(
       const modes = [service, target].flatMap(({ name, source }) =>
         source.networkMode ? `${name} has network_mode: ${source.networkMode}` : [],
       )
-      // On one host, a container that does not run has no name either.
+      // On one host, a stopped container's name does not resolve either, so only a running target proves the fault.
       const isRunning = outcomes[0] && outcomeOf(outcomes[0], target.name)?.running
       if (modes.length > 0 ? !isRunning : shareNetwork(service.spec, target.spec)) continue
       const [network] = networkNames(target)
       const places = [service, target].map((one) => `${one.name} is on ${listed(networkNames(one), "and")}`)
       const commonVariables = ({ container }: ServiceProfile): number =>
         (container.Env ?? []).filter((pair) => service.container.Env?.includes(pair)).length
-      // Services often share one set of variables, and each uses some of them.
+      // Services often share one set of variables, so this address may be meant for another service.
       const isShared = address.sharedWith.some(
         (other) => other !== target && shareNetwork(other.spec, target.spec) && commonVariables(other) > 2,
       )
@@ -173,7 +173,7 @@ export const callsLocalhost = faultRule(
   function* (subject) {
     const { service, stack } = subject
     if (sharesNetwork(service, stack)) return
-    // A broker tells its clients where to connect next.
+    // A broker tells its clients where to connect next, so it must not advertise localhost.
     for (const { target, port, key } of usedBy(subject)) {
       const advertised =
         target?.source.addresses.filter((one) => /ADVERTISE/i.test(one.where) && (one.port ?? port) === port) ?? []

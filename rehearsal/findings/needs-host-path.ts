@@ -19,7 +19,7 @@ export const needsHostPath: Rule<ReadonlyArray<string>> = {
     const paths = hostPathsOf(service.container)
       .filter((path) => !file.shippedPaths?.includes(path))
       .map((path) => shownPath(path, file.workingDir))
-    // Even a single node is often not the machine that deploys.
+    // Relative paths matter even if only one node fits, since that node is often not the machine that deploys.
     const needed = fitsSeveralNodes(subject) ? paths : paths.filter((path) => path.startsWith("."))
     const isOff = service.mode === "replicated" && service.replicas === 0
     return needed.length === 0 || isOff ? undefined : { level: "note", key: "volumes", facts: needed }

@@ -18,12 +18,12 @@ export const needsManager: Rule<null> = {
   find({ service, nodes }) {
     const { container, spec } = service
     const { Constraints = [] } = spec.TaskTemplate.Placement ?? {}
-    // A label or a name may well be a manager's.
+    // A constraint on a label or a host name may well select a manager, so only platform constraints are ignored.
     const mayBeAnywhere = Constraints.every((text) => /^\s*node\.platform/i.test(text))
     const hasSocket = container.Mounts?.some(({ Source }) => Source?.endsWith("docker.sock"))
     if (!mayBeAnywhere || !hasSocket || !asksAboutSwarm(container) || nodes.every(({ role }) => role === "manager"))
       return undefined
-    // On every node, a tool's agents ask about that node.
+    // A global tool other than Traefik is an agent that queries only its own node.
     if (service.mode === "global" && !isTraefik(container)) return undefined
     const edits = [edit(service, "deploy.placement.constraints", ["node.role == manager"])]
     const needsOwnNode = service.hasHostPort || Boolean(spec.TaskTemplate.Placement?.MaxReplicas)

@@ -47,7 +47,7 @@ function checked(subject: Subject): Proposal | undefined {
   // A task has no name in the swarm's DNS until it is healthy: members of a cluster would wait for each other.
   const isMember = (known.state ?? "none") !== "none" && (replicas > 1 || mode === "global")
   if (check === undefined || isMember) return undefined
-  // The command runs within the server's limit, and mongosh is a large program.
+  // The health check counts against the container's memory limit, and mongosh is a large program.
   const limit = spec.TaskTemplate.Resources?.Limits?.MemoryBytes || Number.POSITIVE_INFINITY
   const isCramped = check.test.startsWith("mongosh") && limit < 2 ** 30
   const isSure = !isCramped && !hasOwnSettings(container) && known.state !== "replicated"

@@ -37,7 +37,7 @@ export const noRoute: Rule<string> = {
         key: "ports",
         facts: "Docker publishes no ports of a container that is only on internal networks",
       }
-    // Labels in the wrong place have their own finding.
+    // misplaced-labels reports route labels that are in the wrong place.
     const placed = Object.keys(as === "compose" ? (service.container.Labels ?? {}) : Labels)
     if (!hasRouter(service) || !placed.some((name) => routeLabel.test(name))) return undefined
     const proxies = stack.filter(({ container }) => isTraefik(container))
@@ -52,7 +52,7 @@ export const noRoute: Rule<string> = {
 
 function labelError({ service, stack, as }: Subject, proxies: ReadonlyArray<ServiceProfile>): string | undefined {
   const labels = labelsOf(service)
-  /** Whether the stack has proxies, and all of them have options that pass a test. */
+  /** Whether the stack has proxies, and the options of each are fully known and pass `test`. */
   const all = (test: (options: ReadonlyArray<string>, proxy: ServiceProfile) => boolean): boolean =>
     proxies.length > 0 &&
     proxies.every(
@@ -112,7 +112,7 @@ function networkError(subject: Subject, proxies: ReadonlyArray<ServiceProfile>, 
   )
   const named =
     labelsOf(service).get("traefik.swarm.network") ?? labelsOf(service).get("traefik.docker.network") ?? option[0]
-  // A network of the file has the stack's name as a prefix, which is unknown.
+  // A network that the file defines gets the stack's name as a prefix. That name is unknown, so any prefix matches.
   const isNamed = (network: string, name: string): boolean =>
     isScoped(network)
       ? name.endsWith(`_${descope(file.specs.namespace, network)}`.toLowerCase())

@@ -28,7 +28,7 @@ export const oneNode: Rule<{ readonly time_ms: Millis }> = {
     }
   },
   harm: ({ outage_ms }) => outage_ms,
-  // It takes much longer if the node happens to be the leader.
+  // The outage is much longer if the lost node happens to be the leader.
   noise_ms: minutes(1),
   groupBy: () => "",
   words: (_, group) => ({
@@ -39,7 +39,7 @@ export const oneNode: Rule<{ readonly time_ms: Millis }> = {
 function secondReplica(subject: Subject): Draft | undefined {
   const { service } = subject
   if (service.mode !== "replicated" || service.replicas !== 1 || !mayOverlap(service)) return undefined
-  // On a worker, the engine knows nothing of the swarm.
+  // A service with the Docker socket may need a manager, and the second replica could land on a worker.
   const asksEngine = service.container.Mounts?.some(({ Source }) => Source?.endsWith("docker.sock"))
   if (asksEngine && !service.isOnManagers) return undefined
   return { edits: [edit(service, "deploy.replicas", 2)], onlyIf: conditionsOfDoubling(subject) }

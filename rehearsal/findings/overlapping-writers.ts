@@ -20,21 +20,21 @@ export const overlappingWriters: Rule<string> = {
   },
   find(subject) {
     const { service, stack } = subject
-    // Drydock stops such a service first, unless its label says that two may write.
+    // Drydock stops the old task of a service with a protected volume first, unless a label allows two writers.
     if (hasHome(subject, service)) return undefined
     const mount = mostFragile(service.data)
     const isInRollback = service.spec.RollbackConfig?.Order === "start-first"
     if (mount === undefined || service.mode === "job" || !(startsFirst(service) || isInRollback)) return undefined
-    // A port of the host, or one place on each node, keeps the two on different nodes.
+    // A host port, or a limit of one replica per node, keeps the old and the new task on different nodes.
     const areApart = service.hasHostPort || service.spec.TaskTemplate.Placement?.MaxReplicas === 1
     if (areApart && (mount.kind === "local" || mount.isOfOneHost)) return undefined
-    // Replicas that share their data all the time have a finding of their own, and the order changes nothing of it.
+    // Replicas that share their data all the time overlap in any update order, and shared-data reports them.
     if (service.replicas > 1 && !mount.isPerReplica && service.known.state === undefined) return undefined
     const key = `deploy.${startsFirst(service) ? "update" : "rollback"}_config.order`
     const writers = stack.filter(({ data }) => data.some(({ source }) => source === mount.source))
     const isMeantForSeveral =
       (writers.length > 1 && !service.known.state) || repositoryOf(service.container.Image ?? "") === "registry"
-    // Proxies write certificates, every few months.
+    // A proxy gets only a note, because it writes nothing but certificates, every few months.
     if (mount.isUploads || isMeantForSeveral || service.known.role === "proxy")
       return { level: "note", key, facts: mount.source }
     const caveat = service.known.state

@@ -11,7 +11,7 @@ import { duration, listed } from "../words.ts"
 export const severities = ["cannot-work", "loses-data", "stays-down", "short-outage", "hardening"] as const
 export type Severity = (typeof severities)[number]
 
-/** The service of findings about the whole stack or its cluster. */
+/** The placeholder for `service` in findings about the whole stack or its cluster. */
 export const wholeStack = "*"
 
 /** One kind of finding. `Facts` is the plain data that `find` passes to `words`. */
@@ -21,25 +21,32 @@ export interface Rule<Facts = unknown> {
   readonly severity: Severity
   /** Set if the rule does not apply to a project on one host. */
   readonly on?: "swarm"
-  /** Set if it is found once, for the whole stack. Its key then starts at the top of the file. */
+  /**
+   * Set if the rule is checked once, for the whole stack. The `key` of its findings then starts at the top of the file.
+   */
   readonly isOfStack?: true
-  /** Set if it is about one deployment, so that a baseline never excuses it. */
+  /** Set if the rule is about one deployment, so that a baseline never excuses its findings. */
   readonly isOfChange?: true
-  /** What it means for a deployment that updates its service. If it returns words, a baseline does not excuse the finding. */
+  /**
+   * Describes the finding's effect on a deployment that updates its service, or returns undefined if there is none. A
+   * baseline does not excuse a finding with such an effect.
+   */
   inDeployment?(facts: Facts, subject: Subject): string | undefined
   /**
-   * Set if it is the cause when its service's containers exit or stay unhealthy. It is then reported instead of that.
+   * Set if the rule explains why a service's containers exit or stay unhealthy. Its problem then replaces
+   * does-not-start.
    */
   readonly explainsFailedStart?: true
   /**
-   * A few words for the one line of general advice, which replaces its findings that are hardening or expected
-   * downtime. If undefined, this finding keeps its own line.
+   * Returns a few words for the report's line of general advice, which replaces the findings that are hardening or
+   * expected downtime. If the result is undefined, the finding keeps its own line.
    */
   advice?(facts: Facts): string | undefined
   readonly page: Page
   find(subject: Subject): Symptom<Facts> | undefined
   /**
-   * How bad it is in one outcome. A proposal has to halve that. If this is absent, the finding is either there or not.
+   * Measures the finding's harm in one outcome. A proposal has to halve the harm. Without this function, a proposal has
+   * to make the finding disappear.
    */
   harm?(outcome: ServiceOutcome): Millis
   /** How much the harm varies between seeds. Default: 5 s. */
@@ -49,14 +56,17 @@ export interface Rule<Facts = unknown> {
    * is safe.
    */
   readonly endangersData?: true
-  /** What its fix guarantees for later changes: the service stays on its node, or keeps its data in a volume. */
+  /**
+   * The risk that the rule's fix removes for later changes: "moving" if the service then stays on its node, "renewing"
+   * if it then keeps its data in a volume.
+   */
   readonly settles?: "moving" | "renewing"
   /**
    * Set if no update of a service with this finding goes well. A change that replaces tasks waits for its remedy, or
    * comes with it.
    */
   readonly spoilsUpdates?: true
-  /** Findings with the same key share one sentence. Default: those with the same facts. */
+  /** Returns the key by which findings are grouped into one sentence. By default, findings with the same facts are. */
   groupBy?(facts: Facts): string
   words(
     first: Told<Facts>,
@@ -70,7 +80,7 @@ export interface Page {
   /** What happens, and why. */
   readonly scenario: string
   readonly remedy: string
-  /** A file that has the finding, as the inside of a YAML flow mapping. A test checks it. */
+  /** A stack file that has the finding, written as the inside of a YAML flow mapping. A test checks that it does. */
   readonly example: string
   /** The example's previous version, in the same form. */
   readonly before?: string
@@ -82,7 +92,7 @@ export interface Subject {
   readonly stack: ReadonlyArray<ServiceProfile>
   readonly file: RehearsedStack
   readonly as: Target | undefined
-  /** The version that a deployment replaces, and the service in it. */
+  /** The version of the stack that a deployment replaces. `before` is this service in that version. */
   readonly previous: DescribedStack | undefined
   readonly before: ServiceProfile | undefined
   /** The stack's name on the user's swarm, if `--like` shows it. */
@@ -97,18 +107,21 @@ export interface Symptom<Facts = unknown> {
   /** A problem fails the rehearsal, while a note only informs. A note whose proposal helps becomes a problem. */
   readonly level: "problem" | "note"
   /**
-   * Whether it is a note only because something is unknown, such as what an image has. It fails a change that
-   * introduces it to a service.
+   * Whether the finding is a note only because something is unknown, such as what an image contains. It becomes a
+   * problem if the baseline has the service without it.
    */
   readonly isDoubtful?: boolean
-  /** What has to be true for it to matter, starting with "if" or "unless". It makes the finding a note. */
+  /**
+   * What has to be true for the finding to matter, such as "unless your own DNS knows it". A finding with a condition
+   * is a note.
+   */
   readonly condition?: string | undefined
-  /** Default: that of its rule. */
+  /** Overrides the severity of the rule. */
   readonly severity?: Severity
-  /** The key of the service that leads to it: "deploy.replicas". */
+  /** The key under the service that causes the finding, such as "deploy.replicas". */
   readonly key: string
   readonly facts: Facts
-  /** The outcomes that show it, worst first. Absent if the file alone shows it. */
+  /** The outcomes that show the finding, worst first. Absent if the file alone shows it. */
   readonly outcomes?: ReadonlyArray<ScenarioOutcome>
   readonly proposal?: Draft | undefined
 }
@@ -116,13 +129,13 @@ export interface Symptom<Facts = unknown> {
 /** Changes to a stack file that may help. They are tested before they are shown. */
 export interface Proposal {
   readonly edits: ReadonlyArray<StackEdit>
-  /** What only the user can know or do. With it, `--fix` leaves the change to them. */
+  /** What the user has to check or do before applying the proposal. `--fix` does not write a proposal with a caveat. */
   readonly caveat?: string | undefined
-  /** The findings of its service that have to be fixed first. */
+  /** The IDs of the service's findings that have to be fixed first. */
   readonly after?: ReadonlyArray<string>
   /** The edits that suffice on Drydock, instead of `edits` and the label of a node. Docker Swarm ignores them. */
   readonly onDrydock?: ReadonlyArray<StackEdit>
-  /** A label that the node of a service needs first. `node` is that node in the user's swarm, if that is known. */
+  /** A label that has to be put on the node of `service` first. `node` is that node in the user's swarm, if known. */
   readonly nodeLabel?: { readonly label: string; readonly service: string; readonly node?: string }
 }
 
@@ -132,10 +145,10 @@ export interface Draft extends Proposal {
   readonly onlyIf?: ReadonlyArray<string>
 }
 
-/** A finding, after its proposal has been tested. */
+/** The fields of a finding that `Rule.words` gets, after its proposal has been tested. */
 export interface Told<Facts> extends Pick<Symptom<Facts>, "level" | "isDoubtful" | "facts" | "outcomes"> {
   readonly service: string
-  /** The keys in the stack file that it concerns. */
+  /** The path of keys to the finding's place in the stack file. */
   readonly path: ReadonlyArray<string>
   readonly proposal?: Proposal | undefined
 }
@@ -149,15 +162,15 @@ export const edit = ({ name }: ServiceProfile, key: string, value: StackEdit["va
   value,
 })
 
-/** Replaces one word under a key. */
+/** An edit that replaces the word `replaces` by `value`, under a key of a service. */
 export const replacement = (service: ServiceProfile, key: string, replaces: string, value: string): StackEdit => ({
   ...edit(service, key, value),
   replaces,
 })
 
 /**
- * Makes a finding conditional if its volume is external. The driver of such a volume is unknown, so a finding that
- * needs it to be local is a note, without a proposal.
+ * The fields that turn a finding into a conditional note without a proposal if `volume` is external, or else false. The
+ * driver of an external volume is unknown, so it may not be local.
  */
 export const ifLocal = ({ source }: ServiceProfile, volume: string) =>
   source.externalVolumes.includes(volume) && {
@@ -165,13 +178,13 @@ export const ifLocal = ({ source }: ServiceProfile, volume: string) =>
     proposal: undefined,
   }
 
-/** The facts of a rule that finds faults of several kinds, and words each itself. */
+/** The facts of a `faultRule`: the finished wording of one fault. */
 export interface Words {
   readonly text: string
   readonly detail: string | undefined
 }
 
-/** The placeholder in the text of a fault for all services that have it. */
+/** The placeholder in a fault's text, which is replaced by the names of all services that have the fault. */
 export const them = "{services}"
 
 export const fault = (
@@ -186,7 +199,10 @@ export const fault = (
   ...more,
 })
 
-/** A rule that reports the first of a service's faults, and prefers a certain one. */
+/**
+ * Makes a rule from a generator of a service's faults. It reports the first unconditional problem, or else the first
+ * fault.
+ */
 export const faultRule = (
   rule: Omit<Rule<Words>, "find" | "words">,
   faults: (subject: Subject) => Iterable<Symptom<Words>>,
@@ -200,19 +216,19 @@ export const faultRule = (
   words: ({ facts: { text, detail } }, group) => ({ text: text.replace(them, () => namesOf(group)), detail }),
 })
 
-/** A service that never comes back counts as an outage of this length, and so does lost data. */
+/** The harm of a service that never comes back, or of lost data, as the length of an outage. */
 export const forGood: Millis = minutes(30)
-/** Shorter outages are not reported. */
+/** The shortest outage that is reported. */
 export const noticed: Millis = 500
 
-/** The harm of replicas that are missing in the end. */
+/** The harm of the replicas that are still missing when a scenario ends. */
 export const loss = (own: ServiceOutcome): Millis => (isWhole(own) ? 0 : forGood * (1 - own.running / own.desired))
 /** The harm of missing replicas, plus how long requests failed. */
 export const downtime = (own: ServiceOutcome): Millis => own.failed_ms + loss(own)
 
 /**
- * The outcomes of these kinds of scenario that show something of a service, and the worst of them. Undefined if none
- * does.
+ * Finds the outcomes of these kinds of scenario for which `shows` is true of the service, worst first. Undefined if
+ * there are none, or if the service is a job.
  */
 export function seenIn(
   { service, outcomes: all }: Subject,

@@ -38,7 +38,7 @@ export const brokenCommand = faultRule(
         `the health check of ${them} needs a shell, and CMD runs it without one`,
         "use CMD-SHELL",
         {
-          // curl treats the extra words as URLs, and wget too. Their failure counts.
+          // curl and wget treat the extra words as URLs, and fail on them.
           condition:
             /^\S+ \S/.test(words[0] ?? "") || /^(curl|wget)$/.test(words[0] ?? "")
               ? undefined
@@ -96,7 +96,7 @@ function bindsCheckedPortToIpv4(container: ContainerSpec): boolean {
   const settings = settingsOf(container)
   if (!settings.includes("0.0.0.0")) return false
   const inline = [...settings.matchAll(/(?:0\.0\.0\.0:|--port[= ])(\d+)/g)].map(([, port]) => port)
-  // APP_HOST goes with APP_PORT.
+  // A variable such as APP_HOST=0.0.0.0 binds the port in APP_PORT.
   const paired = [...settings.matchAll(/^(\w*?)(?:HOST(?:NAME)?|BIND|ADDR(?:ESS)?)=0\.0\.0\.0$/gm)].flatMap(
     ([, prefix]) => variableOf(container, `${prefix}PORT`) || [],
   )

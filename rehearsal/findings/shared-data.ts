@@ -43,9 +43,9 @@ export const sharedData: Rule<string> = {
     const isSeveral =
       mode === "global" ? mount?.kind === "shared" && known.state === "own" : mode === "replicated" && replicas > 1
     if (mount === undefined || !isSeveral) return undefined
-    // Members of a cluster have a folder each as long as no two meet on a node.
+    // Members of a cluster each have their own host folder, as long as no two run on the same node.
     const isMeant = mount.isUploads || (known.state === "replicated" && mount.kind === "folder")
-    // The same path on several hosts is as often a copy of code or settings.
+    // A host folder that is not named like data is as likely to hold a copy of code or settings.
     const isVague = mount.kind === "folder" && !known.state && !dataPath.test(`${mount.source} ${mount.target}`)
     return { level: isMeant || isVague ? "note" : "problem", key: "deploy.replicas", facts: mount.source }
   },

@@ -24,20 +24,20 @@ export const splitVolume: Rule<{ readonly volume: string; readonly writer: strin
       const writer = writers.find((one) => bindingOf(one).length > 0) ?? writers[0]
       if (writer === undefined || writer === service || writer.mode === "global") continue
       const [own, theirs] = [bindingOf(service), bindingOf(writer)]
-      // A protected volume draws all that mount it to its home, unless they opt out.
+      // Every service that mounts a protected volume runs on the volume's home, unless it opts out with per-node.
       const optsOut = service.container.Mounts?.some(
         ({ Target = "" }) => labelledPolicy(service.spec.Labels, Target) === "per-node",
       )
       if (hasHome(subject, writer) && (hasHome(subject, service) || !optsOut)) continue
-      // Two labels may be on one node.
+      // If both services are pinned, their different constraints may still select the same node.
       if (own.length > 0 && theirs.length > 0) continue
-      // Where both write and neither is bound, loses-volume or spread-data reports it.
+      // If both services write and the writer is not pinned, loses-volume or spread-data reports that.
       if (theirs.length === 0 && writers.includes(service)) continue
       if (service.mode === "global" || (writer.isOnManagers ? fitting : nodes).length < 2) continue
       const found = { level: "problem", key: "volumes", facts: { volume, writer: writer.name } } as const
       if (service.source.externalVolumes.includes(volume)) return { ...found, ...ifLocal(service, volume) }
       if (theirs.length === 0) return { ...found, proposal: stayWithData(subject, writer) }
-      // Following the writer would take it away from its own data.
+      // A service with data gets no proposal, because following the writer would take it away from that data.
       if (service.data.length > 0) return found
       const edits = [edit(service, "deploy.placement.constraints", theirs)]
       return {

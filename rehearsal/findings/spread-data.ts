@@ -25,14 +25,14 @@ export const spreadData: Rule<string> = {
       ({ kind, source, isPerReplica }) => (kind === "local" || source === folder) && !isPerReplica,
     )
     const nodes = Object.values(started?.placed ?? {}).filter((services) => services.includes(name))
-    // An agent on every node is meant to keep what concerns its node.
+    // A global agent is meant to keep its own data on each node, unlike a database or a load-balanced service.
     const isBalanced =
       mode === "replicated" ||
       known.data !== undefined ||
       known.state === "own" ||
       spec.EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode !== "host")
     if (mount === undefined || nodes.length < 2 || !isBalanced || known.state === "replicated") return undefined
-    // Two database servers would corrupt a folder that they share.
+    // Empty facts suppress the advice to use shared storage, which two database servers would corrupt.
     const facts = known.state === "own" || (!known.state && isStore(name, container)) ? "" : mount.source
     return { level: "problem", key: "volumes", facts, ...ifLocal(service, mount.source) }
   },

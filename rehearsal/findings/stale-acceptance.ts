@@ -11,7 +11,7 @@ export const staleAcceptance: Rule<{ readonly finding: string; readonly until?: 
     example:
       "services: { app: { image: nginx:1.27 } }, x-rehearsal: { accept: [ { finding: loses-volume, service: app, reason: only a cache } ] }",
   },
-  // It follows from all other findings: see ../excuses.ts.
+  // This finding depends on all the others, so ../excuses.ts creates it.
   find: () => undefined,
   words: ({ facts: { finding, until } }, group) => ({
     text:

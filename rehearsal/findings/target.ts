@@ -12,10 +12,7 @@ import { hasHome } from "./conditions.ts"
 import { fault, faultRule, them } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
 
-/**
- * The keys that are harmless to ignore: that changes nothing about how a container runs, or another finding says what
- * it changes.
- */
+/** The keys that are harmless to ignore: they do not affect how a container runs, or another finding covers them. */
 const harmless =
   /^(build|develop|attach|annotations|restart|container_name|expose|depends_on|links|pull_policy|platform|ports\..*)$/
 
@@ -46,7 +43,7 @@ export const ignoredKey = faultRule(
     const isNeeded = serious.some(
       (key) => /^(devices|gpus)$/.test(key) || (key === "network_mode" && !spec.EndpointSpec?.Ports?.length),
     )
-    // With --compat spec, it depends on what the daemons allow, which is unknown.
+    // With --compat spec, a dropped key has a reason, and may work if the daemons allow it. That makes it a note.
     const reason = file.specs.dropped?.find(({ service, key }) => service === name && key === first)?.reason
     const isUnwritable = serious.includes("tmpfs") && spec.TaskTemplate.ContainerSpec?.ReadOnly
     yield fault(first, isUnwritable ? `${text}, so read_only covers those folders too` : text, reason, {

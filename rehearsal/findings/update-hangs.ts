@@ -6,7 +6,7 @@ import { stopFirst } from "./updates.ts"
 
 interface Facts {
   readonly reason: string
-  /** The smaller cluster that shows it, if the rehearsal's own does not. */
+  /** The name of the smaller cluster on which the update hangs, if it does not on the rehearsal's own. */
   readonly cluster: string | undefined
   /** The host ports that the new task waits for. */
   readonly ports?: ReadonlyArray<string>
@@ -34,7 +34,7 @@ export const updateHangs: Rule<Facts> = {
     const deploying = seenIn(subject, ["deployment"], (own) => own.waiting !== undefined && isWhole(own))
     const seen = waiting("update") ?? (startsFirst(service) ? deploying : undefined) ?? waiting("tight update")
     if (seen === undefined) {
-      // The scheduler does not know of ports on the host's network: there the new task fails instead of waiting.
+      // The scheduler does not know of ports on the host's network, so the new task fails instead of waiting.
       const collides = service.hasHostNetwork && service.isServer && service.mode === "global" && startsFirst(service)
       const facts = { reason: "on the host's network the old task holds the port", cluster: undefined }
       return collides ? { level: "problem", key, facts, proposal: stopFirst(service) } : undefined
@@ -48,7 +48,7 @@ export const updateHangs: Rule<Facts> = {
     }
     const { outcomes } = seen
     if (facts.cluster === undefined) return { level: "problem", key, outcomes, facts, proposal: stopFirst(service) }
-    // Both the number and the size of the nodes would be guesses.
+    // A lack of resources on a smaller cluster is only a note, since both the number and size of its nodes are guesses.
     if (facts.reason.includes("insufficient resources")) return { level: "note", key, outcomes, facts }
     const caveat = "only if no node is free for one more task; if one is, describe your nodes under cluster instead"
     return { level: "problem", key, outcomes, facts, proposal: { ...stopFirst(service), caveat } }

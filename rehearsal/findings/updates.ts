@@ -6,15 +6,18 @@ import { conditionsOfLeaving, conditionsOfMoving } from "./conditions.ts"
 import { type Draft, edit, type Proposal, type Subject } from "./rule.ts"
 
 /**
- * Whether one more task can run on any cluster, even one of a single node: two must not write to one volume, or take
- * one port or place.
+ * Whether a service can run one more task on any cluster, even on a single node: it is not stateful, uses no port of
+ * the host, and stays within its limit of replicas per node.
  */
 function mayDouble({ state, spec, replicas, hasHostPort, hasHostNetwork }: ServiceProfile): boolean {
   const places = spec.TaskTemplate.Placement?.MaxReplicas || Number.POSITIVE_INFINITY
   return state !== "stateful" && !hasHostPort && !hasHostNetwork && places > replicas
 }
 
-/** Like `mayDouble`, but false if the file spells out the default `stop-first`, since its author then has a reason. */
+/**
+ * Whether an old and a new task may run side by side: `mayDouble` holds, and the file does not spell out the default
+ * `stop-first`, for which its author would have a reason.
+ */
 export const mayOverlap = (service: ServiceProfile): boolean =>
   mayDouble(service) && service.spec.UpdateConfig?.Order !== "stop-first"
 
@@ -54,12 +57,14 @@ export function rollback(subject: Subject): Draft {
   const overlap = service.isCalled ? startFirst(subject) : undefined
   return {
     edits: [...rollsBack(service), ...(overlap?.onlyIf?.length === 0 ? overlap.edits : [])],
-    // A task that is done within seconds counts as failed, and the release before would run once more.
+    // If the program is meant to exit, its update counts as failed, and the rollback would run the old release again.
     onlyIf: service.mayEnd && !service.known.ports ? ["it is meant to run all the time"] : [],
   }
 }
 
-/** Proposes stop-first, together with rollbacks, because until now the old task has outlived a bad release. */
+/**
+ * Proposes stop-first. It comes with automatic rollbacks, because the old task will no longer outlive a bad release.
+ */
 export function stopFirst(service: ServiceProfile): Proposal {
   const { UpdateConfig, RollbackConfig } = service.spec
   const orders = Object.entries({ update_config: UpdateConfig, rollback_config: RollbackConfig })

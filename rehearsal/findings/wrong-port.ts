@@ -1,4 +1,4 @@
-// The simulation has connected to each port from inside its caller: see ../wiring.ts.
+// Finds ports on which nothing listens. The simulation has connected to each from inside its caller: see ../wiring.ts.
 
 import { madeUpPorts } from "../../sim/assumptions/variables.ts"
 import { checkOf, settingsOf, variableOf } from "../stack/known-images.ts"
@@ -69,7 +69,7 @@ function* inOwnPorts(subject: Subject): Iterable<Symptom<Facts>> {
   const used = usedPortsOf(service).map((one, i) => ({ ...one, isRefused: links[i]?.isRefused === true }))
   const of = (user: UsedPort["by"]) => used.filter(({ by }) => by === user)
   const [routed, [checked], published] = [of("proxy"), of("health check"), of("published port")]
-  // With several routes, a service has several ports.
+  // A service with several routes has several ports, so its health check and PORT do not show which is right.
   const own = routed.length > 1 ? undefined : (checked?.port ?? Number(variableOf(service.container, "PORT")))
   for (const { port, isRefused } of routed) {
     if (port === own || used.some((one) => one.by !== "proxy" && one.port === port)) continue
@@ -116,8 +116,8 @@ function* inAddresses(subject: Subject): Iterable<Symptom<Facts>> {
 }
 
 /**
- * Why a port is closed, or undefined if it may be open. A container with unknown ports accepts every connection, so the
- * weaker evidence in `likely` has to decide.
+ * Why a port is closed, or undefined if it may be open. If a container's ports are unknown, the simulation accepts
+ * every connection, so the decision rests on the published ports and on `likely`, the ports that it probably has.
  */
 function whyClosed(
   { listener: { ports, possible, exposed }, spec }: ServiceProfile,

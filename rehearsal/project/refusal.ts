@@ -15,8 +15,8 @@ import { onSimulatedHost } from "../stack/windows-paths.ts"
 const hostKeys = /^(Runtime|Device.*|StorageOpt|CpusetCpus|NanoCpus|Isolation|VolumesFrom|Links|(Ipc|Pid)Mode)$/
 
 /**
- * Why every engine refuses a container of the project. The simulated host cannot tell, because it gets only stand-ins.
- * `madeUp` are the keys with placeholder values, which are not the user's fault.
+ * The error with which any engine would refuse a container of the project, if there is one. The simulated host cannot
+ * find it, because it runs only stand-ins. `madeUp` are the keys with placeholder values, whose errors are ignored.
  */
 export function engineRefusal(project: Project, madeUp: Iterable<string> = []): ServiceError | undefined {
   for (const [name, service] of project.services) {
@@ -48,7 +48,7 @@ function engineErrors(project: Project, name: string, service: Service): Readonl
   })
   return [
     hostConfigError(HostConfig, { cpus: 1, find: () => undefined }, body),
-    // The host may have a plugin for another log driver, or another default.
+    // Only json-file is checked, because the host may have a plugin for another log driver, or another default.
     containerError({ ContainerSpec, ...(LogDriver && service.logging?.driver === "json-file" && { LogDriver }) }, {}),
     startError({ Sysctls }, service.hostname ?? ""),
     ...mounts.map((mount) => mountError({ ...mount, Source: onSimulatedHost(mount.Source ?? "") }, () => true)),

@@ -64,7 +64,7 @@ export async function runProject(options: ProjectRun, project: Project): Promise
     // A program that exits with 0 has done its work.
     return exitCode === "0" ? [] : { ...own, reason: `it exits with ${exitCode}`, programFails: true }
   })
-  // Jobs have host names too, so they run once more.
+  // Exited jobs are started again, so that the host names that they use can be tested too.
   host.startExited()
   const links = followLinks(host.world, hostsOf(profiles), serviceOf)
   host.run(wait_ms)
@@ -109,7 +109,10 @@ function simulate(project: Project, stack: DescribedStack, images: ReadonlyArray
   return simulatedProject(project, profiles, new Map(containers))
 }
 
-/** The service that has stopped `up`. An error of the engine only names one of its containers, or its image. */
+/**
+ * The service that made `up` fail. An error of the engine names only a container or an image, so the service is
+ * inferred from that.
+ */
 function culprit(error: unknown, profiles: ReadonlyArray<ServiceProfile>): string {
   if (error instanceof ServiceError && profiles.some(({ name }) => name === error.service)) return error.service
 
@@ -127,8 +130,8 @@ function culprit(error: unknown, profiles: ReadonlyArray<ServiceProfile>): strin
 }
 
 /**
- * Blames the failure of `up` on one service. It stops at its first error, so the services that it never started are not
- * to blame.
+ * Blames the failure of `up` on one service. `up` stops at its first error, so the services that it never started count
+ * as unharmed.
  */
 function blamed(outcome: ScenarioOutcome, error: unknown, profiles: ReadonlyArray<ServiceProfile>): ScenarioOutcome {
   const reason = messageOf(error)
@@ -163,7 +166,7 @@ function timelineOf(
     const what = Action === "die" ? `exits with ${Actor.Attributes.exitCode ?? "0"}` : events[Action]
     if (what === undefined || moments.has(`${service} ${what}`)) continue
     const source = profiles.find(({ name }) => name === service)?.source
-    // It runs here only so that its connections are tested.
+    // A triggered job is left out, because it runs here only so that its connections can be tested.
     if (source?.isTriggered) continue
     const waits = [...(source?.waitsFor ?? [])]
     const after = waits.map(([other, condition]) => `${other} ${conditions[condition] ?? "has started"}`).join(", ")

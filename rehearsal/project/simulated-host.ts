@@ -31,9 +31,9 @@ const up_ms_max = minutes(30)
 
 export const serviceOf = ({ Request }: SimulatedContainer): string => Request.labels[labels.service] ?? ""
 
-/** One host with an engine. Its clock advances only while a caller waits. */
+/** One simulated host with an engine. Its clock advances only while a caller waits. */
 export class SimulatedHost {
-  /** What has happened to its containers. */
+  /** The container events that the engine has reported. */
   readonly events: Array<EngineMessage> = []
   /** The samples, by service. */
   readonly samples = new Map<string, Array<Sample>>()
@@ -125,7 +125,7 @@ export class SimulatedHost {
     }
   }
 
-  /** Names the services that others depend on, and that have not met their condition. */
+  /** The error for an `up` that never ends. It names the dependencies that have not met their condition. */
   #endlessWait(): ServiceError {
     const waits = [...(this.#project?.services.values() ?? [])].flatMap(({ depends_on = [] }) => [...depends_on])
     const started = this.containers().filter(({ State }) => State.Status !== "created" && State.Status !== "exited")

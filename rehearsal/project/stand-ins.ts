@@ -7,7 +7,10 @@ import { standInPortsLabel } from "../../sim/docker/engine/containers/policy.ts"
 import { standInCheck } from "../../sim/docker/engine/containers/stand-in.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 
-/** The keys that decide when a container runs and whom it reaches. The others need the user's host or images. */
+/**
+ * The service keys that a stand-in keeps: they decide when a container runs and whom it reaches. The other keys need
+ * the user's host or images.
+ */
 const kept = [
   "depends_on",
   "restart",
@@ -41,7 +44,7 @@ export function simulatedProject(
       ...Object.fromEntries(kept.flatMap((name) => (service[name] === undefined ? [] : [[name, service[name]]]))),
       image: Image,
       environment: passwords,
-      // So that `up` recreates the container if any key has changed.
+      // The hash makes `up` recreate the container if any key of the real service has changed.
       labels: new Map([
         ["drydock.rehearsal", hashOf(service)],
         [standInPortsLabel, Labels[standInPortsLabel] ?? "*"],

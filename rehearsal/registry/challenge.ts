@@ -5,10 +5,13 @@ export interface Challenge {
   readonly parameters: Readonly<Record<string, string>>
 }
 
-/** A scheme, or a parameter with its value in quotes or without. */
+/** Matches one part of the header: a scheme, or a parameter with a quoted or unquoted value. */
 const part = /[\s,]*([\w!#$%&'*+.^`|~-]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,]*)))?/y
 
-/** All challenges of the header, which may have several, with commas between them and in them (RFC 9110, 11.6.1). */
+/**
+ * Parses the challenges of a WWW-Authenticate header. Commas separate both challenges and their parameters (RFC 9110,
+ * 11.6.1).
+ */
 export function challengesIn(header: string): ReadonlyArray<Challenge> {
   const found: Array<{ readonly scheme: string; readonly parameters: Record<string, string> }> = []
   for (const [, name = "", quoted, plain] of header.matchAll(new RegExp(part, "gy"))) {

@@ -24,12 +24,12 @@ interface Asked {
   readonly form?: URLSearchParams | undefined
 }
 
-/** Sends requests to one registry, and to the servers that it sends its clients to. */
+/** Sends requests to one registry, and to the servers that it refers clients to, such as its token server. */
 export class RegistryConnection {
   readonly #registry: string
   readonly #signal: AbortSignal
   readonly #lookup: NonNullable<RequestOptions["lookup"]>
-  /** The registry's scheme and host. Undefined until it has been asked for the first time. */
+  /** The registry's scheme and host. Undefined before the first request. */
   #origin: string | undefined
   #isInsecure = false
   #authorities: SecureContext | undefined
@@ -44,7 +44,7 @@ export class RegistryConnection {
     }
   }
 
-  /** Whether others cannot read the requests. */
+  /** Whether the registry is reached over HTTPS. True before the first request. */
   get isEncrypted(): boolean {
     return this.#origin?.startsWith("https:") ?? true
   }
@@ -60,15 +60,15 @@ export class RegistryConnection {
     if (this.#origin !== undefined) return this.#follow(`${this.#origin}${target}`, asked)
     this.#origin = `https://${this.#registry}`
     const url = new URL(this.#origin)
-    // A machine with a proxy often cannot resolve the names behind it.
+    // A machine that uses a proxy often cannot resolve the names that it reaches through it.
     const addresses = proxyTo(url) ? [] : await resolveName(url.hostname, this.#signal)
     this.#isInsecure = isInsecure(this.#registry, addresses)
     return this.#isInsecure ? this.#try(target, asked) : this.#follow(`${this.#origin}${target}`, asked)
   }
 
   /**
-   * Tries plain HTTP first, then HTTPS. A server with a certificate refuses a plain request at once, while a plain
-   * server may keep waiting when it gets a TLS handshake.
+   * Sends the first request to an insecure registry: over plain HTTP first, then over HTTPS. A TLS server refuses a
+   * plain request at once, while a plain server may hang when it gets a TLS handshake.
    */
   async #try(target: string, asked: Asked): Promise<RegistryAnswer> {
     this.#origin = `http://${this.#registry}`
@@ -89,7 +89,7 @@ export class RegistryConnection {
     const { statusCode: status = 0, headers: received } = response
     if (status >= 300 && status < 400 && received.location && redirects < redirects_max) {
       response.destroy()
-      // The token is for the registry alone, not for where its files are.
+      // The token is for the registry alone, so it is not sent to the server that the redirect names.
       const { authorization: _, ...rest } = asked.headers
       return this.#follow(new URL(received.location, url).href, { headers: rest }, redirects + 1)
     }
@@ -108,7 +108,7 @@ export class RegistryConnection {
       return await this.#request(url, asked)
     } catch (error) {
       if (!isUntrusted(error)) throw error
-      // By default Node only knows its own authorities, while companies install theirs in the system.
+      // By default Node trusts only its bundled certificate authorities, while companies install theirs in the system.
       if (this.#authorities === undefined) {
         this.#authorities = authoritiesFor(this.#registry)
         return this.#send(url, asked)

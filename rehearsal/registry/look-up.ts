@@ -32,7 +32,7 @@ class Unknown {
   }
 }
 
-/** The registry was unreachable, or its response was invalid. */
+/** The result for an image whose registry was unreachable or sent an invalid response, or whose name is invalid. */
 const unreachable = new Unknown("no registry could be reached")
 
 /**
@@ -107,9 +107,9 @@ function behavioursOf(image: string, config: ImageConfig | "missing"): ReadonlyA
   )
   return [
     {
-      // Its next releases will be like this one.
+      // The behaviour applies to the whole repository, since the image's next releases will be like this one.
       repository: repositoryOf(image),
-      // A configuration without a check means that there is none.
+      // If the configuration is known and has no health check, the image certainly has none.
       ...(Object.keys(config).length > 0 && { healthcheck: Healthcheck ?? { Test: [] } }),
       ...(StopSignal && { stopSignal: StopSignal }),
       ...(ports.length > 0 && { ports }),

@@ -5,8 +5,8 @@ import { contains, parseAddress, parseCidr } from "../../core/ip.ts"
 import { RegistryError } from "./error.ts"
 
 /**
- * Whether NO_PROXY names a server. An entry is "*", a domain (with a leading dot, only its subdomains), an address or a
- * network, each with or without a port.
+ * Whether a server is reached without the proxy: it is on loopback, or NO_PROXY names it. An entry is "*", a domain
+ * (with a leading dot, only its subdomains), an address or a network. A domain or an address may have a port.
  */
 export function isDirect(noProxy: string, { hostname, port }: Pick<URL, "hostname" | "port">): boolean {
   const name = hostname.toLowerCase().replace(/^\[|\]$|\.$/g, "")

@@ -55,7 +55,7 @@ export class Registry {
     const manifestAt = (reference: string) => this.#get(`/v2/${repository}/manifests/${reference}`, repository)
     let answer = await manifestAt(digest ?? tag ?? "latest")
     if (answer.status === 404) return "missing"
-    // Docker Hub answers the same for a missing image, and official images are never private.
+    // Docker Hub returns 401 for both private and missing images, and official images are never private.
     if (answer.status === 401 && name.startsWith("docker.io/library/")) return "missing"
     for (let depth = 0; depth < depth_max; depth++) {
       const { manifests, config } = this.#json<Manifest>(answer)
@@ -100,8 +100,8 @@ export class Registry {
   }
 
   /**
-   * Gets a token from the server that the registry names. Without a password it is an anonymous one. Undefined if there
-   * is none.
+   * Gets a bearer token from the server that the challenge names, anonymously if there are no credentials. Undefined if
+   * that server refuses, or its URL is invalid.
    */
   async #token({ parameters }: Challenge, repository: string): Promise<string | undefined> {
     const { registrytoken, identitytoken } = this.#credentials() ?? {}
@@ -109,7 +109,7 @@ export class Registry {
     const { realm = "", service, scope = `repository:${repository}:pull` } = parameters
     if (!URL.canParse(realm)) return undefined
     const url = new URL(realm)
-    // A password does not leave the machine unencrypted.
+    // Credentials go over plain HTTP only if the registry itself is unencrypted.
     const isSafe = url.protocol === "https:" || !this.#connection.isEncrypted
     const query = { ...(service !== undefined && { service }), scope }
     const form = { ...query, client_id: "drydock", grant_type: "refresh_token", refresh_token: identitytoken ?? "" }
@@ -136,8 +136,8 @@ export class Registry {
 }
 
 /**
- * The digest of the image in an index that fits most machines. Entries for another system, or for "unknown", do not
- * count.
+ * Picks a manifest's digest from an index: linux/amd64, or else the first for Linux. Entries for another system, or for
+ * "unknown", do not count.
  */
 function preferred(manifests: NonNullable<Manifest["manifests"]>): string | undefined {
   const fitting = manifests.filter(({ platform }) => (platform?.os ?? "linux") === "linux")

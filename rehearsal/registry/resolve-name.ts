@@ -44,7 +44,7 @@ export async function resolveName(hostname: string, signal: AbortSignal): Promis
   const answers = await Promise.all([ask("A"), ask("AAAA")])
   const found = answers.flatMap((answer) => answer.found)
   if (found.length > 0 || signal.aborted || !answers.every(({ isAnswered }) => isAnswered)) return found
-  // The system also knows search domains, and names that no name server has.
+  // The name servers do not know the name, but the system's resolver also tries search domains and other sources.
   return new Promise((done) => lookup(name, { all: true }, (_, all = []) => done(all)))
 }
 

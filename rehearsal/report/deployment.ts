@@ -49,7 +49,7 @@ export function deploymentSections(
     const harms = findings.flatMap(({ id, service, inDeployment }) =>
       service === name && inDeployment ? `  ${inDeployment} [${id}]` : [],
     )
-    // The simulated server starts, whatever the real one would do.
+    // The simulated server starts even where the real one would not, so the findings decide whether it works.
     const fatal = findings.find(
       (finding) => finding.service === name && finding.severity === "cannot-work" && verdictOf(finding) === "problem",
     )

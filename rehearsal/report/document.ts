@@ -8,7 +8,7 @@ export interface ReportDocument {
   /** What was rehearsed, as the user named it. */
   readonly name: string
   readonly headline: string
-  /** The items, worst first. */
+  /** The findings or test results, worst first. */
   readonly items: ReadonlyArray<Item>
   /** The items split into one for each service, for formats that tools read. Default: the items. */
   readonly results?: ReadonlyArray<Item>
@@ -20,18 +20,18 @@ export interface ReportDocument {
 
 export interface Item {
   readonly verdict: FindingVerdict | "passed"
-  /** Tests have none: a failed test always counts. */
+  /** The finding's severity. A test has none, and its failure counts as the worst. */
   readonly severity?: Severity
-  /** The ID of the rule that has found it. */
+  /** The ID of the finding's rule. A test has none. */
   readonly id?: string
-  /** The service or the test. Together with the ID, it identifies the item from one run to the next. */
+  /** The name of the service or the test. Together with the ID, it identifies the item from one run to the next. */
   readonly subject: string
   readonly text: string
   readonly details: ReadonlyArray<string>
   readonly location?: Location | undefined
 }
 
-/** A sentence, and the lines that belong to it. */
+/** A paragraph of a report, with an optional block of code. `short` replaces the block's lines in plain text. */
 export interface Section {
   readonly text: string
   readonly code?: {
@@ -45,7 +45,7 @@ export interface Case {
   readonly name: string
   readonly seconds: number
   readonly failure?: string | undefined
-  /** Why a failure does not count. */
+  /** The failure of a case that a baseline or an acceptance excuses. JUnit shows it as skipped. */
   readonly skipped?: string | undefined
 }
 
@@ -76,7 +76,7 @@ export const marks: Readonly<Record<Item["verdict"], string>> = {
   passed: "✓",
 }
 
-/** An item's own line, and one for each detail. `name` is that of its document. */
+/** Formats an item as one line, plus one for each detail. `name` is the document's, and is left out of the location. */
 export function itemLines({ verdict, id, text, details, location }: Item, name: string): ReadonlyArray<string> {
   const where =
     location && (verdict === "problem" || verdict === "note")
@@ -85,7 +85,7 @@ export function itemLines({ verdict, id, text, details, location }: Item, name: 
   return [`${marks[verdict]} ${text}${where}${id ? ` [${id}]` : ""}`, ...details.map((detail) => `    ${detail}`)]
 }
 
-/** The whole report as plain text. `took` is how long it took, in words. */
+/** The whole report as plain text. `took` is the rehearsal's duration, already formatted. */
 export function asText({ name, headline, items, sections }: ReportDocument, took: string): string {
   const found = items.flatMap((item) => itemLines(item, name))
   const rest = sections.flatMap(({ text, code }) => [

@@ -1,7 +1,7 @@
 /*
- * Keeps other files out of reports. A stack may name any file of the machine that it is rehearsed on, and the report
- * may become a public comment. A checkout has secrets, too: environment files, the token in .git/config, credentials
- * that an earlier step of the job has written.
+ * Keeps the contents of unrelated files out of reports. A stack may name any file of the machine that it is rehearsed
+ * on, and the report may become a public comment. Even a checkout has secrets: environment files, the token in
+ * .git/config, and credentials that an earlier step of a CI job has written.
  */
 
 import type { Caller } from "../../client/caller.ts"
@@ -31,8 +31,8 @@ export class OwnFiles {
   }
 
   /**
-   * Whether a file's lines may be shown: it is named on the command line, or is a YAML file in the repository. A link
-   * counts as its target.
+   * Whether a file's lines may be shown: it is named on the command line, or is a YAML file in the repository. A
+   * symbolic link counts as its target.
    */
   has(path: string): boolean {
     const file = this.#real(path)
@@ -42,7 +42,8 @@ export class OwnFiles {
   }
 
   /**
-   * Whether a file is outside the Git repository of the named files. Without Git, nothing shows where a project ends.
+   * Whether a file is outside the Git repository of the named files. False without a repository, since nothing then
+   * shows where the project ends.
    */
   isOutside(path: string): boolean {
     return !this.#isBelowRoot(this.#real(path)) && this.#roots.some((root) => existsSync(join(root, ".git")))
@@ -84,8 +85,8 @@ const aboutFile = /^(no such|permission|is a|not a|too many|file name|nobody|not
 const hint = "invalid content (not shown, because the file may hold secrets)"
 
 /**
- * An error message without what it quotes of files that are not the rehearsal's own. `read` are paths that it may name,
- * whatever characters they contain.
+ * Removes from an error message what it quotes from files that are not the rehearsal's own. `read` lists the paths that
+ * were read, so that they are recognized even if they contain spaces or colons.
  */
 export function unquoted(message: string, own: OwnFiles, read: ReadonlyArray<string>): string {
   const known = read.filter(isAbsolute).map((path) => `${path.replace(/\W/g, "\\$&")}(?=[ :)])|`)

@@ -67,7 +67,7 @@ export function hidingValues(
 ): Hide {
   const named = namesIn([...texts, ...foreign])
   const assigned = foreign.flatMap(assignmentsIn)
-  // A Set iterates over what is added meanwhile, and one variable may be made of others.
+  // One variable may be made of others. Iterating over a Set visits entries added meanwhile, so all are collected.
   const used = namesIn(texts)
   for (const name of used)
     for (const inner of namesIn(assigned.flatMap(([one, value]) => (one === name ? value : [])))) used.add(inner)
@@ -75,7 +75,7 @@ export function hidingValues(
     ...Object.entries(env).filter(([name]) => named.has(name) || (confidential.test(name) && !folders.has(name))),
     ...assigned.filter(([name]) => used.has(name)),
   ]
-  // What the file says itself, or its name, is known to whoever sees it: "production" is no secret.
+  // A value that also occurs in the public files or their names, such as "production", is no secret.
   const isSecret = (value: string): boolean => value.length >= length_min && !texts.some((text) => text.includes(value))
   const forms = variables.flatMap(([name, value = ""]) => {
     if (!isSecret(value)) return []
@@ -83,7 +83,7 @@ export function hidingValues(
     const parts = randomPartsOf(value).filter(isSecret)
     return [...new Set([...written, ...parts])].map((form) => [form, `\${${name}}`] as const)
   })
-  // A value may be a part of another.
+  // The longest values are replaced first, because one value may be part of another.
   forms.sort(([a], [b]) => b.length - a.length)
   return (text) => forms.reduce((shown, [form, name]) => shown.replaceAll(form, () => name), text)
 }
@@ -92,8 +92,8 @@ const namesIn = (texts: ReadonlyArray<string>): Set<string> =>
   new Set(texts.flatMap((text) => [...text.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => name)))
 
 /**
- * The parts of a value that look random. A value may be split at its colons, quoted for a shell, or put in lower case.
- * Plain words and numbers occur in reports anyway.
+ * The parts of a value that look random. They are hidden separately, because output may split a value at its colons,
+ * quote it for a shell, or put it in lower case. Plain words and numbers occur in reports anyway.
  */
 const randomPartsOf = (value: string): ReadonlyArray<string> =>
   (value.match(/[A-Za-z\d]+/g) ?? [])

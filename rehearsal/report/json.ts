@@ -14,8 +14,8 @@ interface NodeLabel {
 }
 
 /**
- * What `--json` prints. Programs rely on a `node` in each label. Reports for people name only nodes that are known to have the data in the user's
- * swarm, since their commands are there to be copied.
+ * Builds what `--json` prints. Programs rely on a `node` in each node label, so the simulated node fills in if the real
+ * one is unknown. Reports for people never do that, because their commands are meant to be copied.
  */
 export function reportJson(report: Report, files: ReadonlyArray<SourceFile>, target: string): unknown {
   const labels = new Map<string, NodeLabel>()

@@ -25,7 +25,7 @@ export function asJunit({ name, cases }: ReportDocument): string {
 /** Escapes a text for XML and HTML. Characters that XML does not allow are left out. */
 export const escaped = (text: string): string =>
   shownText(
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not be there
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: XML forbids these control characters
     text.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f]/g, ""),
   )
     .replaceAll("&", "&amp;")

@@ -30,7 +30,7 @@ export function asMarkdown({ headline, items, sections }: ReportDocument): strin
 export const plain = (text: string): string =>
   shownLine(text).replace(/[&\\`*_~{}[\]<>#|]/g, (mark) => `&#${mark.charCodeAt(0)};`)
 
-/** A text as a code span, with more backquotes around it than it has in a row. */
+/** Formats a text as a code span, with more backquotes around it than it has in a row. */
 export function codeSpan(text: string): string {
   const line = shownLine(text)
   const longest = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length))

@@ -6,7 +6,7 @@ import type { Rule } from "../findings/rule.ts"
 const indented = (lines: ReadonlyArray<string>): string => lines.map((line) => `    ${line}`).join("\n")
 const wrapped = (text: string): string => text.replace(/(.{1,100})(?: |$)/g, "$1\n").trimEnd()
 
-/** An example as a file. */
+/** Converts a rule's example from its flow style to the text of a YAML file. */
 export const exampleFile = (example: string): string =>
   parseAllDocuments(example.replace(/^(?!---).+$/gm, "{ $& }"))
     .map((document) => stringify(document.toJS(), { lineWidth: 0 }))

@@ -54,7 +54,7 @@ export function shortPatch(before: string, after: string): ReadonlyArray<string>
     if (left > 0 || (shown.length > 0 && shown.length + lines.length >= lines_max)) left += at.length
     else shown.push(`@@ ${listed(at, "and")} @@`, ...lines)
   }
-  // One change may be that long already.
+  // The first change is always included, and may exceed the limit by itself.
   const cut = shown.length - lines_max
   if (cut > 0) return [...shown.slice(0, lines_max), `... and ${cut} more lines`]
   return left === 0 ? shown : [...shown, `... and ${left} more ${left === 1 ? "place" : "places"}`]

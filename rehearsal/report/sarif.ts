@@ -22,14 +22,14 @@ export function asSarif({ name, items, results = items }: ReportDocument, cwd: s
   const root = repositoryRoot(cwd)
   const uriOf = (file: string): string =>
     relative(root, resolve(cwd, file)).split(/[/\\]/).map(encodeURIComponent).join("/") || "."
-  // GitHub refuses the whole file if one result has no location. A copy of a swarm has no lines, so its name stands for them.
+  // GitHub refuses the whole file if one result has no location, so such results point to line 1 of the report's name.
   const whole = { file: name, position: { line: 1, column: 1 } }
   const found = results
     .filter(({ verdict }) => verdict !== "passed")
     .map(({ verdict, id = other.id, subject, text, details, location = whole }) => ({
       ruleId: id,
       level: verdict === "problem" ? "error" : verdict === "known" ? "warning" : "note",
-      // Square brackets make links there.
+      // Square brackets are escaped, because they make links in a SARIF message.
       message: { text: [text, ...details].join("\n").replace(/[[\]\\]/g, "\\$&") },
       locations: [
         {

@@ -20,9 +20,9 @@ export interface Rehearsed
     OpenedRehearsal,
     "stack" | "nodes" | "assumed" | "baseline" | "as" | "runner" | "why" | "previous" | "loads" | "isTargetGuessed"
   > {
-  /** Default: the names of the stack's files. */
+  /** The name under which the report is shown. Default: the paths of the stack's files. */
   readonly name?: string | undefined
-  /** Whether the safe changes are in the files by now (`--fix`). */
+  /** Whether `--fix` has already written the safe changes to the files. */
   readonly isFixed?: boolean
 }
 
@@ -38,7 +38,7 @@ export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportD
     count(verdict) > 0 ? `, ${count(verdict)} ${verdict}` : [],
   )
   const problems = `${count("problem") === 0 ? `no ${noun}s` : counted(count("problem"), noun)}${passed.join("")}`
-  // Widened ports have their own finding.
+  // Warnings about ports that a swarm opens on all addresses are left out, because exposed-port reports those.
   const covered = new Set(stack.widenedPorts?.map(({ warning }) => warning))
   const warnings = [...new Set(stack.warnings)].filter((warning) => !covered.has(warning))
   const services = outcomes[0]?.services.map(({ service }) => service) ?? []
@@ -123,7 +123,10 @@ function withAdviceMerged(statements: ReadonlyArray<Statement>): ReadonlyArray<S
   return [...merged.values()]
 }
 
-/** One item for each statement. General advice shares one for each verdict, so that no problem hides among notes. */
+/**
+ * Makes one item for each statement. All general advice with the same verdict shares one item, so that no problem hides
+ * among notes.
+ */
 function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
   const partOf = (statement: Statement): string => {
     const names = statement.findings.flatMap(({ service }) => (service === wholeStack ? [] : service))
@@ -136,7 +139,7 @@ function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
     if (statement !== advice[0]) return []
     const count = level !== "note" && advice.length > 1 ? ` (${counted(advice.length, "problem")})` : ""
     const isBrief = level === "note" && statements.some(isSerious)
-    // A key that has no effect is always named.
+    // Ignored keys are spelled out even when the other advice is shortened.
     const whole = advice.filter(({ findings }) => !isBrief || findings[0].id === "ignored-key")
     const ids = new Set(advice.flatMap((one) => (whole.includes(one) ? [] : `[${one.findings[0].id}]`)))
     const parts = [
@@ -148,7 +151,7 @@ function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
   })
 }
 
-/** What the safe changes achieve. `partly` counts the problems that they fix for some services and not for others. */
+/** Describes how many problems the safe changes fix. `partly` counts those that they fix for only some services. */
 function fixedShare(whole: number, partly: number, all: number): string {
   const total = counted(all, "problem")
   if (whole === 0) return partly === 0 ? "no problem, but follow the notes" : `${partly} of ${total} in part`
@@ -191,7 +194,7 @@ function remedies(
   const written = new Set(
     findings.filter(isSafe).flatMap(({ proposal }) => proposal?.edits.map((edit) => JSON.stringify(edit)) ?? []),
   )
-  // General advice that must wait for another fix gets its proposal in the report after that fix.
+  // General advice that must wait for another fix is left out. The rehearsal after that fix proposes it.
   const hasWorse = statements.some(isSerious)
   const due = findings.filter((one) => !(isAdvice(one) && (hasWorse || one.proposal?.after)))
   const decisions = grouped(due, ({ proposal, id, service }) => proposal?.nodeLabel?.label ?? `${id} ${service}`)
@@ -211,8 +214,8 @@ function remedies(
 }
 
 /**
- * The lines of these findings' proposal, in the order in which its steps have to be taken. `written` are the edits that
- * are among the safe ones anyway.
+ * The lines that describe a proposal which the user has to decide on, with its steps in order. The edits in `written`
+ * are left out, because they are among the safe changes.
  */
 function decisionOf(group: readonly [Finding, ...Array<Finding>], written: ReadonlySet<string>): ReadonlyArray<string> {
   const [{ service, proposal }] = group
@@ -252,7 +255,8 @@ const changesOf = (edits: Proposal["edits"], service: string, written: ReadonlyS
     })
 
 /**
- * The test cases of a report. A scenario fails when it shows a problem. What the file alone shows is a case of its own.
+ * The JUnit cases of a report: one for each scenario, which fails if it shows a problem, and one for the findings that
+ * come from the file alone.
  */
 function casesOf({ outcomes }: Report, statements: ReadonlyArray<Statement>): ReadonlyArray<Case> {
   const caseOf = (name: string, seconds: number, shows: (finding: Finding) => boolean): Case => {
@@ -272,7 +276,7 @@ function casesOf({ outcomes }: Report, statements: ReadonlyArray<Statement>): Re
   ]
 }
 
-/** A cell of the table: how long requests to the service failed, or what is left of it. */
+/** A cell of the scenario table: the lasting damage to the service, or else how long its requests failed. */
 function cellOf(own: ServiceOutcome | undefined): Cell {
   if (own === undefined) return { text: "" }
   const { running, desired, failed_ms, data, waiting } = own

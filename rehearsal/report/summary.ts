@@ -9,7 +9,7 @@ export interface Screen {
   readonly columns: number
   /** The command that prints the whole report. */
   readonly command: string
-  /** What that command shows. Default: the findings that are left out, and the fixes. */
+  /** Words for what `command` shows. Default: the findings that are left out, the fixes, and what was not tested. */
   readonly rest?: string
 }
 

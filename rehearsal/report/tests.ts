@@ -4,7 +4,10 @@ import type { TestFailure, TestOutcome } from "../run-test.ts"
 import { duration } from "../words.ts"
 import { type Item, marks, type ReportDocument } from "./document.ts"
 
-/** Each test once, with its first failed run. `known` are the titles of those that fail in the baseline. */
+/**
+ * Sums up the runs of each test, with its first failed run. `known` are the titles of the tests that fail in the
+ * baseline.
+ */
 function resultsOf(outcomes: ReadonlyArray<TestOutcome>, known: ReadonlySet<string>) {
   return [...new Set(outcomes.map(({ title }) => title))].map((title) => {
     const runs = outcomes.filter((one) => one.title === title)

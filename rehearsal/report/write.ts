@@ -4,7 +4,7 @@ import { dirname } from "../../core/platform/path.ts"
 
 export const write = (file: string, text: string): void => save(file, text, "w")
 
-/** Gives a file a new text, in the encoding and with the line ends that it has. */
+/** Overwrites a file with a new text, and keeps its UTF-16 encoding or lone carriage returns if it has them. */
 export function rewrite(file: string, text: string): void {
   const before = readFileSync(file)
   const ended = before.includes("\r") && !before.includes("\n") ? text.replaceAll("\n", "\r") : text

@@ -23,7 +23,10 @@ export async function listSwarm(engine: Engine): Promise<SwarmLists> {
   return { nodes, networks: [...networks, ...unlisted], secrets, configs, services, tasks }
 }
 
-/** Services refer to "host" and "bridge" by IDs of the swarm, which Docker does not list. Every engine has these networks by itself. */
+/**
+ * Looks up the networks that services use and Docker does not list. These are "host" and "bridge", which every engine
+ * has, and which services refer to by swarm-wide IDs.
+ */
 async function unlistedNetworks(
   engine: Engine,
   services: SwarmLists["services"],
@@ -41,7 +44,7 @@ async function unlistedNetworks(
   )
 }
 
-/** Whether a name is that of a file. A folder may have the same name as a docker context. */
+/** Whether a name is that of a file. Folders do not count, because one may have the same name as a docker context. */
 export const isSnapshotFile = (name: string): boolean => existsSync(name) && !statSync(name).isDirectory()
 
 /**

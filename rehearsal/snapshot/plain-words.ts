@@ -44,7 +44,7 @@ const isFile = (word: string): boolean =>
   /^[a-z][a-z_-]{0,30}\.([cm]?[jt]s|py|rb|sh|jar|conf|cfg|ini|ya?ml|json|toml|php|pl|html|txt|log)$/.test(word)
 const isProgram = (word: string): boolean => isPath(word) || isFile(word) || /^[a-z][a-z_.-]{0,30}\d{0,2}$/.test(word)
 
-/** The words after which a value is always hidden: `--token 1234`, `PASS=redis`, `-u ann:pw`. */
+/** Matches the words whose following value is always hidden: `--token 1234`, `PASS=redis`, `-u ann:pw`. */
 const confiding = /pass|pwd|pw$|secret|token|key|pin$|auth|cred|user|salt|login|^-[apuw]$/i
 
 const isShell = (word = ""): boolean => /(^|\/)(ba|da|a|z|k)?sh$/.test(word)

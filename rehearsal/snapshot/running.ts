@@ -8,9 +8,10 @@ import { withoutSecrets } from "./without-secrets.ts"
 import { withoutShipments } from "./without-shipments.ts"
 
 /**
- * The stack's version that runs on the swarm, or undefined if there is none. The swarm has filled in defaults, and a
- * snapshot has removed values, so its specs cannot be deployed as they are. Instead each service of the file gets the
- * parts in which the running one differs. `lists` are the swarm's complete specs, if it was queried.
+ * Reconstructs the version of the stack that runs on the swarm, or returns undefined if there is none. The swarm's
+ * specs cannot be deployed as they are, because it has filled in defaults and a snapshot has removed values. Instead,
+ * each service of the file gets the parts in which the running one differs. `lists` are the swarm's complete specs, if
+ * it was queried.
  */
 export function runningStack(snapshot: Snapshot, stack: StackSpecs, lists?: SwarmLists): StackSpecs | undefined {
   const own = ownServices(snapshot, stack)
@@ -27,7 +28,7 @@ export function runningStack(snapshot: Snapshot, stack: StackSpecs, lists?: Swar
     const { ContainerSpec: after = {}, ...template } = next?.TaskTemplate ?? {}
     const Image = old.Labels?.[imageLabel] || (before.Image ?? "").replace(/@.*/, "")
     const Mounts = before.Mounts?.map((mount) => ({ ...mount, Source: renamed(mount.Source) }))
-    // Only the snapshot names the networks.
+    // The networks come from the snapshot, because the swarm's own specs have their IDs instead of their names.
     const running = { ...old, TaskTemplate: { ...old.TaskTemplate, Networks: shown.TaskTemplate.Networks ?? [] } }
     const isSame = next && outline(running, renamed) === outline(lists ? next : withoutSecrets(next, new Map(), hosts))
     const isSameImage = next?.Labels?.[imageLabel] === Image

@@ -135,8 +135,8 @@ function otherRelease(json: unknown): string {
 const placeholder = (Name: string) => ({ Name, Data: Buffer.from(Name).toString("base64") })
 
 /**
- * What runs in a copy of the swarm besides a stack. The stack itself, under whatever name it runs there, is left out: the file takes its place. It is
- * the one that has mostly the same services.
+ * The services and other objects of a snapshot that run beside `stack`. A deployed stack that has mostly the same
+ * services is left out, whatever its name, because the file takes its place.
  */
 export function othersIn(snapshot: Snapshot, stack: StackSpecs | undefined): StackSpecs {
   const names = new Set(stack?.services.map(({ Name }) => descope(stack.namespace, Name)))

@@ -10,8 +10,8 @@ import { isVolumePolicy } from "../../core/model/volume.ts"
 import { plainWords } from "./plain-words.ts"
 
 /**
- * A service's spec with only what is known not to be secret. `networks` has their names by ID, and `hosts` the names of
- * services.
+ * A service's spec with only what is known not to be secret. `networks` maps network IDs to names, and `hosts` has the
+ * DNS names of all services.
  */
 export function withoutSecrets(
   spec: ServiceSpec,
@@ -38,7 +38,7 @@ export function withoutSecrets(
 
 function plainContainer(spec: ContainerSpec, hosts: ReadonlySet<string>): ContainerSpec {
   const { PullOptions: _, Env, Labels, Command, Args, Healthcheck, Mounts, ...rest } = spec
-  // Together they are one command.
+  // Command and Args are filtered together, because they form one command line.
   const words = plainWords([...(Command ?? []), ...(Args ?? [])], hosts)
   const length = Command?.length ?? 0
   return {
@@ -65,7 +65,7 @@ function plainMount(mount: Mount): Mount {
   return { ...mount, VolumeOptions }
 }
 
-/** Options of drivers that say how much is kept, and what kind of file system it is. */
+/** The options of log and volume drivers whose values are kept: size limits, modes and the type of file system. */
 const harmlessOptions = /^(type|max-size|max-file|compress|mode|max-buffer-size)$/
 
 const plainDriver = ({ Name, Options }: Driver): Driver => ({
@@ -73,9 +73,13 @@ const plainDriver = ({ Name, Options }: Driver): Driver => ({
   ...(Options && { Options: keep(Options, (name) => harmlessOptions.test(name)) }),
 })
 
-/** Keeps the values of Docker's own labels, and of those that steer the managers. All others keep only their names. */
+/**
+ * Keeps the values of Docker's stack labels, and of Drydock's labels that steer the managers. Other labels lose their
+ * values.
+ */
 export function ownLabels(labels: Labels): Labels {
-  // These two may hold secrets, and managers refuse them without a value.
+  // The container and hooks labels are dropped entirely: they may hold secrets, and managers refuse them without a
+  // value.
   const { [containerLabel.name]: _keys, [hooksLabel.name]: _hooks, ...others } = labels
   return keep(
     others,

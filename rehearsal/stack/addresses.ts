@@ -6,22 +6,22 @@ export interface Address {
   readonly host: string
   readonly port?: number | undefined
   readonly scheme?: string | undefined
-  /** The key of the service that has it: "environment.DB_HOST", "command", "healthcheck", "volumes". */
+  /** The service's key that contains the address: "environment.DB_HOST", "command", "healthcheck", "volumes". */
   readonly key: string
-  /** The place in words for a person: "DB_HOST", "its command", "/etc/nginx/nginx.conf". */
+  /** Where the address was found, in words for a report: "DB_HOST", "its command", "/etc/nginx/nginx.conf". */
   readonly where: string
   /**
-   * False if this may not be a connection. The text may be the service's own public name, or only look like a service
-   * name.
+   * Whether the service surely connects to this address. If not, it may be the service's own public name, or only look
+   * like a service name.
    */
   readonly isSure: boolean
-  /** Whether its scheme or its variable says that it is a database or a queue. */
+  /** Whether the address's scheme or variable name shows that it belongs to a database or a queue. */
   readonly isStore?: boolean
-  /** The variables that have its port, user and database, if those are separate ones. */
+  /** The names of the variables that hold the address's port, user and database, if those are separate variables. */
   readonly beside?: Readonly<Partial<Record<"port" | "user" | "database", string | undefined>>>
-  /** The database that it opens. */
+  /** The name of the database that the client opens at this address. */
   readonly database?: string | undefined
-  /** The credentials in it. They are never shown. */
+  /** The credentials for this address. Reports never show them. */
   readonly login?: { readonly user: string; readonly password: string }
 }
 
@@ -48,7 +48,7 @@ const webScheme = /^(https?|wss?|tcp|grpcs?|smtps?|ldaps?)$/i
 const storeVariable =
   /(^|[_.])(DB|DATABASE|DATASOURCE|PG|POSTGRES(QL|DB)?|MYSQL|MARIADB|MONGO(DB)?|REDIS|AMQP|RABBIT(MQ)?|BROKER|KAFKA|ELASTIC(SEARCH)?|MEMCACHED?)\w*?(HOST(NAME|S)?|UR[LI]|DSN|ADDR(ESS)?|SERVERS?|BROKERS)$|^ConnectionStrings__/i
 const hostVariable = /(HOST(NAME|S)?|SERVERS?|ADDR(ESS)?|ENDPOINT|BROKERS?|UPSTREAM|UR[LI]|DSN)$/i
-/** Variables that say how others reach the service, or whom it lets in. */
+/** Matches variables that say how others reach the service or whom it lets in, rather than what it connects to. */
 const ownVariable =
   /^(SERVER_|APP_)?HOST(NAME)?$|VIRTUAL|VHOST|LETSENCRYPT|ALLOW|TRUST|BIND|LISTEN|ADVERTISE|PUBLIC|EXTERNAL|CORS|ORIGIN|REDIRECT|CALLBACK|ISSUER|NO_PROXY|ROOT_(HOST|URL)|(^|_)(SITE|FRONTEND|CLIENT)_URL|^(APP|BASE)_URL/i
 /** The variables that build tools copy into code that runs in a browser. */
@@ -63,7 +63,7 @@ const address = /^(?:([a-z][\w+:.-]*):\/\/|\d*@)?([a-z][\w.-]*|127\.0\.0\.1)(?::
 
 export const isLoopback = (host: string): boolean => host === "localhost" || host === "127.0.0.1"
 
-/** A service's name, without the prefix that asks for its tasks. */
+/** Removes the "tasks." prefix from a host name, which leaves the service's name. */
 export const withoutTasks = (host: string): string => host.replace(/^tasks\./, "")
 
 /**
@@ -82,7 +82,10 @@ const wordsIn = (text: string): ReadonlyArray<string> =>
       return Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => word.replace(range, `${Number(from) + i}`))
     })
 
-/** Writes as URLs what commands wait for: `nc -z db 5432`, `wait-for-it db:5432` and `pg_isready -h db -p 5432`. */
+/**
+ * Rewrites the hosts that a command waits for as tcp:// URLs, as in `nc -z db 5432`, `wait-for-it db:5432` and
+ * `pg_isready -h db -p 5432`.
+ */
 const withUrls = (command: string): string =>
   command
     .replace(/\bnc(?: +-[^\Wul]+(?: +\d+)?)* +([a-z][\w.-]*) +(\d{2,5})\b/gi, "tcp://$1:$2")
@@ -107,7 +110,7 @@ function addressesIn(
     const port = digits === undefined ? undefined : Number(digits)
     const isKnown = names.has(withoutTasks(host)) || isLoopback(host)
     const isAfterOption = hostOption.test(words[i - 1] ?? "")
-    // "postgres:16" is an image, not an address.
+    // A port below 80 does not count, because "postgres:16" is an image, not an address.
     const isSure = scheme
       ? port !== undefined || webScheme.test(scheme) || storeScheme.test(scheme)
       : (isKnown && ((port ?? 0) >= 80 || isAfterOption)) || isHost(port !== undefined, isAfterOption)
@@ -124,7 +127,7 @@ function addressesInVariable(pair: string, spec: ContainerSpec, names: ReadonlyS
       ? isStore && isAfterOption
       : hostVariable.test(name) &&
         (hasPort || names.has(value) || /HOSTS?$/i.test(name) || (isStore && /SERVER$/.test(name)))
-  // DB_HOST goes with DB_PORT, DB_USER and DB_PASSWORD.
+  // Related variables share a prefix: DB_HOST goes with DB_PORT, DB_USER and DB_PASSWORD.
   const prefix = name.replace(hostVariable, "")
   const sibling = (...ends: ReadonlyArray<string>): string | undefined =>
     prefix === name ? undefined : ends.map((end) => prefix + end).find((other) => variableOf(spec, other))
@@ -178,7 +181,7 @@ export function addressesOf(
     addressesIn(withUrls(text), names)
       .filter(({ isSure }) => isSure)
       .map((found) => ({ ...found, key, where, isStore: storeScheme.test(found.scheme ?? "") }))
-  // A comment may contain the characters that separate directives.
+  // Comments are removed first, because they may contain the characters that separate directives.
   const uncommented = files.map((file) => ({ ...file, text: file.text.replace(/#.*/g, "") }))
   return [
     ...(spec.Env ?? []).flatMap((pair) => (pair.length > 4_096 ? [] : addressesInVariable(pair, spec, names))),

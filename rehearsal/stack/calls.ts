@@ -18,7 +18,10 @@ export const networksOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<string>
 export const shareNetwork = (a: ServiceSpec, b: ServiceSpec): boolean =>
   networksOf(a).some((network) => networksOf(b).includes(network))
 
-/** The services that each one names as a host in its environment or command, and those that it depends on, unless they take no requests. */
+/**
+ * Guesses which services each service calls: those that its environment or command names as a host, and those in its
+ * `depends_on` that take requests.
+ */
 export function guessCalls(stack: StackSpecs, dependsOn: Calls): Calls {
   const deaf = stack.services.flatMap(({ Name, TaskTemplate: { ContainerSpec = {} } }) => {
     const name = descope(stack.namespace, Name)
@@ -30,7 +33,10 @@ export function guessCalls(stack: StackSpecs, dependsOn: Calls): Calls {
   return new Map([...named].map(([name, others]) => [name, [...new Set([...awaited(name), ...others])]]))
 }
 
-/** The services that each one's commands connect to, such as a script that waits for a database. */
+/**
+ * For each service, the services that its command or health check connects to, such as a database that a script waits
+ * for.
+ */
 export const programCalls = (stack: StackSpecs): Calls => servicesNamed(stack, /^(command|healthcheck)/)
 
 function servicesNamed({ services, namespace }: StackSpecs, keys: RegExp): Calls {

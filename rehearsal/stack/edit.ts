@@ -13,7 +13,7 @@ import {
 } from "yaml"
 import { entryOf, offsetOf, parseYaml, resolved } from "./locate.ts"
 
-/** A value to put into a stack file under these keys. A list is added to the one that is there. */
+/** A value to put into a stack file at `path`. A list is appended to the list that is already there. */
 export interface StackEdit {
   readonly path: ReadonlyArray<string>
   /** If set, only this word of the present value is replaced, such as the host in a URL. */
@@ -30,7 +30,10 @@ type Change = readonly [from: number, to: number, text: string]
 
 interface Edited {
   readonly text: string
-  /** Edits that would replace a variable or change other services. All of them, if the file cannot be parsed. */
+  /**
+   * The edits that were not made, because they would replace a variable or change other services. This is all edits if
+   * the file cannot be parsed.
+   */
   readonly refused: ReadonlyArray<StackEdit>
 }
 
@@ -53,17 +56,18 @@ function replaceWord({ text, refused }: Edited, edit: StackEdit): Edited {
   const { path, replaces = "", value } = edit
   const { offset, depth, node } = offsetOf(parseYaml(text), path)
   const [start, end] = isNode(node) && depth === path.length ? rangeOf(node) : [0, 0]
-  // The key is included, because a variable's name may be what is wrong. An anchor comes before its key.
+  // The search includes the key, since a variable's name may be what is wrong. An anchored value may come before its
+  // key.
   const from = Math.min(offset, start)
   const placesOf = (word: string): ReadonlyArray<number> => {
     const pattern = new RegExp(`(?<![\\w.-])${word.replace(/\W/g, "\\$&")}(?![\\w-])`, "g")
     return [...text.slice(from, end).matchAll(pattern)].map(({ index }) => from + index)
   }
   const places = placesOf(replaces)
-  // In a URL, the user and the database may have the same name as the host.
+  // The host's place in a URL is preferred, because the user and the database may have the same name as the host.
   const at = places.find((i) => text[i - 1] === "@") ?? places.find((i) => text.endsWith("//", i)) ?? places.at(-1)
   if (at !== undefined) return { text: applied(text, [at, at + replaces.length, String(value)]), refused }
-  // Services that share an anchor bring the same edit.
+  // An edit that is already in place is not refused: another service that shares the anchor has made it.
   return { text, refused: placesOf(String(value)).length > 0 ? refused : [...refused, edit] }
 }
 
@@ -151,7 +155,7 @@ function changeFor(text: string, document: Document, edit: StackEdit, where: "an
     if (entry === undefined) return insert(text, map, key, nested(rest, value))
     const written = entry.pair.value as Node | null
     const there = resolved(document, written)
-    // `<<` merges one level only: what overrides a key has to repeat all that is under it.
+    // `<<` merges only one level, so a key that overrides a merged one has to repeat everything under it.
     if (entry.map !== map && (where === "service" || entry.map.anchor === undefined))
       return insert(text, map, key, copy(depth))
     if (where === "service" && isAlias(written)) {

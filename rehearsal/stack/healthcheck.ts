@@ -5,9 +5,9 @@ import { commandOf, knownOf, variableOf } from "./known-images.ts"
 export type HealthcheckEntry = Readonly<Record<"test" | "interval" | "timeout" | "start_period", string>>
 
 const quick = { interval: "5s", timeout: "10s", start_period: "1m" }
-/** The timing for a server that initializes, migrates or recovers its data, which must not be taken for a dead one. */
+/** The timing of a check for a server that may spend minutes initializing, migrating or recovering its data. */
 const patient = { ...quick, start_period: "10m" }
-/** The timing for commands that start their own runtime. */
+/** The timing of a check whose command is slow, because it starts its own runtime. */
 const slow = { ...patient, interval: "30s", timeout: "30s" }
 
 /**
@@ -25,15 +25,15 @@ export function healthcheckFor(
   const port = httpPorts?.find((one) => ports.includes(one))
   if (port !== undefined && !/fpm|slim|distroless|cli/.test(spec.Image ?? "")) {
     const url = port === 443 ? "-k https://127.0.0.1/" : `http://127.0.0.1${port === 80 ? "" : `:${port}`}/`
-    // Without -f: a server that returns 401 or 404 does respond.
+    // curl runs without -f, because a server that returns 401 or 404 does respond.
     return { test: `curl -s -o /dev/null ${url}`, ...timing }
   }
   // With these options a server may listen elsewhere, or need its own name, which a task has only once it is healthy.
   const isUnusual = /(^|\s)-p|port|tls|socket|bind\b|\.conf|sentinel|repl-?set|svr|wsrep|cluster/i.test(commandOf(spec))
   if (check === undefined || (isUnusual && role !== "proxy")) return undefined
-  // Clients follow these variables, and the service's own name does not resolve until its task is healthy.
+  // Database clients would follow these variables, and the service's own name does not resolve until it is healthy.
   const host = spec.Env?.some((pair) => /^(PGHOST(ADDR)?|MYSQL_HOST)=/.test(pair)) ? " -h 127.0.0.1" : ""
-  // With a wrong user or database, the server logs an error at every check.
+  // The check names the real user and database, because with wrong ones the server logs an error at every check.
   const setting = (name: string, otherwise: string): string => {
     if (variableOf(spec, `${name}_FILE`) !== undefined) return `"$$(cat $$${name}_FILE)"`
     const value = variableOf(spec, name) ?? otherwise

@@ -59,7 +59,10 @@ export function savesNothing({ Command = [], Args = [] }: ContainerSpec): boolea
 
 const cache = new WeakMap<ContainerSpec, KnownImage>()
 
-/** What the table says about a container. If it runs another program than its image's server, only the facts about the image apply. */
+/**
+ * What the table of well-known images says about a container. If it runs another program than its image's server, only
+ * the facts about the image apply.
+ */
 export function knownOf(spec: ContainerSpec): KnownImage {
   const known = cache.get(spec) ?? lookUp(spec)
   cache.set(spec, known)

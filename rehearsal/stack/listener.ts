@@ -5,14 +5,17 @@ import type { ServiceSource } from "./source.ts"
 import { hasOwnSettings } from "./storage.ts"
 
 export interface Listener {
-  /** All its ports, if its image or its command shows them. Its simulated container then refuses the others. */
+  /**
+   * All ports that the server listens on, if its image or its command shows them. Its simulated container then refuses
+   * all but these and the `possible` ones.
+   */
   readonly ports: ReadonlyArray<number> | undefined
   /**
-   * The ports that may be open too: the numbers in its settings, and its image's defaults if the settings may change
-   * them.
+   * Further ports that may be open: the numbers in the container's settings, and its image's defaults if the settings
+   * may change them.
    */
   readonly possible: ReadonlyArray<number>
-  /** Weaker evidence: the ports that its image exposes. */
+  /** The image's default ports, unless settings may change them. They are weaker evidence than `ports`. */
   readonly exposed: ReadonlyArray<number> | undefined
 }
 

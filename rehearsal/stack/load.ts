@@ -43,19 +43,21 @@ type Environment = Readonly<Record<string, string>>
 const namespace = "stack"
 
 export interface Checkout extends Loaded {
-  /** Why it was read by this runner. */
+  /** Why this runner was chosen to read the files. */
   readonly why: string
   readonly sources: ReadonlyMap<string, ServiceSource>
-  /** With the variables of `.env`, where that is read. */
+  /** The environment, including the variables of `.env` if the runner reads that file. */
   readonly env: Environment
-  /** The variables that only `.env` sets, where that is not read. */
+  /** The variables that only `.env` sets, if the runner does not read that file. */
   readonly unread: ReadonlyMap<string, string>
   readonly madeUp: ReturnType<typeof madeUpVariables>
-  /** What the checkout lacks, in words. */
+  /** The assumptions about what the checkout lacks, such as files and variables, in words for the report. */
   readonly assumed: ReadonlyArray<string>
 }
 
-/** Loads files as their target would, but also without the secrets, environment files and variables that they name. Throws StackError. */
+/**
+ * Loads files as their target would, but tolerates missing secrets, environment files and variables. Throws StackError.
+ */
 export function loadCheckout(
   files: ReadonlyArray<SourceFile>,
   env: Environment,
@@ -64,7 +66,7 @@ export function loadCheckout(
   isDeploy = false,
 ): Checkout {
   const documents = files.flatMap((file) => Result.getOrUndefined(parse(file)) ?? [])
-  // This is checked before validation, which takes long for a huge file.
+  // The number of services is checked before validation, which takes long for a huge file.
   checkLimit(
     "services",
     new Set(documents.flatMap(({ root }) => [...mappingOf(nodeAt(root, ["services"])).keys()])).size,
@@ -72,7 +74,8 @@ export function loadCheckout(
   const { runners, why } = choose(documents)
   const errors: Array<string> = []
   for (const runner of runners) {
-    // Only Drydock reads both dialects, and only its deploy keeps a stack's restrictions.
+    // Having "spec" among the runners means that Drydock is the target, and only its loader keeps a stack's
+    // restrictions.
     const loaded = loadAs(runner, files, documents, env, read, { isDrydock: runners.includes("spec"), isDeploy })
     if (Result.isFailure(loaded)) {
       errors.push(loaded.failure)
@@ -174,7 +177,7 @@ function withDotEnv(env: Environment, path: string, read: ReadFile): Environment
   return dotEnvOver(env, files, (message) => new StackError(message))
 }
 
-/** A project's services as specs, for the findings. What a cluster would add to them or drop does not apply on one host. */
+/** Converts a project to a stack for the rules to examine, without what a cluster would add to its services or drop. */
 function plainStack(project: LoadedProject): LoadedStack {
   const { source: _, ...stack } = stackOf(withImages(project))
   return stack
@@ -195,7 +198,10 @@ function fileName({ config, workingDir }: Loaded, path: string): string {
   return `${isIn("configs") ? "config" : "environment"} file ${shown}`
 }
 
-/** Throws StackError for what the file format allows and the managers refuse. A rehearsal does not pass through their API, which checks this. */
+/**
+ * Throws StackError for specs that the file format allows and the managers refuse. Their API would check this, but a
+ * rehearsal bypasses it.
+ */
 function checkSpecs({ networks, services }: StackSpecs, files: ReadonlyArray<SourceFile>): void {
   const refuse = (what: string, ...path: ReadonlyArray<string>): never => {
     const { file, position } = locatorOf(files)(path)

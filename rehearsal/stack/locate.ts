@@ -13,8 +13,9 @@ import {
 import type { Position, SourceFile } from "../../compose/index.ts"
 
 /**
- * Parses a file that the stack's loader has accepted, which has checked its size. Docker accepts flow collections and quoted strings whose further
- * lines are not indented, and this library does not. Such lines are joined with spaces, so that all offsets stay the same.
+ * Parses a YAML file whose size the stack's loader has already checked. Docker accepts flow collections and quoted
+ * strings whose further lines are not indented, and the yaml package does not. Such lines are joined with spaces, so
+ * that all offsets stay the same.
  */
 export function parseYaml(text: string, lineCounter = new LineCounter()): Document {
   const read = (own: string, lines = new LineCounter()) => {
@@ -64,8 +65,8 @@ export function entryOf(
 }
 
 /**
- * Where a value begins, or its key in a mapping, following aliases. "NAME" also finds the item "NAME=value" of a list.
- * `depth` is how much of the path exists, and `node` is the value there.
+ * Finds the offset of a path's value, or of its key in a mapping, following aliases. "NAME" also finds the item
+ * "NAME=value" of a list. `depth` is how many keys of the path exist, and `node` is the value at that depth.
  */
 export function offsetOf(
   document: Document,
@@ -74,7 +75,7 @@ export function offsetOf(
   let node: unknown = document.contents
   let offset = 0
   let depth = 0
-  // A loaded project has its jobs among its services.
+  // A loaded project lists its jobs among its services, while the file has them under `jobs`.
   const isOfJob = path[0] === "services" && document.hasIn(["jobs", path[1] ?? ""])
   for (const key of isOfJob ? path.with(0, "jobs") : path) {
     const pair = isMap(node) ? entryOf(document, node, key)?.pair : undefined
@@ -94,8 +95,8 @@ export interface Location {
 }
 
 /**
- * Returns a function that locates a value of a stack: in the file that has most of its path, and among those in the
- * last, which overrides the others.
+ * Returns a function that locates a path in a stack's files. It picks the file that has most of the path, and on a tie
+ * the last one, which overrides the others.
  */
 export function locatorOf(files: ReadonlyArray<SourceFile>): (path: ReadonlyArray<string>) => Location {
   const parsed = files.map(({ path, text }) => {

@@ -3,7 +3,7 @@ import { userland } from "../../sim/docker/userland.ts"
 import { commandOf } from "./known-images.ts"
 import type { ServiceProfile } from "./profile.ts"
 
-/** The errors at which the official nginx exits, each with the key that gives it the file. */
+/** The configuration errors at which the official nginx exits, each with the service's key that mounts the file. */
 export function nginxErrors({
   container,
   source,
@@ -11,7 +11,7 @@ export function nginxErrors({
   // A build or a command may add modules, or fill in the files first.
   if (repositoryOf(container.Image ?? "") !== "nginx" || source.isBuilt || commandOf(container) !== "") return []
 
-  // Only the stock main file is known to include the sites.
+  // Files in conf.d are checked only under the stock nginx.conf, which is known to include them.
   const targets = [
     ...(container.Mounts ?? []).map(({ Target }) => Target),
     ...(container.Configs ?? []).map(({ File }) => File?.Name),

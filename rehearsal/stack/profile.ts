@@ -34,17 +34,17 @@ import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } f
 export interface DescribedStack {
   readonly specs: StackSpecs
   readonly calls: Calls
-  /** The source of each service. A stack that is read from a swarm has none. */
+  /** What the compose file says about each service, by name. Absent for a stack that is read from a swarm. */
   readonly sources?: ReadonlyMap<string, ServiceSource>
-  /** Set if docker compose runs it on one host. */
+  /** The project, if docker compose runs the files on one host. */
   readonly project?: Project | undefined
-  /** The folder where its relative paths start. */
+  /** The folder against which the stack's relative paths are resolved. */
   readonly workingDir?: string
-  /** Only for `drydock deploy`: the mounted paths that it copies to the nodes. */
+  /** The mounted paths that `drydock deploy` copies to the nodes. Undefined for other targets. */
   readonly shippedPaths?: ReadonlyArray<string> | undefined
   /**
-   * The services of which the user has declared that any number may run at once, whatever they mount (`stateless`), or
-   * that they must not (`stateful`).
+   * The services that the user has declared safe to run several times at once, whatever they mount. `stateful` lists
+   * those declared unsafe.
    */
   readonly stateless?: ReadonlyArray<string>
   readonly stateful?: ReadonlyArray<string>
@@ -53,67 +53,73 @@ export interface DescribedStack {
 }
 
 export interface RehearsedStack extends DescribedStack {
-  /** The stack's files, of which later ones override earlier ones. Empty if it is what runs on a swarm. */
+  /** The stack's files, of which later ones override earlier ones. Empty if the stack was read from a swarm. */
   readonly files: ReadonlyArray<SourceFile>
-  /** Whether it was read by the Compose Specification. */
+  /** Whether the files were read by the rules of the Compose Specification, not those of `docker stack`. */
   readonly isSpecFormat?: boolean
-  /** What its loader warns about. */
+  /** The warnings from loading the files. */
   readonly warnings?: ReadonlyArray<string>
   /** Ports that a swarm publishes on all addresses, although the file names one. */
   readonly widenedPorts?: ReadonlyArray<WidenedPort>
-  /** Whether a variable has a value when it is loaded. */
+  /** Whether a variable had a value when the files were loaded. */
   readonly isSet?: (variable: string) => boolean
-  /** The value that a variable has only in a `.env` that is not read. */
+  /** Returns a variable's value if only `.env` sets it, and the target does not read that file. */
   readonly unreadValue?: (variable: string) => string | undefined
 }
 
 /** What a service is, as far as its spec and its image's name show. */
 export interface ServiceProfile {
-  /** Its name in the stack file. */
+  /** The service's name in the stack file. */
   readonly name: string
   readonly spec: ServiceSpec
   readonly container: ContainerSpec
   readonly known: KnownImage
   readonly source: ServiceSource
-  /** When its container is restarted, with the default of its target. */
+  /** The restart condition: "none", "on-failure" or "any". Without a policy, it is the target's default. */
   readonly restarts: string
-  /** "job" also covers a service that is meant to end. */
+  /** The service's mode. "job" also covers an ordinary service whose program is meant to exit. */
   readonly mode: "replicated" | "global" | "job"
   readonly replicas: number
-  /** Whether that number stands in for a variable that is not set. */
+  /** Whether `replicas` is made up, because it comes from a variable that is not set. */
   readonly areReplicasMadeUp: boolean
   /**
-   * Whether it is surely meant to run all the time: it has ports, a route, a health check, or others have its address.
+   * Whether the service is surely meant to run all the time: it has ports, a route or a health check, others have its
+   * address, or it runs a well-known server.
    */
   readonly isServer: boolean
-  /** Whether it has one task, and nothing says that it is meant to run all the time. */
+  /** Whether the service may be meant to exit: it has at most one task, and nothing says that it runs all the time. */
   readonly mayEnd: boolean
-  /** Whether it `mayEnd`, and also has `on-failure`, as jobs do. */
+  /** Whether the service `mayEnd`, and also has the restart condition `on-failure`, as jobs do. */
   readonly mayBeJob: boolean
-  /** Whether it gets requests: it publishes ports, a proxy finds it by its labels, or another service calls it. */
+  /**
+   * Whether the service gets requests: it publishes ports, a proxy finds it by its labels, or another service calls it.
+   */
   readonly isCalled: boolean
   /**
-   * Whether users are known to wait for its answers: it has a route or a web server's port, or is called and named like
-   * a part of an application.
+   * Whether users are known to wait for the service's responses: it has a route or a web server's port, or it gets
+   * requests and has several replicas or a name like a part of an application.
    */
   readonly servesUsers: boolean
-  /** The services that it calls. */
+  /** The services that this service calls. */
   readonly calls: ReadonlyArray<string>
-  /** Its writable mounts that hold data. */
+  /** The service's writable mounts that hold data. */
   readonly data: ReadonlyArray<WritableMount>
-  /** The named volumes that it reads or writes, and of which each node has its own. */
+  /** The named volumes that the service reads or writes, and of which each node has its own copy. */
   readonly localVolumes: ReadonlyArray<string>
-  /** Whether two of its tasks may run at once. "unknown" means that nothing in the file speaks against it. */
+  /**
+   * Whether two of the service's tasks may run at once: not if it is "stateful". "unknown" means that nothing in the
+   * file speaks against it.
+   */
   readonly state: "stateful" | "stateless" | "unknown"
-  /** Whether the user has declared it stateless. */
+  /** Whether the user has listed the service under `stateless`. */
   readonly isSaidStateless: boolean
-  /** The folder in which its image keeps data, when nothing is mounted there. */
+  /** The folder in which the service's image keeps data, if nothing is mounted there. */
   readonly unmountedData: string | undefined
-  /** Whether it has a health check, or its file disables that. */
+  /** Whether the service has a health check, from the file or its image, or the file explicitly disables it. */
   readonly hasHealthcheck: boolean
-  /** Whether its file has no health check, and it is unknown whether its image has one. */
+  /** Whether the file has no health check for the service, and it is unknown whether its image has one. */
   readonly mayHaveHealthcheck: boolean
-  /** Whether it takes a port of its host, so that two of its tasks cannot run on one node. */
+  /** Whether the service publishes a port in host mode, so that two of its tasks cannot run on one node. */
   readonly hasHostPort: boolean
   readonly hasHostNetwork: boolean
   readonly hasReservations: boolean
@@ -122,8 +128,8 @@ export interface ServiceProfile {
 }
 
 /**
- * Whether a service is a job, or acts as one because its restart delay is so long. Its tasks end normally, and nobody
- * misses them in between.
+ * Whether a service is a job, or acts as one because its restart delay is 5 minutes or more. Its tasks exit normally,
+ * so the gaps between them are no outage.
  */
 export const isJob = (spec: ServiceSpec): boolean =>
   isJobMode(modeOf(spec)) || nanosToMillis(spec.TaskTemplate.RestartPolicy?.Delay ?? 0) >= minutes(5)
@@ -153,13 +159,15 @@ export function profilesOf(
     const isExposed = ports.length > 0 || labels.some((key) => routeLabel.test(key))
     const restarts = RestartPolicy?.Condition ?? (project ? "none" : "any")
     const isNeverRestarted = RestartPolicy?.Condition === "none" || project?.services.get(name)?.restart === "no"
-    // With `on-failure`, a client may wait or retry for long, and may be a script. A server has a mount for its data.
+    // Under `on-failure`, a client that waits, retries or runs as a script is still a job. A data mount suggests a
+    // server.
     const isClientToEnd = restarts === "on-failure" && !loopsForever(container) && !mounts.some(({ isData }) => isData)
     const isClientJob =
       !addressed.has(name) &&
       ports.length === 0 &&
       (isClientToEnd ? runsClient(container) || mayRunClient(container) : runsClient(container) && !staysUp(container))
-    // Jobs inherit ports and health checks from the application that they prepare.
+    // Jobs often inherit ports and health checks from the application that they prepare, so those do not make them
+    // servers.
     const prepares =
       isClientJob ||
       (source.isAwaited === true && !(known.ports && runsServer(container))) ||
@@ -234,11 +242,14 @@ export function profilesOf(
   })
 }
 
-/** Whether there may be no room for one more task of a service. */
+/**
+ * Whether a further task of a service may find no room: it needs a host port or reserved resources, or has a limit per
+ * node.
+ */
 export const needsRoom = ({ spec, hasHostPort, hasReservations }: ServiceProfile): boolean =>
   hasHostPort || hasReservations || Boolean(spec.TaskTemplate.Placement?.MaxReplicas)
 
-/** Whether one node alone may have a value for this key of a constraint. */
+/** Whether a constraint on this key may pin a service to one node: the key is the host name or a label. */
 export const isBinding = (key: string): boolean => /^(node\.hostname$|\w+\.labels\.)/i.test(key)
 
 /** The constraints that may leave a service only one node, as the file has them. */

@@ -1,4 +1,4 @@
-// What the names of a service and of its image suggest about its work. They only ever suppress a finding or a proposal.
+// Guesses what kind of work a service does, mostly from its name and its image's name.
 
 import { repositoryOf } from "../../core/image-name.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
@@ -43,54 +43,56 @@ const spelled = (name: string): string => `${name} ${name.replace(/(?<=[A-Za-z])
 const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
   `${spelled(name)} ${repositoryOf(Image).split("/").at(-1)}`
 
-/** Whether its names suggest that it does one thing and ends. */
+/** Whether the name of a service or its image suggests that it does one job and exits. */
 export const isOneShot = (name: string, container: ContainerSpec): boolean => oneShot.test(namesOf(name, container))
 
-/** Whether its name suggests that it prepares something, once. */
+/** Whether a service's name suggests a setup step that runs once, such as a migration. */
 export const runsOnce = (name: string): boolean => once.test(spelled(name)) && !background.test(spelled(name))
 
-/** Whether it ends with a command such as `npm run migrate`. */
+/** Whether a container's command line ends with a setup step such as `npm run migrate`. */
 export const preparesLast = (container: ContainerSpec): boolean =>
   /\b(\w+:)?(migrate|seed|loaddata|collectstatic|upgrade head)\b[^&;]*$/.test(
     commandOf(container).replace(/--\S+/g, ""),
   )
 
-/** Whether its command loops or waits forever. */
+/** Whether a container's command seems to keep it running: it loops, sleeps for long, or runs tail or cron. */
 export const staysUp = (container: ContainerSpec): boolean =>
   /\b(sleep (inf\w*|\d{3,}|\d+[mhd]|\$)|tail|while (true|:|sleep|\[ 1)|cron\w*)/.test(commandOf(container))
 
-/** Whether its command certainly never ends. A long sleep ends, and so does a loop that can be left. */
+/** Whether a container's command certainly never ends. A long sleep ends, and so does a loop that can be left. */
 export function loopsForever(container: ContainerSpec): boolean {
   const command = commandOf(container)
   const hasEndlessLoop = /\bwhile (true|:|sleep|\[ 1)/.test(command) && !/\b(break|exit)\b/.test(command)
   return hasEndlessLoop || /\b(sleep inf\w*|tail -[fF])|(^|[\s/])crond?(\s|$)/.test(command)
 }
 
-/** Whether its names suggest a background worker. */
+/** Whether a service's names or command suggest a long-running program: a server, an agent or a background worker. */
 export const isDaemon = (name: string, container: ContainerSpec): boolean =>
   daemon.test(namesOf(name, container)) ||
   background.test(`${namesOf(name, container)} ${commandOf(container)}`) ||
   /\b(serve\w*|start|watch|listen|[gu]\w*corn)\b/.test(commandOf(container))
 
-/** Whether it seems to be a store, which holds what others have given it. */
+/** Whether a service seems to store data, as a database or queue does, judging by its names and variables. */
 export const isStore = (name: string, container: ContainerSpec): boolean =>
   store.test(namesOf(name, container)) || (container.Env ?? []).some((pair) => keepsFile.test(pair))
 
-/** Whether its names are those of an application's own parts. */
+/** Whether the name of a service or its image is that of an application's own part, such as "api" or "frontend". */
 export const isApplication = (name: string, container: ContainerSpec): boolean =>
   application.test(namesOf(name, container))
 
-/** Whether its names suggest that a few seconds of downtime are harmless. */
+/**
+ * Whether a service's names suggest that a few seconds of downtime are harmless: a test setup, a collector or a worker.
+ */
 export const mayPause = (name: string, container: ContainerSpec): boolean =>
   trial.test(name) || [collector, background].some((words) => words.test(namesOf(name, container)))
 
-/** Whether it seems to collect data, or to do work that others have queued. */
+/** Whether a service seems to collect metrics, or to do work that others have queued. */
 export const isAgent = (name: string, container: ContainerSpec): boolean =>
   /exporter|cadvisor|visualizer|worker|consumer/.test(namesOf(name, container))
 
 /**
- * Whether it is a web console. A few seconds of downtime are then harmless, and a second replica would not share its
- * sessions.
+ * Whether a service is a web console. A few seconds of downtime are then harmless, and a second replica would not share
+ * its sessions.
  */
 export const isConsole = (name: string, container: ContainerSpec): boolean => consoles.test(namesOf(name, container))
 
@@ -100,14 +102,17 @@ export const isOneShotCommand = (command: string): boolean => oneShot.test(comma
 const client =
   /^(client|curl|wget|grpcurl|httpie|dig|nslookup|ab|wrk|hey|k6|newman|pytest|pgbench|\w+-benchmark|mosquitto_pub|kafka-console-producer)(\.\w+)?$/
 
-/** Whether its name, its image or its last program is that of a client, which sends its requests and exits. */
+/** Whether a service's name, image or last program is that of a client, which sends its requests and exits. */
 export function isClient(name: string, container: ContainerSpec): boolean {
   const image = repositoryOf(container.Image ?? "").replace(/.*\//, "")
   const program = programsIn(commandOf(container)).at(-1) ?? ""
   return [name, image, program].some((word) => client.test(word)) && !staysUp(container)
 }
 
-/** Whether it fetches its work itself, or ends, so that a service that starts after it sends it no requests. */
+/**
+ * Whether a service seems to take no requests, because it is a job or a background worker. A `depends_on` on it is then
+ * no call.
+ */
 export const takesNoRequests = (name: string, container: ContainerSpec): boolean =>
   isOneShot(name, container) || background.test(namesOf(name, container))
 
@@ -115,7 +120,7 @@ const jvm = anyOf(
   "cassandra|kafka|zookeeper|elasticsearch|opensearch|logstash|solr|jenkins|keycloak|tomcat|java|spring\\w*|quarkus|jdk|jre|zipkin|eureka|spark|hadoop|hive|flink|trino|nifi|metabase|graylog|nexus3|activemq|wildfly|pulsar",
 )
 
-/** Whether the file shows that it does not end with 0 when it is told to stop. */
+/** Whether the file shows that a service exits with a code other than 0 when it is told to stop. */
 export const endsWithError = (name: string, container: ContainerSpec): boolean =>
   isJvm(name, container) || isDeaf(commandOf(container))
 
@@ -126,7 +131,7 @@ export const endsWithError = (name: string, container: ContainerSpec): boolean =
 const isDeaf = (command: string): boolean =>
   !/\b(trap|exec|tini|dumb-init)\b/.test(command) && /(^|[\s;&])(tail -f|sleep inf\w*)\b|\bdone["'\s]*$/.test(command)
 
-/** Whether it runs on a JVM, which exits with 143. */
+/** Whether a service seems to run on a JVM, which exits with 143 when it is stopped. */
 export const isJvm = (name: string, container: ContainerSpec): boolean =>
   (jvm.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
   /^(\S*\/)?java /.test(commandOf(container)) ||
@@ -140,14 +145,12 @@ const member = anyOf(
 )
 
 /**
- * Whether it seems to be a member of a cluster. Each task then has an identity, which its successor takes over, so the
- * two must not overlap.
+ * Whether a service seems to be a member of a cluster. Each task then has an identity, which its successor takes over,
+ * so the two must not overlap.
  */
 export const isClusterMember = (name: string, container: ContainerSpec): boolean =>
   (member.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
   (container.Env ?? []).some((pair) => /^\w*(NODE|BROKER|SERVER|MEMBER|MY)_?(ID|NAME)=.*\.Task\.Slot/.test(pair))
 
-/**
- * Whether it seems to be a singleton. A second one would do the work twice, or know only half of what the first knows.
- */
+/** Whether a service seems to be a singleton. A second task would do the work twice, or see only half of the state. */
 export const isSingleton = (name: string, container: ContainerSpec): boolean => singleton.test(namesOf(name, container))

@@ -24,35 +24,40 @@ export interface ServiceSource {
   readonly files: ReadonlyArray<ContainerFile>
   /** The keys that the target ignores: "shm_size", "networks.ipv4_address". */
   readonly ignored: ReadonlyArray<string>
-  /** Its values that have a `$`, before interpolation. */
+  /** The service's values that contain a `$`, before interpolation. */
   readonly templates: ReadonlyArray<Template>
   /** Variables that a list in `environment` writes as NAME:value, which sets nothing. */
   readonly withoutValue: ReadonlyArray<string>
-  /** Names that only docker compose gives it: `container_name`, and aliases in other services' `links`. */
+  /**
+   * The DNS names that only docker compose gives the service: `container_name`, and aliases in other services' `links`.
+   */
   readonly composeNames: ReadonlyArray<string>
-  /** The conditions of its `depends_on`, by service. Empty if the target ignores them. */
+  /** The conditions in the service's `depends_on`, by dependency. Empty if the target ignores them. */
   readonly waitsFor: ReadonlyMap<string, string>
-  /** Its `network_mode`, which only applies on one host. */
+  /** The service's `network_mode`. Undefined unless docker compose runs it on one host. */
   readonly networkMode?: string | undefined
-  /** Published ports that the file binds to one address, such as 127.0.0.1. */
+  /** The container ports that the file publishes on only one address, such as 127.0.0.1. */
   readonly privatePorts: ReadonlyArray<number>
   readonly externalVolumes: ReadonlyArray<string>
   readonly externalNetworks: ReadonlyArray<string>
   readonly internalNetworks: ReadonlyArray<string>
-  /** Configs and secrets that come from a file, and whose names never change. */
+  /** The configs and secrets that come from a file and have no version in their names, such as "configs.site". */
   readonly fixedNames: ReadonlyArray<string>
-  /** Whether it is a job that does not start with the project. */
+  /** Whether the service is a job that a trigger starts, and that does not start with the project. */
   readonly isTriggered?: boolean
-  /** Whether `drydock deploy`, and not the file, has chosen the order of its updates. */
+  /** Whether `drydock deploy`, and not the file, has chosen the service's update order. */
   readonly hasDefaultOrder?: boolean
   readonly isBuilt?: boolean
-  /** Whether one of its environment files is not in the checkout. */
+  /**
+   * Whether the service's environment may be incomplete: it has an `env_file`, and the checkout lacks one of the
+   * stack's.
+   */
   readonly hasUnknownEnv?: boolean
-  /** Whether another service waits for it to complete. */
+  /** Whether another service waits for this one to complete. */
   readonly isAwaited?: boolean
 }
 
-/** The source of a service that runs on a swarm, and has no file. */
+/** The empty source for a service that was read from a swarm, and so has no file. */
 export const noSource: ServiceSource = {
   addresses: [],
   files: [],
@@ -71,12 +76,12 @@ export const noSource: ServiceSource = {
 export interface Loaded extends LoadedStack {
   readonly runner: Runner
   readonly specs: StackSpecs
-  /** Absent if `docker stack` reads the files. */
+  /** The files as a Compose project. Absent if they are read as `docker stack` reads them. */
   readonly project?: Project | undefined
-  /** The files before interpolation. */
+  /** The YAML tree of each file, before interpolation. */
   readonly written: ReadonlyArray<Node>
   readonly workingDir: string
-  /** Only for `drydock deploy`: the mounted paths that it copies to the nodes. */
+  /** The mounted paths that `drydock deploy` copies to the nodes. Undefined for other targets. */
   readonly shippedPaths?: ReadonlyArray<string> | undefined
   /** Files that the stack names, and that the checkout lacks. */
   readonly missing: ReadonlySet<string>
@@ -143,7 +148,7 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
         waitsFor: new Map([...(own?.depends_on ?? [])].map(([other, { condition = "" }]) => [other, condition])),
         networkMode: runner === "compose" ? own?.network_mode : undefined,
         privatePorts: (spec.EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort = 0, TargetPort = 0 }) => {
-          // Docker's loader drops the address, so the spec does not show it.
+          // Docker's loader drops a port's address, so it has to be found in the file and not in the spec.
           const isWidened = loaded.widenedPorts?.some(
             ({ published, target }) => published === PublishedPort && target === TargetPort,
           )
@@ -174,7 +179,7 @@ export const isFileObject = ({ config }: LoadedStack, path: string): boolean =>
  */
 function ignoredKeys(key: AnyKey, node: Node, runner: Runner, path: ReadonlyArray<string>): ReadonlyArray<string> {
   const { ignored, deprecated, inner = {} } = key.attributes
-  // Defaults that the loader fills in are marked as silent for compose.
+  // For compose only keys with a warning count, because the silent ones include defaults that the loader fills in.
   if (runner === "compose" ? ignored?.compose === "warning" : ignored?.[runner] || deprecated) return [path.join(".")]
   const fields = [...mappingOf(node)]
   return [
@@ -223,7 +228,7 @@ function configPaths(source: string, target: string): ReadonlyArray<string> {
       .slice(0, filesInFolder_max)
       .map((name) => `/${name}`)
   } catch {
-    // It is missing from the checkout, or is no folder.
+    // The source is missing from the checkout, or is not a folder.
     return []
   }
 }

@@ -1,4 +1,5 @@
-// What runs instead of a stack's programs. The contents of images and hosts are unknown, so a command that needs them is assumed to work.
+// Replaces a stack's programs by stand-ins that the simulation can run. The contents of images and hosts are unknown,
+// so a command that needs them is assumed to work.
 
 import { descope, type StackSpecs } from "../../compose/index.ts"
 import { familiarName, repositoryOf } from "../../core/image-name.ts"
@@ -14,11 +15,11 @@ import { commandOf, knownOf } from "./known-images.ts"
 import { isJob, type ServiceProfile } from "./profile.ts"
 import { onSimulatedHost } from "./windows-paths.ts"
 
-/** Defaults for a server's startup and a job's duration. */
+/** The default startup time of a server. `jobTime` is the default duration of a job. */
 const startup: Millis = seconds(1)
 const jobTime: Millis = seconds(5)
 
-/** The reference of a new release of an image that behaves in this way. */
+/** The image reference that stands for a new release of `image` with the given behaviour. */
 export const releaseImage = (image: string, release: Release): string =>
   `${repositoryOf(image)}:${release === "missing" ? "nosuch-release" : `next-${release}`}`
 
@@ -53,12 +54,12 @@ export function releasesOf(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour
   })
 }
 
-/** Commands whose outcome depends on nothing but themselves. */
+/** Matches the shell commands that need neither files nor the network, such as `true` and `sleep 5`. */
 const closed = /^(|true|false|:|done|fi|exit( \d+)?|sleep ([\d.]+[smhd]?|infinity)|echo\b.*)$/
-/** Commands that connect to a host, which is the first group. */
+/** Matches a plain nc, wget or curl command. The first group is the host that it connects to. */
 const asking = /^(?:nc|wget|curl)(?: -[\w-]+(?: [\d-]+| \/dev\/null)?)* (?:http:\/\/)?([\w-]+)(?:[: ]\d+)?\/?$/
 
-/** Whether a command needs nothing but a shell and these services. */
+/** Whether the simulation can run a command as written: it needs nothing but a shell and connections to `services`. */
 function isKnowable(command: string, services: ReadonlySet<string>): boolean {
   if (/[$`<>]/.test(command)) return false
   const commands = command
@@ -71,8 +72,8 @@ function isKnowable(command: string, services: ReadonlySet<string>): boolean {
 const lasting = ["sleep", "infinity"]
 
 /**
- * Makes a container run as a server. Without a command an image is one, unless it is a base image, whose shell would
- * exit at once.
+ * Keeps a container running like a server. Without a command, every image does that except a base image, whose shell
+ * would exit at once. That gets `sleep infinity`.
  */
 const asServer = (container: ContainerSpec): ContainerSpec =>
   wellKnownImages.some(({ repository, entrypoint }) => entrypoint && repository === repositoryOf(container.Image ?? ""))
@@ -80,8 +81,8 @@ const asServer = (container: ContainerSpec): ContainerSpec =>
     : container
 
 /**
- * Makes a container run as a job. One whose program is unknown works for as long as its image takes to start, and
- * succeeds.
+ * Makes a container exit like a job. If its program is unknown, it sleeps for its image's `startup` time, or 5 s by
+ * default, and succeeds.
  */
 export const asJob = (container: ContainerSpec, said: ReadonlyArray<ImageBehaviour>): ContainerSpec =>
   ["", lasting.join(" ")].includes(commandOf(container))
@@ -89,7 +90,8 @@ export const asJob = (container: ContainerSpec, said: ReadonlyArray<ImageBehavio
     : container
 
 /**
- * The ports that may be open, by the full name of the service. A service that is missing accepts connections on all.
+ * The ports that may be open, by the full name of the service. A service without an entry accepts connections on every
+ * port.
  */
 export type OpenPorts = ReadonlyMap<string, ReadonlyArray<number>>
 
@@ -108,7 +110,10 @@ interface StandInOptions {
   readonly names?: ReadonlyArray<string>
 }
 
-/** The stack with a plain server for every command, and a passing check for every health check, whose outcome cannot be known. */
+/**
+ * Replaces the parts of a stack that the simulation cannot run: such a command becomes a plain server or job, and such
+ * a health check one that passes.
+ */
 export function withStandIns(
   stack: StackSpecs,
   said: ReadonlyArray<ImageBehaviour>,
@@ -130,11 +135,11 @@ export function withStandIns(
       ...(Mounts && { Mounts }),
       Labels: {
         ...labels,
-        // A change to what is left out must still replace the tasks.
+        // The replaced fields go into a label, so that a change to them still replaces the tasks.
         "drydock.rehearsal": JSON.stringify([Command, Args, check, User, Groups, Dir, hooks]),
         [standInPortsLabel]: ports?.get(spec.Name)?.join() ?? "*",
       },
-      // An engine refuses a relative working directory, whatever the image has.
+      // A relative working directory is kept, because an engine refuses it whatever the image contains.
       ...(Dir && !/^(\/|unset-)/.test(Dir) && { Dir }),
       ...(isKept && { ...(Command && { Command }), ...(Args && { Args }) }),
       ...(Healthcheck && { Healthcheck: isChecked ? Healthcheck : { ...Healthcheck, Test: passing } }),
@@ -155,8 +160,8 @@ export function withStandIns(
 const passing = ["CMD", standInCheck]
 
 /**
- * Replaces an image's own health check with one that passes. An empty one means that it has none, and is left out
- * because an engine would run it, and it would never pass.
+ * Replaces an image's own health check with one that passes. An empty check means that the image has none. It is left
+ * out, because an engine would run it and it would never pass.
  */
 const withPassingCheck = ({ healthcheck, ...image }: ImageBehaviour): ImageBehaviour =>
   healthcheck?.Test?.[0]?.startsWith("CMD") ? { ...image, healthcheck: { ...healthcheck, Test: passing } } : image

@@ -14,24 +14,27 @@ export interface WritableMount {
   /** For a folder, its path on the host, even if it is mounted through a volume's name. */
   readonly path: string
   /**
-   * "local" is a volume on each node, "shared" one for all nodes, "folder" a folder of the host, which may be either,
-   * and "anonymous" one for each container.
+   * The kind of storage: "local" is a separate volume on each node, "shared" one volume for all nodes, "folder" a host
+   * folder, which may be either, and "anonymous" a new volume for each container.
    */
   readonly kind: "local" | "shared" | "folder" | "anonymous"
-  /** Its volume's driver and options, for comparisons. */
+  /** The volume's driver and options as JSON, for comparisons. */
   readonly driver: string
-  /** Whether each replica has its own, because the name is a template. */
+  /** Whether each replica has its own volume or folder, because the source is a template. */
   readonly isPerReplica: boolean
   /**
-   * False if its path suggests settings, logs or a cache. That is enough to raise no alarm, but not to propose a second
-   * writer.
+   * Whether the mount seems to hold data, rather than settings, code, logs or a cache. A mount without data raises no
+   * finding, but still keeps a second replica from being proposed.
    */
   readonly isData: boolean
-  /** Whether each task gets a new one, although its path does not suggest that this is intended. */
+  /**
+   * Whether the mount is an anonymous volume, which each task gets empty, at a path that does not look like logs or a
+   * cache.
+   */
   readonly isLost: boolean
-  /** Whether it is a folder that other hosts are unlikely to share. */
+  /** Whether the mount is a host folder that other hosts are unlikely to share. */
   readonly isOfOneHost: boolean
-  /** Whether its path names a network file system. */
+  /** Whether the mount's path names a network file system, such as /mnt/nfs. */
   readonly isOnNetwork: boolean
 }
 
@@ -105,7 +108,7 @@ function kindOf(mount: Mount): WritableMount["kind"] {
   const { type = "", o = "" } = mount.VolumeOptions?.DriverConfig?.Options ?? {}
   if (!mount.Source || type === "tmpfs") return "anonymous"
   if (useOf(mount).hostPath !== undefined || /\br?bind\b/.test(o)) return "folder"
-  // Only its name shows what an external volume is.
+  // The driver of an external volume is unknown, so only a name such as "nfs" shows that it is shared.
   if (mount.VolumeOptions?.Labels?.[namespaceLabel] === undefined && network.test(mount.Source)) return "shared"
   return storeOf(useOf(mount)) === "volume" && !o.includes("addr=") ? "local" : "shared"
 }
@@ -114,7 +117,10 @@ const uploads =
   /[/_-](uploads?|media|static|assets|files|public|html|wp-content|images|photos|audios?|videos?|attachments|certs|keys)\/?$/i
 const code = /^\/(app|code|(usr\/)?src(\/app)?|var\/www)\/?$/
 
-/** Of these mounts, the one that two writers most likely damage. Uploads are written once, each under its own name, and a program's own files are read: sharing them is worth a note. */
+/**
+ * Picks the mount that two writers would most likely damage. Mounts with uploads or code come last, and get
+ * `isUploads`: uploads are written once, each under its own name, and code is only read.
+ */
 export function mostFragile(
   mounts: ReadonlyArray<WritableMount>,
 ): (WritableMount & { readonly isUploads: boolean }) | undefined {
@@ -125,7 +131,7 @@ export function mostFragile(
   return judged.find(({ isUploads }) => !isUploads) ?? judged[0]
 }
 
-/** A path as the file has it, as far as that is known. */
+/** A path for a report, in which the placeholder for an unset variable is shown as that variable again. */
 export const pathName = (path: string): string => path.replace(unsetFolder, () => "$")
 
 /** Like `pathName`, but relative if the path is in the folder of the stack's files. */
@@ -138,7 +144,7 @@ export const shownPath = (path: string, workingDir: string | undefined): string 
 export const mountName = (source: string): string =>
   `${/^[/.$]/.test(source) || isOnDrive(source) ? "folder" : "volume"} ${pathName(source)}`
 
-/** Whether files from outside the image may change what its server does. */
+/** Whether a container has configs or mounted settings files, which may change what its server does. */
 export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: ContainerSpec): boolean =>
   Configs.length > 0 ||
   Secrets.some(({ File }) => settings.test(File?.Name ?? "")) ||
@@ -149,7 +155,9 @@ export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: Cont
 /** The data folders of well-known databases, whatever the image is called. */
 const databaseFolder = /^\/(var\/lib\/(postgresql(\/data)?|mysql)|data\/db)$/
 
-/** Where a database keeps its data on its host, when that is a folder which other hosts are unlikely to share. */
+/**
+ * The source of the bind mount in which a database keeps its data, if other hosts are unlikely to share that folder.
+ */
 export function boundData(spec: ContainerSpec): string | undefined {
   const { data, state } = knownOf(spec)
   const isData = (target: string): boolean =>
@@ -163,8 +171,8 @@ export function boundData(spec: ContainerSpec): string | undefined {
 const network = /nfs|\bnas\b|gluster|gfs|ceph|\befs\b|cifs|smb/i
 
 /**
- * The first parts of a path. File systems are mounted near the root, and further down, a word such as "nfs" is as
- * likely part of the name of a checkout.
+ * The first `depth` parts of a path. File systems are mounted near the root, while further down, a word such as "nfs"
+ * may just be part of a checkout's name.
  */
 const headOf = (path: string, depth: number): string => path.split("/", depth + 1).join("/")
 
@@ -193,13 +201,13 @@ export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<stri
   )
     return undefined
   const mounts = writableMounts(spec, "").map((mount) => ({ ...mount, target: mount.target.replace(/\/$/, "") }))
-  // The image's own volume hides a mount above it.
+  // For some images, a mount above the data folder does not keep the data, because the image's own volume hides it.
   const keeps = (target: string, path: string): boolean =>
     isIn(path, target) && !(needsExactMount && target !== first && isIn(first, target) && isIn(path, first))
   const own = spec.Env?.map((pair) => /^PGDATA=(\/.*?)\/?$/.exec(pair)?.[1]).find(Boolean)
   if (own !== undefined && first.includes("postgresql"))
     return mounts.some(({ kind, target }) => kind !== "anonymous" && keeps(target, own)) ? undefined : own
-  // Even a mount that is read-only, or whose path does not look like data, counts here.
+  // A mount exactly at the data folder counts, even if it is read-only or its path does not look like data.
   if (spec.Mounts?.some((one) => kindOf(one) !== "anonymous" && one.Target?.replace(/\/$/, "") === first))
     return undefined
   const told = settingsOf(spec).match(/(?<![\w./-])\/[\w./-]*/g) ?? []

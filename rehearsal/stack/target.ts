@@ -15,7 +15,7 @@ export type AskedTarget = Target | "deploy"
 export interface Choice {
   /** The ways to read the files. The first that accepts them is used. */
   readonly runners: ReadonlyArray<Runner>
-  /** Words that follow "because". */
+  /** The reason for the choice, worded to follow "because". */
   readonly why: string
 }
 
@@ -30,7 +30,10 @@ const swarmKeys = [
 ]
 /** The keys that a swarm ignores or refuses. */
 const hostKeys = ["services.restart", "services.container_name", "networks.driver=bridge"]
-/** The keys that both use, but stacks far more often. Next to them, a `restart` may be left over from a project. */
+/**
+ * The keys that both compose and a swarm use, but stacks far more often. In a file that has them, a `restart` may be
+ * left over from a project.
+ */
 const sharedKeys = ["services.deploy.replicas", "services.deploy.restart_policy"]
 
 /**
@@ -61,7 +64,7 @@ export function chooseTarget(
     }
   const hostKey = firstOf(hostKeys)
   const sharedKey = firstOf(sharedKeys)
-  // Many stack files keep a `restart` from the project that they once were.
+  // A file that is named like a stack outweighs a `restart`, which is often left over from a Compose project.
   const hasStackName = /(^|[^a-z])(stack|swarm)(?![a-z])[^/\\]*$/i.test(files[0]?.path ?? "")
   if (hostKey && hasStackName && !firstOf(["networks.driver=bridge"]))
     return { runners: ["stack", "compose"], why: "its file name is that of a stack" }

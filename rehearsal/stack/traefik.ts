@@ -14,8 +14,8 @@ export const optionsOf = (container: ContainerSpec): ReadonlyArray<string> =>
   ].map(([, name = "", value = "=true"]) => `${name.replaceAll("_", ".")}${value}`.toLowerCase())
 
 /**
- * Whose labels Traefik reads: those of services, or those of the containers on its own node. Neither, if its settings
- * are in a file.
+ * Whose labels Traefik's options make it read: those of services, or those of the containers on its own node. Both are
+ * false if no option enables a provider, as when its settings are in a file.
  */
 export function providersOf(container: ContainerSpec): { readonly services: boolean; readonly containers: boolean } {
   const has = (option: RegExp): boolean => optionsOf(container).some((one) => option.test(one))
@@ -26,7 +26,7 @@ export function providersOf(container: ContainerSpec): { readonly services: bool
   }
 }
 
-/** Whether Traefik asks another engine than that of its node, such as through a proxy of the socket. */
+/** Whether Traefik queries another engine than that of its own node, for example through a socket proxy. */
 export const asksElsewhere = (container: ContainerSpec): boolean =>
   optionsOf(container).some((one) => /^(providers\.)?(docker|swarm)\.endpoint=(?!unix:)/.test(one))
 

@@ -1,4 +1,4 @@
-// The ports of its own container that a service's file expects to be open.
+// Finds the container ports that a service's labels, health check and published ports expect to be open.
 
 import { madeUpPorts } from "../../sim/assumptions/variables.ts"
 import { checkOf, programsIn, variableOf } from "./known-images.ts"
@@ -28,7 +28,7 @@ export interface UsedPort {
 export function usedPortsOf(service: ServiceProfile): ReadonlyArray<UsedPort> {
   const { spec, container } = service
   const labels = [...labelsOf(service)].map((pair) => pair.join("="))
-  // Traefik wants a port even for routes that it serves itself.
+  // Traefik requires a port label even for routes that it serves itself, so that port need not be open.
   const isInternal = isTraefik(container) || labels.some((label) => label.endsWith("@internal"))
   const named = /^traefik\.(?:.*\.loadbalancer\.server\.)?port=(\d+)$|^caddy.*=.*\{\{\s*upstreams(?: https?)? (\d+)/i
   const used = (by: UsedPort["by"], ports: ReadonlyArray<string | number | undefined>) =>

@@ -1,8 +1,8 @@
 import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 
 /**
- * A path as a simulated host has it. Those run Linux, so `C:\site` becomes `/C/site`. Findings judge whether real hosts
- * have a path.
+ * Converts a Windows path for the simulated hosts, which run Linux: `C:\site` becomes `/C/site`. Other paths stay as
+ * they are.
  */
 export const onSimulatedHost = (source: string): string =>
   isOnDrive(source) ? `/${withSlashes(source).replace(":", "")}` : source
