@@ -49,7 +49,10 @@ export function withAcceptances(
 /** The fields that a baseline needs of a finding. The reports of every Drydock version have them. */
 export interface EarlierFinding
   extends Pick<Finding, "theme" | "service" | "level" | "harm_ms" | "accepted" | "condition"> {
-  /** The finding's proposal. A baseline's proposals are not tested, so a note that has one counts as a problem. */
+  /**
+   * The finding's proposal. If an earlier note has one, it counts as a problem, as it would once the proposal was
+   * tested.
+   */
   readonly proposal?: unknown
 }
 

@@ -1,15 +1,16 @@
 import type { Instant } from "../core/instant.ts"
 
 /**
- * Whether the store has all that a node knew of its tasks at a time of the leader's monotonic clock. If not, the node is
- * asked. A task that the store shows as running may have crashed on a silent host.
+ * Whether the store has everything that a node knew about its tasks at `since`, on the leader's monotonic clock. If
+ * not, the call also asks the node to confirm. This matters because a task that the store shows as running may have
+ * crashed on a silent host.
  */
 export type HasConfirmed = (nodeId: string, since: Instant) => boolean
 
-/** What nodes have confirmed. Only the leader knows. */
+/** The nodes' confirmations that the store is up to date on their tasks. Only the leader has them. */
 export interface Confirmations {
   readonly hasConfirmed: HasConfirmed
-  /** The number of awaited answers that have arrived. A control cycle follows each. */
+  /** The number of requested confirmations that have arrived. Each triggers a control cycle. */
   readonly answers: number
 }
 

@@ -45,14 +45,14 @@ interface Stage {
   readonly loop: ControlLoop
   readonly subject: AssertionSubject
   /**
-   * Whether all loops pause when this one fails. Without it, the others could start a task too early, away from its
-   * data, or with another task's address.
+   * Whether all loops pause when this loop fails an assertion. Without a guard loop, the others could start a task too
+   * early, away from its data, or with another task's address.
    */
   readonly isGuard: boolean
   first: boolean
-  /** How many writes of the present cycle there were when its turn ended. */
+  /** The number of writes that the current cycle had made when this loop's turn ended. */
   seen: number
-  /** The writes after the loop's last turn, in the cycle of that turn. */
+  /** The writes that later loops made in the previous cycle, which this loop has not seen yet. */
   missed: ReadonlyArray<Applied>
 }
 
@@ -79,8 +79,8 @@ interface ControlPlaneOptions extends Silences {
  * A control plane exists as long as its leadership. If a transaction it has worked on is not committed, it must be
  * discarded.
  *
- * On a real manager, a loop that fails an assertion pauses, and the others go on without it unless it is a guard.
- * But a rollback needs the loops too, so their failures are only noted while one rolls out.
+ * On a real manager, a loop that fails an assertion pauses, and the others go on without it unless it is a guard. While
+ * a rollback is under way, failures are only recorded and pause nothing, because the rollback needs the loops.
  */
 export class ControlPlane {
   readonly #options: ControlPlaneOptions
@@ -89,7 +89,8 @@ export class ControlPlane {
   #isUnstoppable = false
 
   /**
-   * The results of `pending` and `nextWake`. They change only in a turn, and every step of the leader asks for them.
+   * The cached results of `pending` and `nextWake`. They change only in a turn, and every step of the leader reads
+   * them.
    */
   #isPending = false
   #nextWake: Instant | undefined
@@ -109,7 +110,7 @@ export class ControlPlane {
     for (let failed = yield* this.#runLoops(now, tx); failed; failed = yield* this.#runLoops(now, tx)) {
       this.#pauses.add(now, failed.isGuard ? this.#stages.map(({ loop }) => loop.name) : [failed.loop.name])
       if (!this.#isUnstoppable) yield* this.#makeWay(tx)
-      // The loops share state, and remember writes that are discarded. So all begin again, as under a new leader.
+      // The loops share state and remember the discarded writes, so all of them are recreated, as under a new leader.
       tx.rollback(start)
       this.#stages = newStages(this.#options)
     }
@@ -148,7 +149,7 @@ export class ControlPlane {
     }
   }
 
-  /** Whether a loop has not seen all that was written: another cycle is wanted once this one is committed. */
+  /** Whether some loop has yet to see a write, so that another cycle has to follow once this one is committed. */
   pending(): boolean {
     return this.#isPending
   }

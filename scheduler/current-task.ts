@@ -14,12 +14,15 @@ export const isCurrentTask = (reader: Reader, service: Service, task: Task): boo
   service.JobStatus ? isOfIteration(task, service) : !isTaskDirty(reader, service, task)
 
 /**
- * Whether a task has its service's latest spec version. This is for the screen, which has only the versions of specs
- * and not their content.
+ * Whether a task has its service's latest spec version. This is for callers such as `drydock watch`, which have only
+ * the versions of specs and not their content.
  */
 export const hasLatestVersion = (service: Pick<Service, "SpecVersion">, task: Pick<Task, "SpecVersion">): boolean =>
   task.SpecVersion.Index === service.SpecVersion.Index
 
-/** Whether a task has the version that new tasks get. While a new spec is held back, that is the one before it. */
+/**
+ * Whether a task has the spec version that new tasks get. While a new spec is held back, that is the version that
+ * serves.
+ */
 export const hasServingVersion = ({ Hold, SpecVersion }: Service, task: Task): boolean =>
   hasLatestVersion({ SpecVersion: Hold?.Serving ?? SpecVersion }, task)

@@ -14,8 +14,9 @@ import type { ControlLoop, CycleInput } from "./loop.ts"
 import { isDesiredRunning } from "./tasks.ts"
 
 /**
- * Gives the files that a release or a rollback changes a new time, which all nodes then use. That is when the service's
- * first task with those files is told to run: until then, the task before it may write caches from the old ones.
+ * Sets a new modification time, which all nodes then use, for the project files that a release or a rollback changes.
+ * The time is when the service's first task with those files is told to run, because until then the previous task may
+ * write caches from the old files.
  */
 export class FileTimer implements ControlLoop {
   readonly name = "time project files"
@@ -72,13 +73,14 @@ function* noteMount(tx: Transaction, service: Service, { target, image }: Shippe
   const previous = [...tx.all("images")].find((other) => other.MountedAt?.includes(place))
   if (previous === undefined) return void tx.update("images", { ...record, MountedAt })
 
-  // The nodes have dated these reports, and their clocks may be ahead of this one.
+  // The new time must come after the tasks' last reports, because the nodes' clocks may be ahead of the leader's.
   const reported = tasks.map(({ Status }) => fromRfc3339(Status.Timestamp))
   const now = secondAfter(reported.reduce((a, b) => Math.max(a, b), fromRfc3339(tx.timestamp)))
   tx.update("images", { ...previous, MountedAt: previous.MountedAt?.filter((other) => other !== place) ?? [] })
   tx.update("images", { ...record, MountedAt, Times: timesAfter(timedFiles(previous), timedFiles(record), now) })
 
-  // Some tasks have these files already: those of other services, and those that a failed release never replaced.
+  // Tasks that already have these files need the new times too: those of other services, and those that a failed
+  // release never replaced.
   for (const name of new Set(MountedAt.map((other) => other.replace(/ .*/s, ""))))
     for (const { ID } of tx.find("services", "name", name))
       yield* each(tx.find("tasks", "service", ID), (task) => {
@@ -87,7 +89,7 @@ function* noteMount(tx: Transaction, service: Service, { target, image }: Shippe
       })
 }
 
-/** What the node of a task with this spec has to know about the times of its files. */
+/** The modification times that a node has to give the shipped files of a task with this spec. */
 export const fileTimesOf = (reader: Reader, spec: TaskSpec): ReadonlyArray<MountTimes> =>
   shippedMounts(spec).flatMap(({ target, image }) => {
     const times = reader.get("images", image)?.Times

@@ -1,4 +1,5 @@
-// Docker compose restarts the same container, so its host name stays. Programs such as RabbitMQ name their data after it.
+// Keeps the host names of a project's replicas stable. Docker compose restarts the same container, so its host name
+// stays, and programs such as RabbitMQ name their data after it.
 
 import { hasKeepLabel } from "../core/model/data/kept-volumes.ts"
 import { supports } from "../core/model/features.ts"
@@ -14,8 +15,8 @@ import type { ControlLoop, CycleInput } from "./loop.ts"
 import { newestOf } from "./tasks.ts"
 
 /**
- * Notes the host name of each project's replica with data, which is the short ID of the container that it has then.
- * Its later tasks get that name. It is no part of the spec, so noting it restarts nothing.
+ * Records a host name for each project replica that has data: the short ID of its container at that time. Its later
+ * tasks get that name. The name is not part of the spec, so recording it restarts nothing.
  */
 export class HostnameKeeper implements ControlLoop {
   readonly name = "keep host names"
@@ -53,15 +54,18 @@ export class HostnameKeeper implements ControlLoop {
   }
 }
 
-/** The host name for a task's container, unless its spec or its engine has to choose. */
+/**
+ * The recorded host name for a task's container. Undefined if there is none, or if the spec or the engine has to choose
+ * it.
+ */
 export function keptHostname(service: Service | undefined, spec: TaskSpec, task: Task): string | undefined {
   const name = service?.Hostnames?.[replicaOf(task)]
   return name && mayKeepName(spec) ? name : undefined
 }
 
 /**
- * Whether a node can keep host names. An older one gives each container a new name. Once it is upgraded, the last of
- * those names counts.
+ * Whether a node can keep host names. An older node gives each container a new name, and once it is upgraded, the last
+ * of those is kept.
  */
 const keepsNames = (node: Node | undefined): boolean => supports(node, "hostnames")
 
@@ -88,7 +92,8 @@ function mayKeepName(spec: TaskSpec): boolean {
   const { Hostname, Mounts = [] } = spec.ContainerSpec ?? {}
   const { NetworkMode, UTSMode } = containerKeysOf(spec)
   const hasNodesName = UTSMode || NetworkMode === "host" || spec.Networks?.some(({ Target }) => Target === "host")
-  // Programs that use the socket look up their own container by its host name.
+  // A container with the Docker socket keeps no name, because such programs look up their own container by its host
+  // name.
   const hasSocket = Mounts.some(isDockerSocket)
   return !Hostname && !hasNodesName && !hasSocket
 }

@@ -11,7 +11,10 @@ const watchedTables: ReadonlySet<TableName> = new Set(["images", "services", "sp
 /** How long changes are gathered before a scan, which reads every spec. */
 const scanDelay_ms = 60_000
 
-/** Deletes the records of shipped images that nothing names any more. Each manager then deletes their chunks, and each node its copy. */
+/**
+ * Deletes the records of shipped images that nothing refers to any more. Each manager then deletes their chunks, and
+ * each node its copy.
+ */
 export class ImageReaper implements ControlLoop {
   readonly name = "image reaper"
   #scanAt: Instant | undefined;
@@ -35,7 +38,7 @@ export class ImageReaper implements ControlLoop {
   }
 }
 
-/** The shipped images of services, of tasks, and of all that a rollback can return to. */
+/** The shipped images that are in use: by services, by tasks, and by every spec that a rollback can return to. */
 export function* namedImages(reader: Reader): Work<ReadonlySet<string>> {
   const named = new Set<string>()
   const add = (spec: TaskSpec | undefined): void => {

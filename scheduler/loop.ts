@@ -9,8 +9,8 @@ export interface CycleInput {
   readonly now: Instant
   readonly tx: Transaction
   /**
-   * Every write since this loop's last turn ended, except its own, in order. Empty on a first turn, when it looks at
-   * everything.
+   * Every write since this loop's last turn ended, except its own, in order. Empty on the first turn, in which the loop
+   * scans the whole store.
    */
   readonly changes: ReadonlyArray<Applied>
   readonly first: boolean
@@ -24,7 +24,10 @@ export interface CycleInput {
  */
 export interface ControlLoop {
   readonly name: string
-  /** Yields after each object, so that a long turn is spread over many steps. Nothing else writes in between. */
+  /**
+   * Runs the loop once. It yields after each object, so that a long turn is spread over many steps. Nothing else writes
+   * in between.
+   */
   turn(turn: CycleInput): Work<void>
   /** When a timer of the loop is due. */
   nextWake(): Instant | undefined

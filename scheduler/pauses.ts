@@ -1,8 +1,8 @@
 import { type Instant, minutes, seconds } from "../core/instant.ts"
 
 /**
- * The length of the first pause. Each failure restarts the timers of all loops, so the pauses grow until those can run
- * out in between.
+ * The length of the first pause. Each failure restarts the timers of all loops, so the pauses grow until those timers
+ * can expire in between.
  */
 const pause_ms_min = seconds(1)
 const pause_ms_max = minutes(30)

@@ -1,7 +1,7 @@
 import { each, type Work } from "../core/work.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
 
-/** Withdraws an update's open request to pull when its service gets another image, as in a rollback. */
+/** Withdraws an update's unanswered request to pull an image when its service gets another image, as in a rollback. */
 export class PrefetchCanceller implements ControlLoop {
   readonly name = "prefetch canceller";
 

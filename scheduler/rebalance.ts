@@ -62,7 +62,8 @@ function* movesOf(
     const request = placer.nodes.requestOf(reader, task)
     placer.take(reader, task.ID, undefined)
     let to = places?.request === request ? places.ranking.next() : undefined
-    // A ranking does not see that nodes lose tasks. That matters only where what is left differs by one, or is counted by branches of a tree.
+    // A ranking does not notice that nodes lose tasks. So it is rebuilt when the counts differ by at most one, or with
+    // placement preferences, which count by branches.
     if (!to || to.tasksOf(service.ID) + 1 >= before.service || request.preferences.length > 0) {
       places = { request, ranking: placer.ranking(now, request) }
       to = places.ranking.next()
@@ -99,8 +100,8 @@ interface Load {
 }
 
 /**
- * The tasks of a service that may move. First come those on the node with most tasks of the service, and then most in
- * all. Call `changed` when a node's numbers change.
+ * The tasks of a service that may move, from the busiest node first: by its tasks of the service, and then by all its
+ * tasks. Call `changed` when a node's numbers change.
  */
 class Loaded {
   readonly #serviceId: string

@@ -57,7 +57,7 @@ const isEmpty = (value: unknown): boolean =>
 
 const under = (path: string, key: string): string => (path === "" ? key : `${path}.${key}`)
 
-/** A spec without what is empty, a default, or not compared. */
+/** Normalizes a spec for comparison: removes empty values, defaults, and the fields that are not compared. */
 const normal = (value: unknown, path: string): unknown => {
   if (ignored.test(path) || unstored.test(path)) return undefined
   if (Array.isArray(value)) return value.map((item, index) => normal(item, under(path, String(index))))
@@ -74,7 +74,7 @@ const normal = (value: unknown, path: string): unknown => {
   return Object.fromEntries(fields)
 }
 
-/** The key that identifies an item of a list whose order means nothing. Undefined for other items. */
+/** The key that identifies an item of an unordered list, such as a mount's target. Undefined for other items. */
 const keyOf = (item: unknown): string | undefined => {
   if (typeof item === "string") return undefined
   if (!isPlain(item)) return undefined
@@ -96,7 +96,7 @@ const byName = (list: ReadonlyArray<unknown>): Plain =>
 const asMapping = (list: ReadonlyArray<unknown>, path: string): Plain | undefined => {
   if (/\.Env$/.test(path)) return byName(list)
   const keys = list.map(keyOf)
-  // Two published ports may have the same target.
+  // A list with duplicate keys stays a list: two published ports may have the same target.
   return keys.includes(undefined) || new Set(keys).size < keys.length
     ? undefined
     : Object.fromEntries(list.map((item, i) => [`[${keys[i]}]`, item]))
@@ -143,7 +143,7 @@ export const diffSpecs = (
 ): ReadonlyArray<Change> =>
   compare(normal(withNetworkNames(present, networkName), ""), normal(withNetworkNames(desired, networkName), ""), "")
 
-/** Identifies a spec, whether it comes from the store or from the Engine API. */
+/** A digest of a spec, which is the same whether the spec comes from the store or from the Engine API. */
 export const specDigest = (spec: ServiceSpec): string =>
   createHash("sha256")
     .update(sortedJson(normal(spec, "")))

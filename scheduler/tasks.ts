@@ -33,14 +33,14 @@ export class TaskBudget {
     this.#left = tasks
   }
 
-  /** Whether one more may be made now. */
+  /** Uses up one task of the budget. Returns false if none was left. */
   take(): boolean {
     if (this.#left > 0) this.#left--
     else this.#isExhausted = true
     return !this.#isExhausted
   }
 
-  /** Whether something was left for the next cycle. */
+  /** Whether a task was refused, and so is left for the next cycle. */
   get isExhausted(): boolean {
     return this.#isExhausted
   }
@@ -80,7 +80,7 @@ export function newTask(
 export const hasRollbackRun = ({ JobStatus, RollbackRun }: Service): boolean =>
   RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
 
-/** A task whose spec names no log driver has the swarm's default of this moment (swarmkit orchestrator.NewTask). */
+/** The log driver for a new task whose spec names none: the swarm's current default (swarmkit orchestrator.NewTask). */
 function logDriver(reader: Reader, { Spec }: Service): Pick<Task, "LogDriver"> {
   if (Spec.TaskTemplate.LogDriver) return {}
   for (const { Spec } of reader.all("clusters")) {
@@ -108,7 +108,7 @@ export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remov
   const isKnown = cause !== undefined && isDesiredRunning(task)
   const stopped = withFields(task, isKnown ? { DesiredState: state, StopCause: cause } : { DesiredState: state })
   const service = isKnown && wasOnLostNode(stopped) && isServing(task) && tx.get("services", task.ServiceID)
-  // The loop in orchestrator/lost-tasks.ts ends this.
+  // A task on a lost node keeps its traffic as a last resort, until the loop in orchestrator/lost-tasks.ts ends that.
   if (service && task.NetworksAttachments?.length && policyOf(tx).routesToLostTasks)
     tx.update("tasks", { ...stopped, LastResort: { ServiceVersion: service.SpecVersion.Index } })
   else tx.update("tasks", stopped)
@@ -133,14 +133,14 @@ export const isOfIteration = (task: Task, service: Service): boolean =>
 /** Whether a container of the task may still exist on a node. */
 export const mayBeAlive = (task: Task): boolean => isOnNode(task.Status.State)
 
-/** Whether it had to leave its node because of what an operator did there: a drain, a change of labels, or `node rm`. */
+/** Whether a task had to leave its node because of an operator's action: a drain, a change of labels, or `node rm`. */
 export const wasTakenOff = ({ Status: { Failure }, StopCause }: Task): boolean =>
   [StopCause, Failure].some((cause) => isMove(cause) || (typeof cause === "object" && cause.Type === "node-removed"))
 
 export const wasOnLostNode = ({ StopCause }: Task): boolean =>
   typeof StopCause === "object" && StopCause.Type === "node-down"
 
-/** Whether a task that has ended was neither brought down by its host, nor moved off it. */
+/** Whether a task ended through its own fault, and not because its host failed or it was moved. */
 export function isOwnFailure(task: Task): boolean {
   const { Failure } = task.Status
   return (

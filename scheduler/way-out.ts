@@ -7,8 +7,8 @@ import { scan, type Work } from "../core/work.ts"
 import { liveUsers } from "./volumes/binding.ts"
 
 /**
- * Whether a rollback or a cancelled move still needs the control loops. It reads much: call it only after a failed
- * assertion.
+ * Whether a rollback or a cancelled move still needs the control loops. It scans several tables, so call it only after
+ * a failed assertion.
  */
 export function* isOnWayOut(reader: Reader): Work<boolean> {
   let isFound = false

@@ -131,7 +131,7 @@ export function mostFragile(
   return judged.find(({ isUploads }) => !isUploads) ?? judged[0]
 }
 
-/** A path for a report, in which the placeholder for an unset variable is shown as that variable again. */
+/** A path for a report, with `$` in place of the placeholder folder that stands for an unset variable. */
 export const pathName = (path: string): string => path.replace(unsetFolder, () => "$")
 
 /** Like `pathName`, but relative if the path is in the folder of the stack's files. */

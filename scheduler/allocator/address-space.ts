@@ -1,10 +1,10 @@
 import { type Address, type Cidr, ipv6At, parseAddress, parseCidr } from "../../core/ip.ts"
 
-// IPv4 addresses as numbers: an allocator counts through many of them.
+// Allocates the IPv4 addresses of one network. They are held as numbers, because the allocator counts through many.
 
 export interface Subnet {
   readonly base: number
-  /** How many addresses it has, a power of two. */
+  /** The number of addresses in the subnet, a power of two. */
   readonly size: number
 }
 
@@ -37,7 +37,7 @@ export const within = ({ base, size }: Subnet, address: number): boolean => addr
 
 export const overlap = (a: Subnet, b: Subnet): boolean => a.base < b.base + b.size && b.base < a.base + a.size
 
-/** The first usable address of a network's range. It is the gateway's, unless the network asks for another. */
+/** The first usable address in `range`, which is part of `subnet`. It is the default address of the gateway. */
 export const firstAddressIn = (subnet: Subnet, range: Subnet): number =>
   range.base === subnet.base && subnet.size > 2 ? subnet.base + 1 : range.base
 
@@ -52,7 +52,7 @@ export class AddressSpace {
   #next: number
   readonly #subnet6: Cidr | undefined
 
-  /** The subnet's first and last address (unless it has only one or two) and its gateway are never allocated. */
+  /** Reserves the gateway, and the subnet's first and last address unless it has only one or two. */
   constructor(subnet: Subnet, gateway: number, subnet6?: Cidr, range = subnet) {
     this.subnet = subnet
     this.#range = range
@@ -73,8 +73,8 @@ export class AddressSpace {
   }
 
   /**
-   * Allocates the requested address, or else the next free one. Undefined if that is taken, or all are. `isReserved`:
-   * whether something outside the network has an address.
+   * Allocates the requested address, or else the next free one. Undefined if the requested one is taken, or none is
+   * free. The search skips addresses for which `isReserved` is true, because something outside the network has them.
    */
   take(requested?: number, isReserved: (address: number) => boolean = () => false): number | undefined {
     const { base, size } = this.#range

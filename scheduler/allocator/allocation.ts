@@ -19,8 +19,8 @@ import { isIngressPort, portCode, publishesThroughIngress } from "./ports.ts"
 type VirtualIps = NonNullable<Endpoint["VirtualIPs"]>
 
 /**
- * Everything that is allocated to networks, services and tasks. Shared by the allocator's loops, built from the stored
- * objects and updated as they change.
+ * The addresses and ports that are allocated to networks, services and tasks. The allocator's loops share this state,
+ * which is built from the stored objects and updated as they change.
  */
 export class Allocation {
   readonly networks = new Networks()
@@ -29,13 +29,15 @@ export class Allocation {
   /** The addresses of each task, node and attached container, by its ID. */
   readonly #attachments = new Map<string, ReadonlyArray<NetworkAttachment>>()
   /**
-   * The networks in which a node has found no address, until a task or service frees one. Each has the service versions
-   * whose tasks were rejected for that. Those do not get the last address, or each would be rejected in turn, without
-   * end. Another version may run on a node that has its address already.
+   * The networks in which a node could not get its own address, until a task or service frees one. Each maps to the
+   * service versions whose tasks were rejected for that reason. New tasks of those versions do not get the last free
+   * address, or they would be rejected in turn, without end. Other versions do, since they may run on a node that
+   * already has its address.
    */
   readonly #exhausted = new Map<string, Set<string>>()
   /**
-   * Grows whenever something is allocated to a network or service, or freed. Failed allocations may then be retried.
+   * A counter that grows when a network or a waiting service gets its allocation, or when something is freed. Failed
+   * allocations are retried after it changes.
    */
   generation = 0
 
@@ -79,7 +81,7 @@ export class Allocation {
     this.#forget(id)
   }
 
-  /** Frees the addresses of a task whose node has found none in this network. */
+  /** Frees the addresses of a task that was rejected because its node could not get an address in this network. */
   releaseRejected(task: Task, networkId: string): void {
     this.#exhausted.set(networkId, (this.#exhausted.get(networkId) ?? new Set<string>()).add(versionOf(task)))
     this.#forget(task.ID)
@@ -179,7 +181,7 @@ export class Allocation {
     return given
   }
 
-  /** Why the task or its service cannot be given what it needs. Swarm leaves such tasks without a reason. */
+  /** Why a task or its service cannot get its addresses and ports. Docker Swarm gives no reason for such tasks. */
   pendingReason(reader: Reader, task: Task, service: Service): string {
     const ingress = publishesThroughIngress(endpointOf(reader, task))
     const networks = networksOf(reader, specOf(reader, task)?.Networks, service, ingress)
@@ -215,15 +217,17 @@ export class Allocation {
     if (attachments.length > 0) this.generation++
   }
 
-  /** An address as attachments list it, with the IPv6 address that goes with it. */
+  /**
+   * An attachment's list of addresses: the given IPv4 address, and the matching IPv6 address if the network has one.
+   */
   #withIpv6({ ID }: Network, text: string): ReadonlyArray<string> {
     const address = addressOf(text)
     return address === undefined ? [] : [text, ...(this.networks.space(ID)?.formatIpv6(address) ?? [])]
   }
 
   /**
-   * Allocates an address, or returns undefined if none is left. Networks of other drivers allocate on each host, and
-   * get "".
+   * Allocates an address in an overlay network, or returns undefined if none is left. Returns "" for other drivers,
+   * which allocate on each host.
    */
   #take(network: Network, requested?: number): string | undefined {
     if (!isOverlay(network)) return ""
@@ -248,9 +252,9 @@ const addressOf = (text = ""): number | undefined => parseIpv4(text.split("/")[0
 const isAmong = (vips: VirtualIps, networkId: string): boolean => vips.some((vip) => vip.NetworkID === networkId)
 
 /**
- * The networks of a service or task, ingress first, without those that every engine has of its own. Fails with the
- * reason if one does not exist. The task then waits, since without a network that its spec names it would run beside
- * others on the default one.
+ * The networks of a service or task, ingress first, without the predefined ones that every engine has. Fails with the
+ * reason if one does not exist. The task then waits, because without that network it would end up on the default one,
+ * beside other containers.
  */
 function networksOf(
   reader: Reader,

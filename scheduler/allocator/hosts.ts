@@ -2,7 +2,7 @@ import { nodeAddresses, nodeRoutes } from "../../core/model/host-addresses.ts"
 import type { Node } from "../../core/model/node.ts"
 import { formatIpv4, parseSubnet, type Subnet } from "./address-space.ts"
 
-/** Subnets in CIDR form, each parsed once however many nodes report it. */
+/** A reference-counted set of subnets in CIDR form. Each is parsed once, however many nodes report it. */
 class CountedSubnets {
   readonly #entries = new Map<string, { readonly subnet: Subnet | undefined; count: number }>()
 
@@ -29,13 +29,16 @@ interface HostUsage {
   readonly routes: ReadonlyArray<string>
 }
 
-/** What the nodes' hosts use outside the cluster's networks. Hosts have a route into each overlay, so overlays avoid it. */
+/**
+ * The addresses and routes that the nodes' hosts use outside the cluster's networks. Overlays avoid them, because hosts
+ * have a route into each overlay.
+ */
 export class Hosts {
   readonly #nodes = new Map<string, HostUsage>()
   readonly #addresses = new CountedSubnets()
   readonly #routes = new CountedSubnets()
 
-  /** The nodes' own addresses, as subnets of one. */
+  /** The nodes' own addresses, as /32 subnets. */
   get addresses(): ReadonlyArray<Subnet> {
     return this.#addresses.all
   }
@@ -53,7 +56,7 @@ export class Hosts {
     if (node !== undefined) {
       const usage = { addresses: nodeAddresses(node).map((address) => `${address}/32`), routes: nodeRoutes(node) }
       this.#nodes.set(id, usage)
-      // Added before the old ones are removed, so that what stays is not parsed again.
+      // The new entries are counted before the old ones are removed, so that unchanged ones are not parsed again.
       this.#count(usage, 1)
     }
     if (before !== undefined) this.#count(before, -1)

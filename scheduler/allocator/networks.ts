@@ -16,7 +16,7 @@ import {
 } from "./address-space.ts"
 import { Hosts } from "./hosts.ts"
 
-/** The first VXLAN ID that is assigned automatically. They have 24 bits. */
+/** The first VXLAN ID that is assigned automatically. VXLAN IDs have 24 bits. */
 const firstVni = 4096
 const vni_max = 2 ** 24 - 1
 
@@ -113,10 +113,11 @@ export class Networks {
     const pools = (own?.DefaultAddrPool ?? defaultPool).flatMap((text) => parseSubnet(text) ?? [])
     const networks = [...this.#subnets.values()].flat()
     const { addresses, routes } = this.hosts
-    // If the hosts leave nothing, a subnet that collides is better than none: nodes route around it, and log it.
+    // If the hosts' routes and addresses leave no free subnet, one that collides is better than none: nodes route
+    // around it, and log it.
     for (const avoided of [[...addresses, ...routes], addresses, []]) {
       for (const pool of pools) {
-        // A route to the whole pool, or more, does not say which part of it is in use.
+        // A route that covers the whole pool is ignored, because it does not say which part of the pool is in use.
         const inside = avoided.filter((used) => used.size < pool.size)
         const taken = [...networks, ...inside].sort((a, b) => a.base - b.base)
         const free = firstFreeBlock(pool, size, taken)
@@ -138,7 +139,10 @@ export class Networks {
   }
 }
 
-/** The first aligned block in the pool that no subnet (in order of their bases) touches. */
+/**
+ * The first aligned block of `size` addresses in the pool that overlaps no subnet in `taken`, which must be sorted by
+ * base.
+ */
 function firstFreeBlock(pool: Subnet, size: number, taken: ReadonlyArray<Subnet>): Subnet | undefined {
   const candidate = { base: pool.base, size }
   for (const subnet of taken) {

@@ -73,7 +73,7 @@ export class NodeAllocator implements ControlLoop {
       const count = (uses.get(NetworkID) ?? 0) + change
       if (count === 0) uses.delete(NetworkID)
       else uses.set(NetworkID, count)
-      // Only the first and the last one change what the node needs.
+      // Only a network's first and last container on a node change which addresses the node needs.
       if (count === 0 || (change === 1 && count === 1)) changed.add(NodeID)
     }
     if (uses.size === 0) this.#uses.delete(NodeID)
@@ -98,8 +98,8 @@ export class NodeAllocator implements ControlLoop {
   }
 
   /**
-   * The ingress network, if this node is to have an address in it. A node works without one, but a task does not. So
-   * new nodes get none once half of them are used.
+   * The ingress network, if this node is to have an address in it. A node works without such an address, but a task
+   * does not, so nodes get no new one once half of the addresses are used.
    */
   #ingress(tx: Transaction, { Attachments = [] }: Node): Network | undefined {
     const network = ingressNetwork(tx)
@@ -107,7 +107,10 @@ export class NodeAllocator implements ControlLoop {
     return network && (isOn || !this.#allocation.networks.space(network.ID)?.isHalfUsed) ? network : undefined
   }
 
-  /** Rejects the task that was placed last, to free an address for the node: no task can run without that. False if there is none. */
+  /**
+   * Rejects the task on this network that was placed last, to free an address for the node, without which none of its
+   * tasks can use the network. Returns false if no such task was just placed.
+   */
   #reject(tx: Transaction, network: Network, placed: Array<string>): boolean {
     const isOn = (id: string): boolean =>
       tx.get("tasks", id)?.NetworksAttachments?.some(({ NetworkID }) => NetworkID === network.ID) ?? false

@@ -13,8 +13,8 @@ export class PortPool {
   readonly #next = new Map<string, number>()
 
   /**
-   * Records the ports that a service has. Dynamic numbers continue after them, so that one just freed is not the next
-   * one allocated.
+   * Records the ports that a service has. Dynamic port numbers continue after these, so that a port that was just freed
+   * is not the next one allocated.
    */
   claim(serviceId: string, ports: ReadonlyArray<PortConfig>): void {
     for (const port of ports) {
@@ -71,8 +71,8 @@ export class PortPool {
   }
 
   /**
-   * Chooses the number of a dynamic port. `earlier`: the dynamic ports that had the same purpose. Those that are tried
-   * are removed from it.
+   * Chooses the number of a dynamic port, and prefers one from `earlier`: the service's former dynamic ports with the
+   * same name, target and protocol. Entries of `earlier` are removed as they are tried.
    */
   #fill(port: PortConfig, earlier: Array<PortConfig>, taken: ReadonlySet<number>): PortConfig | undefined {
     const free = (candidate: PortConfig): boolean => {

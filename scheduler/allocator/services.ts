@@ -11,13 +11,13 @@ import type { Allocation } from "./allocation.ts"
 import { isOverlay, vxlanIds } from "./networks.ts"
 
 /**
- * Allocates subnets for networks, and ports and virtual IPs for services. Frees them when they are no longer used, also
- * by tasks.
+ * Allocates subnets for networks, and ports and virtual IPs for services. It also frees these, and the addresses of
+ * tasks, when they are no longer used.
  */
 export class ServiceAllocator implements ControlLoop {
   readonly name = "allocate services"
   readonly #allocation: Allocation
-  /** Objects whose allocation is incomplete. */
+  /** The IDs of the networks, and below of the services, whose allocation has failed and has to be retried. */
   readonly #networks = new Set<string>()
   readonly #services = new Set<string>()
   #lastGeneration = -1
@@ -109,7 +109,8 @@ export class ServiceAllocator implements ControlLoop {
     const again = this.#allocation.generation !== this.#lastGeneration
     const ids = new Set([...(again ? this.#services : []), ...fresh])
     const services = [...ids].flatMap((id) => tx.get("services", id) ?? [])
-    // A release may hand a port from one service to another, and may name a port that the pool would choose next.
+    // Former ports are freed first, because a release may hand a port from one service to another. Explicit ports are
+    // allocated before dynamic ones, because the pool might choose the same number.
     yield* scan(services, (service) => this.#allocation.releaseFormerPorts(service))
     for (const service of services.sort((a, b) => Number(wantsAnyPort(a)) - Number(wantsAnyPort(b)))) {
       yield

@@ -62,7 +62,7 @@ export class TaskAllocator implements ControlLoop {
       const Err = held ?? this.#allocation.pendingReason(tx, task, service)
       if (task.Status.Err !== Err)
         tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, Err } })
-      // The dependency waiter writes to a held task when it may go on.
+      // A held task needs no retry here, because the dependency waiter updates it when the hold is lifted.
       return held !== undefined
     }
     tx.update("tasks", {

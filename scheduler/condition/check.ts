@@ -5,16 +5,18 @@ import type { SeenTask } from "./slot.ts"
 /** The result of a check so far. */
 export type CheckState<Task> =
   | { readonly state: "pending" }
-  /** `rate`: a watching check often fails, but not often enough in a row. That decides nothing. */
+  /** The check has passed. `rate` is set if a watching check often fails, but not often enough in a row to count. */
   | { readonly state: "passed"; readonly rate?: FailureRate }
-  /** `gap`: what a simulated engine lacks to run it. Without one, it was skipped. */
+  /** The check did not run. `gap` is what a simulated engine lacks to run it, or undefined if it was skipped. */
   | { readonly state: "not run"; readonly gap: string | undefined }
-  /** A watching check fails, and keeps running. */
+  /** A watching check reports failure, and keeps running. */
   | { readonly state: "failing"; readonly task: Task; readonly result: CheckResult }
   /** A script has used up its attempts, or the container of a watching check does not stay up. */
   | { readonly state: "failed"; readonly task: Task | undefined }
 
-/** The crashes in a row after which a watching check has failed: as many as a script's default attempts. */
+/**
+ * The number of crashes in a row after which a watching check has failed. It equals a script check's default attempts.
+ */
 const crashes_max = 3
 
 /** The state of a check. All code that needs a check's result gets it here. */

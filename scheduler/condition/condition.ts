@@ -26,7 +26,7 @@ export const outlooks = {
   "rolling-back": "changing",
   degraded: "unwell",
   "without-data": "unwell",
-  /** A replica has ended for good. */
+  /** A replica has exited, and will not be restarted. */
   down: "stuck",
   paused: "stuck",
 } as const
@@ -51,12 +51,14 @@ export interface ServiceCondition<T> {
 export interface Facts<T> extends SlotFacts<T> {
   /** The present time, by the cluster's clock. */
   readonly now: Instant
-  /** A message on where the service's data is, if it runs somewhere else. */
+  /** A message that says where the service's data is, if the service runs on another node without it. */
   readonly withoutData?: string | undefined
   readonly nodeOf?: (nodeId: string) => (NodeAttributes & Pick<Node, "Spec">) | undefined
 }
 
-/** How long new tasks must keep running before a wait for them ends. The default is the docker CLI's. */
+/**
+ * The monitor period: how long new tasks must keep running to count as working. The default of 5 s is the docker CLI's.
+ */
 export const monitorOf = (spec: ServiceSpec): Millis => nanosToMillis(spec.UpdateConfig?.Monitor ?? 0) || seconds(5)
 
 /** The state to show for a job with triggers. Nothing waits for such a job, so its condition is always "completed". */
@@ -73,7 +75,7 @@ export function* conditionOf<T extends SeenTask>(
   tasks: Iterable<T>,
   facts: Facts<T>,
 ): Work<ServiceCondition<T>> {
-  // Nothing waits for such a job. Its failed runs are problems: see nodes/diagnosis/jobs.ts.
+  // Nothing waits for a job with triggers. Its failed runs are reported as problems: see nodes/diagnosis/jobs.ts.
   if (hasTriggers(service.Spec))
     return { state: "completed", reasons: [], desired: 0, running: 0, completed: 0, slots: [] }
 
@@ -98,7 +100,7 @@ function* slotsOf<T extends SeenTask>(
   const isGlobal = modeOf(Spec).startsWith("global")
   const places = new Map<string | number | undefined, Array<T>>()
   yield* scan(tasks, (task) => {
-    // Go leaves out the number of a job's first run and first slot.
+    // Docker's API omits zero values, so a job's first run and first slot have no number.
     const isEarlierRun = (task.JobIteration?.Index ?? 0) < (JobStatus?.JobIteration.Index ?? 0)
     if (task.DesiredState === "remove" || isEarlierRun) return
     const key = isGlobal ? task.NodeID : (task.Slot ?? 0)
@@ -108,9 +110,9 @@ function* slotsOf<T extends SeenTask>(
   })
   const { Condition, MaxAttempts } = Spec.TaskTemplate.RestartPolicy ?? {}
   const mayGiveUp = (Condition ?? "any") !== "any" || Boolean(MaxAttempts)
-  /** Whether a slot is only history: a service keeps the old tasks of places in which it should no longer run. */
+  /** Whether a slot holds only old tasks, which a service keeps for slots and nodes where it should no longer run. */
   const isHistory = ({ state, task }: SlotCondition<T>): boolean => {
-    // A job that was cut off on a node has not been done there.
+    // A job's slot always counts, because a job that was interrupted on a node has not completed there.
     if (JobStatus) return false
     if (state === "stopped") return isGlobal || !mayGiveUp
     if (state !== "given-up" || !isGlobal) return false
@@ -143,7 +145,7 @@ function* reasonsOf<T extends SeenTask>(
   if (wait !== undefined) yield { type: "dependency", message: wait }
   else if (mode.startsWith("global") && desired === 0) yield { type: "no-eligible-node" }
   if (running + completed < desired) {
-    // Slots beyond the desired number are left from an earlier size.
+    // If enough other slots are filled, those that were given up are only left over from a larger replica count.
     const isFilled = slots.filter(({ state }) => state !== "given-up" && state !== "stopped").length >= desired
     for (const type of ["unplaced", "failing", "given-up", "lost"] as const) {
       const tasks = slots
@@ -176,7 +178,7 @@ function stateOf(
   const isJob = isJobMode(modeOf(Spec))
   const has = (type: Reason<SeenTask>["type"]): boolean => reasons.some((reason) => reason.type === type)
   if (update === "paused" || update === "rollback_paused") return "paused"
-  // A task on a node that is down may come back with it.
+  // A slot is over only once its task has ended, because a task on a node that is down may come back with it.
   const isOver = ({ state, task }: SlotCondition<SeenTask>): boolean =>
     (state === "given-up" || state === "stopped") && isTerminal(task.Status.State)
   const hasEnded = isJob ? slots.every((slot) => isOver(slot) || slot.state === "completed") : slots.some(isOver)

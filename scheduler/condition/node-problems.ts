@@ -2,7 +2,10 @@ import { type Node, type NodeProblem, nodeName } from "../../core/model/node.ts"
 
 type FindNode = (id: string) => Node | undefined
 
-/** The problems that a ready node reports. Silence from a peer is left out if that peer is not ready anyway. */
+/**
+ * The problems that a node reports, or none unless it is ready. A silent peer is left out if that peer is not ready
+ * anyway.
+ */
 export function problemsOf({ Status }: Node, find: FindNode): ReadonlyArray<NodeProblem> {
   if (Status.State !== "ready") return []
   return (Status.Problems ?? []).filter(

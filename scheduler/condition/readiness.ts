@@ -18,11 +18,14 @@ import { hasCompleted } from "./slot.ts"
 export const isReady = (task: Task): boolean =>
   task.Status.State === "running" && isDesiredRunning(task) && !task.Status.IsUnhealthy && !task.IsMissing
 
-/** Whether it is ready, or was so at some time. */
+/** Whether a task is running, or has ended after it was ready at some time. */
 export const wasReady = ({ Status: { State, ContainerStatus }, WasNeverReady }: Task): boolean =>
   State === "running" || (isTerminal(State) && ContainerStatus !== undefined && !WasNeverReady)
 
-/** When a task was to start, in steady time. A replacement waits for the restart delay, which may be a script's period. */
+/**
+ * When a task was due to start, in steady time. A replacement waits for the restart delay, which may be the period of a
+ * recurring script.
+ */
 export const startDueAt = (reader: Reader, task: Task): Instant =>
   createdAt(task) + (typeof task.Cause === "object" ? restartDelayOf(specOf(reader, task)) : 0)
 

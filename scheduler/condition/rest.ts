@@ -1,4 +1,4 @@
-// What `converge()` and `stack wait` wait for.
+// Decides whether a service has converged, which is what `converge()` and `stack wait` wait for.
 
 import type { Millis } from "../../core/instant.ts"
 import { checkKindOf } from "../../core/model/check.ts"
@@ -14,13 +14,13 @@ import { probationOf, type SlotCondition } from "./slot.ts"
 
 export interface NotConverged {
   readonly text: string
-  /** Whether waiting cannot help. */
+  /** Whether the service is stuck, so that waiting longer cannot help. */
   readonly isFinal?: boolean
 }
 
 /**
- * Why a service is not healthy, or not at rest. Undefined if it is both, or if its kind is not waited for. `stack`: see
- * `kindOf`.
+ * Why a service has not converged: it is not healthy, or its tasks are still changing. Undefined if it has converged,
+ * or if services of its kind are not waited for. For `stack`, see `kindOf`.
  */
 export function whyNotConverged(
   service: Service,
@@ -39,7 +39,7 @@ export function whyNotConverged(
     return text === undefined ? undefined : { text: `${Name}: ${text}` }
   }
 
-  // With every node drained, a global service is where it was asked to be.
+  // With every node drained, a global service without tasks has converged.
   const isActive = ({ Spec }: Node): boolean => Spec.Availability === "active"
   if (condition.desired === 0 && modeOf(service.Spec) === "global" && ![...nodes].some(isActive)) return undefined
   return { text: `${Name}: ${progressOf(service, condition)}`, isFinal: outlook === "stuck" }
@@ -60,7 +60,10 @@ export function unfinishedUpdateOf(
 export const timeToProve = ({ Spec }: Service, slot: SlotCondition<Task>): Millis =>
   Math.max(monitorOf(Spec), probationOf(slot))
 
-/** Why a watching check has not passed yet. It keeps running, so waiting may help. */
+/**
+ * Why a watching check has not passed yet, or undefined if it has or the service is none. Such a check keeps running,
+ * so waiting may help.
+ */
 function awaitedCheck(service: Service, condition: ServiceCondition<Task>): string | undefined {
   if (checkKindOf(service.Spec) !== "watching" || condition.desired === 0) return undefined
   const { state } = checkStateOf(service, condition)

@@ -6,32 +6,33 @@ import { isTerminal, isToRun } from "../../core/model/task-state.ts"
 /** The fields of a task that both the store and the Engine API have. */
 export type SeenTask = Pick<Task, "ID" | "CreatedAt" | "Slot" | "NodeID" | "Status" | "DesiredState" | "JobIteration">
 
-/** The condition of one replica. `task` is the one that shows it: for "failing", the one that has failed. */
+/** The condition of one replica. `task` is the task that shows the state: for "failing", the one that has failed. */
 export interface SlotCondition<T> {
   readonly state: "running" | "completed" | "starting" | "unplaced" | "failing" | "lost" | "given-up" | "stopped"
   readonly task: T
-  /** The newest task that is to run. */
+  /** The slot's newest task that is meant to run and has not ended. */
   readonly next: T | undefined
   /** The failures in a row before the present task, the latest first. */
   readonly failures: ReadonlyArray<T>
 }
 
 export interface SlotFacts<T> {
-  /** Whether the node's last reports cannot be believed. */
+  /** Whether a node is down, so that its tasks' last reported states cannot be trusted. */
   readonly isDown: (nodeId: string) => boolean
-  /** Whether a task is of the present release. The failures of others are history. */
+  /** Whether a task belongs to the current release. Failures of older tasks do not count. */
   readonly isCurrent: (task: T) => boolean
 }
 
 export const hasEndedByItself = ({ Status: { State } }: SeenTask): boolean =>
   State === "failed" || State === "rejected" || State === "complete"
 
-/** The shortest restart delay that counts as a period. Swarm's users run a program periodically with such a delay. */
+/** The shortest restart delay that counts as a period. Swarm's users set such a delay to run a program periodically. */
 const period_ms_min = minutes(1)
 
 /**
- * Whether a task has done its work: it exited with 0, and is not meant to run again at once. A server exits with 0, too, when
- * its health check or a reboot stops it. What publishes a port is a server in any case.
+ * Whether a task has done its work: it exited with 0, and is not meant to run again at once. This excludes servers,
+ * which also exit with 0 when a failed health check or a reboot stops them. A service that publishes a port always
+ * counts as a server.
  */
 export function hasCompleted(spec: ServiceSpec, { Status }: SeenTask): boolean {
   if (Status.State !== "complete") return false
@@ -41,7 +42,7 @@ export function hasCompleted(spec: ServiceSpec, { Status }: SeenTask): boolean {
   return mayEnd && Status.Failure === undefined && !spec.EndpointSpec?.Ports?.length
 }
 
-/** Whether it has worked for a while and then exited with 0, as a worker does that relies on being restarted. */
+/** Whether a task has worked for a while and then exited with 0, as a worker does that relies on being restarted. */
 export function hasFinishedRound(spec: ServiceSpec, task: SeenTask): boolean {
   const { State, Failure, NeverHealthy } = task.Status
   const life_ms_min = Math.max(period_ms_min, nanosToMillis(spec.UpdateConfig?.Monitor ?? 0))
@@ -82,7 +83,7 @@ export function slotCondition<T extends SeenTask>(
   const serving = live.find((task) => task.Status.State === "running" && !isLost(task))
   if (serving) return as("running", serving)
   if (next?.Status.State === "pending" && next.Status.Err) return as("unplaced", next)
-  // A task that is reported as running here is on a lost node, which has nothing to do with earlier failures.
+  // A `next` task that is still reported as running is on a lost node, so earlier failures do not explain the slot.
   if (next && failures[0] && next.Status.State !== "running") return as("failing", failures[0])
   const [previous] = past
   if (next?.DesiredState === "ready" && previous && isCurrent(previous) && hasCompleted(spec, previous))
@@ -91,29 +92,32 @@ export function slotCondition<T extends SeenTask>(
   const last = past.find(({ DesiredState }) => isToRun(DesiredState)) ?? past.find(isCurrent) ?? past[0]
   if (last === undefined) return undefined
   if (hasCompleted(spec, last)) return as("completed", last)
-  // The managers have yet to replace it or give it up.
+  // The task has ended but is still wanted, so the managers have yet to replace it or give it up.
   if (last.DesiredState === "ready" || last.DesiredState === "running") return as("failing", last)
   return as(hasEndedByItself(last) ? "given-up" : "stopped", last)
 }
 
-/** Whether a reboot, a restart of Docker or `docker stop` has ended it. That says nothing of its program. */
+/** Whether a task was ended by a reboot, a restart of Docker or `docker stop`, and so not by a fault of its program. */
 export const wasInterrupted = ({ Status: { Failure, WasStopped } }: SeenTask): boolean =>
   Failure ? Failure.Type === "node-restarted" || Failure.Type === "engine-down" : WasStopped === true
 
-/** How long a task that has ended has lived. */
+/** The time from an ended task's creation to its last status. */
 export const lifeOf = ({ CreatedAt, Status }: SeenTask): Millis => Date.parse(Status.Timestamp) - Date.parse(CreatedAt)
 
-/** A task that lived longer was not part of a crash loop. */
+/** The longest life of a task that counts as part of a crash loop. */
 export const shortLife_ms = minutes(2)
 /**
- * The limit in place of `shortLife_ms` if the tasks lived equally long. Beyond it, they are more likely a nightly
- * restart.
+ * The limit that replaces `shortLife_ms` if the crashed tasks lived equally long. Longer regular lives are more likely
+ * a planned restart.
  */
 export const regularLife_ms = minutes(15)
-/** How much the lives of a program that always crashes the same way may differ. */
+/** The factor by which the lifetimes of crashed tasks may differ and still count as equal. */
 const tolerance = 1.1
 
-/** After two short lives in a row, how long the next task must run to show that the crash loop is over. Otherwise 0. */
+/**
+ * How long a slot's next task must run to show that its crash loop is over. 0 unless its last two tasks crashed after
+ * short lives.
+ */
 export function probationOf({ failures }: SlotCondition<SeenTask>): Millis {
   if (failures.length < 2) return 0
   const crashes = failures.slice(0, 2)

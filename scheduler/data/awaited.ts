@@ -1,4 +1,4 @@
-// What a service of a project waits for if its node is lost.
+// Determines which data a project's service would wait for if its node were lost.
 
 import { replicasOf } from "../../core/model/defaults.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
@@ -28,7 +28,7 @@ export function awaitedData(
       case "anonymous":
         return !isDisposable && target
       case "path": {
-        // A path that is mounted at a volume of the image counts as written from the start.
+        // A project path counts if it was written to, or if it is mounted writable where the image declares a volume.
         const isWritten = volumes.some(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name) === volume)
         return (isWritten || (isWritable && ofImage.some((use) => use.target === target))) && target
       }
@@ -49,9 +49,9 @@ export function awaitedData(
 }
 
 /**
- * The mounts that keep all replicas of a service on one node, because their volume has a home or will get one. Several
- * replicas give a volume no home, and spread over the nodes. Neither a scheduled job nor a service without replicas
- * starts in time to prevent that.
+ * The mounts that keep all replicas of a service on one node, because their volume has a home or will get one from a
+ * service that starts now. A service with several replicas gives a volume no home: they spread over the nodes.
+ * Scheduled jobs and services without replicas start too late to give it one first.
  */
 export function pinningMounts(
   spec: ServiceSpec,
@@ -74,8 +74,8 @@ export const pinningAnchors: typeof pinningMounts = (spec, stack, volumes) =>
   pinningMounts(spec, stack, volumes).filter(({ kind }) => kind === "anchor")
 
 /**
- * What a service waits for: its own data. One without any is of no use until its group is back, so it waits for the
- * members that have some.
+ * What a service waits for if its node is lost: its own data, or if it has none, the members of its group that have
+ * data, since it is of no use without them.
  */
 export function neededBy(
   spec: ServiceSpec,

@@ -1,4 +1,4 @@
-// When a deploy may trust a node's report that a volume is empty.
+// Decides when a deploy may trust a node's report that a volume is empty.
 
 import type { ShownVolume } from "../volumes/view.ts"
 import { type DataFinding, takesData } from "./finding.ts"
@@ -7,8 +7,8 @@ const takes = (finding: DataFinding, { Name }: ShownVolume): boolean =>
   takesData(finding) && finding.Stake === "data" && finding.Volume === Name
 
 /**
- * The anonymous volumes that a deploy drops, and that may prove to be empty. One without a record is left out, because
- * nothing would keep it.
+ * The anonymous volumes that a deploy would drop, and that are worth checking for being empty. Volumes without a record
+ * are left out, because nothing would keep them.
  */
 export const worthAsking = (
   findings: ReadonlyArray<DataFinding>,
@@ -19,8 +19,8 @@ export const worthAsking = (
 export const mayProveEmpty = (volume: ShownVolume): boolean => volume.Origin?.Kind === "anonymous" && isAtHome(volume)
 
 /**
- * Whether a volume's data is known to be at its home. Otherwise the home may have an empty volume under the name of
- * data that is elsewhere.
+ * Whether a volume's data is known to be at its home. If not, the home may have an empty volume of that name while the
+ * data is elsewhere.
  */
 const isAtHome = ({ IsMissing, IsUnconfirmed, Move, Import, WithoutData }: ShownVolume): boolean =>
   !IsMissing && !IsUnconfirmed && !Move && !Import && !WithoutData

@@ -1,8 +1,9 @@
 // What a change does to data, as the API reports it.
 
 /**
- * What a service has in a place that changes. "data": what it has stored. "possible data": it can write there, before
- * or after the change, but nothing is known to be left behind. "files": nothing that the cluster would keep for it.
+ * What a service stands to lose in a mount that changes. "data": what it has stored there. "possible data": it can
+ * write there, before or after the change, but nothing is known to be left behind. "files": only files that the cluster
+ * would not keep anyway.
  */
 export type Stake = "data" | "possible data" | "files"
 
@@ -10,13 +11,14 @@ export type Stake = "data" | "possible data" | "files"
 export type TakenData = {
   readonly Service: string
   readonly Target: string
-  /** The volume or the node's folder that it has there now, if that is known. */
+  /** The volume or host folder that the service has at `Target` now, if that is known. */
   readonly Volume?: string
   readonly Stake: Stake
 } & ({ readonly Kind: "loses" } | { readonly Kind: "swaps"; readonly With: string })
 
 /**
- * A finding that tasks would write to one volume beside each other, or services that need one node could not be on one.
+ * A finding that several tasks would write to one volume ("second writer"), or that services which have to share a node
+ * cannot ("apart").
  */
 export interface DataConflict {
   readonly Kind: "second writer" | "apart"

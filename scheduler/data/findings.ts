@@ -5,8 +5,8 @@ import { separatedHomes, separatedWriters, surplusWriters } from "./separated-da
 import { takenData } from "./taken-data.ts"
 
 /**
- * What a change of a stack does to its data. A client also calls this itself, because a leader with Drydock 0.6.0 finds
- * nothing.
+ * Finds what a change of a stack does to its data. Clients also call this themselves, because a leader that runs
+ * Drydock 0.6.0 reports no findings.
  *
  * @param staying - The stack's present services, without those that the change removes.
  */

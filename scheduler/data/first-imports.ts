@@ -1,4 +1,5 @@
-// A database's image runs its init scripts once, on empty data. If that is cut short, the next start skips the rest.
+// Warns of interrupted first imports. A database's image runs its init scripts once, on empty data. If that is cut
+// short, the next start skips the rest.
 
 import { fromRfc3339, hours, type Instant } from "../../core/instant.ts"
 import { initFolder } from "../../core/model/data/databases.ts"
@@ -20,7 +21,7 @@ function importOf(task: Task | undefined): "running" | "cut" | undefined {
   return task.Status.State === "starting" && isDesiredRunning(task) ? "running" : "cut"
 }
 
-/** Notes an interrupted import on its service, because the task is soon forgotten. A new import takes the note away. */
+/** Records an interrupted import on its service, because the task is soon deleted. A new import clears the record. */
 export class ImportRecorder implements ControlLoop {
   readonly name = "record first imports"
 

@@ -1,4 +1,5 @@
-// At its first start on existing data, a database waits for more containers than later (nodes/agent/writers/rules.ts).
+// Decides whether a database starts on existing data for the first time. It then waits for more kinds of container than
+// at later starts: see nodes/agent/writers/rules.ts.
 
 import { shareOf } from "../../core/model/data/network-data.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
@@ -14,7 +15,7 @@ export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string):
   const [service] = reader.find("services", "name", spec.Labels?.[oneOffLabel] ?? spec.Name)
   if (service === undefined) return false
   const server = serverOfService(spec)
-  // The node may find a database in an image that means nothing to the leader.
+  // The leader knows no server in this image, but the node may find one, so any writable mount with a record counts.
   if (server === undefined)
     return usesOf(spec).some((use) => use.isWritable && isRecorded(reader, service, use, nodeId))
 
@@ -22,16 +23,19 @@ export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string):
   const onDirectory = started.filter(
     (task) => serverOfService({ ...spec, TaskTemplate: specOf(reader, task) ?? {} })?.directory === server.directory,
   )
-  // A record names only the volume or folder, in which the service may have used another directory.
+  // A record names only the volume or folder, so it is no proof if all past tasks used another directory in it.
   if (started.length > 0 && onDirectory.length === 0) return false
   if (isRecorded(reader, service, server.mount, nodeId)) return true
 
-  // Global services, and volumes with options, have no records.
+  // Global services, and volumes with driver options, have no records, so their past tasks decide.
   const { Name, Options } = server.mount.mount.VolumeOptions?.DriverConfig ?? {}
   return onDirectory.some(({ NodeID }) => NodeID === nodeId || shareOf(Name, Options) !== undefined)
 }
 
-/** A task that waits for its data has a container too. Nobody has reported how an orphaned one has ended. */
+/**
+ * Whether a task's program has run. Having a container is no proof, since a task that waits for its data has one too.
+ * Nor is being orphaned, since nobody has reported how such a task ended.
+ */
 const hasRun = (task: Task): boolean =>
   (task.Status.ContainerStatus?.PID ?? 0) > 0 || (wasReady(task) && task.Status.State !== "orphaned")
 

@@ -1,4 +1,4 @@
-// Whether a command may offer to give a service with data an earlier spec.
+// Decides whether a command may suggest returning a service that has data to an earlier spec.
 
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
@@ -19,13 +19,16 @@ export function dataRiskOf(reader: Reader, service: Service, earlier: ServiceSpe
     return "check first that its image can still read the data"
 
   const facts = complete(factsAbout(reader, [earlier, ...since]))
-  // A version that only lacks its volume has written nothing that the earlier one would miss.
+  // A later spec that merely lacked the volume has written nothing that the earlier one would miss.
   const hidesData = (spec: ServiceSpec): boolean =>
     takenData([spec], [earlier], facts).some(({ Stake }) => Stake === "data" || writesData(spec))
   return since.some(hidesData) ? "it mounts other data" : undefined
 }
 
-/** The specs that may have had a service's data after `earlier`. Old tasks are not kept, so every revision in between counts. */
+/**
+ * The specs that may have used a service's data since `earlier`. Old tasks are not kept, so every revision in between
+ * counts.
+ */
 function specsSince(reader: Reader, { ID, Spec }: Service, earlier: ServiceSpec): ReadonlyArray<ServiceSpec> {
   const specs = revisionsOf(reader, ID).map((revision) => revision.Spec)
   const start = specs.findLastIndex(({ TaskTemplate }) => isEqualSpec(TaskTemplate, earlier.TaskTemplate))

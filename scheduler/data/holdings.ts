@@ -1,4 +1,4 @@
-// What data a task has.
+// Classifies the mounts of a task by the data that they hold.
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { keepLabel } from "../../core/model/data/kept-volumes.ts"
@@ -81,7 +81,10 @@ export const mountsData = (mounts: ReadonlyArray<Mount>): boolean => mounts.some
 /** Whether a service writes data, as far as its spec shows. The volumes of its image are known only from its tasks. */
 export const writesData = (spec: ServiceSpec): boolean => usesOf(spec).some(isWrittenData)
 
-/** Whether a newer image might meet data. Even a socket counts. `hasStarted`: one of its tasks has had a container. */
+/**
+ * Whether a service may have data that a newer image would meet. Any writable mount on the host counts, even a socket.
+ * `hasStarted` says whether one of its tasks has had a container.
+ */
 export function mayHaveData(
   spec: ServiceSpec,
   hasStarted: boolean,
@@ -90,13 +93,13 @@ export function mayHaveData(
   const writes = usesOf(spec).some(({ kind, isWritable }) => isWritable && !["tmpfs", "files", "path"].includes(kind))
   if (writes || isJobMode(modeOf(spec))) return writes
 
-  // Only the nodes know an image's own volumes. Their silence counts once they have had a reason to report them.
+  // Only the nodes know an image's own volumes, so having no record proves something only if they had to report them.
   const isOptedOut = Object.keys(spec.Labels ?? {}).some((key) => key.startsWith(volumeLabel))
   const areReported = hasStarted && spec.Labels?.[keepLabel] === "true" && !isOptedOut && modeOf(spec) === "replicated"
   return !areReported || volumes.some(({ Services }) => Services.includes(spec.Name))
 }
 
-/** Whether a task writes to the volume, and another node's copy will not do. */
+/** Whether a claim is for writable data that is not per-node, so that another node's copy cannot replace it. */
 export const isOwnData = ({ isWritable, label }: Claim): boolean => isWritable && label !== "per-node"
 
 /** Whether a mount is a volume or path that a migration has to find again on each host. */
@@ -106,8 +109,8 @@ export function isNamedData(mount: Mount): boolean {
 }
 
 /**
- * The system paths that any number of programs use at once. A serial port or a program's own folder in /run is not one
- * of them.
+ * The system paths that any number of programs can use at once. A serial port or a program's own folder in /run is not
+ * one of them.
  */
 const openToAll = [
   /\.sock(et)?$/,
@@ -117,11 +120,11 @@ const openToAll = [
   /^(\/var)?\/run(\/(dbus|udev|systemd|log|docker|containerd|podman)(\/.*)?)?\/?$/,
 ]
 
-/** Whether a mount shows only what its node offers to every program. It makes no difference that it is writable. */
+/** Whether a mount is a system path that any number of programs can use at once, even if it is mounted writable. */
 export const isOpenToAll = ({ kind, volume = "" }: MountUse): boolean =>
   kind === "system" && openToAll.some((path) => path.test(volume))
 
-/** Whether a task and its replacement would get in each other's way in this mount. */
+/** Whether a task and its replacement must not use this mount at the same time, because both would write to it. */
 export function needsOneWriter(mount: Mount): boolean {
   const use = useOf(mount)
   return use.isWritable && Boolean(mount.Source) && use.kind !== "tmpfs" && !isOpenToAll(use)

@@ -12,7 +12,8 @@ export type IsWritten = (path: string) => boolean
 
 /** The name by which services share a volume, a host folder or a path of their project. */
 function sharedNameOf({ kind, volume = "" }: MountUse, isWritten: IsWritten): string | undefined {
-  // A migration often mounts the project's sources writable, and only reads them. The nodes report a write.
+  // A project path counts only once a node has reported a write, since migrations often mount their sources writable
+  // and only read them.
   const isUnwritten = kind === "path" && !isWritten(volume)
   return kind === "system" || isUnwritten ? undefined : volume || undefined
 }
@@ -36,7 +37,7 @@ export function outputsOf(
   })
 }
 
-/** Whether a job mounts data besides its outputs. Each of its tasks gets new anonymous volumes, so those have none. */
+/** Whether a job mounts data besides its outputs. Anonymous volumes do not count, because each task gets new ones. */
 export const mountsOtherData = (job: ServiceSpec, outputs: ReadonlyArray<string>, isWritten: IsWritten): boolean =>
   usesOf(job).some((use) => {
     if (use.kind === "system") return use.isOnHostDisk
@@ -52,8 +53,8 @@ const digestOf = (image: string): string | undefined =>
   isShipped(image) || image.includes("@") ? image.slice(image.lastIndexOf(":") + 1) : undefined
 
 /**
- * Whether two references mean the same image. A deploy that could not reach the registry stores no digest, which is no
- * evidence of another image.
+ * Whether two references mean the same image. Digests are compared only if both have one, because a deploy that could
+ * not reach the registry stores none.
  */
 function isSameImage(a: string, b: string): boolean {
   if (digestOf(a) && digestOf(b)) return digestOf(a) === digestOf(b)

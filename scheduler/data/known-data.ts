@@ -18,17 +18,17 @@ export interface DataFacts {
   readonly volumes: ReadonlyArray<ShownVolume>
   readonly unrecorded: NonNullable<ClusterVolumes["Unrecorded"]>
   readonly nodes: ReadonlyArray<NodeAttributes>
-  /** Services whose every task was refused by its node, so that they have written nothing. */
+  /** The services whose every task was rejected by its node, and which have therefore written nothing. */
   readonly neverRan?: ReadonlyArray<string>
   /**
-   * Whether a spec's image declares a volume at a target, which no spec shows. Without these facts, each image counts
-   * as declaring all that are recorded.
+   * Tests of whether a spec's image declares a volume at a target, which the spec itself does not show. If absent,
+   * every image is assumed to declare all anonymous volumes that are recorded for its service.
    */
   readonly declares?: { readonly before: DeclaresVolume; readonly after: DeclaresVolume }
 }
 
 export function* dataFactsOf(reader: Reader, stack: string): Work<DataFacts> {
-  // An automatic rollback compares its target with the release before the failed one.
+  // The previous release's specs are included, because an automatic rollback compares its target with that release.
   const releases = reader.find("releases", "stack", stack).toSorted((a, b) => a.Release.Number - b.Release.Number)
   const released = releases.at(-2)?.Services ?? []
   const specs = [...reader.find("services", "stack", stack).map(({ Spec }) => Spec), ...released]
@@ -53,20 +53,20 @@ export function* factsAbout(reader: Reader, specs: ReadonlyArray<ServiceSpec>, s
 }
 
 /**
- * Whether a spec's image declares a volume at `target`, for a rollback. Its images have run before, so one that has
- * never had that anonymous volume does not declare it.
+ * Whether a spec's image declares a volume at `target`, judged from the records of anonymous volumes. This suits a
+ * rollback: its images have run before, so one that never had that volume does not declare it.
  */
 export function hasMounted(reader: Reader, { Name, Labels, TaskTemplate }: ServiceSpec, target: string): boolean {
   const images = reader
     .find("volumes", "origin", Name)
     .flatMap(({ Origin }) => (Origin?.Kind === "anonymous" && Origin.Target === target ? (Origin.Images ?? []) : []))
-  // Without the label, its tasks have reported no volumes.
+  // Without the keep label, tasks do not report their volumes, so the image is assumed to declare this one.
   return !hasKeepLabel(Labels) || images.includes(TaskTemplate.ContainerSpec?.Image ?? "")
 }
 
 /**
- * The volumes that images declare, for a rollback from the present specs. A task of an earlier release may still run,
- * if its successor cannot start.
+ * The `declares` tests for a rollback from the present specs. The volumes of running tasks count for `before`, since a
+ * task of an earlier release may still run if its successor cannot start.
  */
 export const declaredSoFar = (reader: Reader): NonNullable<DataFacts["declares"]> => ({
   before: (spec, target) => hasMounted(reader, spec, target) || isMountedNow(reader, spec, target),

@@ -15,19 +15,26 @@ import { localVolumes, writesToHost, writtenFolders } from "./holdings.ts"
 import type { PastData } from "./past-tasks.ts"
 import { requiredVolumes, type Whereabouts, whereabouts } from "./whereabouts.ts"
 
-/** Whether a new task of the service would return to the node of the old one, or start without its data. */
+/**
+ * Whether a service has data on its nodes, so that a new task either has to return to the old one's node or starts
+ * without that data.
+ */
 export function hasDataOnNodes(reader: Reader, service: Service): boolean {
   const { TaskTemplate } = service.Spec
   if (localVolumes(TaskTemplate).length > 0 || claimsOfService(reader, service, 1).length > 0) return true
-  // Replicas that all name one folder take any node's, as they do with logs.
+  // A folder counts only if it belongs to one replica. Replicas that all name the same one accept any node's, as with
+  // logs.
   const hasFolderForEach = writtenFolders(TaskTemplate).some((path) => path.includes(".Task.Slot"))
   const hasFolder = writesToHost(TaskTemplate) || foldersOf(service.Spec).length > 0
   if (hasFolderForEach || (replicasOf(service.Spec) === 1 && hasFolder)) return true
-  // An empty anonymous volume counts: it may be written at any time. A written path has a claim.
+  // Even an empty anonymous volume counts, since it may be written at any time. Written project paths have claims.
   return reader.find("tasks", "service", service.ID).some((task) => isDesiredRunning(task) && hasAnonymousData(task))
 }
 
-/** The data that a task does not find on its node. What it must run with is never among it: that moves, or the task waits. */
+/**
+ * The data that a task has left on other nodes. Its required volumes are never included, because they move with it or
+ * it waits for them.
+ */
 export function leftBy(reader: Reader, task: Task, past: PastData): ReadonlyArray<Whereabouts> {
   const bound = requiredVolumes(reader, task).map(({ ID }) => ID)
   return whereabouts(reader, task, { strength: "none", past }).filter(
@@ -59,7 +66,10 @@ export const looseFolders = (spec: ServiceSpec): ReadonlyArray<string> =>
     (path) => !mountsOf(spec).some(({ Target }) => Target === anchorTarget(path)),
   )
 
-/** The claims of a service's only writer about which no label of the stack says anything. One label counts for all. */
+/**
+ * A replicated service's writable claims for whose volumes no service of the stack has a policy label. One service's
+ * label counts for all.
+ */
 export function unlabelledClaims(spec: ServiceSpec, stack: ReadonlyArray<ServiceSpec>): ReadonlyArray<Claim> {
   if (modeOf(spec) !== "replicated") return []
   const labelled = stack.flatMap((other) => claimsOfSpec(other)).flatMap(({ name, label }) => (label ? name : []))

@@ -1,4 +1,4 @@
-// What containers and backups outside the cluster's services would get in place of its data.
+// Determines which of the cluster's data is missed by containers and backups that run outside its services.
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { answersIn, detailsLabel } from "../../core/model/data/path-details.ts"
@@ -15,8 +15,8 @@ import { hostOf } from "../volumes/records.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 
 /**
- * The name of the host that has a volume's data, if a new volume of that name on this node would be an empty namesake.
- * Undefined while the home is lost or lacks the data, since a user may be restoring a backup here.
+ * The name of the host that has a volume's data, if creating a volume of that name on this node would give an empty
+ * one. Undefined while the home is lost or lacks the data, since a user may be restoring a backup here.
  */
 export function homeElsewhere(reader: Reader, name: string, nodeId: string): string | undefined {
   const { Home, Fixed, Missing, NewBy, NotLocal } = reader.get("volumes", name) ?? {}
@@ -29,7 +29,10 @@ export function homeElsewhere(reader: Reader, name: string, nodeId: string): str
 export interface LocalProject {
   readonly stack: string
   readonly nodeId: string
-  /** The volumes that its containers mount, and the anchors of their host folders. They get this node's. */
+  /**
+   * The volumes that the project's containers mount, and the anchors of their host folders. The containers get this
+   * node's copy of each.
+   */
   readonly mounted: ReadonlyArray<string>
   /**
    * The volumes that a deploy creates for the project's paths. Under `compose up`, the containers mount the checkout's
@@ -38,7 +41,7 @@ export interface LocalProject {
   readonly paths: ReadonlyArray<string>
 }
 
-/** The project's protected data that its containers would not get. */
+/** The project's protected volumes whose data its containers would not get under `compose up` on that node. */
 export const missedData = (
   { stack, nodeId, mounted, paths }: LocalProject,
   volumes: ReadonlyArray<ShownVolume>,
@@ -49,7 +52,7 @@ export const missedData = (
     return paths.includes(Name) || (Origin?.Stack === stack && Origin.Kind !== "merged")
   })
 
-/** Where a project's service writes to a named volume, or to the host folder of an anchor. */
+/** The container path at which a project's service writes to a named volume, or to the host folder of an anchor. */
 export function writtenTarget(spec: ServiceSpec, name: string): string | undefined {
   if (!isOfProject(spec.Labels)) return undefined
   const uses = usesOf(spec).filter(({ isWritable }) => isWritable)
@@ -58,7 +61,10 @@ export function writtenTarget(spec: ServiceSpec, name: string): string | undefin
   return use && uses.find(({ hostPath }) => hostPath && anchorTarget(hostPath) === use.target)?.target
 }
 
-/** A service that returns after `down`, with the mounts in which it had data. Undefined if it had none. */
+/**
+ * The spec of a service that returns after `down`, with its mounts replaced by those in which it had data. Undefined if
+ * it had none.
+ */
 export function withFormerMounts(spec: ServiceSpec, volumes: ReadonlyArray<ShownVolume>): ServiceSpec | undefined {
   const Mounts = volumes.flatMap(({ Name, HostFolder, IsNew, FormerMounts = [] }): ReadonlyArray<Mount> => {
     const Target = FormerMounts.find(({ Service }) => Service === spec.Name)?.Target
@@ -69,7 +75,10 @@ export function withFormerMounts(spec: ServiceSpec, volumes: ReadonlyArray<Shown
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
 }
 
-/** Whether a service that returns after `down` has kept data. The cluster has no record of a host folder or an NFS volume. */
+/**
+ * Whether a service that returns after `down` may find its old data. Host folders and volumes with a driver, such as
+ * NFS, always count, because the cluster has no record of them.
+ */
 export function mayFindData(spec: ServiceSpec, volumes: ReadonlyArray<ShownVolume>): boolean {
   const uses = usesOf(spec).filter(({ isWritable }) => isWritable)
   const isOwn = ({ Name, Origin }: ShownVolume): boolean =>
@@ -81,10 +90,11 @@ export function mayFindData(spec: ServiceSpec, volumes: ReadonlyArray<ShownVolum
   )
 }
 
-/** What a record has to note of its services' specs, because the data outlasts them. */
+/** The facts from its services' specs that a volume's record keeps, because the data outlasts those services. */
 export function notesOf({ ID, Origin }: VolumeRecord, users: ReadonlyArray<LiveUser>): Partial<VolumeRecord> {
   const volume = Origin?.Kind === "path" ? Origin.Path : ID
-  // A service may have the path without an answer, as after a rollback.
+  // An entry with the user's `--path` answer is preferred, since a service may have the path without one, as after a
+  // rollback.
   const paths = users.flatMap(({ service: { Spec } }) =>
     detailsLabel
       .value(Spec.Labels)

@@ -1,4 +1,4 @@
-// What the tasks that the cluster remembers show about data that has no record.
+// Infers from past tasks where data is that has no volume record.
 
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { lacksUnpushableImage, type Task } from "../../core/model/task.ts"
@@ -14,7 +14,7 @@ import { volumesOfTask, writesToHost, writtenFolders } from "./holdings.ts"
 
 export const hadContainer = ({ Status }: Task): boolean => Boolean(Status.ContainerStatus?.ContainerID)
 
-/** Whether the node's last attempt at this version has failed for want of a path, or of an image that it cannot pull. */
+/** Whether the slot's last task of the same version on this node failed because a path or an image is missing there. */
 export function hasRefused(reader: Reader, task: Task, nodeId: string): boolean {
   const attempts = reader
     .find("tasks", "slot", slotKey(task))
@@ -27,15 +27,15 @@ export function hasRefused(reader: Reader, task: Task, nodeId: string): boolean 
 }
 
 /**
- * The node on which a single replica has last written to host folders, by its past tasks. A stack's single replica has
- * no record of that, and neither has one that has yet to run.
+ * The node on which a single replica last wrote to host folders, judged by its past tasks. This is for replicas without
+ * a folder home: those of plain stacks, and those that have yet to run.
  */
 export function nodeOfLastWriter(reader: Reader, task: Task): string | undefined {
   if (!writesToHost(specOf(reader, task)) || !policyOf(reader).knowsVolumes) return undefined
   const spec = reader.get("services", task.ServiceID)?.Spec
   if (spec === undefined || modeOf(spec) !== "replicated" || replicasOf(spec) !== 1) return undefined
 
-  // A node that has rejected the last task may lack the folder.
+  // If the last task was rejected for a missing path, its node lacks the folder and is not returned.
   const earlier = reader.find("tasks", "service", task.ServiceID)
   const last = newestOf(earlier.filter(({ Status }) => Status.ContainerStatus?.ContainerID || lacksPath(Status.Err)))
   return last && !lacksPath(last.Status.Err) ? last.NodeID : undefined
@@ -71,7 +71,7 @@ function* volumeNodes(reader: Reader): Work<VolumeNodes> {
   return nodes
 }
 
-/** Where tasks have left data. A plan takes it before its change. */
+/** Where past tasks have left data. A plan collects this before it applies its change. */
 export interface PastData {
   readonly volumes: VolumeNodes
   /** By slot: the last task that has written to folders of its node. */

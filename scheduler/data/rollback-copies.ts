@@ -15,8 +15,8 @@ import type { ControlLoop, CycleInput } from "../loop.ts"
 import { changeVolume, copyOn, withCopy } from "../volumes/records.ts"
 
 /**
- * The copies to make before a rollback runs this job again. `outputs`: what the job fills for other services, from
- * `outputsOf`.
+ * Lists the copies to make before a rollback runs this job again. `outputs` are the volumes that the job fills for
+ * other services, from `outputsOf`.
  */
 export function copiesBefore(
   job: ServiceSpec,
@@ -32,7 +32,8 @@ export function copiesBefore(
     if (IsVolume && copies.some((copy) => copy.Of === Of)) continue
 
     const base = (IsVolume ? Of : `${job.Name}${Target}`).replace(/[^\w.-]+/g, "-").replace(/^[_.-]+/, "")
-    // A stack that was removed counts from 1 again, and a node takes a volume of this name for the finished copy.
+    // The name needs a random part: a redeployed stack counts its releases from 1 again, and a node takes an existing
+    // volume of this name for the finished copy.
     const Name = `${base.slice(0, 200)}.rollback-${KeptWith.Release}-${newId(random).slice(0, 6)}`
     copies.push({ Name, Of, ...(IsVolume && { IsVolume }), Target, KeptWith })
   }
@@ -40,8 +41,8 @@ export function copiesBefore(
 }
 
 /**
- * Records the copies that nodes have made, and has them discarded when their release is. It runs after the scheduler,
- * so that a node that would start a job without its copies never gets the task.
+ * Records the rollback copies that nodes have made, and marks them for deletion when their release is dropped. It runs
+ * after the scheduler, so that it can reject a job on a node that is too old to make the copies.
  */
 export class RollbackCopyKeeper implements ControlLoop {
   readonly name = "keep the copies of rollbacks"
@@ -84,7 +85,7 @@ const isPastCopying = ({ Status: { State } }: Task): boolean =>
 function recordCopies(tx: Transaction, { CopyFirst = [], NodeID, Status }: Task): void {
   if (NodeID === undefined) return
   for (const copy of CopyFirst) {
-    // The node makes them in this order, and stops at the first that fails.
+    // The node makes the copies in this order, and stops at the first that fails.
     if (Status.Err?.startsWith(copyFailure(copy))) return
 
     const { Name, Of, KeptWith } = copy
@@ -100,7 +101,8 @@ function review(tx: Transaction, { ID, KeptWith, Users }: VolumeRecord): void {
   const numbers = tx.find("releases", "stack", KeptWith.Stack).map(({ Release }) => Release.Number)
   if (numbers.includes(KeptWith.Release)) return
 
-  // Removing a stack deletes no volume. And a copy that a service has mounted is that service's data now.
+  // A copy is discarded only if a later release exists and no service mounts it. Removing a stack deletes no volume,
+  // and a mounted copy is that service's data now.
   const isSucceeded = numbers.some((number) => number > KeptWith.Release)
   if (isSucceeded && Users.length === 0) changeVolume(tx, ID, { IsDiscarded: true })
   else changeVolume(tx, ID, { KeptWith: undefined, IsDiscarded: undefined })

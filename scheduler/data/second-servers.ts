@@ -1,4 +1,5 @@
-// What the leader knows of second servers on a database's directory. The nodes decide about each start (nodes/agent/writers/).
+// Finds the cases in which two database servers would run on one data directory, as far as the leader can tell. The
+// nodes decide about each start: see nodes/agent/writers/.
 
 import { isWithin } from "../../core/model/data/databases.ts"
 import {
@@ -21,19 +22,22 @@ import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/co
 import { isDesiredRunning } from "../tasks.ts"
 import { hasRunOnData } from "./first-starts.ts"
 
-/** The server of a service that is meant to run, and is no job. */
+/** The database server of a service that is meant to keep running. Undefined for jobs and stopped services. */
 export function lastingServer(spec: ServiceSpec): MountedServer<PlacedUse> | undefined {
   const isMeantToRun = modeOf(spec) === "global" || (modeOf(spec) === "replicated" && replicasOf(spec) > 0)
   return isMeantToRun && !isStopped(spec) ? serverOfService(spec) : undefined
 }
 
-/** Whether a project's new task would wait for the one that it replaces. */
+/** Whether a project's service is a database whose new task cannot start while the old one still runs on its data. */
 export function waitsForItself(spec: ServiceSpec): boolean {
   const server = isOfProject(spec.Labels) ? serverOfService(spec) : undefined
   return server !== undefined && !server.canShare && areRivalServers(server, server)
 }
 
-/** The service that a `compose run` copies. If a rename has removed it since, a release of its stack still has it. */
+/**
+ * The spec of the service that a `compose run` copies. If a rename has removed the service, the spec comes from a
+ * release of its stack.
+ */
 export function copiedSpec(reader: Reader, name: string): ServiceSpec | undefined {
   const present = reader.find("services", "name", name)[0]?.Spec
   if (present) return present
@@ -42,7 +46,10 @@ export function copiedSpec(reader: Reader, name: string): ServiceSpec | undefine
   return releases.flatMap(({ Services }) => Services).find(({ Name }) => Name === name)
 }
 
-/** What a node has to know about a task's project, if it is a job, has steps, or is not certain to be a server itself. */
+/**
+ * What a node has to know about the databases of a task's project whose data the task can write to. Empty unless the
+ * task is a job, has hooks, or may or may not be a database server itself.
+ */
 export function projectDataOf(
   reader: Reader,
   spec: ServiceSpec,
@@ -70,7 +77,10 @@ export function projectDataOf(
   return { ...(copied && { project }), ...(databases.length > 0 && { databases }) }
 }
 
-/** A database that belongs on other nodes waits for no server of this one, even if both have the same path. */
+/**
+ * Whether a database may run on this node. One that belongs on other nodes waits for no server of this node, even if
+ * both have the same path.
+ */
 function mayComeTo(reader: Reader, { ID, Spec }: Service, nodeId: string): boolean {
   const node = reader.get("nodes", nodeId)
   if (node && !nodeMatches(constraintsOf(Spec.TaskTemplate), node)) return false
@@ -114,7 +124,7 @@ export function secondServers(
   const deployed = databasesIn(wanted)
   const before = deployed.length > 0 ? databasesIn(present) : []
   const staying = before.filter(({ spec }) => !wanted.some(({ Name }) => Name === spec.Name))
-  // A service that is stopped for now has been there all the same.
+  // A service that is only stopped does not count as added, since it already has its directory.
   const isAdded = ({ spec, server }: Database): boolean =>
     !present.some((old) => old.Name === spec.Name && serverOfService(old)?.directory === server.directory)
 

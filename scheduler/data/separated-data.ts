@@ -1,4 +1,4 @@
-// Finds the services that their data or their constraints keep from running as their specs say.
+// Finds services that cannot run as their specs say, because of where their data is or because of their constraints.
 
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
@@ -50,7 +50,7 @@ export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyAr
         if (!use || !Home || Policy === "per-node" || use.policy === "per-node") return []
         if (use.policy === undefined && !SingleWriters.includes(spec.Name)) return []
 
-        // With the constraint, a service gets no anchor for its host folder.
+        // A host folder needs no label, because a service with this constraint gets no anchor for it.
         const label = HostFolder ? "" : `, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`
         const advice = `add the constraint node.hostname==${Home}${label}`
         const Message = `only one replica of ${spec.Name} can run, because ${HostFolder ?? `volume ${Name}`} on ${Home} is protected from a second writer. If its replicas can share the files, ${advice}`

@@ -1,5 +1,5 @@
-// Who may share a volume. The planner knows what a deploy's file has, and so can refuse more than a home, which has
-// only the services. The label drydock.share satisfies both.
+// Decides which services may write to the same volume. The planner knows all services of a deploy's file, so it can
+// refuse more than a volume's home, which sees only the deployed services. The label drydock.share satisfies both.
 
 import { fromRfc3339, seconds } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
@@ -35,7 +35,10 @@ import { dataOfPath, hasAnonymousData, keepsVolumes } from "../volumes/project-f
 import { isOwnData } from "./holdings.ts"
 import { waitsForItself } from "./second-servers.ts"
 
-/** The time within which one `docker stack deploy` creates its services. It does not send what its file has. */
+/**
+ * Services that were created within this time count as part of one `docker stack deploy`, which does not tell the
+ * managers what its file contains.
+ */
 const oneDeploy_ms = seconds(30)
 
 /** Who may write to a protected volume together. Its home enforces this before each start. */
@@ -65,11 +68,12 @@ function areRivals(reader: Reader, earlier: LiveUser, later: LiveUser): boolean 
   const stack = stackNameOf(a)
   const areReplicated = [a, b].every((spec) => modeOf(spec) === "replicated")
   const hasShipped = [a, b].some((spec) => isShipped(repository(spec) ?? ""))
-  // The name of a built image changes with its project's. Of other stacks, nobody knows who has built their images.
+  // A built image's name changes with its project's name. For plain stacks, it is unknown whether their images were
+  // built.
   const mayBeBuilt = hasShipped || ![a, b].every(({ Labels }) => isOfProject(Labels))
   if (areReplicated && stack !== stackNameOf(b)) return isSameImage || (mayBeBuilt && nameInStack(a) === nameInStack(b))
 
-  // A shipped image is named after its service, so another name proves nothing.
+  // A shipped image is named after its service, so different names do not prove different images.
   const mayBeSameImage = isSameImage || (hasShipped && stack === stackNameOf(b))
   if (servers.length === 0 || !mayBeSameImage || !isEqualSpec(commandOf(a), commandOf(b))) return false
   // A program whose replicas share the folder expects other writers.
@@ -77,7 +81,8 @@ function areRivals(reader: Reader, earlier: LiveUser, later: LiveUser): boolean 
   if (stack !== undefined && areReleasedTogether(reader, stack, [a.Name, b.Name])) return false
   if (isEqualSpec(variablesOf(a), variablesOf(b))) return true
 
-  // A variable may choose another role, such as a worker's, or may have changed along with the name.
+  // Different variables may select another role, such as a worker, or may have changed along with the name. So the
+  // services count as rivals only if they came from different deploys.
   const apart_ms = Math.abs(fromRfc3339(later.service.CreatedAt) - fromRfc3339(earlier.service.CreatedAt))
   return servers.length === 2 && apart_ms > oneDeploy_ms
 }
@@ -151,13 +156,16 @@ export function mustStopFirst(reader: Reader, service: Service, task: Task): boo
   return (hasAnonymousData(task) && keepsVolumes(reader, service)) || returningWriter(reader, service) !== undefined
 }
 
-/** Whether two of its containers may use its volumes at once. Only its own label says so. */
+/**
+ * Whether two containers of a service may use its volumes at once: it has the label `drydock.overlap`, and is not a
+ * known database.
+ */
 export const allowsOverlap = (spec: ServiceSpec): boolean =>
   spec.Labels?.[overlapLabel] === "true" && !isKnownDatabase(spec)
 
 /**
- * Refuses the label `drydock.overlap` on a database. A service that has it from an earlier release can still be
- * changed: the label does nothing there.
+ * The error for the label `drydock.overlap` on a database. A service that already has the label can still be updated,
+ * since it has no effect there.
  */
 export function overlapError(spec: ServiceSpec, before: ServiceSpec | undefined): string | undefined {
   const isWrong = (given: ServiceSpec): boolean => given.Labels?.[overlapLabel] === "true" && isKnownDatabase(given)
@@ -166,8 +174,8 @@ export function overlapError(spec: ServiceSpec, before: ServiceSpec | undefined)
 }
 
 /**
- * The shared paths that get other files. If they have data, the new task's start changes them in place, so an old task
- * that outlived a failed release would go on with that release's files.
+ * The shared project paths whose shipped files change between two specs. If such a path has data, the new task's start
+ * updates it in place, so an old task that outlived a failed release would run with that release's files.
  */
 export function renewedPaths(before: TaskSpec | undefined, after: ServiceSpec): ReadonlyArray<string> {
   const images = before?.ContainerSpec?.Mounts?.map(filesImageOf) ?? []
@@ -176,7 +184,10 @@ export function renewedPaths(before: TaskSpec | undefined, after: ServiceSpec): 
   )
 }
 
-/** Whether the replacement of a task with protected volumes may start beside it. Data that has to move has one writer. */
+/**
+ * Whether the replacement of a task with protected volumes may start while the task still runs. It may not if the data
+ * has to move, because a move allows only one writer.
+ */
 export function overlapsAtHome(reader: Reader, service: Service, task: Task): boolean {
   if (!allowsOverlap(service.Spec) || usesHostNetwork(service.Spec)) return false
   if (renewedPaths(specOf(reader, task), service.Spec).some((path) => dataOfPath(reader, path))) return false
@@ -187,8 +198,8 @@ export function overlapsAtHome(reader: Reader, service: Service, task: Task): bo
 }
 
 /**
- * The volume to which the service's next task returns as its only writer. With a single eligible node, Swarm too starts
- * the replacement on that folder, so `start-first` is taken at its word.
+ * The claim on a volume to which the service's next task returns as its only writer, which forces stop-first. Undefined
+ * if only one node is eligible: Swarm also starts the replacement on the same data there, so `start-first` is honoured.
  */
 export function returningWriter(reader: Reader, service: Service): Claim | undefined {
   const claim = claimsOfService(reader, service, 1).find(
@@ -200,6 +211,6 @@ export function returningWriter(reader: Reader, service: Service): Claim | undef
   return undefined
 }
 
-/** The volumes and paths of the node that these mounts can change, by their names. */
+/** The sources of the writable mounts: names of volumes, and paths on the node. */
 export const writtenSources = (mounts: ReadonlyArray<Mount> = []): ReadonlyArray<string> =>
   mounts.flatMap(({ Source, ReadOnly }) => (Source && !ReadOnly ? Source : []))

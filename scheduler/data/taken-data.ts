@@ -15,9 +15,12 @@ type Specs = ReadonlyArray<ServiceSpec>
 
 /** A mount with what the cluster knows of its data. */
 interface Place extends MountUse {
-  /** The volumes or the folder behind it. An anonymous mount has one for each replica. */
+  /** The names of the volumes, or the folder, behind the mount. An anonymous mount has one volume for each replica. */
   readonly names: ReadonlyArray<string>
-  /** "protected": the cluster keeps it with its services, or should. "known": a task has used or written it. */
+  /**
+   * What is known of the mount's data. "protected": the cluster keeps it with its services, or should. "known": a task
+   * has used or written it.
+   */
   readonly data: "protected" | "known" | "unknown"
 }
 
@@ -55,13 +58,13 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
   const stillDeclared = declared.filter(({ Target }) => hasSameImage || (declares?.after(after, Target) ?? true))
   const had = placesOf(before, declared, context)
   const has = new Map(placesOf(after, stillDeclared, context))
-  // Each run of a job gets new anonymous volumes.
+  // A service that becomes a job loses its anonymous volumes, because each run gets new ones.
   for (const [target, { kind, data }] of has)
     if (becomesJob && kind === "anonymous" && data === "protected") has.delete(target)
 
   return [...new Set([...had.keys(), ...has.keys()])].flatMap((Target) => {
     const [earlier, next] = [had.get(Target), has.get(Target)]
-    // A path such as /dev/null holds nothing, but may take the place of data.
+    // A system path such as /dev/null has no data to lose, but it does count when it replaces a mount with data.
     const old = earlier && isOpenToAll(earlier) ? undefined : earlier
     if (describe(old) === describe(next) || (!old && next && isOpenToAll(next))) return []
     const isStranded = old !== undefined && strands(old, [...has.values()], context)
@@ -74,7 +77,7 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
       : { Kind: "loses", ...common }
     if (!old?.names.length) return finding
 
-    // An anonymous volume stays if the new mount gives its name.
+    // An anonymous volume is not lost if the new mount refers to it by its name.
     const taken = old.names.filter((name) => old.kind !== "anonymous" || name !== describe(next))
     return taken.map((Volume) => ({ ...finding, Volume }))
   })
@@ -89,10 +92,10 @@ export function mayCoverData(before: ServiceSpec, after: ServiceSpec, hasNewImag
 }
 
 /**
- * The data in whose place a service would get a new, empty volume, because its image declares one where nothing is
- * mounted. A dropped mount elsewhere, such as a log folder, is not among it.
+ * Finds the data that a service would no longer see because its next image declares a volume where nothing is mounted,
+ * so that it gets a new, empty one. A dropped mount elsewhere, such as a log folder, is not reported.
  *
- * @param declared - The volumes of its next image.
+ * @param declared - The volumes that the next image declares.
  */
 export function coveredData(
   before: ServiceSpec,
@@ -126,7 +129,10 @@ const placeAround = (path: string, places: ReadonlyMap<string, Place>): Place | 
     .filter(({ target }) => `${path}/`.startsWith(`${target}/`))
     .sort((a, b) => b.target.length - a.target.length)[0]
 
-/** Whether data that the cluster has would be left behind. A folder of the project belongs to each of its services. */
+/**
+ * Whether a change would leave behind known data of the mount `old`. A project folder counts for each service that
+ * mounts it.
+ */
 function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: Context): boolean {
   const { kind, volume, data, isWritable } = old
   if (kind === "anonymous") return data === "protected"
@@ -151,22 +157,22 @@ function whatIsLost(old: Place | undefined, next: Place | undefined, hasRun: boo
 const holdsData = (place: Place): boolean => mayBeWritten(place) && isMeantForData(place) && !isOpenToAll(place)
 
 /**
- * Whether a mount is of a kind that holds data. A deploy swaps the others without asking, since its author has written
- * that edit.
+ * Whether a mount is of a kind that holds data: not anonymous, disposable or a socket. A deploy changes other mounts
+ * without asking, since the user has written that edit.
  */
 const isMeantForData = ({ kind, isDisposable, target }: Place): boolean =>
   kind !== "anonymous" && !isDisposable && !target.endsWith(".sock")
 
 /**
- * Whether a writable mount may have been written to. The nodes report on mounts without a name, but nobody knows what
- * the others hold.
+ * Whether a mount is writable and may have been written to. Nodes report writes to mounts without a source. Those with
+ * a source always count, because their contents are unknown.
  */
 const mayBeWritten = (place: Place | undefined): boolean =>
   place?.isWritable === true && (Boolean(place.mount.Source) || place.data !== "unknown")
 
 /**
- * Describes a mount, so that two have the same text if they show the same data. Undefined for what belongs to the task
- * alone.
+ * Describes a mount, so that two mounts get the same text if they show the same data. Undefined for a mount that
+ * belongs to the task alone, such as a tmpfs.
  */
 function describe(place: Place | undefined): string | undefined {
   if (place?.kind === "anonymous") return "an anonymous volume"
@@ -215,7 +221,7 @@ function anonymousOf(spec: ServiceSpec, { volumes, unrecorded }: DataFacts) {
   )
 }
 
-/** Describes what becomes of the data. `service`: its name as the user knows it. */
+/** Describes in a sentence which data a service would no longer see. `service` is its name as the user knows it. */
 export function describeTaken(finding: TakenData, service = finding.Service): string {
   const kept = finding.Volume ? `, which stays in ${finding.Volume}` : ""
   return `${service} would no longer see its present data in ${finding.Target}${kept}`

@@ -46,7 +46,7 @@ function unboundMounts(spec: ServiceSpec): ReadonlyArray<string> {
 function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
   const { Name } = service.Spec
   return recordsOf(reader, claimsOfService(reader, service, 1)).flatMap((record) => {
-    // A new service becomes a user only with its first task.
+    // A new service is recorded as a user only with its first task, so it is added here for the check.
     const known = record.Users.find(({ Service }) => Service === Name)
     const { policy, bound, owners } = bindingOf(
       reader,

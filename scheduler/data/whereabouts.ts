@@ -42,7 +42,9 @@ import { copyOn } from "../volumes/records.ts"
 import { volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./holdings.ts"
 import { hadContainer, hasRefused, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
 
-/** How a row binds the task. "none": the data is there, but placement does not act on it. Plans and `why` name it. */
+/**
+ * How strongly a row binds the task to its nodes. "none": placement ignores the data, and only plans and `why` name it.
+ */
 export type Strength = "must" | "prefers" | "none"
 
 export interface Whereabouts {
@@ -50,25 +52,29 @@ export interface Whereabouts {
   readonly store: "slot" | "volume" | "folder"
   /** A volume's name, a folder's path, or a slot's label with its value. */
   readonly data: string
-  /** The IDs of the nodes that have it. Empty if none is known to. */
+  /** The IDs of the nodes that have the data. Empty if none is known to. */
   readonly nodes: ReadonlyArray<string>
   readonly source: "slot label" | "volume home" | "folder home" | "volume use" | "inheritance" | "survey" | "past tasks"
   readonly strength: Strength
-  /** For a volume home: the volume's record. */
+  /** The volume's record, if `source` is "volume home". */
   readonly record?: VolumeRecord
-  /** Whether other replicas mount the same name, so the node is of no use if one of them runs there. */
+  /**
+   * Whether other replicas mount a volume of the same name, so that the node is of no use if one of them runs there.
+   */
   readonly isShared?: boolean
-  /** For a folder that the task must have: whether a node will do. Another node may see the same folder. */
+  /**
+   * For a folder that the task must have: whether the task may start on a node. Several nodes may see the same folder.
+   */
   readonly admits?: (nodeId: string) => boolean
-  /** For a survey: how much a node has of the folder. Higher is better. */
+  /** For a survey: scores a node by what it has in the folder. Higher is better. */
   readonly filesOn?: (nodeId: string) => number
 }
 
-/** `store` and `strength` select rows, and save the work for the others. */
+/** The options of `whereabouts`. `store` and `strength` select rows, so that the others are not computed. */
 interface Question extends Partial<Pick<Whereabouts, "store" | "strength">> {
   /** By volume: the nodes of tasks that are placed but not written yet. */
   readonly chosen?: ReadonlyMap<string, string>
-  /** Adds what other tasks have left. It takes a scan of the cluster. */
+  /** Where past tasks have left data, for the rows of strength "none". Collecting it takes a scan of the cluster. */
   readonly past?: PastData
 }
 
@@ -98,9 +104,12 @@ export function whereabouts(reader: Reader, task: Task, question: Question = {})
   return rows
 }
 
-/** The node whose label pins this slot. Such data has one name on all hosts, so it cannot have a home. */
+/**
+ * The row for the node whose label pins this slot. The data of such slots has the same name on all hosts, so it cannot
+ * have a home.
+ */
 function slotLabel(reader: Reader, { ServiceID, Slot }: Task): Rows {
-  // The labels outlive their service, and the next one of that name may have no data.
+  // Slot labels outlive their service, so they are ignored for a later service of that name that has no mounts.
   const spec = reader.get("services", ServiceID)?.Spec
   if (Slot === undefined || !spec?.TaskTemplate.ContainerSpec?.Mounts?.length) return []
 
@@ -169,7 +178,8 @@ function recordedNode(reader: Reader, task: Task): string | undefined {
   const uses = foldersOfTask(reader, task).filter(({ folder }) => home.Paths.includes(folder))
   if (runsAlone(mountingSpec(reader, task))) return uses.length > 0 ? home.Node : undefined
 
-  // Replicas spread. But after `docker restart`, only a successor on the same node retires the old container.
+  // Several replicas spread freely. But after `docker restart`, only a successor on the same node retires the old
+  // container.
   const last = newestOf(reader.find("tasks", "slot", slotKey(task)).filter(hadContainer))
   return last?.Status.WasStopped && uses.some(({ isWritable }) => isWritable) ? last.NodeID : undefined
 }
@@ -179,7 +189,8 @@ function inheritedVolumes(_: Reader, { Inherited }: Task): Rows {
 }
 
 /**
- * The rows from a survey of host folders. They name no node, because one with files is not known to have this task's.
+ * The rows from a survey of host folders. They only score nodes and name none, because a node's files are not known to
+ * be this task's.
  */
 function surveyedFolders(reader: Reader, task: Task): Rows {
   const spec = task.Folders && mountingSpec(reader, task)
@@ -216,7 +227,7 @@ function pastFolders(reader: Reader, task: Task, { past }: Question): Rows {
   return [...homes, ...written]
 }
 
-/** A quick test of whether a task may have any rows. Most tasks have no data. */
+/** A quick test of whether `whereabouts` may return rows for a task. Most tasks have no data. */
 export function mayHaveWhereabouts(reader: Reader, task: Task): boolean {
   if (task.Folders || task.Inherited || claimsOfTask(reader, task).length > 0) return true
   return Boolean(specOf(reader, task)?.ContainerSpec?.Mounts) && whereabouts(reader, task).length > 0
@@ -248,13 +259,13 @@ export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean 
 }
 
 /**
- * Whether a node has yet to report on a database's folder. The database does not leave a node only because that is slow
- * to answer.
+ * Whether a node has yet to report on a database's folder. The database waits for that, and does not leave a node only
+ * because it is slow to answer.
  */
 export const isAnswerDue = (reader: Reader, task: Task, nodeId: string): boolean =>
   guardedFolders(reader, task).some((path) => obstacleOn(reader, task, path, nodeId) === "unanswered")
 
-/** The IDs of the nodes on which a whole service or one slot, which may have no task, has last written data. */
+/** The IDs of the nodes on which a service, or only its `slot`, last wrote data. The slot need not have a task. */
 export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: number): ReadonlySet<string> {
   const homes = reader
     .find("volumes", "service", Spec.Name)
@@ -281,6 +292,6 @@ export const hasLeftData = (reader: Reader, task: Task): boolean =>
   claimsOfTask(reader, task).some(({ name }) => {
     const record = reader.get("volumes", name)
     if (record === undefined || !(record.Fixed || record.Import)) return false
-    // A foreign copy never was the volume's home.
+    // A foreign copy does not count, because its node never was the volume's home.
     return record.Import !== undefined || (copyOn(record, task.NodeID)?.Kind ?? "foreign") !== "foreign"
   })

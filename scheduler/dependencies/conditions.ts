@@ -42,7 +42,7 @@ export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<W
 }
 
 interface Obstacle extends Pick<Wait, "Problem" | "HasFailed" | "SawUpdate"> {
-  /** Whether the dependency is failing. It may still succeed, but that is not worth waiting for if it is optional. */
+  /** Whether the dependency is failing. It may still succeed, but an optional dependency is then not waited for. */
   readonly isInTrouble?: boolean
 }
 
@@ -64,7 +64,7 @@ function* obstacleTo(reader: Reader, dependency: Dependency, sawUpdate: boolean)
   if (isRolledBack && sawUpdate) return failure("its update was rolled back")
   const slots = yield* surveySlots(reader, service, dependency)
   const { isInTrouble } = slots
-  // An update can still be rolled back while it is monitored.
+  // An update that is under way is waited for, because it can still be rolled back during its monitor period.
   if (isUnderWay(service)) return { SawUpdate: true, isInTrouble }
   if (slots.areReady) return undefined
   if (isPaused(service)) return failure("its update is paused")

@@ -23,7 +23,7 @@ import { isDesiredRunning, recordSpec, stopTask } from "../tasks.ts"
  * version is serving, new tasks are made from that. Otherwise they are made from the latest spec, and stay in state NEW.
  */
 
-/** Why the new tasks of a service may not be placed yet. */
+/** Why the new tasks of a service may not be placed yet, or undefined if they may. */
 export function holdReason({ Hold, Spec }: Service): string | undefined {
   if (isStopped(Spec) && !hasTriggers(Spec)) return stoppedReason
   return Hold && !Hold.Serving ? describeHold(Hold) : undefined
@@ -37,7 +37,7 @@ export function* hold(tx: Transaction, service: Service, before: Service | undef
   const IsRollback = service.UpdateStatus?.State === "rollback_started"
   const Hold: Hold = { For: [], ...(Serving && { Serving }), ...(IsRollback && { IsRollback }) }
   tx.update("services", { ...service, Hold })
-  // Tasks that have been waiting since an earlier spec must not start with it.
+  // Unplaced tasks of an earlier spec are removed, so that they do not start when the hold is lifted.
   yield* each(Serving ? [] : unplacedTasks(tx, service), (task) => {
     if (task.SpecVersion.Index !== service.SpecVersion.Index) stopTask(tx, task.ID, "remove", service.Deploy?.Revision)
   })
@@ -58,8 +58,9 @@ export function isServing(reader: Reader, { ID, Spec, Hold }: Service): boolean 
 }
 
 /**
- * Records what a service waits for, also where Docker's clients look: in the status of its update, and as the error of
- * its tasks. They stop following a paused update, so that is how a failure is shown. Returns whether anything changed.
+ * Records what a service waits for in its hold, and where Docker's clients look: in its update status, and as the error
+ * of its tasks. A failed dependency shows as a paused update, because clients stop waiting then. Returns whether
+ * anything changed.
  */
 export function* keepWaiting(tx: Transaction, service: Service, For: ReadonlyArray<Wait>): Work<boolean> {
   const Hold: Hold = { ...service.Hold, For }

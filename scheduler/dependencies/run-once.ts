@@ -18,7 +18,10 @@ export const runsOnce = (reader: Reader, { Spec }: Service): boolean =>
 /** Whether a job's task may have started, and has neither ended nor been told to stop. */
 export const isAtWork = (task: Task): boolean => task.DesiredState === "complete" && mayBeAlive(task)
 
-/** Whether a task of a job's earlier run goes on. Only a forced update stops a migration halfway. */
+/**
+ * Whether a task of a job's earlier run is left to finish instead of being stopped. Only a forced update stops a
+ * migration halfway.
+ */
 export function isLeftToFinish(reader: Reader, job: Service, task: Task): boolean {
   const isForced = (specOf(reader, task)?.ForceUpdate ?? 0) < (job.Spec.TaskTemplate.ForceUpdate ?? 0)
   return isAtWork(task) && !isForced && (runsOnce(reader, job) || job.After?.includes(task.ID) === true)
@@ -42,7 +45,7 @@ export const isRunSkipped = (reader: Reader, job: Service): boolean =>
   currentRun(reader, job).some(({ Status }) => Status.Message === skippedMessage)
 
 /**
- * Whether a rollback has started this job's run. A rollback is the way out of a bad release, so a job that fails in it
+ * Whether a rollback has started this job's run. A rollback is the escape from a bad release, so a job that fails in it
  * must not keep that release running.
  */
 export const isRunByRollback = (reader: Reader, name: string): boolean =>
@@ -62,7 +65,8 @@ export function changesOnlyLabels(before: ServiceSpec, after: ServiceSpec, ...la
 export function keepsRun(reader: Reader, before: Service, after: Service): boolean {
   if (hasTriggers(after.Spec)) return true
   if (haveOtherSources(before.Spec, after.Spec)) return false
-  // The rollback label is added to protect a dump, which another run would overwrite.
+  // Adding the rollback label must not run the job again, since that would overwrite the dump that it is meant to
+  // protect.
   if (policyOf(reader).honoursComposeKeys && changesOnlyLabels(before.Spec, after.Spec, rollbackLabel, sourcesLabel))
     return !hasJobFailed(reader, before)
   return (
@@ -76,14 +80,15 @@ export function keepsRun(reader: Reader, before: Service, after: Service): boole
 }
 
 /**
- * A task that may still be at work: of a job's earlier run, of the service that this one replaces, or of a migration
- * that ran when the release came. Its node being down does not show that it has stopped.
+ * A task that the service has to wait for because it may still be running: one of the job's earlier run, of the service
+ * that this one replaces, or of a migration that was running when the release began. A node being down does not prove
+ * that its task has stopped.
  */
 export function earlierRunner(reader: Reader, service: Service): Task | undefined {
   const own = isRunOnce(service.Spec) ? reader.find("tasks", "service", service.ID) : []
   const replaced = service.Replaces === undefined ? [] : reader.find("tasks", "service", service.Replaces)
   const migrations = service.After?.flatMap((id) => reader.get("tasks", id) ?? []) ?? []
-  // Whoever stops a migration on a lost node wants the other services to go on.
+  // A migration that was told to stop on a lost node is not waited for: the user wants the other services to go on.
   const isAwaited = (task: Task): boolean =>
     isAtWork(task) || (mayBeAlive(task) && reader.get("nodes", task.NodeID ?? "")?.Status.State !== "down")
   return (

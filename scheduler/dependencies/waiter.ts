@@ -22,7 +22,7 @@ type Rollouts = Map<string, Service | undefined>
 /** What has happened since the last turn. */
 interface News {
   readonly rollouts: Rollouts
-  /** The IDs of services of which a task, or the state of a task's node, has changed. */
+  /** The IDs of the services with a task that has changed, or whose node's state has changed. */
   readonly withChangedTasks: ReadonlySet<string>
 }
 
@@ -33,7 +33,7 @@ interface News {
  */
 export class DependencyWaiter implements ControlLoop {
   readonly name = "dependencies"
-  /** The IDs of the held services. As a rule there are none, and changes of tasks cost nothing. */
+  /** The IDs of the held services. Usually there are none, and changes of tasks then cost nothing. */
   readonly #held = new Set<string>()
 
   nextWake(): undefined {
@@ -52,7 +52,8 @@ export class DependencyWaiter implements ControlLoop {
     yield* holdRollouts(tx, rollouts, due)
     yield* this.#addThoseWaitingFor(tx, withChangedTasks, due)
 
-    // A Set iterates over what is added meanwhile, so a change is passed along a chain of dependencies in one turn.
+    // Iterating over a Set visits entries added meanwhile, so a change passes along a chain of dependencies in one
+    // turn.
     for (const id of due) {
       yield
       due.delete(id)
@@ -74,7 +75,7 @@ export class DependencyWaiter implements ControlLoop {
         if (after && isRollout(before, after) && !rollouts.has(id)) rollouts.set(id, before)
       }
 
-      // The rest matters only to services that wait.
+      // The remaining checks matter only while some service is held.
       if (this.#held.size === 0) continue
       if (change.table === "services") addWithDependants(reader, change.after ?? change.before, due)
       if (change.table === "tasks") withChangedTasks.add((change.after ?? change.before)?.ServiceID ?? "")
@@ -88,14 +89,16 @@ export class DependencyWaiter implements ControlLoop {
     if (services.size === 0) return
     yield* each(services, (id) => addWithDependants(reader, reader.get("services", id), due))
 
-    // These waits are not in `depends_on`, so no index finds them.
+    // Waits through `After` and `Replaces` are not in `depends_on`, so no index finds them.
     for (const id of this.#held) {
       const { Replaces = "", After } = reader.get("services", id) ?? {}
       if (After || services.has(Replaces)) due.add(id)
     }
   }
 
-  /** Lifts the hold if the service waits for nothing. If its waits have changed, so may those of its dependants. */
+  /**
+   * Lifts a service's hold if it waits for nothing. If its waits have changed, its dependants become due for a check.
+   */
   *#check(tx: Transaction, id: string, due: Set<string>): Work<void> {
     const service = tx.get("services", id)
     this.#held.delete(id)
@@ -126,9 +129,12 @@ function addWithDependants(reader: Reader, service: Service | undefined, due: Se
   for (const { ID, Hold } of [service, ...dependantsOf(reader, service)]) if (Hold) due.add(ID)
 }
 
-/** Whether a write asks for other tasks. An automatic rollback, which leaves no previous spec, never waits. */
+/**
+ * Whether a write to a service starts a rollout that has to wait for its dependencies. An automatic rollback, which
+ * leaves no previous spec, never waits.
+ */
 function isRollout(before: Service | undefined, after: Service): boolean {
-  // No deploy waits for such a job's dependencies. Each scheduled run does: see scheduler/triggers/.
+  // A job with triggers waits for its dependencies at each run, not at a deploy: see scheduler/triggers/.
   if (hasTriggers(after.Spec)) return false
   if (before === undefined || isNewRun(before, after)) return true
   if (isStopped(before.Spec) && !isStopped(after.Spec)) return true
@@ -139,17 +145,20 @@ function isRollout(before: Service | undefined, after: Service): boolean {
 const isNewRun = (before: Service, after: Service): boolean =>
   before.JobStatus?.JobIteration.Index !== after.JobStatus?.JobIteration.Index
 
-/** `restart: true`: forces an update of the dependants, which is then held until this service meets its condition again. */
+/**
+ * Implements `restart: true` in `depends_on`: forces an update of the dependants, which is then held until this service
+ * meets its condition again.
+ */
 function restartDependants(tx: Transaction, id: string, before: Service | undefined, rollouts: Rollouts): void {
   const service = tx.get("services", id)
   if (!service || !before) return
   if (!isNewRun(before, service) && isSameTemplate(before.Spec.TaskTemplate, service.Spec.TaskTemplate)) return
-  // An edited file of a checkout restarts no service.
+  // A change of only the sources label means that a file of a checkout was edited, which restarts no dependant.
   if (changesOnlyLabels(before.Spec, service.Spec, sourcesLabel)) return
   for (const dependant of dependantsOf(tx, service)) {
     const { ID, Spec, Hold, JobStatus } = dependant
     const restarts = dependenciesOf(Spec).some(({ Service, Restart }) => Restart && Service === service.Spec.Name)
-    // Those with a rollout of their own get new tasks anyway.
+    // Dependants with a rollout of their own get new tasks anyway.
     if (!restarts || JobStatus || Hold || rollouts.has(ID)) continue
     const TaskTemplate = { ...Spec.TaskTemplate, ForceUpdate: (Spec.TaskTemplate.ForceUpdate ?? 0) + 1 }
     const forced = withNewSpec(dependant, { ...Spec, TaskTemplate })

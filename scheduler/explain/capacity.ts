@@ -16,7 +16,7 @@ export interface NodeCapacity {
   readonly ReservedNanoCPUs: number
   readonly MemoryBytes: number
   readonly ReservedMemoryBytes: number
-  /** The number of tasks that are meant to be there. */
+  /** The number of tasks that are assigned to the node and meant to run. */
   readonly Tasks: number
 }
 

@@ -11,7 +11,7 @@ export const cpusText = (nano: number): string => `${Number((nano / 1e9).toFixed
 export const memoryText = (bytes: number): string =>
   bytes >= gib ? `${Number((bytes / gib).toFixed(2))} GiB` : `${Number((bytes / 1024 ** 2).toFixed(1))} MiB`
 
-/** CPU, memory and generic resources that a node lacks for one more such task. */
+/** The CPU, memory and generic resources that a node lacks for one more task of this request, in words. */
 export function shortage({ nanoCpus, memoryBytes, generic }: Request, info: NodeInfo): ReadonlyArray<string> {
   return [
     ...(nanoCpus > info.freeNanoCpus ? [cpusText(nanoCpus - info.freeNanoCpus)] : []),

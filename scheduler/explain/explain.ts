@@ -18,7 +18,7 @@ export interface NodeExplanation {
   readonly Hostname: string
   readonly Fits: boolean
   readonly Filters: ReadonlyArray<{ readonly Name: string; readonly Passes: boolean; readonly Detail?: string }>
-  /** The criteria that rank suitable nodes, the task itself not counted. */
+  /** This and the next two fields are the criteria that rank suitable nodes. They do not count the task itself. */
   readonly RecentFailures: number
   readonly TasksOfService: number
   readonly Tasks: number
@@ -32,11 +32,14 @@ export interface Explanation {
   readonly NodeID?: string
   /** The explanation in one sentence. */
   readonly Summary: string
-  /** Its volumes that are on some nodes only, with these nodes' names: on another node it starts with an empty one. */
+  /**
+   * The task's volumes that exist on some nodes, with those nodes' names. On any other node it starts with an empty
+   * one.
+   */
   readonly Data?: ReadonlyArray<{ readonly Volume: string; readonly Nodes: ReadonlyArray<string> }>
-  /** Whether it runs only at the home of its volumes. */
+  /** Whether the task may run only at the home of its protected volumes. */
   readonly IsBound?: true
-  /** For a task that fits nowhere: what would have to change, together. */
+  /** For a task that fits nowhere: the smallest set of changes that would together let it fit. */
   readonly NearestChange?: ReadonlyArray<string>
   /** The nodes, the best first. Those that do not fit come last. */
   readonly Nodes: ReadonlyArray<NodeExplanation>
@@ -63,7 +66,8 @@ export function* explainTask(reader: Reader, now: Instant, task: Task): Work<Exp
   const isBound = requiredVolumes(reader, task).length > 0
   const isAtHome = isBound && data.some(([, nodes]) => nodes.has(task.NodeID ?? ""))
   const withData = present.filter(({ id }) => data.length > 0 && data.every(([, nodes]) => nodes.has(id)))
-  // A change that lets a database start with an empty volume is no help.
+  // Only nodes with the task's data are considered, since a change that starts a database on an empty volume is no
+  // help.
   const candidates = withData.length > 0 ? withData : present
   const lacksLabel = pin?.nodes.length === 0
   const change = pending && !fits && !lacksLabel ? nearestChange(pipeline, candidates) : undefined

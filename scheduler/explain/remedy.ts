@@ -6,14 +6,15 @@ import type { Pipeline } from "../placement/pipeline.ts"
 import type { Request } from "../placement/request.ts"
 import { shortage, unmet } from "./details.ts"
 
-/** One thing that somebody could do, and how much it asks of them. */
+/** One change that a user could make. `cost` ranks how much effort it takes. */
 interface Change {
   readonly text: string
   readonly cost: number
 }
 
 /**
- * The smallest set of changes that would make room for one more such task; undefined if no change by a user would help.
+ * The smallest set of changes that would make room for one more task of the pipeline's request. Undefined if no change
+ * by a user would help.
  */
 export function nearestChange(pipeline: Pipeline, nodes: Iterable<NodeInfo>): ReadonlyArray<string> | undefined {
   let best: { readonly changes: ReadonlyArray<Change>; readonly cost: number } | undefined
@@ -22,7 +23,7 @@ export function nearestChange(pipeline: Pipeline, nodes: Iterable<NodeInfo>): Re
     any = true
     const changes = changesOn(pipeline, info)
     if (!changes) continue
-    // Fewer changes first; of as many, the easier ones.
+    // Fewer changes always win, and the effort only breaks ties.
     const cost = changes.length * 100 + changes.reduce((sum, change) => sum + change.cost, 0)
     if (!best || cost < best.cost) best = { changes, cost }
   }

@@ -85,9 +85,9 @@ export interface ShownFolder {
   readonly Node: string
   /** What the node has reported about the folder. Absent unless it was seen to have files. */
   readonly Facts?: FolderFacts
-  /** Whether an anchor stands for it among the volumes. */
+  /** Whether the folder has an anchor volume, which keeps the service on its node. */
   readonly HasAnchor: boolean
-  /** Whether it was emptied while its service was stopped, and the service has then started on it. */
+  /** Whether the folder was emptied while its service was stopped, and the service has since started on it. */
   readonly WasReset: boolean
 }
 
@@ -160,7 +160,7 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
 
 const without = <A>(path: string, { [path]: _, ...others }: Readonly<Record<string, A>> = {}) => others
 
-/** Whether services use this path on several nodes, so that it does not say whose folder is meant. */
+/** Whether services use this path on several nodes, so that the path alone does not identify one folder. */
 export function isAmbiguousFolder(reader: Reader, path: string): boolean {
   const nodes = [...reader.all("services")]
     .filter((service) =>
@@ -171,8 +171,9 @@ export function isAmbiguousFolder(reader: Reader, path: string): boolean {
 }
 
 /**
- * Ends the warnings about a node's folder, and sends the databases there that wait for it, and the services that are
- * stopped, if the path can only mean their folder. Returns whether there were any.
+ * Accepts the folder at `path` on a node, for `drydock volume use`. This ends the warnings about it, and makes the node
+ * the folder home of the databases that wait for it. Stopped services move there too, unless the path is ambiguous.
+ * Returns whether any service was affected.
  */
 export function acceptFolder(tx: Transaction, path: string, nodeId: string): boolean {
   const isAmbiguous = isAmbiguousFolder(tx, path)
@@ -196,7 +197,7 @@ export function acceptFolder(tx: Transaction, path: string, nodeId: string): boo
           ? { ...kept, Filled: without(path, home.Filled), Doubts: without(path, home.Doubts) }
           : { Node: nodeId, Paths: home.Paths }
       putFolderHome(tx, replica, { ...accepted, Left: without(path, home.Left) })
-      // The nodes are asked again, since the user may have copied the files.
+      // The survey is dropped so that the nodes are queried again, since the user may have copied the files.
       for (const { Folders: _, ...task } of waiting) tx.update("tasks", task)
     }
   }

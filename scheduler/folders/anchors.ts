@@ -1,4 +1,4 @@
-// A host folder is in no volume, so no move copies it. Its anchor only records on which node it is.
+// Anchors of host folders. A host folder is in no volume, so no move copies it. Its anchor only records its node.
 
 import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -7,11 +7,14 @@ import { type LiveUser, liveUsers } from "../volumes/binding.ts"
 
 export interface HostFolder {
   readonly path: string
-  /** The name of the empty volume that stands for it. */
+  /** The name of the folder's anchor: an empty volume that stands for it. */
   readonly anchor: string
 }
 
-/** The host folder of an anchor, as its services show it. An export of the anchor lacks it. */
+/**
+ * The host folder that an anchor stands for, found in the specs of the anchor's users. An export of the anchor does not
+ * contain the folder.
+ */
 export const anchoredFolder = (users: ReadonlyArray<LiveUser>): string | undefined =>
   users.flatMap(({ service, claim }) =>
     usesOf(service.Spec).flatMap(({ kind, volume = "" }) =>

@@ -1,6 +1,6 @@
 /*
- * A database whose own script empties its folder, as a standby does before it copies its primary. It starts on the
- * empty folder, with a warning, only if all of these hold:
+ * Handles a database whose own script empties its folder, as a standby does before it copies its primary. The database
+ * starts on the empty folder, with a warning, only if all of these hold:
  *
  * 1. It is still the same folder, and not the mount point of a missing disk.
  * 2. The compose file gives it a shell or a script to run (`scriptedFoldersOf` in rules.ts).
@@ -27,7 +27,9 @@ function withSelfEmptied(home: FolderHome, path: string, isSet: boolean): Folder
   return paths.length > 0 ? { ...rest, SelfEmptied: paths } : rest
 }
 
-/** The record after its node has looked at the folder while the database runs. Undefined if it stays as it is. */
+/**
+ * The folder home after its node has reported on the folder while the database runs. Undefined if it does not change.
+ */
 export function homeAfterLook(home: FolderHome, path: string, look: FolderLook): FolderHome | undefined {
   if (look.State === "filled") return withSelfEmptied(home, path, false)
   const isOwnDoing = look.State === "empty" && home.StartedOnFiles?.includes(path)
@@ -35,8 +37,9 @@ export function homeAfterLook(home: FolderHome, path: string, look: FolderLook):
 }
 
 /**
- * Rule 3, for a container that ends before its node has looked again. The next survey shows whether files are left.
- * If its node has not seen it end, somebody else may have emptied the folder since.
+ * Applies rule 3 to a container that exits before its node has checked the folder again: the folder counts as emptied
+ * by its own script, and the next survey shows whether files are left. This does not apply if the node did not see the
+ * exit, since somebody else may have emptied the folder since.
  */
 export function homeAfterEnd(home: FolderHome, before: Task, after: Task, paths: ReadonlyArray<string>): FolderHome {
   const { State, ContainerStatus, Failure } = after.Status

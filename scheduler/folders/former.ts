@@ -1,4 +1,5 @@
-// A host folder outlasts `down`. So the cluster notes which node has a removed database's data, in case that node is lost.
+// Remembers which node has the host folder of a removed database, in case that node is lost. The folder outlasts
+// `down`.
 
 import { isDataFolder } from "../../core/model/data/databases.ts"
 import type { FolderHome } from "../../core/model/data/folders.ts"

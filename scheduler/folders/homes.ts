@@ -1,4 +1,4 @@
-// What a start adds to the record of a replica's host folders. The rules are in rules.ts.
+// Updates a replica's folder home, the record of its host folders, when its task starts. The rules are in rules.ts.
 
 import {
   compareFolders,
@@ -83,13 +83,13 @@ function nodeWithLeftFiles(
     return isBlank(state) ? allowedNodeWith(reader, task, folder) : undefined
   const earlier = before.Left[folder]
   if (before.Node !== nodeId) return isBlank(state) ? (earlier ?? filledHome(task, before, folder)) : undefined
-  // A writer fills its folder itself, which does not bring its files back.
+  // The warning stays for a writable folder even if it has files now: those are new ones, not the ones left behind.
   return isWritable || state !== "filled" ? earlier : undefined
 }
 
 /**
- * A node that has the folder's files and meets the task's constraints. After a reset, an old copy does not count: that
- * is not where the files have gone.
+ * A node that has the folder's files and meets the task's constraints. If the home's folder was emptied, a node with an
+ * old copy does not count, because the files have not moved there.
  */
 function allowedNodeWith(reader: Reader, task: Task, path: string): string | undefined {
   const isHomeBlank = isBlank(stateOn(task, path, folderHomeOf(reader, task)?.Node ?? ""))

@@ -23,7 +23,7 @@ export interface ShownHolder {
   readonly Service: string
   readonly Node: string
   readonly NodeID: string
-  /** Its node is down. */
+  /** Whether the server's node is down. */
   readonly IsLost: boolean
 }
 
@@ -47,7 +47,10 @@ export function awaitedHolder(reader: Reader, task: Task, nodeIds: Iterable<stri
   return undefined
 }
 
-/** Where the data is, and why a task has to wait. Undefined while the server is just stopping. */
+/**
+ * Says where a database's data is, and why another task has to wait for it. Undefined while the server is just
+ * stopping.
+ */
 export function describeHolder(reader: Reader, holder: Holder): string | undefined {
   const { Serves, NodeID = "" } = holder
   const place = `${Serves.Facts ? "" : "volume "}${Serves.Name} on ${hostOf(reader, NodeID)}`
@@ -58,7 +61,7 @@ export function describeHolder(reader: Reader, holder: Holder): string | undefin
   return `${place}: that node is down, but ${server} may still run there. Power that host off first, and then run ${commands}`
 }
 
-/** The same for a server outside the projects. */
+/** Says why a task has to wait for a database container that runs outside the projects. */
 export function describeStandalone(reader: Reader, { data, NodeID, Container, Remedy }: StandaloneRival): string {
   const place = `${data} on ${hostOf(reader, NodeID)}`
   if (reader.get("nodes", NodeID)?.Status.State !== "down")
@@ -78,7 +81,10 @@ export function secondServerAdvice(reader: Reader, task: Task, holder: Holder | 
   return own && mayBeApplication(programOf(own)) ? `${readOnlyAdvice}. Otherwise, ${advice}` : advice
 }
 
-/** For the plan: a database whose label lets it fail over, although its old server may still use the same files. */
+/**
+ * A plan's warnings about databases on network storage whose per-node label lets them fail over, although the old
+ * server may still use the same files.
+ */
 export function failoverWarnings(reader: Reader, specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> {
   return specs.flatMap((spec) => {
     const server = isOfProject(spec.Labels) ? serverOfService(spec) : undefined

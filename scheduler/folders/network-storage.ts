@@ -44,7 +44,7 @@ export interface Holder extends Task {
 export const holdersOf = (reader: Reader): ReadonlyArray<Holder> =>
   reader.find("tasks", "state", "serving").filter((task): task is Holder => task.Serves !== undefined)
 
-/** The share behind a volume. Only its nodes know that of an external one. */
+/** The network share that a volume mounts. For an external volume, it comes from what the nodes have reported. */
 export function shareBehind(reader: Reader, { mount, isVolume, volume = "" }: MountUse): string | undefined {
   const { Name, Options } = mount.VolumeOptions?.DriverConfig ?? {}
   return isVolume ? (shareOf(Name, Options) ?? reader.get("volumes", volume)?.Share) : undefined
@@ -72,7 +72,7 @@ function dataOf(
 export const directoryOf = ({ Directory, MayBeBelow }: Pick<NetworkData, "Directory" | "MayBeBelow">): DataDirectory =>
   MayBeBelow ? { directory: Directory, mayBeBelow: true } : { directory: Directory }
 
-/** The facts of a task's folder as network storage, if its own node or another mounts it as such. */
+/** The facts of a task's host folder if it is on network storage, as reported by the task's own node or by another. */
 function sharedFacts(reader: Reader, task: Task, path: string): FolderFacts | undefined {
   const { NodeID = "" } = task
   const home = folderHomeOf(reader, task)
@@ -84,16 +84,17 @@ function sharedFacts(reader: Reader, task: Task, path: string): FolderFacts | un
     .find("tasks", "slot", slotKey(task))
     .flatMap(({ Folders }) => Object.values(Folders?.Facts?.[path] ?? {}))
   const others = [...watched, ...surveyed].filter((facts) => facts?.Storage === "network")
-  // Its node may have fallen silent before it has reported the first files.
+  // Without facts from the task's own node, another's count: it may have gone silent before it reported the first
+  // files.
   return own === undefined ? others[0] : others.find((facts) => compareFolders(own, facts) === "shared")
 }
 
-/** Rule 1. */
+/** Rule 1: records in `Task.Serves` the data on network storage that a database task holds. */
 export function noteServedData(tx: Transaction, task: Task): void {
   if (!mayBeAlive(task)) return
   const server = guardedServer(mountingSpec(tx, task))
   if (server === undefined || !policyOf(tx).knowsVolumes) return
-  // 0.12.0 has stored a guess for a directory that is unknown.
+  // A task's record is redone if `MayBeBelow` differs, because Drydock 0.12.0 stored a guess for an unknown directory.
   if (task.Serves && task.Serves.MayBeBelow === server.mayBeBelow) return
   const { folder } = server.mount
   const facts = task.Serves?.Facts ?? (folder === undefined ? undefined : sharedFacts(tx, task, folder))
@@ -103,13 +104,16 @@ export function noteServedData(tx: Transaction, task: Task): void {
 
 export interface Asker {
   readonly server: MountedServer<PlacedUse>
-  /** For a job: the service of this database, whose own server is no obstacle. */
+  /** If the task is a job: the ID of this database's service, whose running server is no obstacle to the job. */
   readonly serviceId?: string
-  /** That database is stopped, so it waits for no other. */
+  /** Whether that database is stopped, in which case the job does not wait for other services' servers. */
   readonly isStopped?: boolean
 }
 
-/** The task's own server, or for rule 3 the databases to whose mounts it writes. */
+/**
+ * The database servers on whose behalf a task may have to wait: its own, and for a job (rule 3) those of its project to
+ * whose mounts it writes.
+ */
 export function askersFor(reader: Reader, task: Task): ReadonlyArray<Asker> {
   const spec = mountingSpec(reader, task)
   if (spec === undefined || !policyOf(reader).knowsVolumes) return []
@@ -139,7 +143,7 @@ export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holde
     const { folder = "" } = server.mount
     if ((stateOn(task, folder, nodeId) ?? "unknown") !== "unknown")
       return dataOf(reader, server, reportedFacts(task, folder, nodeId))
-    // A node that has not reported on the folder may see the same one, also under another path.
+    // A node that has not reported on the folder is assumed to see the shared one, even under another path.
     if (folder === Serves.Name) return dataOf(reader, server, Serves.Facts)
     const reported = Object.values(task.Folders?.Facts?.[folder] ?? {}).find(({ Storage }) => Storage === "network")
     return dataOf(reader, server, reported)
@@ -159,14 +163,14 @@ export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holde
 
 function isSameDirectory(data: NetworkData, { Serves }: Holder): boolean {
   const { Name, Directory, Facts } = data
-  // Two nodes may mount different shares at one path. A template gives each replica its own directory.
+  // Different inodes mean different shares at one path. A template gives each replica its own directory.
   const isOtherShare = Name === Serves.Name && Facts?.Inode !== Serves.Facts?.Inode
   return mayBeSameDirectory(directoryOf(data), directoryOf(Serves)) && !isOtherShare && !Directory.includes("{{")
 }
 
 function isRival(reader: Reader, server: Server, holder: Holder): boolean {
   const { ServiceName = "", ServiceLabels = {}, Spec = {} } = specRecordOf(reader, holder) ?? {}
-  // Its service may have been removed.
+  // The holder's service may have been removed, so its spec record is the fallback.
   const spec = mountingSpec(reader, holder) ?? { Name: ServiceName, Labels: ServiceLabels, TaskTemplate: Spec }
   const other = serverOfService(spec)
   return other !== undefined && !server.canShare && areRivalServers(server, { ...other, directory: server.directory })
@@ -175,7 +179,10 @@ function isRival(reader: Reader, server: Server, holder: Holder): boolean {
 export const isLost = (reader: Reader, { NodeID = "" }: Holder): boolean =>
   reader.get("nodes", NodeID)?.Status.State === "down"
 
-/** Rule 5: the user says that the lost servers of this volume or folder are off. Returns whether there were any. */
+/**
+ * Rule 5: orphans the servers of this volume or folder on nodes that are down, once the user has confirmed that they
+ * are off. Returns whether there were any.
+ */
 export function releaseData(tx: Transaction, name: string): boolean {
   const lost = holdersOf(tx).filter((holder) => holder.Serves.Name === name && isLost(tx, holder))
   const Status = { Timestamp: tx.timestamp, State: "orphaned", Message: "given up with 'drydock volume use'" } as const

@@ -35,11 +35,12 @@ import {
 import { serverOrders, withServers } from "./standalone-servers.ts"
 
 /**
- * A question to a node about a folder, with one of these purposes:
+ * A query to a node about a folder, with one of these purposes:
  *
  * - `first`: a new task's survey. It stands until the task has a node, so a node that joins meanwhile answers too.
- * - `again`: while a database waits, so that it starts when its files are back.
- * - `watch`: while a task runs. Its node reports the first files. For a database the others report too, for dry runs.
+ * - `again`: repeated while a database waits, so that it starts when its files are back.
+ * - `watch`: repeated while a task runs. Its node reports the first files. For a database, the other nodes report too,
+ *   for dry runs.
  */
 interface Question {
   readonly task: Task
@@ -100,7 +101,7 @@ export function folderOrders(reader: Reader, nodeId: string): ReadonlyArray<Volu
   ])
 }
 
-/** Whether a change may give any node other orders. */
+/** Whether a change in the store may alter the folder orders of any node. */
 export function changesFolderOrders(reader: Reader, { table, before, after }: Applied): boolean {
   if (table === "services") return Boolean(before?.FolderHomes ?? after?.FolderHomes)
   if (table !== "tasks") return false
@@ -110,7 +111,8 @@ export function changesFolderOrders(reader: Reader, { table, before, after }: Ap
 }
 
 /**
- * The write that a node's report causes. Undefined if it was not asked for, or has nothing new: nodes repeat theirs.
+ * The write that a node's report on a folder causes. Undefined if the report was not requested or has nothing new,
+ * since nodes repeat their reports.
  */
 function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: Transaction) => void) | undefined {
   const task = reader.get("tasks", report.id.split(" ")[0] ?? "")
@@ -132,7 +134,7 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
     return seen && ((tx) => putFolderHome(tx, task, seen))
   }
 
-  // An empty share may be about to get its first server.
+  // The facts of a network share are kept even if it is empty, since it may be about to get its first server.
   const answer = report.facts?.Storage === "network" ? ownLook : look
   const wasEmptied = task.Folders?.Emptied?.includes(path) ?? false
   const isEmptied = isHome
@@ -143,7 +145,7 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
       isEmptied === wasEmptied &&
       State === stateOn(task, path, nodeId) &&
       isEqualSpec(answer.Facts ?? {}, reportedFacts(task, path, nodeId) ?? {})
-    // Files that appear on another node are somebody's copy, unless the facts say otherwise.
+    // Files that appear on another node are ignored as somebody's copy, unless their facts show what they are.
     const isUnproven =
       State === "filled" &&
       home &&
@@ -161,8 +163,8 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
 }
 
 /**
- * The record after a node's report on a folder, or undefined if it stays as it is. The home's files are not forgotten
- * when they vanish.
+ * The folder home after a node's report on a folder, or undefined if it does not change. Files that vanish at the home
+ * stay recorded.
  */
 function homeWith(home: FolderHome, path: string, nodeId: string, look: FolderLook): FolderHome | undefined {
   if (nodeId === home.Node) {

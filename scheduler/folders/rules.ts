@@ -45,7 +45,10 @@ export interface FolderUse extends MountUse {
   readonly folder: string
 }
 
-/** Whether nodes can be asked about a mount's folder. A template may name another folder on each node. */
+/**
+ * Whether nodes can be queried about a mount's folder. Not if it is a template, which may name another folder on each
+ * node.
+ */
 const canBeAskedFor = (use: MountUse): use is FolderUse => use.folder !== undefined && !/\0|\{\{/.test(use.folder)
 
 export const canAnswer = (node: Node | undefined, path: string): boolean =>
@@ -54,7 +57,9 @@ export const canAnswer = (node: Node | undefined, path: string): boolean =>
 export const foldersOf = (spec: ServiceSpec | undefined): ReadonlyArray<FolderUse> =>
   spec && isOfProject(spec.Labels) && !modeOf(spec).startsWith("global") ? usesOf(spec).filter(canBeAskedFor) : []
 
-/** The spec of a project's service, with the mounts of this task. Undefined if it has none. */
+/**
+ * The spec of a task's service, with the task's own template. Undefined unless it is part of a project and has mounts.
+ */
 export function mountingSpec(reader: Reader, task: Task): ServiceSpec | undefined {
   const own = reader.get("services", task.ServiceID)?.Spec
   const spec = own && asOfProject(reader, own)
@@ -63,7 +68,7 @@ export function mountingSpec(reader: Reader, task: Task): ServiceSpec | undefine
 }
 
 /**
- * Adds a project's labels to the job of `compose run`. It has none, but uses the data of the service that it copies.
+ * Adds a project's labels to the job of `compose run`, which has none but uses the data of the service that it copies.
  */
 function asOfProject(reader: Reader, spec: ServiceSpec): ServiceSpec {
   const copied = spec.Labels?.[oneOffLabel]
@@ -103,14 +108,20 @@ export function filesScore(spec: ServiceSpec, use: FolderUse, state: FolderState
   return use.isWritable ? 1e4 : 1e2
 }
 
-/** The home, if the folder has files there. A home that is lost cannot report, and is assumed to have them. */
+/**
+ * The ID of the folder's home node, if the folder has files there. A home that is lost cannot report, and is assumed to
+ * have them.
+ */
 export function filledHome(task: Task, home: FolderHome | undefined, path: string): string | undefined {
   if (home === undefined) return undefined
   const state = stateOn(task, path, home.Node)
   return state === "filled" || (!isBlank(state) && home.Paths.includes(path)) ? home.Node : undefined
 }
 
-/** Whether the folder was seen to have files that outlast a reboot. A node without facts cannot tell a tmpfs. */
+/**
+ * Whether the folder was seen to have files that outlast a reboot. False if its node reported no facts, since it may be
+ * a tmpfs.
+ */
 export const hadLastingFiles = (home: FolderHome | undefined, path: string): boolean =>
   home?.Filled?.[path]?.Inode !== undefined && home.Filled[path].Storage !== "memory"
 
@@ -137,13 +148,13 @@ export function guardedFolders(reader: Reader, task: Task): ReadonlyArray<string
 }
 
 /**
- * The facts of the folder at its home. One that was replaced there is a restore, so the home's present answer comes
- * before its record.
+ * The facts of the folder at its home. The home's present answer wins over the record, because a folder that was
+ * replaced there is a restore.
  */
 export const homeFacts = (task: Task, home: FolderHome, path: string): FolderFacts | undefined =>
   factsOn(task, path, home.Node) ?? home.Filled?.[path]
 
-/** The volume that pins the users of a folder. */
+/** The anchor volume that keeps the users of a host folder on its node. */
 const anchorFor = (reader: Reader, task: Task, path: string): VolumeRecord | undefined =>
   boundVolumes(reader, task).find(({ Fixed, HostFolder }) => Fixed && HostFolder && cleanPath(HostFolder) === path)
 
@@ -158,7 +169,10 @@ export function isChosenFor(reader: Reader, task: Task, path: string, nodeId: st
 
 export type Obstacle = "unanswered" | "blank" | "copy"
 
-/** Why a node's folder will not do for a guarded one. A node that has joined after the survey is about to answer. */
+/**
+ * Why a database may not start on this node's copy of a guarded folder, or undefined if it may. "unanswered" includes a
+ * node that joined after the survey began, and is about to answer.
+ */
 export function obstacleOn(reader: Reader, task: Task, path: string, nodeId: string): Obstacle | undefined {
   const home = folderHomeOf(reader, task)
   if (home === undefined || (home.Node === nodeId && !expectsFiles(home, path))) return undefined
@@ -182,7 +196,10 @@ export function obstacleOn(reader: Reader, task: Task, path: string, nodeId: str
   return state === "filled" ? "copy" : "blank"
 }
 
-/** Whether a task has to wait for answers before it gets this node. Its home need not wait for the other nodes. */
+/**
+ * Whether a task has to wait for its survey before it gets this node. For its folder home, that node's own answers
+ * suffice.
+ */
 export function awaitsAnswersFor(reader: Reader, task: Task, nodeId: string): boolean {
   if (!task.Folders?.IsOpen) return false
   const home = folderHomeOf(reader, task)
@@ -190,7 +207,10 @@ export function awaitsAnswersFor(reader: Reader, task: Task, nodeId: string): bo
   return Object.keys(task.Folders.Answers).some((path) => hadLastingFiles(home, path) && !stateOn(task, path, nodeId))
 }
 
-/** The folders that the task's node checks once more, since it may have rebooted after its answer. */
+/**
+ * The folders that the task's node has to check for files before it starts the task, since it may have rebooted after
+ * its answer.
+ */
 export function neededFolders(reader: Reader, task: Task): ReadonlyArray<string> {
   const home = task.Folders && folderHomeOf(reader, task)
   if (home === undefined) return []
@@ -200,7 +220,10 @@ export function neededFolders(reader: Reader, task: Task): ReadonlyArray<string>
   )
 }
 
-/** The needed folders that may be empty, each with the facts that show it to be the same folder. */
+/**
+ * The folders that a task may start on although they are empty, each with the facts that identify it as the same
+ * folder.
+ */
 export function emptiedFolders(reader: Reader, task: Task): ReadonlyArray<readonly [string, FolderFacts]> {
   const home = task.Folders?.Emptied && folderHomeOf(reader, task)
   if (home === undefined || home.Node !== task.NodeID) return []

@@ -43,7 +43,7 @@ export const sharedPlacesOf = (reader: Reader, task: Task): ReadonlyArray<string
     ? []
     : [...new Set(askersFor(reader, task).flatMap((asker) => sharedPlaceOf(reader, task, asker) ?? []))]
 
-/** Rule 1. */
+/** Rule 1: the orders that make a node list its servers on a task's network storage. */
 export function serverOrders(reader: Reader, task: Task, node: Node | undefined) {
   const places = isBeingSurveyed(task) && supports(node, "standalone-servers") ? sharedPlacesOf(reader, task) : []
   return places.map(
@@ -51,11 +51,11 @@ export function serverOrders(reader: Reader, task: Task, node: Node | undefined)
   ) satisfies ReadonlyArray<VolumeOrder>
 }
 
-/** Rule 2. */
+/** Rule 2: whether a node has listed its servers for every shared place of the task. */
 export const hasListedServers = (reader: Reader, task: Task, node: Node): boolean =>
   serverOrders(reader, task, node).every(({ place }) => task.Folders?.Servers?.[place]?.[node.ID])
 
-/** Returns the task with a node's answer. Undefined if that was not asked for, or is unchanged. */
+/** Returns the task with a node's list of servers added. Undefined if the list was not requested, or is unchanged. */
 export function withServers(reader: Reader, task: Task, nodeId: string, report: VolumeReport): Task | undefined {
   const { Folders } = task
   const { name, servers } = report
@@ -99,8 +99,8 @@ export function standaloneAgainst(reader: Reader, task: Task, nodeId: string): S
 }
 
 /**
- * Whether two nodes see the same folder. They may mount different shares at one path. One that has not reported on it
- * may see the same.
+ * Whether two nodes see the same folder, since they may mount different shares at one path. A node that has not
+ * reported on the folder is assumed to see the other's share.
  */
 function seeSameFolder(task: Task, folder: string | undefined, serverNode: string, nodeId: string): boolean {
   if (folder === undefined) return true

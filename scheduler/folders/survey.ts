@@ -1,4 +1,4 @@
-// Collects the facts for the rules in rules.ts.
+// Queries the nodes about the host folders of new tasks, which gives the facts for the rules in rules.ts.
 
 import { type Instant, seconds } from "../../core/instant.ts"
 import type { FolderLook, FolderSurvey } from "../../core/model/data/folders.ts"
@@ -40,7 +40,10 @@ const survey_ms_max = seconds(5)
 /** Opens a survey for each new task with host folders, closes it, and records where the task has come to run. */
 export class FolderSurveyor implements ControlLoop {
   readonly name = "survey folders"
-  /** Whether this is a dry run. No node answers in one, so a database gets their last answers. */
+  /**
+   * Whether this is a dry run. No node answers in a dry run, so a database's survey is filled with the last known
+   * answers.
+   */
   readonly #isPreview: boolean
   /** The deadlines of open surveys by task, the earliest first. */
   readonly #open = new Map<string, Instant>()
@@ -91,7 +94,7 @@ export class FolderSurveyor implements ControlLoop {
   }
 
   #follow(tx: Transaction, now: Instant, task: Task | undefined): void {
-    // A service has no room for a record of each replica in a large cluster.
+    // Slots above `copies_max` are skipped, because a large service has no room for a record of each replica.
     if (task === undefined || !isDesiredRunning(task) || (task.Slot ?? 0) > copies_max) return
     if (task.Status.State === "running") {
       recordHome(tx, task)
@@ -119,8 +122,8 @@ function noteEnd(tx: Transaction, before: Task, after: Task): void {
 }
 
 /**
- * Reopens the surveys that were closed while this node, their home, was down. It may have lost its files, so it gets
- * time to answer.
+ * Reopens the surveys that were closed while their folder home, this node, was down. The node may have lost its files,
+ * so it gets time to answer.
  */
 function reopenSurveys(tx: Transaction, node: Node): ReadonlyArray<Task> {
   return tx.find("tasks", "state", "surveying").flatMap((task) => {
@@ -146,7 +149,7 @@ function recordHome(tx: Transaction, task: Task): void {
   putFolderHome(tx, task, homeAfterStart(tx, task, NodeID))
 }
 
-/** The nodes' last answers about the folders of a database. */
+/** Builds a survey of a database's folders from the nodes' last recorded answers, without querying them. */
 function surveyFromRecord(reader: Reader, task: Task): FolderSurvey | undefined {
   const home = folderHomeOf(reader, task)
   const paths = databaseFoldersOf(mountingSpec(reader, task)).filter((path) => home?.Filled?.[path])
@@ -164,7 +167,10 @@ function surveyFromRecord(reader: Reader, task: Task): FolderSurvey | undefined 
   return Folders
 }
 
-/** A folder without which a database would not start on this node. Its volumes must not move there. */
+/**
+ * A database's data folder that this node lacks, if any. The database would not start there, so its volumes must not
+ * move there.
+ */
 export function missingFolder(reader: Reader, task: Task, nodeId: string): string | undefined {
   const Folders = task.Folders && !task.Folders.IsOpen ? task.Folders : surveyFromRecord(reader, task)
   if (Folders === undefined) return undefined

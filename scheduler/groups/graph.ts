@@ -1,4 +1,5 @@
-// What belongs on one node. Services and protected volumes form a graph, and a group is a connected part of it.
+// Finds the services and volumes that belong on one node. Services and protected volumes form a graph, and a group is a
+// connected part of it.
 
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
@@ -16,15 +17,13 @@ export interface Member {
   readonly slot?: number | undefined
 }
 
-/**
- * The members and volumes of a group. It is the same from whichever of them it is found. Both lists are sorted by name.
- */
+/** The members and volumes of a group, both sorted by name. A search finds the same group from any of them. */
 export interface Group {
   readonly members: ReadonlyArray<Member>
   readonly volumes: ReadonlyArray<VolumeRecord>
 }
 
-/** Which ties a search follows. */
+/** Decides which ties a search follows. */
 export type Reach = (tie: Tie) => boolean
 
 /** Follows all ties, which gives the whole group, for which a node is chosen. */
@@ -78,7 +77,7 @@ export class TieGraph {
     }
   }
 
-  /** The one object that stands for this replica in all groups of the graph. */
+  /** The canonical `Member` object for a replica, so that members can be compared by identity within this graph. */
   memberOf({ service, slot }: Member): Member {
     const key = `${service.ID} ${slot}`
     const member = this.#members.get(key) ?? this.#findMember({ service, slot })
@@ -110,8 +109,8 @@ export class TieGraph {
   }
 
   /**
-   * The tie between a member and its volume. A reader's is not firm: it can wait for its volumes to meet, unless it has
-   * data or companions that would wait with it.
+   * The tie between a member and its volume. It is not firm for a member that only reads volumes, which can wait until
+   * they are on one node, unless it has firm ties to services that would wait with it.
    */
   #volumeEdge(member: Member, to: Vertex): Edge {
     const isFirm = this.#usesOf(member).some(({ isOwner }) => isOwner) || this.tiesOf(member.service).some(firmTies)
@@ -142,7 +141,8 @@ export class TieGraph {
   #findUses(member: Member): ReadonlyArray<Use> {
     const reader = this.#reader
     const { service, slot } = member
-    // The index has the volumes of all replicas, which may be thousands.
+    // A single slot's volumes are found by its claims, because the service's index has those of all replicas, maybe
+    // thousands.
     const records =
       slot === undefined
         ? reader.find("volumes", "service", service.Spec.Name)
@@ -169,12 +169,12 @@ export class TieGraph {
 export const groupOf = (reader: Reader, start: Vertex, reach: Reach = allTies): Group =>
   new TieGraph(reader).groupOf(start, reach)
 
-/** Each service of a group once. */
+/** The distinct services of a group's members. */
 export const servicesOf = ({ members }: Group): ReadonlyArray<Service> => [
   ...new Map(members.map(({ service }) => [service.ID, service])).values(),
 ]
 
-/** The services that run on one node with this one, itself included. None if it belongs to no group. */
+/** The services that run on one node with this one, itself included. Empty if it is in no group with other services. */
 export function companionsOf(reader: Reader, service: Service): ReadonlyArray<Service> {
   const services = servicesOf(groupOf(reader, { service }))
   return services.length > 1 ? services : []

@@ -24,13 +24,13 @@ export interface Wanted {
   readonly member: Member
   readonly task: Task
   readonly request: Request
-  /** Where its protected volumes are, or will be after their move. */
+  /** The node that has the task's protected volumes, or will have them after their move. */
   readonly home: string | undefined
-  /** Where its other data is. It never leaves that for its group. */
+  /** The node that has the task's unprotected data. The task never leaves that node for its group. */
   readonly data: string | undefined
-  /** Where it would go alone, for volumes that it can do without, or for its ports. */
+  /** The node that the task would choose without its group, for volumes that it can do without, or for its ports. */
   readonly preferred: string | undefined
-  /** How much of its host folders a node has. */
+  /** Scores a node by how many of the task's host folders it has. */
   readonly filesOn: (nodeId: string) => number
 }
 
@@ -91,13 +91,13 @@ function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> 
 }
 
 /**
- * Chooses the nodes of groups in one turn. Nodes reserve nothing for a choice before the next step, so the choices are
- * counted here.
+ * Chooses the nodes of groups in one turn. Nothing is reserved for a choice until the tasks are placed, so this class
+ * counts its earlier choices itself.
  */
 export class NodeChoice {
   readonly #nodes: NodeIndex
   readonly #isOverdue: (info: NodeInfo) => boolean
-  /** By node: the tasks that will come to it. */
+  /** The tasks that this turn's choices will bring to each node, by node ID. */
   readonly #promised = new Map<string, Array<Wanted>>()
 
   constructor(nodes: NodeIndex, isOverdue: (info: NodeInfo) => boolean) {
@@ -144,9 +144,9 @@ export class NodeChoice {
     ]
   }
 
-  /** Whether all of these tasks fit, once those that they replace have stopped. */
+  /** Whether all wanted tasks of a crew fit on the node, once the tasks that they replace have stopped. */
   hasRoom(info: NodeInfo, { wanted, alive }: Crew): boolean {
-    // A start-first update has two tasks in a slot, of which one stays.
+    // Only one task per replica counts, because of the two that a start-first update has in a slot, one stays.
     const own = [...new Set(wanted.map(({ member }) => member))].flatMap((member) =>
       wanted.filter((entry) => entry.member === member).slice(-replicasOf(member.service.Spec)),
     )
@@ -176,8 +176,8 @@ const filesOn = ({ id }: NodeInfo, wanted: ReadonlyArray<Wanted>): number =>
   wanted.reduce((sum, entry) => sum + entry.filesOn(id), 0)
 
 /**
- * Whether a task is neither a job nor a check. Those need the folder that their group uses, even if another node has
- * more files.
+ * Whether a task is neither a job nor a check. Only such tasks' files rank first: jobs and checks need the folder that
+ * their group uses, even if another node has more files.
  */
 const isServer = ({ member: { service } }: Wanted): boolean => !service.JobStatus && !isCheck(service.Spec)
 

@@ -1,4 +1,5 @@
-// Groups that are on several nodes, and what unites them. A move stops services, so as a rule the user starts it.
+// Reports groups that are split over several nodes, and the commands that unite them. A move stops services, so it is
+// usually left to the user.
 
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
@@ -26,9 +27,9 @@ export interface ShownGroup {
   readonly Services: ReadonlyArray<string>
   /** Set in a preview if the release creates the group, or changes its services or the reason for its split. */
   readonly IsNew?: true
-  /** Only if the services do not run on one node: a sentence that says why, and what unites them. */
+  /** A sentence that says why the services do not run on one node, and how to unite them. Absent if they do. */
   readonly Split?: string
-  /** The commands in that sentence. */
+  /** The commands that `Split` recommends. */
   readonly Commands?: ReadonlyArray<string>
 }
 
@@ -51,7 +52,10 @@ export function showGroups(reader: Reader, services: ReadonlyArray<Service>): Re
   })
 }
 
-/** The groups of a stack's specs, also before their tasks exist. It records their volumes, so roll the transaction back. */
+/**
+ * The groups of a stack's specs, even before their tasks exist. This writes records of their volumes, so the caller has
+ * to roll the transaction back.
+ */
 export function previewGroups(
   tx: Transaction,
   stack: string,
@@ -80,7 +84,10 @@ export function movingParts(reader: Reader, volumes: ReadonlyArray<VolumeRecord>
 
 export const homeOfPart = ({ volumes }: VolumeGroup): string => volumes[0]?.Home ?? ""
 
-/** Whether a move has taken data from this node. To bring it back would undo what somebody has asked for. */
+/**
+ * Whether a move has taken one of these volumes away from this node. Bringing it back would undo what somebody asked
+ * for.
+ */
 export const wasLeft = (volumes: ReadonlyArray<VolumeRecord>, nodeId: string): boolean =>
   volumes.some((record) => {
     const { Home, LastMove } = record
@@ -90,7 +97,7 @@ export const wasLeft = (volumes: ReadonlyArray<VolumeRecord>, nodeId: string): b
 /** Whether a volume holds written project files, which are small beside a database. */
 const isPath = ({ Origin }: VolumeRecord): boolean => Origin?.Kind === "path"
 
-/** How good a node is for these volumes to meet at. Lower is better. */
+/** Ranks a node as the place to bring these volumes together. Lower is better. */
 export function meetingRank(
   reader: Reader,
   volumes: ReadonlyArray<VolumeRecord>,
@@ -109,9 +116,9 @@ export function meetingRank(
 interface Place {
   readonly service: Service
   readonly nodeId: string
-  /** Whether the service follows a volume. */
+  /** Whether the service is on that node because of a protected volume. */
   readonly isBound: boolean
-  /** Whether it has files there that no move takes along. */
+  /** Whether the service has files on that node that no move takes along. */
   readonly isRooted: boolean
 }
 
@@ -128,7 +135,8 @@ function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Comm
   const nodeIds = [...new Set([...parts.map(homeOfPart), ...places.map(({ nodeId }) => nodeId)])]
   const isUnderWay = (part: VolumeGroup): boolean =>
     part.volumes.some(({ Move }) => Move) || reasonToLeave(reader, part) !== undefined
-  // A lost node is the problem, and a move would start nothing.
+  // No split is reported while data is moving, or if a node is lost or drained: that is the problem, and a move would
+  // not help.
   if (parts.some(isUnderWay) || nodeIds.some((id) => mustGiveUpTasks(reader.get("nodes", id)))) return {}
 
   const volumes = parts.flatMap((part) => part.volumes)
@@ -160,13 +168,13 @@ function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Comm
     ),
   ]
   const advice = `To unite them, run ${Commands.map((command) => `'${command}'`).join(", then ")}`
-  // No deploy starts such a job, so the gatherer acts when nobody is watching.
+  // A scheduled job gets a warning, because its next run may make the gatherer move the data when nobody is watching.
   const job = away.find(({ service }) => hasTriggers(service.Spec))?.service.Spec.Name
   const otherwise = job ? `. Otherwise the next run of ${job} may move the data, which stops its services` : ""
   return { Split: `${belong}, but ${state}. ${advice}${otherwise}`, Commands }
 }
 
-/** Whether they could all run on the node if it had no other tasks. */
+/** Whether all these services could run on the node if it had no other tasks. */
 function suitsAll(services: ReadonlyArray<Service>, node: Node): boolean {
   const servers = services.filter(({ Spec }) => modeOf(Spec) === "replicated")
   const fits = (resource: "NanoCPUs" | "MemoryBytes"): boolean =>
@@ -184,7 +192,7 @@ function placesOf(reader: Reader, service: Service, parts: ReadonlyArray<VolumeG
     return own.map((part) => ({ service, nodeId: homeOfPart(part), isBound: true, isRooted: isHostWriter }))
 
   const isRooted = isHostWriter || claimsOfService(reader, service, 1).some(isOwnData)
-  // A task that is about to be replaced, or that is a job, finds its group when it next starts.
+  // Jobs and tasks that are about to be replaced are left out, because they join their group at their next start.
   return tasksOf(reader, { service })
     .filter((task) => isDesiredRunning(task) && mayBeAlive(task) && task.JobIteration === undefined)
     .filter((task) => isRooted || !isTaskDirty(reader, service, task))

@@ -23,26 +23,30 @@ interface Turn {
   readonly nodes: NodeIndex
   readonly graph: TieGraph
   readonly choice: NodeChoice
-  /** For each task that has to wait with its group, the task whose host folders are being looked for. */
+  /**
+   * Maps the ID of each task that waits with its group to the ID of the task whose host folders are still being
+   * surveyed.
+   */
   readonly awaited: Map<string, string>
   /** Whether a group could go to a node that has yet to register. The placer then delays each of its tasks too. */
   readonly awaitsNodes: (crew: Crew) => boolean
 }
 
-/** A replica whose group has to be looked at. */
+/** A replica whose group has to be checked. */
 type Replica = Pick<Task, "ServiceID" | "Slot">
 
 /**
- * Keeps each group on one node. It gives pending tasks that node, which it chooses with the tasks in mind that still
- * wait for others. It replaces those that run elsewhere and may follow. A task never leaves its data for its group.
+ * Keeps each group on one node. It chooses the node, taking into account the tasks that still wait for others, and
+ * assigns pending tasks to it. It replaces tasks that run elsewhere and may follow. A task never leaves its data for
+ * its group.
  */
 export class Together {
   readonly #isOverdue: IsOverdue
-  /** One replica of each group that has a task which waits for room or for a node. As a rule there are none. */
+  /** One replica of each group that has a task which waits for room or for a node. Usually there are none. */
   #unsettled: Array<Replica> = []
   readonly #awaited: Turn["awaited"] = new Map()
   readonly #arrivals: Arrivals
-  /** When the wait for nodes ends, if a group waits for them. */
+  /** The end of the wait for nodes to register with a new leader, if a group is waiting for them. */
   #awaitsNodesUntil: Instant | undefined
 
   constructor(arrivals: Arrivals, isOverdue: IsOverdue = () => false) {
@@ -96,7 +100,10 @@ export class Together {
     this.#unsettled = [...others, ...unsettled]
   }
 
-  /** The pending tasks that must not get a node yet, because they would draw their group away from its files. */
+  /**
+   * The IDs of the pending tasks that must not get a node until a survey ends, because they could draw their group away
+   * from its files.
+   */
   undecided(tx: Transaction): ReadonlySet<string> {
     for (const [id, surveyed] of this.#awaited) {
       const task = tx.get("tasks", id)
@@ -174,7 +181,7 @@ const isUnited = (wanted: ReadonlyArray<Wanted>): boolean =>
 
 const hasKey = ({ graph }: Turn, { member }: Wanted): boolean => graph.tiesOf(member.service).some(keyTies)
 
-/** Whether a port or a folder ties it to another service. */
+/** Whether a task's service is firmly tied to another by a port or a host folder. */
 const sharesHost = ({ graph }: Turn, { member }: Wanted): boolean =>
   graph.tiesOf(member.service).some((tie) => tie.isFirm && !keyTies(tie))
 
@@ -202,13 +209,14 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
   const { task, request } = entry
   const passes = new Pipeline(request).passes(info)
   if (mayBeAlive(task)) {
-    // No task is stopped for a node that cannot take it.
+    // A running task is moved only if the new node can take it.
     if (task.NodeID !== info.id && passes && task.Status.State === "running") change(tx, task, { Moving: true })
     return
   }
   if (awaitsSurvey(tx, task)) return
 
-  // Only a key makes a task wait for room that may never come. Otherwise it is placed like any task, and `why` reports the split.
+  // A task waits for room that may never come only if a label has grouped it. Any other is placed like an ordinary
+  // task, and `why` reports the split.
   const mayWait = hasKey(turn, entry) || (choice.hasRoom(info, part) && isAboutToFit(info, part))
   if ((passes || (mayWait && suits(info, request))) && !isKeptFrom(tx, task, info.id)) {
     if (task.NodeID !== info.id) change(tx, task, { NodeID: info.id })
@@ -220,15 +228,15 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
 }
 
 /**
- * Whether a node is about to fit: it has yet to register with a new leader, or a task that is replaced still holds its
- * ports and reservations.
+ * Whether a node will soon have room: it has yet to register with a new leader, or a task that is being replaced still
+ * holds its ports and reservations.
  */
 const isAboutToFit = ({ id, node }: NodeInfo, { alive }: Crew): boolean =>
   node?.Status.State === "unknown" || alive.some(({ nodeId }) => nodeId === id)
 
 /**
- * Marks a task as following its group. A shared port or folder moves only a task that it has placed or found beside its
- * group, so a new tie restarts nothing.
+ * Marks a task as following its group. A shared port or folder moves only tasks with this mark, which were placed or
+ * found beside their group, so adding a tie restarts nothing.
  */
 function noteTie(turn: Turn, entry: Wanted): void {
   const { task, home, data } = entry

@@ -10,9 +10,9 @@ import { isTaskDirty } from "./update/dirty.ts"
 import { isUnderWay } from "./update/status.ts"
 
 /**
- * Keeps the tasks that a node still runs when it is back after being down, if they have found no other node meanwhile.
- * Docker's swarm would stop them and start their replacements in the same place. This is the only case in which a
- * desired state goes back. It is safe because the node has not begun to stop them.
+ * Keeps the tasks that a node still runs when it is back after being down, unless their replacements have found another
+ * node meanwhile. Docker's swarm would stop them and start the replacements on the same node. This is the only case in
+ * which a desired state goes back. It is safe because the node has not begun to stop them.
  */
 export function adoptTasks(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
   for (const taskId of running) {
@@ -32,7 +32,7 @@ function isStillWanted(reader: Reader, task: Task): boolean {
   const service = reader.get("services", task.ServiceID)
   const { State } = task.Status
   if (!service || task.DesiredState !== "shutdown" || (State !== "running" && State !== "starting")) return false
-  // An update waits for such a task, and may have stopped any other.
+  // During an update, only a task that was stopped for its lost node is adopted: the update may have stopped any other.
   const wasLost = typeof task.StopCause === "object" && task.StopCause.Type === "node-down" && State === "running"
   const mode = modeOf(service.Spec)
   return (

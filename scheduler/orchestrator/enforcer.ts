@@ -28,7 +28,7 @@ export class ConstraintEnforcer implements ControlLoop {
 
   *turn({ tx, first, changes }: CycleInput): Work<void> {
     const nodes = new Set<string>()
-    // An earlier leader enforced its changes in their own entries, so a new one looks only at its own.
+    // An earlier leader enforced each change in the same log entry, so a new leader checks only its own writes.
     yield* scan(first ? tx.steps : changes, (change) => {
       if (change.table === "nodes" && isOtherNode(change.before, change.after)) nodes.add(change.id)
       const released = releasedNode(change)
@@ -74,15 +74,18 @@ function* enforce(tx: Transaction, node: Node): Work<void> {
   }
 }
 
-/** Whether a task is a migration at work. As in a drain, it may finish: stopping it halfway would fail its release. */
+/**
+ * Whether a task is a running migration. It may finish, as in a drain, because stopping it halfway would fail its
+ * release.
+ */
 function isRunningMigration(tx: Transaction, task: Task): boolean {
   const service = tx.get("services", task.ServiceID)
   return service !== undefined && isAtWork(task) && runsOnce(tx, service)
 }
 
 /**
- * Whether a node meets the service's present constraints. A task that an update of them left alone still has the old
- * ones.
+ * Whether a node meets the service's present constraints. The task's own spec may have older ones, since an update
+ * leaves alone a task that still fits.
  */
 function meetsConstraints(tx: Transaction, task: Task, node: Node): boolean {
   const spec = tx.get("services", task.ServiceID)?.Spec.TaskTemplate ?? specOf(tx, task)

@@ -26,7 +26,7 @@ import { isUnderWay } from "./update/status.ts"
 export class Handovers {
   readonly #deadlines = new Timers()
 
-  /** Starts, continues or ends the handover of a task. False if it has none, and is to be treated like any other. */
+  /** Starts, continues or ends the handover of a task. Returns whether the task is kept running for a handover. */
   keeps(turn: CycleInput, service: Service, task: Task, node: Node | undefined): boolean {
     const { tx } = turn
     if (task.DrainDeadline !== undefined && isBack(node)) {
@@ -38,13 +38,13 @@ export class Handovers {
       return false
     }
     const deadline = task.DrainDeadline ?? begin(turn, service, task, node)
-    // The previous leader's clock may have been ahead of this one's.
+    // The wait is capped, because the previous leader's clock may have been ahead of this one's.
     const left = Math.min(deadline - tx.steadyTime, limits.drainHandover_ms)
     if (this.#deadlines.at(task.ID) === undefined) this.#deadlines.set(task.ID, turn.now + Math.max(0, left))
     return true
   }
 
-  /** The task that waits for this one, or for another of its slot. */
+  /** The other task in this task's slot that is being handed over and waits for its replacement, if there is one. */
   waitingIn(reader: Reader, task: Task): Task | undefined {
     if (this.#deadlines.next() === undefined) return undefined
     return othersIn(reader, task).find((other) => other.DrainDeadline !== undefined)
@@ -86,7 +86,8 @@ function mayHandOver(reader: Reader, service: Service, task: Task, node: Node | 
   if (task.Status.State !== "running" || !policyOf(reader).drainsStartFirst) return false
   if (modeOf(service.Spec) !== "replicated" || service.Spec.UpdateConfig?.Order !== "start-first") return false
   if (task.Serves || isBoundTask(reader, task)) return false
-  // Once the handover has begun, its replacement counts among the restart policy's attempts.
+  // A handover that has begun goes on even if `mayRestart` is now false, since its own replacement counts as an
+  // attempt.
   return task.DrainDeadline !== undefined || mayRestart(reader, task)
 }
 
@@ -102,7 +103,7 @@ function hasTakenOver(reader: Reader, { Status, DrainDeadline, NodeID = "" }: Ta
 function begin(turn: CycleInput, service: Service, task: Task, node: Node | undefined): Instant {
   const { tx } = turn
   const DrainDeadline = tx.steadyTime + limits.drainHandover_ms
-  // This task may itself be a replacement, whose node was drained just as it started to run.
+  // An earlier handover in the slot ends here: this task may be its replacement, drained just as it started to run.
   for (const { ID, NodeID = "", DrainDeadline } of othersIn(tx, task))
     if (DrainDeadline !== undefined) stopTask(tx, ID, "shutdown", onNode("node-drained", tx.get("nodes", NodeID)))
   tx.update("tasks", { ...task, DrainDeadline })

@@ -61,7 +61,7 @@ function isGivenUp(tx: Transaction, task: Task): boolean {
   if (!isTerminal(task.Status.State) || mayRestart(tx, task)) return false
   if (policyOf(tx).givesUpJobs) return true
 
-  // Swarm takes such a slot for a free one, and fills it when it next looks at the job: when another task ends.
+  // Swarm treats such a slot as free, and fills it when it next looks at the job, which is when another task ends.
   const hasEndedSince = (other: Task): boolean =>
     other.ID !== task.ID && isTerminal(other.Status.State) && updatedAt(other) >= updatedAt(task)
   return !tx.find("tasks", "service", task.ServiceID).some(hasEndedSince)
@@ -96,14 +96,16 @@ export function reconcileGlobalJobOnNode(
   }
 }
 
-/** A global job runs only on nodes that had joined when it was started. */
+/**
+ * Whether a node gets a task of a global job. It must be ready, eligible, and have joined before the job was started.
+ */
 export function takesJobs(tx: Transaction, node: Node, service: Service): boolean {
   const started = service.JobStatus?.LastExecution ?? service.CreatedAt
   const joined = fromRfc3339(node.CreatedAt)
   return (
     node.Spec.Availability === "active" &&
     node.Status.State === "ready" &&
-    // A time in the future: the clock was set back since the node joined.
+    // A join time in the future means that the clock was set back, so the node counts as having joined earlier.
     (joined <= fromRfc3339(started) || joined > tx.wallTime) &&
     nodeMatches(constraintsOf(service.Spec.TaskTemplate), node) &&
     meetsNeeds(service.Spec.TaskTemplate, node)

@@ -18,8 +18,8 @@ import { endTrafficOnDownNode, isDesiredRunning } from "../tasks.ts"
 import { isTaskDirty } from "./update/dirty.ts"
 
 /**
- * A node that is down may only have lost its daemon or its engine. So `stopTask` lets its tasks keep their traffic while
- * no other task serves, and this loop ends that permanently.
+ * Ends the traffic to tasks on nodes that are down. Such a node may only have lost its daemon or its engine, so
+ * `stopTask` lets its tasks keep their traffic while no other task serves. This loop decides when that ends for good.
  */
 export class LostTasks implements ControlLoop {
   readonly name = "lost tasks"
@@ -50,7 +50,10 @@ function subjectOf(change: Applied): string {
   return task ? slotKey(task) : change.id
 }
 
-/** Whether a task on a node that is down still gets connections. docs/concepts/routing.md lists the same four endings. */
+/**
+ * Whether a task on a node that is down still gets connections. docs/concepts/routing.md lists the same four reasons to
+ * stop.
+ */
 function keepsTraffic(reader: Reader, task: Task): boolean {
   const hasEnded = !servesOnDownNode(task)
   const isReplaced = (): boolean => replacementsOf(reader, task).some(hasServed)
@@ -78,7 +81,10 @@ function losesWrites(reader: Reader, task: Task): boolean {
   return hasLeftData(reader, task) || replacementsOf(reader, task).some(({ NodeID }) => NodeID !== task.NodeID)
 }
 
-/** The later tasks of its slot that have a node. Those that have ended count too: an older leader does not run this loop. */
+/**
+ * The later tasks of this task's slot that have a node. Those that have ended count too, because they may have come and
+ * gone under an older leader that does not run this loop.
+ */
 const replacementsOf = (reader: Reader, task: Task): ReadonlyArray<Task> =>
   reader
     .find("tasks", "slot", slotKey(task))
@@ -90,7 +96,9 @@ const afterStart: ReadonlyArray<TaskState> = ["running", "complete", "failed", "
 const hasServed = (task: Task): boolean =>
   afterStart.includes(task.Status.State) && !task.WasNeverReady && !isSpared(task)
 
-/** Whether a task writes data. A database's image has a volume of its own, even if the spec names none. */
+/**
+ * Whether a task writes data. A known database always does, because its image has a volume even if the spec names none.
+ */
 const writesData = (reader: Reader, service: Service, task: Task): boolean =>
   mountsData(specOf(reader, task)?.ContainerSpec?.Mounts ?? []) ||
   (task.Status.Volumes ?? []).some(({ Target }) => Target !== undefined) ||

@@ -65,8 +65,8 @@ const tasksOn = (reader: Reader, service: Service, nodeId: string): ReadonlyArra
 
 /**
  * Ensures that a node runs exactly one task of a global service if it is eligible, and none otherwise. A paused node
- * keeps its task but gets no new one. `revision`: the service was changed; without one, the node was.
- * Source: swarmkit manager/orchestrator/global/global.go.
+ * keeps its task but gets no new one. `revision` is given if a change of the service is the cause, and undefined if a
+ * change of the node is. Source: swarmkit manager/orchestrator/global/global.go.
  */
 export function reconcileOnNode(
   context: ReconcileContext,

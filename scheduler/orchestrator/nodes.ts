@@ -20,7 +20,10 @@ export const isStranded = (task: Task, node: Node | undefined): boolean =>
 export const mayLoseTasks = (node: Node | undefined): boolean =>
   mustGiveUpTasks(node) || node?.Status.State === "disconnected"
 
-/** Whether the node can get a new task of a global service: it is ready, active and meets the present constraints. */
+/**
+ * Whether the node can get a new task of a global service: it is active, not down, and meets the service's present
+ * constraints and needs.
+ */
 export const mayGetTask = (service: Service, node: Node | undefined): boolean =>
   node !== undefined &&
   !mustGiveUpTasks(node) &&

@@ -18,7 +18,7 @@ import { reconcileReplicatedJob } from "./jobs.ts"
 import { reconcileGlobal, reconcileOnNode, reconcileReplicated } from "./modes.ts"
 import { isOtherNode } from "./nodes.ts"
 
-/** The work of a turn, each object once. */
+/** The services that a turn has to reconcile or clean up, each listed once. */
 interface Agenda {
   readonly services: Set<string>
   readonly removed: Set<string>
@@ -38,7 +38,7 @@ export class Orchestrator implements ControlLoop {
   #unfinished = new Set<string>()
   #retryAt: Instant | undefined
 
-  /** Due at once if the last cycle ran out of task budget. */
+  /** Returns a time only if the last cycle ran out of its task budget. The loop is then due at once. */
   nextWake(): Instant | undefined {
     return this.#retryAt
   }
@@ -78,8 +78,8 @@ export class Orchestrator implements ControlLoop {
   }
 
   /**
-   * Reconciles the global services with volumes if a home has changed. One that mounts a protected volume runs only at
-   * its home.
+   * Reconciles the global services that have volumes when a volume's home changes, because one that mounts a protected
+   * volume runs only at that home.
    */
   #observeVolume(reader: Reader, { before, after }: AppliedTo<"volumes">, agenda: Agenda): void {
     if ((before?.Fixed && before.Home) !== (after?.Fixed && after.Home)) this.#addGlobalWithVolumes(reader, agenda)
@@ -95,7 +95,7 @@ export class Orchestrator implements ControlLoop {
     const { ServiceID, NodeID } = before
     const isRemoved = !after && isDesiredRunning(before)
     const hasEnded = after !== undefined && isTerminal(after.Status.State) && !isTerminal(before.Status.State)
-    // Swarm also fills the slots of tasks that have failed together.
+    // As in Swarm, giving up a job's task triggers a reconcile, which refills the slots of tasks that failed together.
     const isGivenUp = after?.DesiredState === "shutdown" && isDesiredRunning(before) && !policyOf(reader).givesUpJobs
     if (isRemoved && this.#global.has(ServiceID) && NodeID) addNode(agenda, ServiceID, NodeID)
     else if (isRemoved || ((hasEnded || isGivenUp) && this.#jobs.has(ServiceID))) agenda.services.add(ServiceID)

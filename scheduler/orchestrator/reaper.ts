@@ -34,7 +34,7 @@ export class Reaper implements ControlLoop {
   }
 
   *#scanAll(tx: Transaction, slots: Map<string, Task>, specs: Set<string>): Work<void> {
-    // Nearly every slot has one task that is to run, and so nothing to reap.
+    // Most slots have only one task, which is meant to run, so they are skipped.
     const crowded = new Set<Task>()
     for (const { ID } of tx.all("services")) {
       yield* scan(yield* tasksBySlot(tx, ID), (tasks) => {
@@ -70,8 +70,8 @@ export class Reaper implements ControlLoop {
   }
 
   /**
-   * Notes a task's slot if that may be overfull. This includes deleted tasks: a slot that has lost all its tasks must
-   * be forgotten.
+   * Queues a task's slot for trimming if it may be overfull. Deleted tasks count too, so that a slot without tasks is
+   * forgotten.
    */
   #noteSlot(task: Task, slots: Map<string, Task>): void {
     if (this.#overfullSlots.size === 0) return
@@ -119,13 +119,13 @@ function reap(tx: Transaction, task: Task, specs: Set<string>): void {
 
 /**
  * How many tasks a slot keeps, including finished ones; infinite if its history is not trimmed. With MaxAttempts, it
- * keeps enough to count the attempts. `unfinished`: tasks that are stopping or being replaced, which come on top.
+ * keeps enough to count the attempts, plus the `unfinished` tasks that are stopping or being replaced.
  */
 function historyLimitOf(tx: Transaction, service: Service | undefined, unfinished: number): number {
   if (!service) return Number.POSITIVE_INFINITY
   const maxAttempts = service.Spec.TaskTemplate.RestartPolicy?.MaxAttempts ?? 0
   const attempts = maxAttempts > 0 ? maxAttempts + 1 + unfinished : 0
-  // A job also keeps earlier runs.
+  // A job keeps earlier runs too, so the cluster's history limit applies to it if that is higher.
   if (attempts > 0 && !service.JobStatus) return attempts
   const [cluster] = tx.all("clusters")
   const limit = cluster?.Spec.Orchestration.TaskHistoryRetentionLimit ?? defaultHistoryLimit

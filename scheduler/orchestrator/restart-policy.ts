@@ -11,7 +11,7 @@ import { slotKey } from "../../core/store/tables.ts"
 export const restartDelayOf = (spec: TaskSpec | undefined): Millis =>
   nanosToMillis(spec?.RestartPolicy?.Delay ?? defaultRestartPolicy.Delay)
 
-/** A container label. With it, exit code 0 counts as a failure if a reboot or a health check has caused it. */
+/** A container label that makes exit code 0 count as a failure if a reboot or a health check has caused it. */
 export const mayFinishLabel = "drydock.may-finish"
 
 /**
@@ -22,13 +22,13 @@ export const mayFinishLabel = "drydock.may-finish"
  */
 export function mayRestart(reader: Reader, task: Task): boolean {
   return allowsRestart(specOf(reader, task), task, () => {
-    // Swarm records the restarts of a global job by node, and looks them up without one.
+    // Swarm never counts a global job's restarts: it records them by node, but looks them up without one.
     const isUncounted = task.JobIteration !== undefined && task.Slot === undefined && !policyOf(reader).givesUpJobs
     return isUncounted ? [] : reader.find("tasks", "slot", slotKey(task))
   })
 }
 
-/** As `mayRestart`, but without a store. `slot` returns the tasks of the task's slot. */
+/** Like `mayRestart`, but without a store. `slot` returns all tasks of the task's slot. */
 export function allowsRestart(spec: TaskSpec | undefined, task: Task, slot: () => ReadonlyArray<Task>): boolean {
   const { RestartPolicy: policy, ContainerSpec } = spec ?? {}
   const condition = policy?.Condition ?? defaultRestartPolicy.Condition

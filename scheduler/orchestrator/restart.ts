@@ -98,7 +98,8 @@ export class RestartSupervisor implements ControlLoop {
     if (isKept && handover !== "overdue") return
     const verdict = decide(service, task, node && withoutDrainDuringMove(turn.tx, task, node))
     if (verdict === "keep") return
-    // A migration on a drained or unreachable node may still run, or have completed. Another one must not start.
+    // A migration or scheduled job on a drained or unreachable node may still run, or have completed, so it is not
+    // replaced.
     if (!isTerminal(task.Status.State) && (runsOnce(turn.tx, service) || hasTriggers(service.Spec))) return
     // A task that failed during its restart delay is replaced only after that delay. This prevents a tight restart
     // loop.
@@ -147,11 +148,12 @@ const isTakenByAnother = (reader: Reader, service: Service, task: Task): boolean
     )
 
 /**
- * The rest of a task's restart delay. A task created by an update has none: it is the first of its version in the slot.
+ * The rest of a task's restart delay. A task created by an update has no delay, and is recognized as the first of its
+ * version in the slot.
  */
 function remainingDelay(tx: Transaction, task: Task, others: ReadonlyArray<Task>): Millis {
   const isRestart = others.some((other) => other.SpecVersion.Index === task.SpecVersion.Index)
-  // The previous leader's clock may have been ahead of this one's.
+  // The age is clamped at 0, because the previous leader's clock may have been ahead of this one's.
   const waited = Math.max(0, tx.steadyTime - createdAt(task))
   return isRestart ? Math.max(0, restartDelayOf(specOf(tx, task)) - waited) : 0
 }
@@ -165,7 +167,7 @@ const withoutDrainDuringMove = (reader: Reader, task: Task, node: Node): Node =>
 const hasLostPlace = (task: Task, node: Node | undefined): boolean =>
   task.NodeID !== undefined && (mustGiveUpTasks(node) || isStranded(task, node))
 
-/** Decides on a desired task: keep it, give it up, or replace it. */
+/** Decides whether a task that is meant to run is kept, stopped without a replacement, or restarted. */
 function decide(service: Service, task: Task, node: Node | undefined): "keep" | "stop" | "restart" {
   const ended = isTerminal(task.Status.State)
   switch (modeOf(service.Spec)) {

@@ -7,7 +7,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 
-/** The `Deploy` of a new service. It has none while the cluster keeps no history. */
+/** The `Deploy` field of a new service, for its first revision. Empty while the cluster keeps no history. */
 export function firstDeploy(tx: Transaction, spec: ServiceSpec, by: Actor | undefined): Pick<Service, "Deploy"> {
   if (!recordsHistory(tx)) return {}
   return {
@@ -15,7 +15,7 @@ export function firstDeploy(tx: Transaction, spec: ServiceSpec, by: Actor | unde
   }
 }
 
-/** A service's present revision. One that is older than the history is at its first. */
+/** A service's present revision. A service that was created before history was kept counts as being at revision 1. */
 export const presentDeploy = (service: Service): Deploy =>
   service.Deploy ?? { Revision: 1, Action: "unknown", At: service.CreatedAt }
 
@@ -23,14 +23,14 @@ export const presentDeploy = (service: Service): Deploy =>
 export const revisionsOf = (reader: Reader, serviceId: string): ReadonlyArray<RevisionRecord> =>
   reader.find("revisions", "service", serviceId).toSorted((a, b) => a.Deploy.Revision - b.Deploy.Revision)
 
-/** Returns the changed service with its next revision, and keeps the spec that it had. */
+/** Returns the changed service with its next revision number, and stores its former spec as a revision. */
 export function withRevision(
   tx: Transaction,
   before: Service,
   after: Service,
   how: Pick<Deploy, "Action" | "By" | "Restores" | "Failed">,
 ): Service {
-  // A stack deploy updates all its services. Unchanged ones must not lose older revisions because of that.
+  // A stack deploy updates all its services, so an unchanged spec adds no revision, which would push out older ones.
   const isSameRun = before.JobStatus?.JobIteration.Index === after.JobStatus?.JobIteration.Index
   const isSame = isSameRun && isEqualSpec(before.Spec, after.Spec)
   if (isSame || !recordsHistory(tx)) return after

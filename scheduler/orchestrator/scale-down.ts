@@ -1,4 +1,4 @@
-// Which replicas stay when a service is scaled down. The first rule that tells two slots apart decides:
+// Decides which replicas stay when a service is scaled down. The first rule that tells two slots apart decides:
 //
 // 1. Data: slots with volumes of their own are removed from the end, and the slot with a shared volume's data stays.
 // 2. With placement preferences, running tasks stay, and then those that keep the preferred spread. Swarm ignores both.
@@ -46,7 +46,7 @@ function byPreferences(
     if (nodeOf(slot) === undefined) return 3
     return isRunning(slot) ? 1 : 2
   }
-  // From the innermost preference outwards, so that racks take turns within a zone, and then the zones.
+  // The innermost preference is applied first, so that racks take turns within a zone, and then the zones take turns.
   let ordered: ReadonlyArray<Slot> = slots.toSorted((a, b) => tierOf(a) - tierOf(b))
   for (let depth = labels.length; depth > 0; depth--) {
     const branchOf = (slot: Slot): string | undefined => {

@@ -11,9 +11,10 @@ export type Slot = readonly [Task, ...ReadonlyArray<Task>]
 const isSlot = (tasks: ReadonlyArray<Task>): tasks is Slot => tasks.length > 0
 
 /**
- * The current tasks of a slot: those that should run, or the last one if its restart policy leaves it ended. That one
- * still occupies the slot, and a later update may replace it. Undefined if the slot is free. A rollback refills such
- * slots. Source: swarmkit manager/orchestrator/restart/restart.go UpdatableTasksInSlot.
+ * The current tasks of a slot: those that should run, or else the last one if its restart policy leaves it ended. That
+ * task still occupies the slot, and a later update may replace it. During a rollback it does not, so that the slot is
+ * refilled. Undefined if the slot is free. Source: swarmkit manager/orchestrator/restart/restart.go
+ * UpdatableTasksInSlot.
  */
 export function updatableTasksInSlot(reader: Reader, service: Service, tasks: ReadonlyArray<Task>): Slot | undefined {
   const current = tasks.filter(isDesiredRunning)

@@ -45,9 +45,10 @@ export function rolledBack(service: Service, now: Instant): Service | undefined 
   return rollingBack(back, now)
 }
 
-/** A service whose tasks are now rolled back to its spec, because a client has asked for it. */
+/** Marks a service as being rolled back at a client's request. Its spec must already be the one to return to. */
 export function rollingBack(service: Service, now: Instant): Service {
-  // A job runs again as a whole, so its rollback would never complete. (In Swarm it stays rollback_started for ever.)
+  // A job gets no status, because it runs again as a whole and its rollback would never complete. In Swarm it stays
+  // rollback_started for ever.
   if (service.JobStatus) return service
   return {
     ...service,
@@ -66,7 +67,7 @@ export function rolledBackByFailure(service: Service, message: string): Service 
     ...rest,
     Spec: PreviousSpec,
     SpecVersion: PreviousSpecVersion,
-    // There is no previous spec. This only records the highest version used.
+    // With no previous spec left, this field only records the highest version that was used.
     PreviousSpecVersion: service.SpecVersion,
     UpdateStatus: { ...UpdateStatus, State: "rollback_started", Message: message },
   }

@@ -17,7 +17,10 @@ import { isStranded, mayLoseTasks } from "./nodes.ts"
 /** How long a new task waits for the tasks that it replaces to stop. */
 const oldTaskTimeout: Millis = minutes(1)
 
-/** Whether a stop-first update may start a task beside one of `old`. A node keeps two apart that share a folder or a port. */
+/**
+ * Whether a stop-first update may start a new task while one of the spec `old` is still stopping. That happens if its
+ * grace period exceeds `oldTaskTimeout`, unless a host port or a writable mount makes the node keep the two apart.
+ */
 export function mayOverlap(old: ServiceSpec, { UpdateConfig }: ServiceSpec): boolean {
   const { StopGracePeriod = 0, Mounts = [] } = old.TaskTemplate.ContainerSpec ?? {}
   if (UpdateConfig?.Order === "start-first" || !hasReplicas(old) || nanosToMillis(StopGracePeriod) <= oldTaskTimeout)
@@ -26,13 +29,13 @@ export function mayOverlap(old: ServiceSpec, { UpdateConfig }: ServiceSpec): boo
   return !hasHostPort && writtenSources(Mounts).length === 0
 }
 
-/** A task that is desired ready and will be desired running (of a job: complete) later. */
+/** A task whose desired state is "ready", and will later be set to "running" (for a job, "complete"). */
 interface Start {
   readonly taskId: string
   readonly slot: string
   readonly notBefore: Instant
   readonly timeoutAt: Instant
-  /** The only old task that it waits for, if not all. */
+  /** The ID of the only old task to wait for, or undefined to wait for all old tasks of the slot. */
   readonly awaited: string | undefined
 }
 

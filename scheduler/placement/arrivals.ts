@@ -14,8 +14,9 @@ const wait_ms_max = seconds(5)
 export type IsLostLeader = (nodeId: string) => boolean
 
 /**
- * The active nodes that have yet to register with a new leader. Whoever chooses among nodes waits for them, because the
- * first to register would otherwise get everything. Nobody waits for the leader whose silence caused the election.
+ * Tracks the active nodes that have yet to register with a new leader. Loops that choose among nodes wait for them,
+ * because the first to register would otherwise get every task. The former leader whose silence caused the election is
+ * not waited for.
  */
 export class Arrivals implements ControlLoop {
   readonly name = "await nodes"
@@ -45,12 +46,15 @@ export class Arrivals implements ControlLoop {
     for (const { table, id } of changes) if (table === "nodes") note(id)
   }
 
-  /** Whether nodes are missing, even if nobody waits for them any more. */
+  /** Whether some active nodes have not registered yet, even if the wait for them is over. */
   get isIncomplete(): boolean {
     return this.#awaited.size > 0
   }
 
-  /** Until when a choice has to wait, if a candidate node has yet to register. */
+  /**
+   * The time until which a choice of node has to wait, because a candidate has yet to register. Undefined if it need
+   * not wait.
+   */
   waitUntil(now: Instant, isCandidate: (nodeId: string) => boolean = () => true): Instant | undefined {
     if (now >= this.#deadline) return undefined
     for (const nodeId of this.#awaited) if (!this.#isLostLeader(nodeId) && isCandidate(nodeId)) return this.#deadline

@@ -29,7 +29,7 @@ export function parseConstraints(texts: ReadonlyArray<string>): Result.Result<Re
   return Result.succeed(constraints)
 }
 
-/** A spec's constraints. Invalid ones are refused when a service is created. */
+/** A spec's parsed constraints. Invalid ones give an empty list, but those are refused when a service is created. */
 export const constraintsOf = (spec: TaskSpec): ReadonlyArray<Constraint> =>
   Result.getOrElse(parseConstraints(spec.Placement?.Constraints ?? []), () => [])
 

@@ -8,9 +8,9 @@ import type { Plugin, Request } from "./request.ts"
 /** A scheduling filter with its explanation. Source: swarmkit manager/scheduler/filter.go. */
 export interface Filter {
   readonly name: string
-  /** Whether its result changes as tasks come and go. Otherwise it changes only with the node's object. */
+  /** Whether the filter's result changes as tasks come and go. If not, it changes only when the node's object does. */
   readonly varies: boolean
-  /** Whether the filter applies to such tasks. */
+  /** Whether the filter is relevant for tasks with this request. */
   applies(request: Request): boolean
   /** Whether the node passes. */
   check(request: Request, info: NodeInfo): boolean
@@ -129,8 +129,8 @@ export const filters: ReadonlyArray<Filter> = [
 ]
 
 /**
- * The required plug-ins that a node lacks. An engine that reports none, or none for logs, is too old to report them,
- * and is assumed to have what is wanted.
+ * The required plug-ins that a node lacks. An engine without a list of plug-ins, or without any for logs, is too old to
+ * report them, and is assumed to have them.
  */
 export const missingPlugins = ({ plugins }: Request, { node }: NodeInfo): ReadonlyArray<Plugin> =>
   plugins.filter((required) => !hasPlugin(node?.Description.Engine.Plugins, required))

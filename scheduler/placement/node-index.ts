@@ -13,7 +13,7 @@ import { requestOf, withOlderNode } from "./request.ts"
 export class NodeIndex {
   /** The nodes that take new tasks, by their numbers of tasks. */
   readonly order = new LoadOrder()
-  /** Nodes that changed in any way since this was last emptied. */
+  /** The nodes that have changed in any way since the placer last cleared this set. */
   changed = new Set<NodeInfo>()
   readonly #nodes = new Map<string, NodeInfo>()
   readonly #reservations = new Map<string, Reservation>()
@@ -44,7 +44,7 @@ export class NodeIndex {
     for (const info of this.#nodes.values()) if (info.node) yield info
   }
 
-  /** How many `order` numbers its nodes have been given, which is the size of a table by node. */
+  /** How many `order` numbers have been given to nodes, and so the size of an array that is indexed by them. */
   get capacity(): number {
     return this.#numbers
   }
@@ -54,7 +54,7 @@ export class NodeIndex {
     return this.#nodes.get(id)
   }
 
-  /** A service's spread, which stays up to date as its tasks are placed. */
+  /** The number of a service's active tasks on each node. The map stays up to date as tasks are placed. */
   spreadOf(serviceId: string): Spread {
     const there = this.#services.get(serviceId)
     if (there) return there
@@ -72,7 +72,10 @@ export class NodeIndex {
     return withOlderNode(reader, task, request)
   }
 
-  /** Drops the spread of a removed service that has no placed task. Otherwise it goes with the last one. */
+  /**
+   * Drops the spread of a removed service if it has no placed task. If it has, the spread is dropped with its last
+   * task.
+   */
   forgetService(id: string): void {
     if (this.#services.get(id)?.size === 0) this.#services.delete(id)
   }
@@ -89,7 +92,7 @@ export class NodeIndex {
     return info
   }
 
-  /** Reserves for a task that was just given to the node. */
+  /** Reserves resources for a task that was just assigned to the node. */
   assign(taskId: string, info: NodeInfo, request: Request, generic: Reservation["generic"]): void {
     const reservation = { info, request, generic, active: true }
     this.#reservations.set(taskId, reservation)

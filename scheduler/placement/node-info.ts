@@ -9,29 +9,31 @@ export interface Reservation {
   readonly info: NodeInfo
   readonly request: Request
   readonly generic: ReadonlyArray<GenericResource> | undefined
-  /** Whether it counts as one of the node's tasks: not while it is told to stop. */
+  /** Whether the task counts towards the node's load. It does not once it is told to stop. */
   active: boolean
 }
 
 /** Number of active tasks of one service by node. */
 export type Spread = ReadonlyMap<NodeInfo, number>
 
-/** A node for the scheduler: its object and the resources reserved on it. swarmkit's NodeInfo. */
+/**
+ * The scheduler's view of a node: its object and the resources reserved on it. It corresponds to swarmkit's NodeInfo.
+ */
 export class NodeInfo {
   readonly id: string
   /** A small number that is unique to this node, used as its index in per-node arrays. */
   readonly order: number
   /** The node's object, or undefined if it does not exist (its tasks may outlive it for a moment). */
   node: Node | undefined
-  /** Whether it takes new tasks. */
+  /** Whether the node takes new tasks: it is ready and active. */
   isOpen = false
   reservations = 0
-  /** The number of its active tasks. */
+  /** The number of the node's active tasks. */
   tasks = 0
-  /** Its neighbours among the nodes with as many tasks, see LoadOrder. */
+  /** The node's neighbours in LoadOrder's list of nodes with the same number of tasks. */
   before: NodeInfo | undefined
   after: NodeInfo | undefined
-  /** The number of tasks under which it is listed in that order, or -1 if it is not listed. */
+  /** The number of tasks under which LoadOrder lists the node, or -1 if it is not listed. */
   load = -1
   readonly #services: ReadonlyMap<string, Spread>
   #nanoCpus = 0

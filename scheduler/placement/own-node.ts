@@ -23,7 +23,7 @@ import { Verdicts } from "./waiting.ts"
 
 export type Destination =
   | { readonly type: "node"; readonly info: NodeInfo }
-  /** Without a reason, the wait is expected to be short. */
+  /** The task waits. If there is no reason to show, the wait is expected to be short. */
   | { readonly type: "wait"; readonly reason?: string | undefined }
   | { readonly type: "anywhere" }
 
@@ -34,7 +34,7 @@ export interface NodeFacts {
   ranking(now: Instant, request: Request, passing: ReadonlyArray<NodeInfo>): Ranking
 }
 
-/** A quick test that spares most tasks the search. */
+/** A quick test of whether a task may have a node of its own, which spares most tasks the search. */
 export const mayHaveOwnNode = (reader: Reader, task: Task, request: Request): boolean =>
   Boolean(
     request.hasLocalVolumes ||
@@ -48,7 +48,7 @@ export const mayHaveOwnNode = (reader: Reader, task: Task, request: Request): bo
 export interface Search {
   readonly reader: Reader
   readonly now: Instant
-  /** Where this round has placed the users of each volume. */
+  /** The ID of the node on which this round has placed the users of each volume, by volume name. */
   readonly nodeOfVolume: ReadonlyMap<string, string>
 }
 
@@ -78,7 +78,10 @@ export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGr
   return info ? { type: "node", info } : { type: "anywhere" }
 }
 
-/** The best of the nodes that have pulled the task's image ahead. `among`: the only nodes that its files allow. */
+/**
+ * The best of the nodes that have already pulled the task's image. `among` limits the choice to the nodes that its
+ * files allow.
+ */
 function nodePulledAhead(
   { reader, now }: Search,
   facts: NodeFacts,
@@ -112,8 +115,8 @@ function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabou
 }
 
 /**
- * Chooses a node by the task's host folders and other servers. "anywhere" if they make no difference between the nodes
- * that have room.
+ * Chooses a node by the task's host folders, and by other database servers on its data. Returns "anywhere" if these
+ * make no difference between the nodes that have room.
  */
 function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destination {
   const { reader, now } = search
@@ -134,7 +137,10 @@ function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destinatio
   return { type: "wait", reason: folderWaitReason(reader, task, nodeIds) }
 }
 
-/** The pending tasks that may have a node of their own. One that waits for that node is *held*, and is in no group. */
+/**
+ * The pending tasks that may have a node of their own. One that waits for that node is *held*, and is left out of the
+ * placer's groups of identical tasks.
+ */
 export class Returning {
   /** The tasks by ID, with the names of the volumes that each has for itself. */
   readonly #tasks = new Map<string, ReadonlyArray<string>>()
@@ -176,7 +182,10 @@ export class Returning {
     return this.#held.delete(id)
   }
 
-  /** Holds the tasks whose group has yet to choose its node. Those of the last call are released at their next search. */
+  /**
+   * Holds the tasks whose group has yet to choose its node. Tasks from the previous call are released at their next
+   * search.
+   */
   setUndecided(taskIds: ReadonlySet<string>): void {
     this.#undecided = taskIds
     for (const id of taskIds) {

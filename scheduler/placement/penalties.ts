@@ -17,9 +17,9 @@ export const penaltyOf = (request: Request, info: NodeInfo, isOverdue: boolean):
   Number(isOverdue) + 2 * Number(lacksOverlay(request, info))
 
 /**
- * Ranks two kinds of nodes only once no other has room, whatever the placement preferences say: first those that are
- * overdue, and then those without overlay networks. Nodes that fail together are declared down over several seconds,
- * and the tasks of the first would otherwise go to the rest.
+ * Wraps a ranking so that two kinds of node are used only once no other has room, whatever the placement preferences
+ * say: first overdue nodes, and then those without overlay networks. Nodes that fail together are declared down over
+ * several seconds, and the tasks of the first would otherwise go to the rest.
  */
 export function withPenalties(
   request: Request,

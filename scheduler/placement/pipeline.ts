@@ -10,7 +10,7 @@ export class Pipeline {
   readonly #dynamic: ReadonlyArray<Filter>
   readonly #skips: ((info: NodeInfo) => boolean) | undefined
 
-  /** `skips`: nodes that are not eligible, although they pass the filters. */
+  /** `skips` returns true for nodes that must not be chosen, although they pass the filters. */
   constructor(request: Request, skips?: (info: NodeInfo) => boolean) {
     this.#skips = skips
     this.request = request
@@ -19,7 +19,9 @@ export class Pipeline {
     this.#dynamic = this.#filters.filter((filter) => filter.varies)
   }
 
-  /** Whether a node can be full for such tasks. */
+  /**
+   * Whether a node can run out of room for these tasks: they reserve resources or host ports, or have a limit per node.
+   */
   get isBounded(): boolean {
     return this.#dynamic.length > 0
   }
@@ -28,7 +30,7 @@ export class Pipeline {
     return this.isEligible(info) && this.hasRoom(info)
   }
 
-  /** Whether the node itself passes, whatever runs on it. */
+  /** Whether the node passes the filters that do not depend on its tasks. */
   isEligible(info: NodeInfo): boolean {
     for (const filter of this.#fixed) if (!filter.check(this.request, info)) return false
     return !this.#skips?.(info)

@@ -27,7 +27,7 @@ import { type Group, Verdicts, Waiting } from "./waiting.ts"
 export interface Placed {
   readonly taskId: string
   readonly nodeId: string
-  /** Whether the node came with the task, and is only confirmed. */
+  /** Whether the task already had its node, which the placer has only confirmed. */
   readonly preassigned: boolean
   readonly generic: ReadonlyArray<GenericResource> | undefined
 }
@@ -81,11 +81,11 @@ export class Placer implements NodeFacts {
   #untried = new Set<Group>()
   readonly #delayed = new Set<Group>()
 
-  /** Nodes whose preassigned tasks are looked at in the next round. */
+  /** The IDs of the nodes whose preassigned tasks are checked in the next round. */
   #changedNodes = new Set<string>()
-  /** Whether a refused task may fit now. */
+  /** Whether resources were freed or a node has changed, so that a refused task may fit now. */
   #hasFreedResources = false
-  /** When the wait for arrivals ends, if it delays a group. */
+  /** The end of the wait for nodes to register with a new leader, if that wait delays a group. */
   #awaitsNodesUntil: Instant | undefined
 
   constructor(arrivals: Arrivals = new Arrivals(), isOverdue: IsOverdue = () => false) {
@@ -105,10 +105,10 @@ export class Placer implements NodeFacts {
   note(reader: Reader, now: Instant, change: Applied): void {
     if (change.table === "tasks") {
       this.#noteFailure(reader, now, change)
-      // A pending task may be given the home of its volumes as its node.
+      // A pending task that was given a node, such as its volumes' home, has to be filed again as preassigned.
       if (change.before?.NodeID !== change.after?.NodeID) this.#waiting.remove(change.id)
       this.take(reader, change.id, reader.get("tasks", change.id))
-      // A task that came with its node may wait for this server, which is on another.
+      // A preassigned task on any node may be waiting for this database server to stop.
       if (change.before?.Serves) for (const nodeId of this.#waiting.nodeIds()) this.#changedNodes.add(nodeId)
     } else if (change.table === "nodes") {
       const node = reader.get("nodes", change.id)
@@ -121,7 +121,7 @@ export class Placer implements NodeFacts {
       this.nodes.forgetRequest(change.id)
     } else if (change.table === "services" && !change.after) this.nodes.forgetService(change.id)
     else if (change.table === "services") {
-      // A label may end the wait for a folder.
+      // A changed service label may end a task's wait for its folder.
       for (const { ServiceID, NodeID } of reader.find("tasks", "state", "surveying"))
         if (NodeID && ServiceID === change.id) this.#changedNodes.add(NodeID)
     }
@@ -136,7 +136,7 @@ export class Placer implements NodeFacts {
 
     if (!this.#returning.isEmpty) this.#returning.remove(id)
     this.#keeper.remove(id)
-    // With a reason, the wait is not just for the nodes' answer.
+    // Room is kept only for a short wait for the nodes' answers. A task with an error waits for something else.
     if (task?.WaitsFor && !task.Status.Err && isDesiredRunning(task))
       this.#keeper.add(id, this.nodes.requestOf(reader, task))
     if (task?.Status.State !== "pending" || !isDesiredRunning(task) || task.WaitsFor !== undefined) {
@@ -152,7 +152,7 @@ export class Placer implements NodeFacts {
     else if (mayHaveOwnNode(reader, task, request)) this.#returning.add(reader, task)
   }
 
-  /** Holds these pending tasks, and releases those of the last call. */
+  /** Holds the pending tasks whose group has yet to choose its node, and releases those of the previous call. */
   holdUndecided(taskIds: ReadonlySet<string>): void {
     this.#returning.setUndecided(taskIds)
   }
@@ -245,7 +245,7 @@ export class Placer implements NodeFacts {
           explainWait(round, task, destination.reason)
           break
         case "anywhere":
-          // It returns to its group.
+          // A task that is no longer held goes back into its group.
           if (wasHeld) this.take(reader, id, task)
       }
       yield
@@ -292,7 +292,7 @@ export class Placer implements NodeFacts {
     yield* this.#explainRefusal(round, group, verdicts)
   }
 
-  /** Looks for room on the nodes that changed. */
+  /** Tries a refused group again, on the nodes that have changed. */
   *#retry(round: Round, group: Group, changed: ReadonlySet<NodeInfo>): Work<void> {
     const verdicts = group.verdicts
     if (!verdicts) return
@@ -340,8 +340,8 @@ export class Placer implements NodeFacts {
   }
 
   /**
-   * Whether explanations are provisional. They count nodes, so while those register with a new leader, every cycle
-   * would rewrite all pending tasks.
+   * Whether the reasons for pending tasks are provisional. A reason counts nodes, so while nodes register with a new
+   * leader, every cycle would otherwise rewrite all pending tasks.
    */
   get #isProvisional(): boolean {
     return this.#arrivals.isIncomplete && this.#waiting.size > limits.changesPerEntry

@@ -1,4 +1,4 @@
-// Which nodes have got an image ahead of its tasks. The others may be unable to pull it, because logins expire.
+// Finds the nodes that have pulled an image ahead of its tasks. Others may be unable to pull it, because logins expire.
 
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"

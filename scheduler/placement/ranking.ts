@@ -93,9 +93,9 @@ function merge(a: ReadonlyArray<NodeInfo>, b: ReadonlyArray<NodeInfo>): Readonly
 }
 
 /**
- * The order in which swarmkit visits its nodes, where the first of equals wins. Go walks a map from a random one of at
- * least eight places, and skips the empty ones. So of three nodes, the first wins three ties in four. Which one is
- * first differs between swarms.
+ * Simulates the order in which swarmkit visits its nodes, where the first of equal nodes wins. Go iterates over a map
+ * from a random one of at least eight places, and skips the empty ones. So of three nodes, the first wins three ties in
+ * four. Which node is first differs between swarms.
  */
 export function inMapOrder(present: ReadonlyArray<NodeInfo>, random: Random): ReadonlyArray<NodeInfo> {
   const nodes = present.toSorted((a, b) => (a.id < b.id ? -1 : 1))
@@ -162,7 +162,7 @@ export class ClusterRanking implements Ranking {
   }
 }
 
-/** Failures are held against a node for this long. */
+/** How long a failure counts against a node. */
 const memory: Millis = minutes(5)
 
 /** The number of recent failures of a spec from which a node is avoided for it. */
@@ -172,7 +172,7 @@ const many = 5
 export class Failures {
   readonly #bySpec = new Map<string, Map<NodeInfo, ReadonlyArray<Instant>>>()
 
-  /** Records a failure. `isLasting`: the task would fail there again, so the node is avoided at once. */
+  /** Records a failure. `isLasting` means that the task would fail there again, so the node is avoided at once. */
   note(specId: string, info: NodeInfo, at: Instant, isLasting = false): void {
     const nodes = this.#bySpec.get(specId) ?? new Map<NodeInfo, ReadonlyArray<Instant>>()
     this.#bySpec.set(specId, nodes)

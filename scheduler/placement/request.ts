@@ -29,24 +29,30 @@ export interface Request {
   readonly plugins: ReadonlyArray<Plugin>
   readonly constraints: ReadonlyArray<Constraint>
   readonly platforms: ReadonlyArray<Platform>
-  /** What its container keys and hooks need of a node. */
+  /** What the task's container keys and hooks need of a node. */
   readonly needs: ReadonlyArray<Need>
-  /** Whether one of its shipped images has layers that nodes before 0.8.0 cannot load. */
+  /** Whether one of the task's shipped images has layers that nodes before 0.8.0 cannot load. */
   readonly hasCompressedLayers: boolean
   readonly hostPorts: ReadonlyArray<string>
   /** The most tasks of the service on one node, or 0 for no limit. */
   readonly maxReplicas: number
-  /** Cluster volumes by name. */
+  /** The names of the cluster (CSI) volumes that the task mounts. */
   readonly volumes: ReadonlyArray<string>
-  /** Whether it has volumes whose nodes it prefers. */
+  /** Whether the task has local volumes, and so prefers the nodes that have them. */
   readonly hasLocalVolumes: boolean
-  /** Whether it is on an overlay network other than ingress. */
+  /** Whether the task is on an overlay network other than ingress. */
   readonly needsOverlay: boolean
-  /** Spread descriptors, the first the coarsest. */
+  /** The spread descriptors of the placement preferences, the coarsest first. */
   readonly preferences: ReadonlyArray<string>
-  /** Set for a single task whose node may be drained or paused, because the move of its volumes is not over. */
+  /**
+   * Whether the task may start on its node although that is drained or paused, because its volumes have not finished
+   * moving. Set for single tasks only.
+   */
   readonly returnsHome?: boolean
-  /** Set for a single task: a node before 0.8.0 that has its image already. */
+  /**
+   * The ID of a node before 0.8.0 that may run the task, because it already has its compressed image. Set for single
+   * tasks only.
+   */
   readonly olderNodeId?: string
 }
 

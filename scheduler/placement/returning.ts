@@ -24,8 +24,9 @@ import type { NodeInfo } from "./node-info.ts"
 import { Pipeline } from "./pipeline.ts"
 
 /**
- * The node with a task's data, if it can take the task. "wait": it may be able to in a moment. Undefined: the task is
- * placed like any other. Earlier failures on the node do not count, because a crash is no reason to leave the data.
+ * The node with a task's data, if it can take the task, or "wait" if it may be able to in a moment. Undefined if the
+ * task is placed like any other. Earlier failures on the node do not count, because a crash is no reason to leave the
+ * data.
  */
 export function nodeWithData(
   reader: Reader,
@@ -42,15 +43,15 @@ export function nodeWithData(
     const request = nodes.requestOf(reader, task)
     if (new Pipeline(request).passes(info)) return info
     if (!nodeMatches(request.constraints, node)) continue
-    // After an election or a restart, a node is soon either ready or down.
+    // The wait is short: after an election or a restart, a node is soon either ready or down.
     if (node.Status.State !== "ready" || isBeingFreed(reader, nodeId)) return "wait"
   }
   return undefined
 }
 
 /**
- * The nodes that a task prefers for its data, the best first. A reader leaves its folder if it cannot start there, as
- * when another program has its port.
+ * The nodes that a task prefers for its data, the best first. A task that only reads a folder gives up its node if it
+ * cannot start there, as when another program has its port.
  */
 export const preferredPlaces = (
   reader: Reader,
@@ -78,7 +79,7 @@ export function pullOfFiles(reader: Reader, task: Task): (nodeId: string) => num
   }
 }
 
-/** Those of these nodes that have most of a task's files. If its last node is among them, only that. */
+/** The nodes that have most of a task's files. If the task's last node is among them, only that one is returned. */
 export function nodesWithMostFiles(
   reader: Reader,
   task: Task,
@@ -92,7 +93,10 @@ export function nodesWithMostFiles(
   return last && highest > 0 ? [last] : best
 }
 
-/** What the only replica of a service has on one host, where a proxy, a DNS record or its own containers expect it. */
+/**
+ * What ties the only replica of a service to its host, in words: host ports, the host's network and the Docker socket.
+ * A proxy, a DNS record or the containers that it manages expect it there.
+ */
 export function hostTiesOf(spec: ServiceSpec): ReadonlyArray<string> {
   if (modeOf(spec) !== "replicated" || replicasOf(spec) !== 1) return []
   const ports = (spec.EndpointSpec?.Ports ?? []).flatMap((port) => {
@@ -123,7 +127,10 @@ function isFailedStart(task: Task): boolean {
   return State === "rejected" || (State === "failed" && !WasStopped && lifeOf(task) < shortLife_ms)
 }
 
-/** The tasks that have been tried on a node, the latest first. None unless their service stays on its node. */
+/**
+ * The tasks of this task's service that have had a container or failed to start, the latest first. Empty unless the
+ * service stays on its node.
+ */
 function attemptsOf(reader: Reader, { ServiceID }: Task): ReadonlyArray<Task> {
   if (!staysOnNode(reader.get("services", ServiceID)?.Spec) || !policyOf(reader).honoursComposeKeys) return []
   return reader
@@ -152,7 +159,10 @@ export function expectedNodes(reader: Reader, task: Task): ReadonlyArray<string>
     .filter((nodeId) => !hasGivenUpOn(reader, task, nodeId))
 }
 
-/** The node on which the outside expects a task, with the results of `nodeWithData`. `avoided`: those where it keeps failing. */
+/**
+ * The node on which proxies or DNS records expect a task. The results mean the same as for `nodeWithData`. `avoided`
+ * has the nodes on which the task keeps failing.
+ */
 export function nodeWithTies(
   reader: Reader,
   nodes: NodeIndex,
@@ -166,7 +176,8 @@ export function nodeWithTies(
     const there = reader
       .find("tasks", "service", task.ServiceID)
       .filter((other) => other.NodeID === nodeId && mayBeAlive(other))
-    // Its file asks for start-first, and no filter knows the ports that it has on the host's network.
+    // The old task still holds its ports on the host's network, which no filter knows of, so start-first needs another
+    // node.
     if (spec && usesHostNetwork(spec) && there.some(isDesiredRunning)) continue
 
     const request = nodes.requestOf(reader, task)
@@ -180,7 +191,7 @@ export function nodeWithTies(
 const canReturnTo = (info: NodeInfo | undefined): info is NodeInfo & { readonly node: Node } =>
   info?.node?.Spec.Availability === "active" && info.node.Status.State !== "down"
 
-/** The task before this one in its slot, if its node has pulled this one's image. */
+/** An earlier task in this task's slot that may still run, and whose node has pulled this task's image. */
 export function pullerFor(reader: Reader, task: Task): Task | undefined {
   if (task.SpecVersion.Index === 1) return undefined
   const others = reader.find("tasks", "slot", slotKey(task)).filter(({ ID }) => ID !== task.ID)

@@ -10,12 +10,12 @@ const wait_ms_max = 2_000
 const reserves = ({ nanoCpus, memoryBytes, generic }: Request): boolean => nanoCpus + memoryBytes + generic.length > 0
 
 /**
- * Keeps room for tasks with a protected volume. Such a task is placed only after the nodes have been asked for that
- * volume. Tasks of the same release could take the room beside its data meanwhile, so those with reservations let it go
- * first.
+ * Keeps room for tasks with a protected volume. Such a task is placed only after the nodes have been queried for that
+ * volume. Other tasks of the release could take the room beside its data meanwhile, so those with reservations are
+ * delayed.
  */
 export class RoomKeeper {
-  /** Tasks with reservations whose volumes are being looked for. */
+  /** The IDs of the tasks with reservations whose volumes the nodes are still being queried for. */
   readonly #checking = new Set<string>()
   #until: Instant | undefined
 

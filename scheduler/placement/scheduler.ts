@@ -21,7 +21,7 @@ export class Scheduler implements ControlLoop {
   readonly name = "schedule"
   readonly #placer: Placer
   readonly #together: Together
-  /** Whether a decision was taken back, and needs another round. */
+  /** Whether a placement was taken back, so that another round has to follow at once. */
   #isDue = false
 
   constructor(arrivals: Arrivals, isOverdue?: IsOverdue) {
@@ -78,7 +78,7 @@ export class Scheduler implements ControlLoop {
       yield
       const task = tx.get("tasks", one.taskId)
       if (task === undefined) continue
-      // Another server of its data may have got a node in this very round.
+      // Another database server of the same data may have got a node in this very round.
       if (holderAgainst(tx, task, one.nodeId)) this.#takeBack(tx, task)
       else noteServedData(tx, tx.update("tasks", withNode(task, one, one.preassigned ? confirmed : chosen)))
     }

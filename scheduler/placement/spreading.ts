@@ -13,7 +13,7 @@ export class SpreadRanking implements Ranking {
 
   constructor(context: RankingContext, nodes: Iterable<NodeInfo>) {
     this.#root = new Branch(0)
-    // A descriptor of anything but a label spreads nothing.
+    // A spread descriptor that is not a label is ignored.
     const values = context.pipeline.request.preferences.flatMap((descriptor) => labelOf(descriptor) ?? [])
     for (const info of nodes) {
       const tasks = context.spread.get(info) ?? 0

@@ -95,7 +95,7 @@ export class Waiting {
     if (place.ids.size === 0) this.#groups.delete(place.request.specId)
   }
 
-  /** Takes all tasks of a group out: cheaper than one after the other. */
+  /** Removes a group with all its tasks, which is cheaper than removing them one by one. */
   removeGroup(group: Group): void {
     this.#groups.delete(group.request.specId)
     if (this.#places.size === group.ids.size) this.#places.clear()

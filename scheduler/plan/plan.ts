@@ -53,7 +53,7 @@ export interface MovedTies {
   readonly Service: string
   readonly From: string
   readonly To: string
-  /** What it would take along, in words, such as "port 8080 on 127.0.0.1". */
+  /** What the replica would take along, in words, such as "port 8080 on 127.0.0.1". */
   readonly Ties: ReadonlyArray<string>
 }
 
@@ -65,8 +65,8 @@ export interface Plan {
   /** Tasks that would start with an empty volume, since what it holds is on other nodes. */
   readonly LeftBehind?: ReadonlyArray<LeftBehind>
   /**
-   * Tasks that would start without their host folders. They are kept apart from `LeftBehind`, for which a script's
-   * drain is refused. Leaders before 0.8.0 do not report them.
+   * Tasks that would start without their host folders. They are not in `LeftBehind`, because entries there make a drain
+   * from a script fail. Leaders before 0.8.0 do not report them.
    */
   readonly LeftFolders?: ReadonlyArray<LeftFolder>
   /** Replicas that would take their ports or socket to another node. Leaders before 0.9.0 do not report them. */
@@ -77,15 +77,16 @@ export interface Plan {
   readonly Services: ReadonlyArray<{ readonly Name: string; readonly Change: string }>
   /** Services that would wait for others, and what for. */
   readonly Waits?: ReadonlyArray<{ readonly Service: string; readonly For: string }>
-  /** How long it would take at least; undefined when it would not come to rest. */
+  /** The minimum time that the change would take. Undefined if the cluster would not settle. */
   readonly Duration_ms?: number
 }
 
 const limits = { cycles: 100_000, span: hours(24) } as const
 
 /**
- * A store with the same objects. They are never changed in place, so they are shared. No agent would register in it, so
- * the nodes that an election has made unknown are ready, except for the leader whose silence has caused it.
+ * Copies a store for a preview. The objects are shared, since they are never changed in place. No agent would register
+ * with the copy, so nodes that an election has made unknown become ready, except for the former leader whose silence
+ * caused it.
  */
 function* copyOf(reader: Reader, { isLostLeader }: Silences): Work<ClusterStore> {
   const store = new ClusterStore()
@@ -132,7 +133,7 @@ class Rehearsal {
   #since: Instant
   /** The names of services, including removed ones. */
   readonly #names = new Map<string, string>()
-  /** Tasks of which a report is due. */
+  /** The IDs of the tasks for which a simulated agent has to report a new state. */
   #due = new Set<string>()
   /** Volumes whose nodes may have something to report. */
   #dueVolumes = new Set<string>()
@@ -186,7 +187,7 @@ class Rehearsal {
     yield* this.#cycle(change)
     const settled = yield* this.#settle()
     const left = yield* this.#leftBehind(data)
-    // Tasks that waited before the change are not its doing.
+    // Tasks that were already waiting before the change are not counted against it.
     const unplaced = yield* this.#tasksWhere((task) => waits(task) && !waiting.has(task.ID))
     return {
       Steps: this.#steps,

@@ -1,7 +1,9 @@
 import type { Applied } from "../../core/store/change.ts"
 import { slotKey } from "../../core/store/tables.ts"
 
-/** How many cycles without progress are a stall: far more than any step of a task or a move takes. */
+/**
+ * The number of cycles without progress that counts as a stall. It is far more than any step of a task or a move takes.
+ */
 const idleCycles_max = 200
 
 /** Detects a preview that goes in circles. Progress means a state that it has not been in before. */
@@ -17,8 +19,8 @@ export class Progress {
   }
 
   /**
-   * Counts a cycle, and returns whether the preview has stalled. Each of `tasks` may have a timer that runs out without
-   * an effect.
+   * Counts a cycle, and returns whether the preview has stalled. The limit grows with the number of tasks, because each
+   * may have a timer that expires without an effect.
    */
   isStalled(tasks: number): boolean {
     return ++this.#idleCycles > idleCycles_max + tasks

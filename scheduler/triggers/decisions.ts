@@ -17,13 +17,14 @@ export type Job = Pick<Service, "Spec" | "SpecVersion" | "Runs">
 export interface DueDecision {
   readonly due: Instant
   /**
-   * "queue": its run starts when `stepOfQueued` says so, as a rule at once. "defer": the same, although the current run
-   * forbids that, because that run has started late. Otherwise it is missed for this reason.
+   * What happens to the due time. "queue": its run starts when `stepOfQueued` says so, usually at once. "defer": it is
+   * queued although the current run forbids an overlap, because that run started late. Any other value is the reason
+   * why it is missed.
    */
   readonly action: "queue" | "defer" | MissedRun["Because"]
 }
 
-/** What becomes of the due times that have come, the earliest first. At most one of them gets a run. */
+/** Decides for each due time that has come whether it runs or is missed, the earliest first. At most one gets a run. */
 export function decideDueTimes({ Spec, Runs = {} }: Job, { onTime, late }: DueTimes): ReadonlyArray<DueDecision> {
   const { Concurrency = "forbid", MissedFires = "one" } = triggersOf(Spec)
   const { Current, Queued } = Runs
@@ -34,14 +35,16 @@ export function decideDueTimes({ Spec, Runs = {} }: Job, { onTime, late }: DueTi
   if (Current === undefined) return [...skipped, { due, action: "queue" }]
   if (Queued !== undefined) return [...skipped, { due, action: "overlap" }]
 
-  // After an outage, the end of the last run may only have gone unreported, so the run that makes up waits for it.
+  // A run that makes up for an outage waits for the current run, whose end may just not have been reported yet.
   if (Concurrency === "queue" || makesUp) return [...skipped, { due, action: "queue" }]
   return [...skipped, { due, action: Current.Delay && !Current.Dropped ? "defer" : "overlap" }]
 }
 
 const dependencyWait_ms_max = minutes(10)
 
-/** The steady time at which the queued run has waited long enough: for its dependencies, or for a run that was late. */
+/**
+ * The steady time at which the queued run stops waiting for its dependencies, or for a current run that started late.
+ */
 export function endOfWait(job: Job): Instant | undefined {
   const wait = waitOfRun(job)
   const current = job.Runs?.Current
@@ -50,8 +53,8 @@ export function endOfWait(job: Job): Instant | undefined {
 }
 
 /**
- * For a new leader: what becomes of a run whose wait for its dependencies has ended while the cluster had no leader. Like
- * any run that makes up for an outage, it gets a whole wait, because its database may still be booting.
+ * Decides, for a new leader, what happens to a run whose wait for its dependencies ended while the cluster had no
+ * leader. Unless it is missed, it gets a whole new wait, because its database may still be booting.
  */
 export function stepAfterOutage(
   job: Job,
@@ -64,8 +67,8 @@ export function stepAfterOutage(
 }
 
 /**
- * What becomes of the queued due time. `unready`: the dependencies that it would wait for.
- * "drop": the current run would not have ended in time even without its delay.
+ * Decides the next step for the queued due time. `unready` are the dependencies that it would wait for. "drop" means
+ * that it is missed: the current run would not have ended in time even if it had not started late.
  */
 export function stepOfQueued(
   job: Job,
@@ -77,12 +80,15 @@ export function stepOfQueued(
   const isOverdue = steadyTime >= (endOfWait(job) ?? Number.POSITIVE_INFINITY)
   if (Current) return isOverdue ? "drop" : "none"
 
-  // Only one due time can be queued, so the next one would be lost.
+  // The run stops waiting when the next one is due, because only one due time can be queued.
   const mustMakeRoom = wallTime >= Next
   return isOverdue || mustMakeRoom || unready.length === 0 ? "start" : "wait"
 }
 
-/** What becomes of the current run. "renew": it has no node yet, and gets the latest spec, which may fit on one. */
+/**
+ * Decides the next step for the current run. "renew" means that its task has no node yet, and is replaced by one with
+ * the latest spec, which may fit on a node.
+ */
 export function stepOfRun(
   job: Job,
   run: JobRun,
@@ -95,7 +101,8 @@ export function stepOfRun(
   if (mayBeAlive(task)) return !isWanted && run.IsCancelled && isNodeDown(node) ? "end" : "keep"
   if (!isWanted) return "end"
 
-  // It may wait for a node for days, and must not begin in the middle of what the pause is for.
+  // A scheduled run that has not started is cancelled by a pause. It may wait for a node for days, and must not start
+  // during the pause.
   if (run.Due !== undefined && pauseOf(job)) return "cancel"
   const isOutdated = task.SpecVersion.Index !== job.SpecVersion.Index || (task.NodeID !== undefined && !node)
   return isOutdated ? "renew" : "keep"

@@ -1,5 +1,6 @@
-// Which due times of a schedule start a run. A clock may be set far ahead and then back, so the last started time alone
-// would silence a schedule until the clock got there again. Spans of started times are kept instead.
+// Decides which due times of a schedule start a run. A clock may be set far ahead and then back, so remembering only
+// the last started time would silence a schedule until the clock got there again. Spans of started times are kept
+// instead.
 
 import type { NextDue } from "../../core/cron.ts"
 import { type Instant, minutes } from "../../core/instant.ts"
@@ -7,7 +8,9 @@ import type { Span } from "../../core/model/job-runs.ts"
 
 const spans_max = 8
 
-/** How late a run may start and still be on time. A due time names a minute, so an election misses none. */
+/**
+ * How late a run may start and still be on time. A due time names a whole minute, so an election does not make it late.
+ */
 export const onTime_ms = minutes(1)
 
 export function nextUnstarted(nextDue: NextDue, started: ReadonlyArray<Span>, after: Instant): Instant {
@@ -23,7 +26,7 @@ export function withStarted(nextDue: NextDue, started: ReadonlyArray<Span>, due:
   const spans = [...started.filter(([first]) => first !== own[0]), own].sort(([a], [b]) => a - b)
   if (spans.length <= spans_max) return spans
 
-  // The gap after this due time has the times that come next.
+  // The gap after the new span is never closed, because it holds the due times that come next.
   const gaps = spans.map((span, index) => ((span === own ? undefined : spans[index + 1]?.[0]) ?? Infinity) - span[1])
   const closest = gaps.indexOf(Math.min(...gaps))
   const ends = spans.slice(closest, closest + 2).flat()

@@ -30,7 +30,7 @@ export class JobTimer implements ControlLoop {
   /** The IDs of the jobs with triggers. */
   readonly #jobs = new Set<string>()
   readonly #timers = new Timers()
-  /** The jobs with a run that waits, and when each wait ends. As a rule there are none. */
+  /** The jobs with a run that waits, and below the timers that end those waits. Usually there are none. */
   readonly #waiting = new Set<string>()
   readonly #waitTimers = new Timers()
 
@@ -50,7 +50,7 @@ export class JobTimer implements ControlLoop {
       if (table === "tasks" && before && this.#jobs.has(before.ServiceID)) toFollow.add(before.ServiceID)
       if (table === "nodes" && before?.Status.State !== after?.Status.State)
         for (const job of this.#jobs) toFollow.add(job)
-      // Timers do not follow the wall clock.
+      // A step of the clock reschedules all jobs, because timers do not follow the wall clock.
       if (table === "clusters" && before?.ClockStepSum !== after?.ClockStepSum)
         for (const job of this.#jobs) toSchedule.add(job)
     })
@@ -132,7 +132,8 @@ function keepSchedule(turn: CycleInput, job: Service): Service {
   const planned = job.Runs?.Schedule === Schedule ? job.Runs.Next : undefined
   const fired = planned === undefined ? job : fire(turn, job, nextDue, planned)
   const upcoming = nextUnstarted(nextDue, fired.Runs?.Started ?? [], tx.wallTime)
-  // A time that daylight saving has put off is found only from before the change.
+  // The planned time is kept if it is earlier, since a time that daylight saving has put off is found only from before
+  // the change.
   const Next = planned !== undefined && planned > tx.wallTime ? Math.min(planned, upcoming) : upcoming
   return changeRuns(tx, fired, { Schedule, Next })
 }

@@ -1,4 +1,4 @@
-// Whether the services that a job needs can serve it.
+// Decides whether the services that a job depends on are ready for it.
 
 import { isSpared } from "../../core/model/health.ts"
 import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
@@ -22,8 +22,9 @@ export function unreadyDependencies(reader: Reader, job: Service): ReadonlyArray
 }
 
 /**
- * Marks the running tasks that a node's registration does not list. After a boot, a node registers before it reports
- * that its tasks have ended. The mark bridges that moment. Only a job's dependencies are worth the write.
+ * Marks the running tasks that a node's registration does not list as missing. After a boot, a node registers before it
+ * reports that its tasks have ended, and the mark bridges that moment. Only dependencies of jobs with triggers are
+ * marked, to save writes.
  */
 export function markMissingTasks(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
   const listed = new Set(running)

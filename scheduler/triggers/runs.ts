@@ -91,8 +91,8 @@ function endRun(tx: Transaction, job: Service, Last: EndedRun): Service {
 }
 
 /**
- * Pauses all schedules, for a cluster that goes on from an earlier state. A run that was about to start then may have
- * taken place since.
+ * Pauses all schedules after the cluster was recovered from an earlier state. Runs that were about to start in that
+ * state are cancelled, because they may have taken place since.
  */
 export function pauseSchedules(tx: Transaction): void {
   for (const job of [...tx.all("services")]) {

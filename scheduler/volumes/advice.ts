@@ -7,7 +7,7 @@ import { ageOf, expectedCopy, hostOf } from "./records.ts"
 
 /* What a user can do about a volume whose data is not at its home. */
 
-/** The command that goes on with the newest copy, or without data if there is none. */
+/** Advice that names the `volume use` command for the newest copy, or for starting without data if there is no copy. */
 export function useAdvice(reader: Reader, record: VolumeRecord): string {
   const { ID, Home } = record
   const [newest] = candidatesOf(reader, record)
@@ -63,7 +63,7 @@ export function missingAdvice(reader: Reader, record: VolumeRecord): string {
   return `${describeReplacement(record)}${describeCopy(reader, record, newest)}; ${useAdvice(reader, record)}${orEmpty}`
 }
 
-/** Advice for a home that is down. That usually comes back, so no command is offered that would give up writes. */
+/** Advice for a home that is down. The node usually comes back, so no command is offered that would give up writes. */
 export function downAdvice(reader: Reader, record: VolumeRecord): string {
   const [newest] = candidatesOf(reader, record)
   const command = newest && isLatest(record, newest) ? `; ${useAdvice(reader, record)}` : ""

@@ -52,7 +52,7 @@ export function importTarget(reader: Reader, name: string, chosen: Node | undefi
   if (!/^[a-zA-Z0-9][\w.-]{1,254}$/.test(name)) return refuse(400, `${JSON.stringify(name)} is not a valid volume name`)
   const cannot = (reason: string) => refuse(409, `the data of volume ${name} cannot be replaced: ${reason}`)
   const record = reader.get("volumes", name)
-  // An older leader would start the tasks in the middle of it.
+  // All managers must support imports, because an older leader would start the tasks in the middle of one.
   const older = reader.find("nodes", "group", "member").map(releaseError).find(Boolean)
   const error = older ?? (record && recordError(reader, record))
   if (error) return cannot(error)

@@ -19,7 +19,7 @@ export interface LiveUser {
   readonly claim: Claim
   /** Set if only this slot of the service uses the data. */
   readonly slot: number | undefined
-  /** Its tasks that mount the volume and have not ended. */
+  /** The service's tasks that mount the volume and have not ended. */
   readonly tasks: ReadonlyArray<Task>
 }
 
@@ -58,7 +58,7 @@ export function liveUsers(reader: Reader, { ID, Users }: VolumeRecord): Readonly
       service,
       claim,
       slot,
-      // Most callers do not ask, and a service may have thousands.
+      // The tasks are found lazily, since most callers do not need them and a service may have thousands.
       get tasks() {
         tasks ??= findTasks(slot)
         return tasks
@@ -79,13 +79,15 @@ const claimOn = (volume: string, claims: ReadonlyArray<Claim>): Claim | undefine
 function keepingSlot(reader: Reader, { OwnSlot }: VolumeUser, { ID, Spec }: Service, claim: Claim): number | undefined {
   if (!claim.isShared || !claim.isWritable || modeOf(Spec) !== "replicated") return undefined
   if (OwnSlot === undefined) return protects(claim.label) ? 1 : undefined
-  // A service that was created again may not have that slot.
+  // A service that was recreated may not have the recorded slot, so slot 1 takes over.
   return reader.find("tasks", "slot", slotKey({ ServiceID: ID, Slot: OwnSlot })).length > 0 ? OwnSlot : 1
 }
 
 export const protects = (policy: VolumePolicy | undefined): boolean => policy === "follow" || policy === "stay"
 
-/** Whether it is a global service, or one whose replicas all use the data. */
+/**
+ * Whether all tasks of a user's service mount the volume: the service is global, or none of its replicas owns the data.
+ */
 export const isSpread = ({ claim, slot }: LiveUser): boolean => claim.isShared && slot === undefined
 
 /** A volume's policy and the services that it binds. */
@@ -94,7 +96,8 @@ export interface Binding {
   /** The users whose tasks run at the home, or wait. */
   readonly bound: ReadonlyArray<LiveUser>
   /**
-   * The bound users that the data has to be with. The others, such as backup jobs, neither cause nor prevent a move.
+   * The bound users that the data has to stay with. The other bound users, such as backup jobs, neither cause nor
+   * prevent a move.
    */
   readonly owners: ReadonlyArray<LiveUser>
 }
@@ -110,7 +113,7 @@ export function bindingOf(reader: Reader, record: VolumeRecord): Binding {
   const policy = ownPolicy(record, live) ?? defaultPolicy(reader)
   if (policy === "per-node" || record.NotLocal) return unbound
   const willing = live.filter(({ claim }) => claim.label !== "per-node")
-  // Shared claims are bound to a home that exists, or that another task is about to get.
+  // Shared claims are bound only if the volume has a home, or another task is about to give it one.
   const expectsHome = record.Fixed || willing.some((one) => !one.claim.isShared && one.tasks.length > 0)
   const bound = expectsHome ? willing : willing.filter(({ claim }) => !claim.isShared)
   if (live.length > 0 && bound.length === 0 && !(record.Fixed && protects(record.Policy))) return unbound
@@ -136,7 +139,7 @@ export function ownPolicy(record: VolumeRecord, live: ReadonlyArray<LiveUser>): 
       candidate.claim.label === "per-node" && candidate.user.Label !== "per-node" && !isJobOrReader(record, candidate),
   )
   if (isGivenUp || record.Policy === "per-node") return undefined
-  // Records of 0.4.0 have the policy only in their users.
+  // Records from Drydock 0.4.0 store the policy only in their users' labels.
   const absent = record.Users.filter((user) => !live.some((candidate) => candidate.user === user))
   return record.Policy ?? (record.Fixed && strongest(absent.map(({ Label }) => Label)))
 }
@@ -144,7 +147,7 @@ export function ownPolicy(record: VolumeRecord, live: ReadonlyArray<LiveUser>): 
 const strongest = (labels: ReadonlyArray<VolumePolicy | undefined>): VolumePolicy | undefined =>
   (["stay", "follow"] as const).find((policy) => labels.includes(policy))
 
-/** Whether it is a job, a check or a reader on the volume of another service. */
+/** Whether a user is a job, a check or a reader on a volume that belongs to another service. */
 const isJobOrReader = ({ Users }: VolumeRecord, { user, service, claim }: LiveUser): boolean =>
   Users.length > 1 &&
   !protects(user.Label) &&
@@ -184,14 +187,17 @@ export function homesOfGlobal(reader: Reader, service: Service): ReadonlyArray<s
   return homes.length === 0 ? undefined : homes
 }
 
-/** Whether the task must run at the home of some volume. Its replacement cannot start first. */
+/** Whether the task must run at the home of some volume. */
 export const isBoundTask = (reader: Reader, task: Task): boolean => boundVolumes(reader, task).length > 0
 
 /** Whether the task may stay on a node that it should leave, because its data is being copied from there. */
 export const isKeptForMove = (reader: Reader, task: Task): boolean =>
   boundVolumes(reader, task).some(({ Home, Move }) => Home === task.NodeID && isBeforeStop(Move))
 
-/** Whether a task may start at its home although that takes no new tasks: a move must not leave the service down. */
+/**
+ * Whether a task may start at its volumes' home although that node takes no new tasks, so that a move does not leave
+ * the service down.
+ */
 export function mayReturnHome(reader: Reader, task: Task): boolean {
   const isPaused = reader.get("nodes", task.NodeID ?? "")?.Spec.Availability === "pause"
   return (isPaused && wasMoved(task)) || isKeptForMove(reader, task)
@@ -200,6 +206,6 @@ export function mayReturnHome(reader: Reader, task: Task): boolean {
 /** Whether the task replaces one that was stopped for a move of its volume. */
 export const wasMoved = ({ Cause }: Task): boolean => isForVolume(Cause)
 
-/** Whether a copy of one of the task's volumes is running, for which updates wait. */
+/** Whether one of the task's volumes is being copied for a move. Updates wait for that. */
 export const isBeingCopied = (reader: Reader, task: Task): boolean =>
   boundVolumes(reader, task).some(({ Move }) => Move?.State === "copying")

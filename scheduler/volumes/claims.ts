@@ -18,11 +18,13 @@ export interface Claim {
   readonly name: string
   readonly mount: Mount
   readonly isWritable: boolean
-  /** The slot, but only if the name depends on it. */
+  /** The task's slot, if the volume's name depends on it. */
   readonly slot: number | undefined
   /** The policy in the service's labels. */
   readonly label: VolumePolicy | undefined
-  /** Whether several replicas mount this name, or a global service does. Such a claim gives no volume a home. */
+  /**
+   * Whether several replicas mount this name, or a global service does. Such a claim does not give the volume a home.
+   */
   readonly isShared: boolean
 }
 
@@ -66,8 +68,8 @@ export function claimsOfService(reader: Reader, service: Service, slot: number):
 }
 
 /**
- * A stable `Version` for each service's next task, so that its claims are cached as those of tasks are. Each of its
- * volumes asks for all of them.
+ * A stable `Version` object for each service's next task, so that its claims are cached like those of existing tasks.
+ * Every volume of the service asks for all of them.
  */
 const nextVersions = new WeakMap<Service, Version>()
 
@@ -79,7 +81,7 @@ export function claimsOfTask(reader: Reader, task: Task): ReadonlyArray<Claim> {
   const kept = keptClaims(reader, service, version.Spec, task.Slot ?? 1)
   if (kept.length === 0) return named
 
-  // Once the task has a container, its node has said what that mounts.
+  // Once the task has a container, only the recorded volumes that its node reports as mounted count.
   const hasContainer = stateRank(task.Status.State) >= stateRank("ready")
   return [...named, ...kept.filter(({ name }) => !hasContainer || mountsVolume(task, name))]
 }
@@ -92,8 +94,8 @@ export function mayHaveClaims(reader: Reader, task: Task): boolean {
 }
 
 /**
- * The claims on the recorded volumes that a spec does not name. None is shared: all replicas run at the home of a
- * written path, as all tasks of a job do at that of its volume.
+ * A task's claims on recorded volumes that its spec does not name: anonymous volumes and written project paths. None is
+ * shared, because all replicas run at the home of a written path, as all tasks of a job run at the home of its volume.
  */
 function keptClaims(reader: Reader, service: Service, spec: TaskSpec, slot: number): ReadonlyArray<Claim> {
   if (!keepsVolumes(reader, service)) return none
@@ -119,8 +121,8 @@ function namedClaims(service: Service, version: Version, task: Pick<Task, "Slot"
 }
 
 /**
- * A cache of claims, which several loops ask for whenever a task changes. `spec`: the service's, with which they were
- * computed.
+ * A cache of claims, which several loops ask for whenever a task changes. `spec` is the service's spec from which they
+ * were computed.
  */
 const claimsByVersion = new WeakMap<
   Version,
@@ -138,7 +140,7 @@ function claimsOf(owner: Owner, version: Version, slot: number): ReadonlyArray<C
     // Only replicated services have stable slots, and so volumes for each. All tasks of a job run at the one home.
     const name = kind === "fixed" || (kind === "per slot" && mode === "replicated") ? nameIn(slot) : undefined
     const isShared = mode === "replicated" ? kind === "fixed" && replicasOf(owner.Spec) > 1 : mode !== "replicated-job"
-    // The engine refuses any other name, and reports why.
+    // An invalid name gives no claim. The engine will refuse it, and report why.
     if (name === undefined || !/^[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}$/.test(name)) return none
     const { isWritable, policy: label } = useOf(mount, owner.Spec)
     return [{ name, mount, isWritable, slot: kind === "per slot" ? slot : undefined, label, isShared }]
@@ -160,7 +162,10 @@ function templateKind(mount: Mount, nameIn: (slot: number, place?: string) => st
   return kind
 }
 
-/** Expands the template in a volume's name. `place` stands for all that differs between two tasks of one slot. */
+/**
+ * Expands the template in a volume's name. `place` fills in every field that differs between two tasks of one slot,
+ * such as the node and the task's ID.
+ */
 function expandName(source: string, owner: Owner, version: Version, slot: number, place: string): string | undefined {
   const { Name } = owner.Spec
   const expanded = expand(source, {
@@ -172,8 +177,8 @@ function expandName(source: string, owner: Owner, version: Version, slot: number
 }
 
 /**
- * The order in which a stack's services are created. Those that need room beside their data come first, or another one
- * could take it. Those that depend on others keep their place.
+ * The order in which a stack's services are created. Those with reservations and volumes come first, so that no other
+ * takes the room beside their data. Services with dependencies keep their place.
  */
 export function creationOrder(services: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
   const isEarly = (spec: ServiceSpec): boolean =>

@@ -24,7 +24,9 @@ import {
 import { acceptsNode, bindingOf, homesOfGlobal, isKeptForMove, isSpread, type LiveUser, liveUsers } from "./binding.ts"
 import { changeVolume, copyOn, isBeforeStop } from "./records.ts"
 
-/** Replaces the tasks of a volume that may not go on where they are. The replacements wait for their home. */
+/**
+ * Replaces the tasks of a volume that may not keep running where they are. The replacements wait for the volume's home.
+ */
 export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   if (record.Users.some(({ Returns }) => Returns)) returnTasks(turn, starts, record)
   const { Fixed, Import, LastImport, LastMove } = record
@@ -84,8 +86,8 @@ function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeReco
 }
 
 /**
- * Whether a task may keep running away from the home. A label restarts no writer that has data of its own, which goes
- * to the home when it is next replaced.
+ * Whether a task may keep running away from the volume's home. Adding a label does not restart a writer that has its
+ * own copy: it goes to the home when it is next replaced.
  */
 function mayStayAway(record: VolumeRecord, user: LiveUser, task: Task): boolean {
   const isOnOwnCopy = (copyOn(record, task.NodeID)?.Kind ?? "foreign") === "foreign" && record.Move?.To !== task.NodeID
@@ -101,19 +103,19 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
   if (task.NodeID !== Home) return mayStayAway(record, user, task) ? undefined : moved
   if (Move !== undefined && !isBeforeStop(Move)) return moved
   if ((record.Doubt?.Newest ?? Home) !== Home) return { ...moved, Type: "volume-unproven" }
-  // Its node does not start it. Only a task that waits for its home can say why.
+  // The node would not start this task, so it is replaced by one that waits for its home and can report why.
   const isHeld = record.Doubt !== undefined || (record.Missing && !record.NewBy)
   if (isHeld && stateRank(task.Status.State) < stateRank("running")) return { ...moved, Type: "volume-unproven" }
   if (record.Unconfirmed && stateRank(task.Status.State) < stateRank("starting"))
     return { ...moved, Type: "volume-unproven" }
-  // A start-first update or drain had begun before the volume was bound. Two tasks must not write to it.
+  // A successor exists if a start-first update or drain began before the volume was bound. Both must not write to it.
   const successor = user.tasks.find((other) => other.Slot === task.Slot && !other.NodeID && isDesiredRunning(other))
-  // A job's next run waits for the earlier one by itself.
+  // A job's earlier run is not stopped, since the next run waits for it anyway.
   if (successor && isOfIteration(task, user.service) && !overlapsAtHome(tx, user.service, task))
     return successor.Cause ?? moved
   if (node === undefined || node.Status.State === "down" || isKeptForMove(tx, task)) return undefined
   if (node.Spec.Availability === "drain") return onNode("node-drained", node)
-  // The constraint enforcer has spared the task for a move that is over now.
+  // The constraint enforcer spared this task for a move, so it has to be stopped here once that move is over or stuck.
   const wasSpared = Stuck !== undefined || LastMove?.EndedAt === tx.timestamp
   const isExcluded = node.Spec.Availability === "active" && !acceptsNode(user.service, node)
   return wasSpared && isExcluded ? onNode("constraint", node) : undefined
@@ -122,7 +124,7 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
 export function replace(turn: CycleInput, starts: DelayedStarts, service: Service, task: Task, cause: Cause): void {
   const { tx, now } = turn
   stopTask(tx, task.ID, "shutdown", cause)
-  // The run may have begun, and must not begin twice.
+  // A scheduled run is not replaced, because it may have begun and must not begin twice.
   if (hasTriggers(service.Spec) && mayBeAlive(task)) return
   // A move is no failure of the task, so its restart policy does not apply.
   if (!isForVolume(cause) && !mayRestart(tx, task)) return

@@ -32,9 +32,15 @@ type Queried = Map<string, number>
  */
 export class HomeWaiter implements ControlLoop {
   readonly name = "wait for volumes"
-  /** Pending tasks with plain volumes and no node, each with the volumes and homes that were queried for it. */
+  /**
+   * The pending tasks that may have to wait for volumes, by ID, each with the volumes and homes that were queried for
+   * it.
+   */
   readonly #pending = new Map<string, Queried>()
-  /** For each volume without a home, the one task for which the scheduler may choose. The others follow it. */
+  /**
+   * For each volume without a home, the one task whose node the scheduler may choose. The volume's other tasks follow
+   * it.
+   */
   readonly #choosing = new Map<string, string>()
 
   nextWake(): undefined {
@@ -80,7 +86,7 @@ export class HomeWaiter implements ControlLoop {
     const queried = this.#pending.get(task.ID) ?? new Map()
     const early = reasonOfSurplus(tx, task) ?? reasonBeforeCheck(tx, volumes) ?? reasonOfStrays(tx, task)
     if (early !== undefined) {
-      // A node that comes back may have lost its disk.
+      // The nodes are queried again after this wait, because a node that comes back may have lost its disk.
       queried.clear()
       return { type: "wait", reason: early }
     }
@@ -105,11 +111,11 @@ export class HomeWaiter implements ControlLoop {
 const isWaiting = (task: Task): boolean =>
   task.Status.State === "pending" && (task.NodeID === undefined || task.Slot === undefined) && isDesiredRunning(task)
 
-/** Whether the nodes have reported where the volume is since the task began to wait. Asks them if not. */
+/** Whether the nodes have reported where the volume is since the task began to wait. If not, this starts a query. */
 function check({ tx, random }: CycleInput, record: VolumeRecord, queried: Queried): boolean {
   const { ID, Home, Epoch, Fixed, Surveyed, Query } = record
   const home = Fixed ? tx.get("nodes", Home ?? "") : undefined
-  // A node of an earlier release would never answer.
+  // A home with an older Drydock would never answer, so it is not queried.
   if (home !== undefined && !supports(home, "volumes")) return true
 
   // A survey is repeated when a node that may have a copy returns, because its answer may settle which copy is the newest.

@@ -41,9 +41,9 @@ export class HomeRecorder implements ControlLoop {
     const names = yield* touchedVolumes(turn)
     const tasks = yield* touchedTasks(turn)
     if (names.size + tasks.length === 0) return
-    // Tasks from before the cluster kept records, or whose service has only now come to have one replica.
+    // These are tasks from before the cluster kept records, or whose service has only now come to have one replica.
     const unrecorded: Array<Task> = []
-    // The changes of a leader's first cycle are not passed to its loops.
+    // A leader's first cycle passes no changes to its loops, so the transaction's own writes stand in.
     const changes = turn.first ? [...tx.steps] : turn.changes
     const isUpgrade = changes.some(
       ({ table, before }) => table === "clusters" && (before?.StoreFormat ?? 1) < features.volumes.format,
@@ -53,7 +53,7 @@ export class HomeRecorder implements ControlLoop {
       if (table === "tasks" && after && isFirstStart(before, after)) started.set(id, after)
     })
     yield* scan(tasks, (task) => {
-      // At other times, the volume of a task that has ended may have been removed since.
+      // Ended tasks count only at an upgrade of the store. At other times, their volumes may have been removed since.
       const isCurrent = isUpgrade || (mayBeAlive(task) && isDesiredRunning(task))
       if (hasStarted(task) && isCurrent && !started.has(task.ID) && isUnrecorded(tx, task)) unrecorded.push(task)
     })
@@ -76,7 +76,10 @@ export class HomeRecorder implements ControlLoop {
 const hasReturnedOrUpgraded = (before: Node | undefined, after: Node): boolean =>
   after.Status.State === "ready" && (before?.Status.State !== "ready" || releaseOf(before) !== releaseOf(after))
 
-/** Releases before 0.12.0 neither reported nor stored the share behind an external volume, so the nodes are asked again. */
+/**
+ * Queries the nodes for the network share behind an external volume, if its record lacks one. Releases before 0.12.0
+ * neither reported nor stored it.
+ */
 function askForShare({ tx, random }: Pick<CycleInput, "tx" | "random">, name: string): void {
   const { NotLocal, Share, Query, Unconfirmed } = tx.get("volumes", name) ?? {}
   if (NotLocal && !Share && !Query && !Unconfirmed) changeVolume(tx, name, { Query: { ID: newId(random), Of: "all" } })
@@ -89,7 +92,10 @@ function askForShare({ tx, random }: Pick<CycleInput, "tx" | "random">, name: st
 const isFirstStart = (before: Task | undefined, after: Task): boolean =>
   hasStarted(after) && !(before && (hasStarted(before) || !isDesiredRunning(before)))
 
-/** Runs after the scheduler, so that a first home is committed together with the task that gets it. */
+/**
+ * Gives a new volume its first home when a task is assigned. It runs after the scheduler, so that both are committed
+ * together.
+ */
 export class FirstHomes implements ControlLoop {
   readonly name = "first homes"
 
@@ -118,7 +124,8 @@ export function noteClaims(tx: Transaction, Service: string, claims: ReadonlyArr
     const users = record?.Users ?? []
     const known = users.find((user) => user.Service === Service)
     if (known === undefined) {
-      // Only a change to "per-node" ends the protection. That of a service which takes the volume over counts as one.
+      // Only a change to "per-node" ends the protection. A service that takes the volume over with that label is
+      // recorded without it, so that it counts as such a change.
       const takesOver = record !== undefined && Label === "per-node" && liveUsers(tx, record).length === 0
       const IsLater = users.length > 0 || undefined
       changeVolume(tx, name, { Users: [...users, { Service, Slot, Label: takesOver ? undefined : Label, IsLater }] })
@@ -128,7 +135,7 @@ export function noteClaims(tx: Transaction, Service: string, claims: ReadonlyArr
   })
 }
 
-/** Brings a record in line with the services, tasks and nodes that exist. */
+/** Brings a volume's record in line with the services, tasks and nodes that exist. */
 export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string): void {
   const { tx } = turn
   const stored = tx.get("volumes", name)
@@ -137,7 +144,7 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
   const Policy = ownPolicy(record, liveUsers(tx, record)) ?? (record.Policy && "per-node")
   record = changeVolume(tx, name, { Policy })
   let binding = bindingOf(tx, record)
-  // No container got as far as to create the volume, so the scheduler may choose again.
+  // The home is dropped if no container got as far as creating the volume, so that the scheduler may choose again.
   if (record.NewBy === "scheduler" && record.Missing && !binding.bound.some((binding) => taskAtHome(record, binding)))
     record = changeVolume(tx, name, noHome(record))
   if (record.Unconfirmed) record = askAfterRecovery(turn, record, binding)
@@ -155,7 +162,7 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
     const seen = one ? presentUser(record, one, isBound, live.filter(isSingle).length === 1) : user
     const spec = serviceNamed(tx, user.Service)?.Spec
     const present = spec ? { ...seen, Target: writtenTarget(spec, name) } : seen
-    // The data has moved even if the service has not started since.
+    // A user's node follows the home, because the data has moved even if the service has not started since.
     return record.Fixed && present.AtHome && present.Node ? { ...present, Node: Home } : present
   })
   const isUnknown = Home === undefined && Copies.length === 0 && Query === undefined && !record.Unconfirmed
@@ -164,8 +171,8 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
 }
 
 /**
- * The fields to clear when a volume is unprotected. Nothing checks its home then, so that has to be found again if it
- * is protected once more.
+ * The fields to clear when a volume loses its protection. Nothing checks its home then, so the home has to be found
+ * again if the volume is protected once more.
  */
 const unprotected = {
   Fixed: undefined,
@@ -190,22 +197,25 @@ function presentUser(record: VolumeRecord, one: LiveUser, isBound: boolean, isAl
     Label: claim.label,
     AtHome: isFixed && (user.AtHome || taskAtHome(record, one)) ? true : undefined,
     OwnSlot: isKeeper ? (one.tasks.find(isDesiredRunning)?.Slot ?? 1) : user.OwnSlot,
-    // After scaling, the tasks that run are recorded again in the other form.
+    // A shared claim is recorded per slot in `Nodes`, so `Node` is cleared when a service is scaled up.
     Node: claim.isShared ? undefined : user.Node,
     DataOn: claim.label === "per-node" ? undefined : user.DataOn,
   }
 }
 
-/** A home that is new, was chosen by hand or was recorded by 0.4.0 gets a mark, while its tasks keep running. */
+/**
+ * Gives an identity to a fixed home that has none: one that is new, was chosen by hand or was recorded by 0.4.0. Its
+ * node then writes the mark, while the tasks keep running.
+ */
 function giveIdentity({ tx, random }: Pick<CycleInput, "tx" | "random">, record: VolumeRecord): VolumeRecord {
   const { ID, Fixed, Epoch, Generation = 0, Missing, NewBy, Move } = record
   if (!Fixed || expectedCopy(record) !== undefined || (Move && !isBeforeStop(Move))) return record
-  // What appears in the place of a missing volume is not the data.
+  // A missing volume adopts nothing, because whatever appears in its place is not the data.
   const Adopts = Missing && !NewBy ? undefined : "any"
   return changeVolume(tx, ID, { Identity: { ID: newId(random), Epoch, Adopts }, Generation: Generation + 1 })
 }
 
-/** The most users with removed services that a record keeps. */
+/** The most removed services that a record keeps among its users. */
 const removedUsers_max = 10
 
 /**
@@ -236,7 +246,8 @@ function fixHome(
   const { bound, owners } = binding
   const { Surveyed, Copies } = record
   const isNew = Surveyed && record.Home === undefined && Copies.length === 0
-  // A service that is bound only by another's label may have started on an empty volume before that one existed.
+  // Users with their own label decide, since one that is bound only by another's may have started earlier, on an empty
+  // volume.
   const labelled = owners.filter(({ claim }) => protects(claim.label ?? defaultPolicy(tx)))
   const mayReplicasChoose = isNew && areOwnersHeld(binding)
   const deciding = (isNew || labelled.length === 0 ? bound : labelled).filter(
@@ -244,15 +255,16 @@ function fixHome(
   )
   const running = deciding.flatMap(({ tasks }) => tasks).filter((task) => isDesiredRunning(task) && mayBeAlive(task))
   const [place, ...otherPlaces] = new Set(running.map(({ NodeID = "" }) => NodeID))
-  // Kept and diverged copies are known to be outdated.
+  // Only a foreign copy qualifies, because kept and diverged copies are known to be outdated.
   const only = Surveyed && Copies.length === 1 && Copies[0]?.Kind === "foreign" ? Copies[0].Node : undefined
   const home = place ?? only
   if (home === undefined || otherPlaces.length > 0 || !tx.get("nodes", home)) return record
   const hasData = place === undefined || running.some(hasStarted) || record.Home === home || copyOn(record, home)
-  // A task that has not started may be about to create an empty volume. The other copies may be the real ones.
+  // No home is fixed for a task that has not started: it may be about to create an empty volume while the data is
+  // elsewhere.
   if (!hasData && !isNew) return record
 
-  // Services that run on it together already may go on.
+  // Services that already run on the volume together may keep doing so, and do not count as later writers.
   const sharers = bound.filter((user) => user.tasks.some((task) => task.NodeID === home && hasStarted(task)))
   const Users = record.Users.map((user) =>
     sharers.slice(1).some((sharer) => sharer.user === user) ? { ...user, IsLater: undefined } : user,

@@ -12,7 +12,8 @@ import { changeVolume, endMove, hostOf, newHome } from "./records.ts"
 export function importOrder(reader: Reader, record: VolumeRecord, { ID, To, IsEmpty }: VolumeImport): VolumeOrder {
   const { bound } = bindingOf(reader, record)
   const tasks = bound.flatMap((user) => user.tasks).filter(({ NodeID }) => NodeID === To)
-  // A volume that exists does not get the labels of its first mount, by which its stack is known.
+  // The order carries the labels that name the volume's stack, because an existing volume does not get them from a
+  // mount.
   const labels = bound.find(({ claim }) => !sharedPathOf(claim.mount))?.claim.mount.VolumeOptions?.Labels ?? {}
   return {
     type: "import",
@@ -33,7 +34,10 @@ export function endImport(
     changeVolume(tx, ID, { Import: undefined, LastImport: { ID: Import.ID, EndedAt: tx.timestamp, ...outcome } })
 }
 
-/** Gives up an import whose node is lost. A home that is only down may have begun, and its tasks wait for it anyway. */
+/**
+ * Cancels any move of a volume that is being imported, and gives the import up if its node is lost. If that node is the
+ * home and only down, the import stays: it may have begun, and the tasks wait for that node anyway.
+ */
 export function superviseImport(tx: Transaction, record: VolumeRecord, { To }: VolumeImport): void {
   endMove(tx, record, { Result: "cancelled", Error: `${record.ID} is being imported` })
   const state = tx.get("nodes", To)?.Status.State
@@ -41,7 +45,10 @@ export function superviseImport(tx: Transaction, record: VolumeRecord, { To }: V
     endImport(tx, record, { Error: `${hostOf(tx, To)} is down` })
 }
 
-/** The new copy has generation 0 until it is the home, so one that was given up never looks like the newest. */
+/**
+ * Applies a node's report on an import. The new copy has generation 0 until it becomes the home, so one that was given
+ * up never looks like the newest.
+ */
 export function applyImportReport(tx: Transaction, record: VolumeRecord, nodeId: string, report: VolumeReport): void {
   const { ID, Users, Generation = 0 } = record
   if (report.state === "failed") endImport(tx, record, { Error: `${hostOf(tx, nodeId)}: ${report.error}` })

@@ -1,4 +1,5 @@
-// A recovery stops the tasks that it has forgotten. When it is undone, their replacements get their anonymous volumes.
+// Passes anonymous volumes on to replacement tasks. A recovery stops the tasks that it has forgotten, and when it is
+// undone, their replacements get their anonymous volumes.
 
 import { hasKeepLabel, namedAnonymousLabel } from "../../core/model/data/kept-volumes.ts"
 import { imageVolume, useOf } from "../../core/model/mounts.ts"
@@ -20,12 +21,12 @@ export function inheritanceOf(reader: Reader, service: Service, { NodeID, Status
   if (Volumes.length === 0 || service.JobStatus || hasKeepLabel(service.Spec.Labels)) return undefined
   if (NodeID === undefined || restoredAtOf(reader) === undefined) return undefined
 
-  // These managers have ordered neither its stop nor its removal.
+  // Only a task that was stopped or removed without an order from these managers passes its volumes on.
   const wasRemoved = Status.Failure?.Type === "node-restarted" && !Status.ContainerStatus?.ContainerID
   return wasRemoved || Status.State === "shutdown" ? { NodeID, Volumes } : undefined
 }
 
-/** Mounts the volumes that a task has inherited, if it has got their node. */
+/** Adds the volumes that a task has inherited to its spec's mounts, if it was placed on their node. */
 export function withInherited(spec: TaskSpec, { Inherited, NodeID }: Task): TaskSpec {
   if (Inherited === undefined || Inherited.NodeID !== NodeID) return spec
 

@@ -25,7 +25,10 @@ export function withoutData(reader: Reader, record: VolumeRecord): ReadonlyArray
   })
 }
 
-/** The commands that get left data back, or dismiss it. `dataOn` is undefined if that node was removed. */
+/**
+ * Advice that names the commands to get left-behind data back, or to dismiss it. `dataOn` is undefined if the node with
+ * the data was removed.
+ */
 export function leftDataAdvice(volume: string, dataOn: string | undefined, node: string): string {
   const dismiss = `To go on without it: 'drydock volume use ${volume} ${node}'`
   return dataOn === undefined ? dismiss : `To get it back: 'drydock volume use ${volume} ${dataOn}'. ${dismiss}`

@@ -4,7 +4,7 @@ import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { changeMove, changeVolume, expectedCopy, hostOf } from "./records.ts"
 
-/** Writes a report of a move's source or target. */
+/** Applies a report from the source or the target of a move to the volume's record. */
 export function applyToMove(
   tx: Transaction,
   record: VolumeRecord,

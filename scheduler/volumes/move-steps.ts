@@ -43,14 +43,17 @@ export function reasonToLeave(reader: Reader, { volumes, users }: VolumeGroup): 
 }
 
 /**
- * Whether a user cannot run at the home. A missing device or `--allow` counts only for a task that waits: a running one
- * keeps its node, as without a volume.
+ * Whether a volume's user cannot run at its home. A missing device or `--allow` counts only for a pending task: a
+ * running one keeps its node, as it would without a volume.
  */
 const isShutOut = (reader: Reader, { service, tasks }: LiveUser, home: Node): boolean =>
   !acceptsNode(service, home) ||
   tasks.some((task) => task.Status.State === "pending" && unmetNeeds(needsOf(specOf(reader, task)), home).length > 0)
 
-/** Starts an attempt, or with "waiting" the time before one. Nothing that nodes reported of an earlier one is kept. */
+/**
+ * Starts an attempt to move volumes, or in the state "waiting" the delay before one. The nodes' reports on earlier
+ * attempts are dropped.
+ */
 export function beginAttempt(
   { tx, random }: Writer,
   volumes: ReadonlyArray<VolumeRecord>,
@@ -69,15 +72,21 @@ function haltedAdvice(failures: number): string {
 }
 
 /**
- * The attempts after which a move that a user waits for is given up. Other moves stop their tasks no more often than
- * this.
+ * The number of attempts after which a move that a user requested is given up. Any other move is halted once it has
+ * stopped its tasks this often.
  */
 const attempts_max = 3
 
-/** The failures after which any move is halted. By then four targets have had two attempts each, or one has had all. */
+/**
+ * The number of failures after which any move is halted. By then four targets have had two attempts each, or one has
+ * had all.
+ */
 const failures_max = 8
 
-/** Ends an attempt that has failed. The tasks run on at the home, or start there again. */
+/**
+ * Ends an attempt that has failed, and schedules the next unless the move is given up. The tasks keep running at the
+ * home, or start there again.
+ */
 export function failAttempt(writer: Writer, record: VolumeRecord, move: VolumeMove, error: string): void {
   const { tx } = writer
   const { To, Avoid = [] } = move
@@ -122,7 +131,10 @@ export function attemptError(
   return isSameGroup ? undefined : "its services have changed their volumes"
 }
 
-/** How long a state may last while the tasks are stopped. After that they start at the home again. */
+/**
+ * How long a move may stay in a state in which its tasks are stopped. After that the attempt fails, and they start at
+ * the home again.
+ */
 export function timeLimit(move: VolumeMove, { volumes, users, guests }: VolumeGroup): Millis {
   if (move.State === "stopping") {
     const graces = [...users, ...guests].map(({ service }) => service.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod)
@@ -147,7 +159,7 @@ export function commitMove(tx: Transaction, { volumes }: VolumeGroup, target: st
   for (const record of volumes) {
     const { ID, Move, Epoch } = record
     if (Move === undefined) continue
-    // Nodes before 0.6.0 do not report revisions, so the count starts again.
+    // Nodes before 0.6.0 do not report a mark's revision, so on such a target it restarts at 0.
     const revision = supports(tx.get("nodes", target), "keep") ? record.Identity?.Revision : 0
     changeVolume(tx, ID, {
       ...newHome(tx, record, target, "kept"),
@@ -167,7 +179,7 @@ export function finishInstall(writer: Writer, record: VolumeRecord, move: Volume
   const reported = members.find(({ Move }) => Move?.ReportedError)?.Move?.ReportedError
   const error = reported ?? (isLost ? `${hostOf(tx, move.To)} is down` : undefined)
   if (error === undefined) return
-  // After a recovery, the install may have succeeded long ago, and the source's copy be old.
+  // After a recovery the move is not taken back: the install may have succeeded long ago, and the source's copy be old.
   if (members.some(({ Unconfirmed }) => Unconfirmed))
     return void endMove(tx, record, { Result: "failed", Error: error })
   if (!members.every(({ Move }) => Move?.IsSourceIntact)) {

@@ -34,7 +34,7 @@ import { changeVolume, endMove, hostOf, isBeforeStop, movingTogether } from "./r
 import { hasUnknownNodes, Targets, type VolumeGroup, volumeGroupOf } from "./targets.ts"
 import { touchedVolumes } from "./touched.ts"
 
-/** How often a volume that found no target may search again. Choosing one reads the whole cluster. */
+/** The minimum time between two searches for a move's target. Each search reads the whole cluster. */
 const searchInterval: Millis = seconds(1)
 
 interface Turn extends CycleInput {
@@ -42,15 +42,15 @@ interface Turn extends CycleInput {
 }
 
 /**
- * Moves volumes: copies while the tasks run, stops them, has the rest copied, and changes the home. All state is in the
- * records, so a new leader continues. Only time limits start again.
+ * Moves volumes: copies them while the tasks run, stops the tasks, copies the rest, and changes the home. All state is
+ * in the records, so a new leader continues. Only time limits start again.
  */
 export class VolumeMover implements ControlLoop {
   readonly name = "move volumes"
   readonly #starts: DelayedStarts
   readonly #arrivals: Arrivals
   readonly #timers = new Timers()
-  /** When the present state of a move runs out, by the first of its volumes. */
+  /** The deadline of each move's present state, by the name of the move's first volume. */
   readonly #limits = new Map<string, { readonly state: string; readonly at: Instant }>()
   /** Volumes that found no target. They search again after a change of the nodes or their folders, or when a task has ended. */
   readonly #searching = new Set<string>()
@@ -81,7 +81,7 @@ export class VolumeMover implements ControlLoop {
     for (const name of names) {
       const before = tx.steps.length
       yield* isolated(tx, { Kind: "volume", Name: name }, this.#advance(turn, name))
-      // A loop is not given its own writes, and the other volumes of a group have tasks too.
+      // Tasks are displaced here for every volume that was written, because a loop does not see its own writes later.
       const written = tx.steps.slice(before).filter(({ table }) => table === "volumes")
       for (const id of new Set([name, ...written.map((step) => step.id)])) {
         const record = tx.get("volumes", id)
@@ -91,7 +91,7 @@ export class VolumeMover implements ControlLoop {
     }
   }
 
-  /** Takes steps until the move has to wait. */
+  /** Advances a volume's move or import until it has to wait. */
   *#advance(turn: Turn, name: string): Work<void> {
     const { tx } = turn
     for (let before: VolumeRecord | undefined; before !== tx.get("volumes", name); ) {
@@ -126,7 +126,7 @@ export class VolumeMover implements ControlLoop {
       for (const { ID } of group.volumes) changeVolume(tx, ID, { Stuck: target.failure })
       return
     }
-    // This keeps the tasks running while it is unknown whether there is a target.
+    // The state "waiting" keeps the tasks running while it is unknown whether there is a target.
     beginAttempt(turn, group.volumes, intent, { State: "waiting" })
   }
 
@@ -161,7 +161,8 @@ export class VolumeMover implements ControlLoop {
       return endMove(tx, record, { Result: "failed", Error: `${hostOf(tx, move.From)} is down` })
     if (state !== "ready" || !this.#hasPassed(turn, move, retryDelay(move))) return
     if (this.#searching.has(first)) return
-    // Two groups may have become one. This move takes over another that only waits, or each would wait for the other.
+    // Two groups may have become one. This move then takes over the other if that only waits, or each would wait for
+    // the other.
     const others = group.volumes.flatMap(({ Move }) => (Move && Move.ID !== move.ID ? Move : []))
     if (others.some(({ State, IsHalted }) => State !== "waiting" || IsHalted)) return
     const awaitsNodesUntil = move.Chosen === undefined ? this.#arrivals.waitUntil(turn.now) : undefined
@@ -179,7 +180,8 @@ export class VolumeMover implements ControlLoop {
     if (move.Reason === "request" && !isUndecided)
       return endMove(tx, record, { Result: "failed", Error: target.failure })
     this.#searching.add(first)
-    // After a failed copy the tasks run on. They stop only if there never was a target.
+    // After a failed copy the move keeps waiting, so the tasks keep running. They stop only if there never was a
+    // target.
     const waits = isUndecided || move.Failures > 0
     for (const { ID, Move } of members) changeVolume(tx, ID, { Move: waits ? Move : undefined, Stuck: target.failure })
   }
@@ -200,7 +202,7 @@ export class VolumeMover implements ControlLoop {
     return move.State === "stopping" ? "its tasks did not stop in time" : "the last pass did not finish in time"
   }
 
-  /** Whether the move has been in its state for this long. If not, the loop wakes when it has. */
+  /** Whether the move has been in its state for `span`. If not, this sets a timer for that moment. */
   #hasPassed({ now }: Turn, { ID, State, Volumes: [name = ""] }: VolumeMove, span: Millis): boolean {
     const state = `${ID} ${State}`
     const known = this.#limits.get(name)

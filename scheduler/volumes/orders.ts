@@ -14,7 +14,10 @@ import { lacksHome } from "./other-copies.ts"
 import { mergeOrder } from "./project-files/strays.ts"
 import { copyOn, expectedCopy, hostOf } from "./records.ts"
 
-/** All that a node has to do about volumes. It follows from the records alone, so every leader orders the same. */
+/**
+ * All orders that a node has about volumes and host folders. They follow from the store alone, so every leader gives
+ * the same.
+ */
 export function volumeOrders(reader: Reader, nodeId: string): ReadonlyArray<VolumeOrder> {
   const records = new Set([...reader.find("volumes", "node", nodeId), ...reader.find("volumes", "state", "surveying")])
   return [...records].flatMap((record) => ordersFor(reader, record, nodeId)).concat(folderOrders(reader, nodeId))
@@ -40,7 +43,7 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
   return order ? [...orders, order] : orders
 }
 
-/** The flag by which a prune spares a rollback's copy, for as long as its release is kept. */
+/** The order's flag that makes a prune spare a rollback's copy, for as long as its release is kept. */
 const neededByRelease = ({ KeptWith }: VolumeRecord) => KeptWith && ({ isNeeded: true } as const)
 
 /** The flags by which a prune spares a project's folder. A node before 0.10.0 knows only `isNeeded`. */
@@ -48,8 +51,8 @@ const neededAsFolder = (record: VolumeRecord) =>
   isProjectFolder(record) && ({ isNeeded: true, isFolder: true } as const)
 
 /**
- * The orders for a node that is not the home. While its copy may be needed, it reports on that, so that the advice is
- * right.
+ * The orders for a node that is not the volume's home. While its copy may be needed, the node keeps reporting on it, so
+ * that the advice to the user is right.
  */
 function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): ReadonlyArray<VolumeOrder> {
   const { ID: name, Home, Fixed, Vacated, Move } = record
@@ -89,7 +92,10 @@ function guardOrders(reader: Reader, record: VolumeRecord): ReadonlyArray<Volume
   return [{ ...order, expected, sharing: sharingOf(reader, record), ...(isCloned && { isCloned }) }]
 }
 
-/** Identifies a node's copy, so that the removal of an earlier one does not count. */
+/**
+ * Since when a node has had its copy. Orders use this as their ID, so that a report on the removal of an earlier copy
+ * is ignored.
+ */
 export function heldSince(record: VolumeRecord, nodeId: string): string | undefined {
   const copy = copyOn(record, nodeId)
   return record.Home === nodeId ? record.Since : (copy?.Since ?? copy?.AsOf)

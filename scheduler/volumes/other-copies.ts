@@ -4,7 +4,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { ageOf, changeVolume, copyOn, withCopy } from "./records.ts"
 
-/* The copies that could stand in for a home. */
+/* Finds and records the copies of a volume that could replace its home. */
 
 /** Whether a protected volume may now exist only in its other copies. */
 export function lacksHome(reader: Reader, { Home = "", Fixed, Missing, Surveyed, Unconfirmed }: VolumeRecord): boolean {
@@ -13,7 +13,10 @@ export function lacksHome(reader: Reader, { Home = "", Fixed, Missing, Surveyed,
   return Missing === true || (reader.get("nodes", Home)?.Status.State ?? "down") === "down"
 }
 
-/** The nodes that may have any volume, because the managers know them only from before a recovery. */
+/**
+ * The nodes that have not registered since a recovery. They may have any volume, because the managers know only their
+ * earlier state.
+ */
 export const unseenNodes = (reader: Reader): ReadonlyArray<string> =>
   [...reader.all("nodes")]
     .filter(({ Status, Description }) => Status.IsUnseen && Description.Hostname)
@@ -31,7 +34,8 @@ export function noteCopy(tx: Transaction, name: string, Node: string, mark: Foun
   if (known) changeVolume(tx, name, { Copies: Copies.map((copy) => (copy === known ? { ...copy, Age } : copy)) })
   else if (mark !== "none") {
     const copy: VolumeCopy = { Node, Kind: mark.left ? "kept" : "diverged", AsOf: mark.left?.at ?? tx.timestamp, Age }
-    // The answers that have led to a doubt were incomplete, so the nodes are asked again.
+    // A new copy shows that the answers behind a doubt were incomplete, so the doubt is cleared and the nodes are
+    // queried again.
     changeVolume(tx, name, { Copies: withCopy(Copies, copy), Doubt: undefined })
   }
 }
@@ -44,8 +48,8 @@ export interface Candidate {
 }
 
 /**
- * The copies that could replace a home, the newest first. Those without marks come last, and the latest home is the
- * first among them.
+ * The copies that could replace a home, the newest first. Copies without marks come last, starting with the most recent
+ * home.
  */
 export function candidatesOf(reader: Reader, record: VolumeRecord): ReadonlyArray<Candidate> {
   const { Home, Copies, Doubt, Replaced, Older } = record
@@ -56,7 +60,8 @@ export function candidatesOf(reader: Reader, record: VolumeRecord): ReadonlyArra
   const wasHome = ({ copy }: Candidate): number =>
     Number(copy ? copy.Kind !== "foreign" || copy.Since !== undefined : Doubt !== undefined)
   const isUp = ({ nodeId }: Candidate): number => Number(reader.get("nodes", nodeId)?.Status.State !== "down")
-  // A host that has joined again has the same copy as its former node. Unmarked homes differ, so they keep their order.
+  // A node that is up is preferred, since a host that has rejoined has the same copy as its former node. Former homes
+  // without marks differ, so they keep their order.
   const preferUp = (a: Candidate, b: Candidate): number => (a.age === undefined && wasHome(a) ? 0 : isUp(b) - isUp(a))
   return all
     .filter(({ nodeId }) => reader.get("nodes", nodeId))

@@ -22,7 +22,7 @@ export function committedMove(reader: Reader, { id, before, after }: AppliedTo<"
   return { Volume: id, From: hostOf(reader, move.From), To: hostOf(reader, move.To) }
 }
 
-/** For dry runs: answers a volume's orders as healthy nodes would, which have what the record says. */
+/** Answers a volume's orders in a dry run, as healthy nodes would that have exactly what the record says. */
 export function answerOrders(tx: Transaction, name: string): void {
   const record = tx.get("volumes", name)
   if (record === undefined) return

@@ -14,7 +14,9 @@ export interface PreferredNode {
   /** The volume's name. */
   readonly name: string
   readonly nodeId: string
-  /** Whether other replicas mount the same name, so the node is of no use if one of them runs there. */
+  /**
+   * Whether other replicas mount a volume of the same name, so that the node is of no use if one of them runs there.
+   */
   readonly isShared: boolean
 }
 
@@ -42,12 +44,12 @@ export function preferredNodes(
     const isStillThere = last !== undefined && (last === record.Home || copyOn(record, last) !== undefined)
     if (isOwn && isStillThere) own.push({ name, nodeId: last, isShared })
     if (isShared && (record.Fixed || last !== undefined)) continue
-    // Former homes are known to be outdated.
+    // Only a foreign copy is considered, because former homes are known to be outdated.
     const unrelated = record.Copies.findLast(({ Kind }) => Kind === "foreign")?.Node
     const others = isShared ? [] : [...nodesOfSharers(reader, record, service), chosen.get(name), unrelated]
     for (const nodeId of [record.Home, ...others]) if (nodeId !== undefined) ofOthers.push({ name, nodeId, isShared })
 
-    // With this label any copy will do, and an empty one has its price: a proxy must order its certificates again.
+    // For a per-node volume, any earlier copy beats an empty one: a proxy would have to order its certificates again.
     if (claim.label === "per-node" && !isShared)
       for (const { Node, Kind } of record.Copies.toReversed())
         if (Kind !== "kept") earlier.push({ name, nodeId: Node, isShared })
@@ -67,7 +69,10 @@ const nodesOfSharers = (reader: Reader, record: VolumeRecord, { ID }: Service): 
 export const awaitsSurvey = (reader: Reader, task: Task): boolean =>
   recordsOf(reader, claimsOfTask(reader, task)).some(({ Unconfirmed, Doubt }) => Unconfirmed && !Doubt)
 
-/** Whether the task has the data of a service whose replicas share a volume's name. Scaling down keeps it. */
+/**
+ * Whether this task is the replica that has the data, in a service whose replicas all name one volume. Scaling down
+ * keeps that task.
+ */
 export function holdsData(reader: Reader, task: Task): boolean {
   return recordsOf(reader, claimsOfTask(reader, task)).some((record) => {
     const { Slot, OwnSlot } = userOf(record, reader.get("services", task.ServiceID)) ?? {}

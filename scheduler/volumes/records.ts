@@ -14,7 +14,10 @@ import { checkInvariant, unstoppableCall } from "../../core/store/assertions.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 
-/** Changes fields of a record. It writes only if one differs, so that loops can repeat their decisions. */
+/**
+ * Changes fields of a volume's record, and creates the record if needed. It writes only if a field differs, so that
+ * loops can repeat their decisions.
+ */
 export function changeVolume(tx: Transaction, name: string, fields: Partial<VolumeRecord>): VolumeRecord {
   const record = tx.get("volumes", name) ?? tx.create("volumes", { ID: name, Epoch: 0, Copies: [], Users: [] })
   const before = new Map<string, unknown>(Object.entries(record))
@@ -64,7 +67,7 @@ const ofHome = {
   Identity: undefined,
 } as const
 
-/** The fields that make a node the home. `former`: what the present home's data becomes. */
+/** The fields that make a node the volume's home. `former` is the kind of copy that the present home's data becomes. */
 export function newHome(
   { timestamp }: Transaction,
   record: VolumeRecord,
@@ -82,7 +85,7 @@ export function newHome(
 export const awayFromHome = (users: ReadonlyArray<VolumeUser>): ReadonlyArray<VolumeUser> =>
   users.map((user) => ({ ...user, AtHome: undefined }))
 
-/** The fields of a record whose home is known to have no data. */
+/** The fields that leave a record without a home. */
 export const noHome = ({ Users }: VolumeRecord): Partial<VolumeRecord> => ({
   ...ofHome,
   Home: undefined,
@@ -116,19 +119,19 @@ export function endMove(
       changeVolume(tx, member.ID, { ...afterAttempt(member), Move: undefined, LastMove: { ...LastMove, SetAside } })
     }
   }
-  // Users also cancel a move by ending its drain, and the mover then does it.
+  // A cancellation must not fail an assertion even here, since the mover also cancels moves when a user ends a drain.
   if (outcome.Result === "cancelled") unstoppableCall(tx, { Kind: "volume", Name: record.ID }, end)
   else end()
 }
 
 /**
- * The fields to change when an attempt ends. A last pass marks the source as left, so if that stays the home after all,
- * it needs a new generation.
+ * The fields to change when an attempt ends. A last pass marks the source's copy as left, so if the source stays the
+ * home after all, it needs a new generation.
  */
 export const afterAttempt = (record: VolumeRecord): Partial<VolumeRecord> =>
   record.Move?.State === "finishing" && !record.Unconfirmed ? nextGeneration(record, record.Epoch, "own") : {}
 
-/** The fields with which the home of that epoch continues the volume's identity. */
+/** The fields that keep a volume's identity and raise its generation, for the home of `Epoch`. */
 export function nextGeneration(
   record: VolumeRecord,
   Epoch: number,
@@ -157,7 +160,7 @@ export function expectedCopy({
   return { mark: { id, generation: Generation, ...(revision && { revision }) }, ...(adopts && { adopts }) }
 }
 
-/** Whether a move lets tasks run at the home. */
+/** Whether a move has yet to stop the volume's tasks, so that they may run at the home. */
 export const isBeforeStop = (move: VolumeMove | undefined): boolean =>
   move?.State === "waiting" || move?.State === "copying"
 

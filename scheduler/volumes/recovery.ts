@@ -10,11 +10,16 @@ import { type Binding, bindingOf, liveUsers } from "./binding.ts"
 import { endImport } from "./imports.ts"
 import { changeVolume, endMove } from "./records.ts"
 
-/* A backup knows nothing of later moves, and neither may the one manager that goes on after the quorum was lost. */
+/*
+ * Confirms the homes of volumes after a recovery. A backup knows nothing of later moves, and the one manager that
+ * continues after a lost quorum may not either.
+ */
 
-/** Marks all homes as unconfirmed, in a store that may have gone back in time. `managers`: how many it had. */
+/**
+ * Marks all homes as unconfirmed, in a store that may have gone back in time. `managers` is how many the cluster had.
+ */
 export function unconfirmHomes(tx: Transaction, managers: number): void {
-  // A node tries its managers in turn, each for up to 10 s.
+  // The wait grows with the number of managers, because a node tries each in turn for up to 10 s.
   const ReconnectWait_s = 10 * Math.max(3, managers)
   for (const cluster of [...tx.all("clusters")])
     tx.update("clusters", { ...cluster, RestoredAt: tx.wallTime, MayLackNodes: true, ReconnectWait_s })
@@ -26,15 +31,15 @@ export function unconfirmHomes(tx: Transaction, managers: number): void {
   // A protected volume without a home may have got one since.
   const mayExist = (record: VolumeRecord) => record.Home !== undefined || bindingOf(tx, record).policy !== "per-node"
   const names = [...tx.all("volumes")].filter(mayExist).map(({ ID }) => ID)
-  // All first, because the end of one move writes the volumes that move with it.
+  // All records are marked first, because ending one move also writes the volumes that move with it.
   for (const name of names) changeVolume(tx, name, { Unconfirmed: true })
   for (const name of names) unconfirmHome(tx, name)
 }
 
-/** The seconds that the nodes which a recovered state lacks get to reconnect. Undefined once that time is over. */
+/** How many seconds the nodes that a recovered state lacks get to reconnect. Undefined once that time is over. */
 export const reconnectWaitOf = (reader: Reader): number | undefined => [...reader.all("clusters")][0]?.ReconnectWait_s
 
-/** Ends the wait for forgotten nodes. A new leader counts from the start. */
+/** Ends the wait for nodes that a recovery has forgotten. A new leader starts the wait from the beginning. */
 export class ReconnectTimer implements ControlLoop {
   readonly name = "wait for forgotten nodes"
   #deadline: Instant | undefined
@@ -53,7 +58,10 @@ export class ReconnectTimer implements ControlLoop {
   }
 }
 
-/** Restarts the surveys of volumes without a certain home, because a forgotten node is back that none has asked. */
+/**
+ * Restarts the surveys of volumes without a certain home. Called when a forgotten node is back, since no survey has
+ * included it.
+ */
 export function repeatSurveys(tx: Transaction): void {
   for (const { ID, Query, Surveyed, Doubt } of [...tx.all("volumes")]) {
     if (Query?.Of === "all" || Surveyed || Doubt)
@@ -68,14 +76,14 @@ export function unconfirmHome(tx: Transaction, name: string): void {
     IsStillInUse: undefined,
     Query: undefined,
   })
-  // An install goes on, because its sealed copy may be the only one.
+  // A move that is installing is not cancelled, because its sealed copy may be the only one.
   if (record.Move?.State !== "installing")
     endMove(tx, record, { Result: "cancelled", Error: "the managers were recovered from an earlier state" })
 }
 
 /**
- * Confirms homes by the running tasks with which a node has registered. A move stops tasks, so no volume has moved from
- * under them.
+ * Confirms homes from the running tasks that a node lists when it registers. A move stops tasks, so a volume whose task
+ * still runs has not moved.
  */
 export function confirmHomes(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
   for (const record of tx.find("volumes", "node", nodeId)) {
@@ -97,7 +105,7 @@ export function askAfterRecovery(
   const { ID, Home = "", Query, Move, Doubt } = record
   if (Doubt !== undefined && policy === "per-node")
     return changeVolume(tx, ID, { Unconfirmed: undefined, Doubt: undefined })
-  // When the home registers, it says which tasks still run.
+  // The query waits for the home to register, because it then reports which tasks still run.
   if (Query?.Of === "all" || Move !== undefined || tx.get("nodes", Home)?.Status.State === "unknown") return record
   const hasChanged = (nodeId: string): boolean => {
     const node = tx.get("nodes", nodeId)

@@ -23,7 +23,10 @@ import {
 } from "./records.ts"
 import { unconfirmHome } from "./recovery.ts"
 
-/** Writes a node's report, if it answers an order that this node still has. Answers to surveys go to `finishSurvey`. */
+/**
+ * Applies a node's report on a volume, if it answers an order that this node still has. Answers to surveys go to
+ * `finishSurvey`.
+ */
 export function applyVolumeReport(tx: Transaction, nodeId: string, report: VolumeReport): void {
   const record = tx.get("volumes", report.name)
   if (record === undefined) return
@@ -32,7 +35,7 @@ export function applyVolumeReport(tx: Transaction, nodeId: string, report: Volum
   if (report.state === "removed") {
     if (report.id === heldSince(record, nodeId)) removeCopy(tx, record, nodeId, report.wasUnused === true)
   } else if (record.Import?.To === nodeId) {
-    // Its other reports may be about either copy.
+    // During an import, the node's other reports are ignored, because they may be about the old or the new copy.
     if (report.id === record.Import.ID) applyImportReport(tx, record, nodeId, report)
   } else if (Home === nodeId && (isAnswer || report.id === guardId(record))) applyLook(tx, record, report, isAnswer)
   else if (Home === nodeId && report.id === mergeId) applyMerge(tx, record, report)
@@ -42,7 +45,7 @@ export function applyVolumeReport(tx: Transaction, nodeId: string, report: Volum
 }
 
 function applyCopyLook(tx: Transaction, record: VolumeRecord, nodeId: string, { state, mark }: VolumeReport): void {
-  // A task that has its node may still create the volume.
+  // An absent copy stays recorded while a task on that node may still create the volume.
   const isExpected = liveUsers(tx, record).some(({ tasks }) =>
     tasks.some((task) => task.NodeID === nodeId && mayBeAlive(task)),
   )
@@ -57,16 +60,18 @@ export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string
     const Users = forgetNode(record.Users, nodeId)
     if (Fixed && copyOn(record, nodeId)?.Kind !== "foreign")
       changeVolume(tx, ID, { Vacated: [...new Set(record.Vacated).add(nodeId)].slice(-copies_max) })
-    // A doubt is void if it was about this copy, so the nodes are asked again.
+    // The doubt may have been about this copy, so it is cleared and the nodes are queried again.
     return void changeVolume(tx, ID, { Copies: withoutCopy(Copies, nodeId), Users, Doubt: undefined })
   }
   // A new `Since` withdraws the order that the report was for.
   const renewed = changeVolume(tx, ID, { Since: tx.timestamp, Doubt: undefined })
-  // The data may not be under its name yet, or elsewhere. The next start finds out.
+  // During an install or after a recovery, the data may be under another name or on another node. The next start finds
+  // out.
   if (Move?.State === "installing" || Unconfirmed) return
   endMove(tx, renewed, { Result: "failed", Error: `${ID} was removed on ${hostOf(tx, nodeId)}` })
   const isUnused = liveUsers(tx, record).length === 0 || (wasUnused && !Missing)
-  // A prune takes the volume of a service that is only stopped, too. That is no wish to start empty.
+  // A prune also removes the volume of a stopped service. That is no wish to start empty, so the volume counts as
+  // missing.
   if (Fixed && !isUnused && bindingOf(tx, record).policy !== "per-node") {
     if (!NewBy) setMissing(tx, ID, undefined)
     return
@@ -96,13 +101,13 @@ function setMissing(tx: Transaction, name: string, Replaced: VolumeRecord["Repla
 }
 
 /**
- * Applies a report on what the home has under the volume's name. `isAnswer`: it answers the open query, and is not from
- * the guard.
+ * Applies a report on what the home has under the volume's name. `isAnswer` is true if it answers the open query, and
+ * false if it comes from the guard order.
  */
 function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, isAnswer: boolean): void {
   const { ID, NewBy, Identity, Move, Unconfirmed } = record
   const { state, mark, isEmpty } = report
-  // Marks change in the last steps of a move.
+  // Reports are ignored in the last steps of a move, when marks change, and while the home is unconfirmed.
   if (Unconfirmed || (Move && !isBeforeStop(Move))) return
   if (!record.Fixed) return void (isAnswer && noteKind(tx, record, report))
   const closed = { Query: undefined, Missing: undefined, Replaced: undefined, Older: undefined }
@@ -114,7 +119,8 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
   const verdict = judgeReport(record, report)
   if (verdict === "superseded") return void unconfirmHome(tx, ID)
   changeVolume(tx, ID, { NewBy: undefined })
-  // Only the node may have known of the revision that its disk has lost.
+  // The node knows that its disk has lost a revision that the managers may never have seen, so the record is raised
+  // above it.
   if (report.isOlder && Identity) {
     const Revision = Math.max(Identity.Revision ?? 0, (ageOf(mark)?.Revision ?? 0) + 1)
     changeVolume(tx, ID, { Identity: { ...Identity, Revision } })
@@ -132,7 +138,8 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
     identity = { ...Identity, Adopts: awaitsGuard ? "own" : undefined, Revision }
   }
 
-  // A container that has the volume of a stopped service to itself does not share it.
+  // Containers are not recorded as sharers while the volume's services are stopped, since they then have it to
+  // themselves.
   const isInUse = liveUsers(tx, record).some(({ tasks }) => tasks.length > 0)
   const Sharers = record.Sharers ?? report.sharers?.filter(() => isInUse)
   changeVolume(tx, ID, { ...((isAnswer || NewBy) && closed), Identity: identity, Sharers })
@@ -142,17 +149,20 @@ function judgeReport(record: VolumeRecord, { mark, isOlder }: VolumeReport): Cop
   const expected = expectedCopy(record)
   if (expected === undefined) return "current"
   if (isOlder) return "other"
-  // A report may have been overtaken by a later revision. So only the guard raises the alarm, and a query can end it.
+  // A report may be older than the latest revision. So only the guard's `isOlder` declares a copy outdated, while a
+  // query can clear that.
   if (record.Missing) return judgeCopy(mark, expected)
   return judgeCopy(mark, { ...expected, mark: { ...expected.mark, revision: 0 } })
 }
 
 /**
- * Records what kind of volume an unprotected home has. The task has not left its data if both nodes see the same one.
+ * Records what kind of volume the home of an unprotected volume has. If it is not local, or both nodes share an engine,
+ * the task has not left its data behind.
  */
 function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark, share }: VolumeReport): void {
   const { ID, Users, Engine, Generation = 0 } = record
-  // It was protected and moved away from there, which the managers have forgotten in a recovery.
+  // Such a mark shows that the volume was protected and moved away from this node, which a recovery has made the
+  // managers forget.
   const isOutdated = typeof mark === "object" && mark.left !== undefined && mark.generation > Generation
   if (isOutdated && Users.every(({ Label }) => Label !== "per-node")) return void unconfirmHome(tx, ID)
   const NotLocal = state === "not-local" || undefined

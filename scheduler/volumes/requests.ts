@@ -20,7 +20,7 @@ import { changeVolume, copyOn, endMove, hostOf, movingTogether, newHome } from "
 import { isSingle } from "./starts.ts"
 import { closed, Targets, volumeGroupOf } from "./targets.ts"
 
-/* What users can ask of a volume. Each function checks first, and writes last. */
+/* Carries out users' requests about a volume. Each function does all its checks before it writes. */
 
 const done = Result.succeed(null)
 
@@ -58,7 +58,8 @@ export function* requestMove(
     if (Missing ?? NewBy) return refuse(409, `volume ${name} does not exist on ${nodeName(home)}`)
   }
 
-  // The services would start on empty folders. Only a move of an anchor itself says that the user has copied them.
+  // No move copies host folders, so the services would start on empty ones. Only moving the anchor itself says that the
+  // user has copied them.
   const folders = hostFoldersOf(tx, group.volumes)
   const advice = hostFolderAdvice(folders, target && nodeName(target))
   if (advice && !folders.some(({ anchor }) => anchor === ID)) return refuse(409, `volume ${ID} cannot move: ${advice}`)
@@ -85,7 +86,10 @@ export function cancelMove(tx: Transaction, record: VolumeRecord): Answer<null> 
   return done
 }
 
-/** Makes a node's copy the home, whatever the present home has. `isEmpty`: an empty volume takes its place. */
+/**
+ * Makes a node's copy the volume's home, whatever the present home has. With `isEmpty`, the home gets an empty volume
+ * instead.
+ */
 export function useCopy(
   { tx, random }: { readonly tx: Transaction; readonly random: Random },
   record: VolumeRecord,
@@ -109,7 +113,8 @@ export function useCopy(
   }
 
   const hasFiles = Unconfirmed ? record.Doubt?.IsHomeBlank !== true : !Missing || Replaced === "with files"
-  // The node has to set its copy aside, or to create the volume before a container fills it from an old seed.
+  // An empty start needs an import if the node has a copy to set aside, or if a container would fill the volume from an
+  // old seed.
   const isSeeded = bound.some(({ claim }) => seedsFolder(claim.mount))
   if (isEmpty && (copyOn(record, node.ID) || (isHome && hasFiles) || isSeeded))
     return beginImport(tx, ID, node, { ID: newId(random), IsEmpty: true })
@@ -132,13 +137,16 @@ export function useCopy(
 }
 
 /**
- * Whether a mount seeds a whole volume. A mounted file does not count, since it has to exist, nor a shared path, which
- * has the files of its release.
+ * Whether a mount seeds a whole volume with shipped files. A mounted file does not count, since it has to exist. Nor
+ * does a shared path, which has the files of its release.
  */
 const seedsFolder = (mount: Mount): boolean =>
   filesImageOf(mount) !== undefined && !sharedPathOf(mount) && !mount.VolumeOptions?.Subpath
 
-/** For an unprotected volume: brings the tasks back to a copy, or dismisses the warning if they use it already. */
+/**
+ * Carries out `volume use` for an unprotected volume: brings the tasks back to this node's copy, or dismisses the
+ * warning if they already use it.
+ */
 function preferCopy(tx: Transaction, record: VolumeRecord, node: Node): Answer<null> {
   const { ID } = record
   const name = nodeName(node)
@@ -156,7 +164,7 @@ function preferCopy(tx: Transaction, record: VolumeRecord, node: Node): Answer<n
     return refuse(409, `${name} is ${closed(node)}, so no task can start there`)
   const Users = record.Users.map((user): VolumeUser => {
     if (allowed.some((one) => one.user === user)) return { ...user, Node: node.ID, DataOn: undefined, Returns: true }
-    // A service that is removed at the moment comes back to the chosen copy.
+    // A service that is currently removed forgets its node, so that it comes back to the chosen copy.
     return live.some((one) => one.user === user) ? user : { ...user, Node: undefined, DataOn: undefined }
   })
   changeVolume(tx, ID, {
@@ -168,8 +176,8 @@ function preferCopy(tx: Transaction, record: VolumeRecord, node: Node): Answer<n
 }
 
 /**
- * Starts an import on a node that has the unpacked archive. From now on the volume is protected, or its tasks might
- * start elsewhere.
+ * Starts an import on a node that has the unpacked archive. The volume becomes protected, since its tasks might
+ * otherwise start elsewhere.
  */
 export function beginImport(tx: Transaction, name: string, node: Node, what: Omit<VolumeImport, "To">): Answer<null> {
   return Result.map(importTarget(tx, name, node), () => {

@@ -22,7 +22,10 @@ export const lastNode = (user: VolumeUser | undefined, { isShared }: Claim, slot
 export const userOf = ({ Users }: VolumeRecord, service: Service | undefined): VolumeUser | undefined =>
   Users.find(({ Service }) => Service === service?.Spec.Name)
 
-/** The claims of a task whose use is recorded. A record has no room for a copy on each node of a large cluster. */
+/**
+ * The claims of a task whose use is recorded. Shared claims count only up to slot `copies_max`, because a record has no
+ * room for a copy on each node of a large cluster.
+ */
 const recordedClaims = (reader: Reader, task: Task): ReadonlyArray<Claim> =>
   claimsOfTask(reader, task).filter(({ isShared }) => !isShared || (task.Slot !== undefined && task.Slot <= copies_max))
 
@@ -34,7 +37,8 @@ export const isUnrecorded = (reader: Reader, task: Task): boolean =>
   })
 
 /**
- * Records that a task's container has started, so that its node has the volumes. `isNews`: that has happened only now.
+ * Records that a task's container has started, so that its node has the volumes. `isNews` is true if it has started
+ * just now, and false if an earlier start is recorded late.
  */
 export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
   const { NodeID, Slot = 0 } = task
@@ -59,7 +63,8 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
     if (record.Home === NodeID) changeVolume(tx, name, { Users, ...(record.NewBy && created) })
     else if (!isNewHome) changeVolume(tx, name, { Users, ...usedCopy(tx, record, NodeID) })
     else {
-      // Only the node knows whether an external volume is on a file server, where no task can leave it behind.
+      // The node is queried, because only it knows whether an external volume is on a file server, where no task leaves
+      // it behind.
       const Query = { ID: task.ID, Of: "home" } as const
       changeVolume(tx, name, { ...newHome(tx, record, NodeID, "diverged"), Users: awayFromHome(Users), Query })
     }
@@ -82,11 +87,11 @@ export function noteRun(tx: Transaction, task: Task): void {
  */
 const created = { NewBy: undefined, Missing: undefined, Query: undefined } as const
 
-/** Whether one long-running task of the service uses the volume. */
+/** Whether a user is a replicated service of which only one replica mounts the volume. */
 export const isSingle = ({ claim, service }: Pick<LiveUser, "claim" | "service">): boolean =>
   !claim.isShared && modeOf(service.Spec) === "replicated"
 
-/** Whether it is a job or a reader, which needs the data of another service and has none of its own. */
+/** Whether a user is a job or a reader, which needs the data of another service and has none of its own. */
 export const followsOthers = ({ Users }: VolumeRecord, one: Pick<LiveUser, "claim" | "service">): boolean =>
   Users.length > 1 && !one.claim.isShared && (!isSingle(one) || !one.claim.isWritable)
 
@@ -112,7 +117,9 @@ const readsElsewhere = ({ record, others }: Start, user: VolumeUser): boolean =>
   record.Home !== undefined &&
   others.some((one) => one.user === user && one.claim.label !== "per-node" && runsOn(one, record.Home))
 
-/** The node with data that the task should have found. Undefined if it is meant to have a volume of its own. */
+/**
+ * The node with the data that a starting task should have found. Undefined if it is meant to have a volume of its own.
+ */
 function nodeWithOtherData(reader: Reader, { record, nodeId, others }: Start, own: LiveUser): string | undefined {
   const { Home, NotLocal, Users } = record
   const { Node, DataOn } = own.user
@@ -121,7 +128,7 @@ function nodeWithOtherData(reader: Reader, { record, nodeId, others }: Start, ow
     !acceptsNode(own.service, reader.get("nodes", Home ?? "")) &&
     others.some(({ user, service }) => user.Node === Home && !acceptsNode(service, reader.get("nodes", nodeId)))
   if (followsOthers(record, own)) return isPinnedApart ? undefined : Home
-  // Back on its first copy, it lacks what it has written meanwhile.
+  // A task that is back on its first copy lacks what it has written elsewhere in the meantime.
   if (Node !== undefined) return DataOn === undefined || DataOn === nodeId ? Node : DataOn
   // A renamed service inherits the warning.
   if (Home === nodeId) return Users.find((user) => user.Node === nodeId && user.DataOn !== undefined)?.DataOn

@@ -14,7 +14,7 @@ type Answers = ReadonlyMap<string, Pick<VolumeReport, "state" | "engine" | "mark
 interface Found {
   readonly nodeId: string
   readonly mark: CopyMark | undefined
-  /** It has neither files nor a mark: some container has only caused the engine to create it. */
+  /** Whether the volume has neither files nor a mark, so that a container has only caused the engine to create it. */
   readonly isBlank: boolean
 }
 
@@ -26,7 +26,7 @@ export function finishSurvey(tx: Transaction, name: string, id: string, answers:
   const Generation = Math.max(record.Generation ?? 0, found[0]?.mark?.generation ?? 0)
   if (record.Unconfirmed) confirmByAnswers(tx, record, found, answers, Generation)
   else if (record.NotLocal) changeVolume(tx, name, { Query: undefined, Share: shareIn(answers) ?? record.Share })
-  // The protection has ended since the nodes were asked.
+  // The answers are dropped if the volume has lost its protection since the nodes were queried.
   else if (bindingOf(tx, record).policy === "per-node") changeVolume(tx, name, { Query: undefined })
   else listCandidates(tx, changeVolume(tx, name, { Generation }), found, answers)
 }
@@ -66,7 +66,10 @@ function withFound(
   return copies.toSorted((a, b) => position(a) - position(b))
 }
 
-/** The copy from which no move has left, if all others that have a mark are earlier generations of it. */
+/**
+ * The first of the found copies, if no move has left it and no other has its generation. `found` is sorted by
+ * generation.
+ */
 function newestCopy(found: ReadonlyArray<Found>): { readonly nodeId: string; readonly mark: CopyMark } | undefined {
   const [first, second] = found
   if (first?.mark === undefined || first.mark.left || second?.mark?.generation === first.mark.generation)
@@ -93,10 +96,11 @@ function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArra
   const { ID, Home, Since = tx.timestamp } = record
   const foreign = (Node: string, AsOf = tx.timestamp): VolumeCopy => ({ Node, Kind: "foreign", AsOf })
   const recorded = Home === undefined ? record.Copies : withCopy(record.Copies, { ...foreign(Home, Since), Since })
-  // A global service leaves blank volumes everywhere. A single one was probably created on purpose.
+  // Blank volumes are ignored, since a global service leaves them everywhere, unless a single one was created on
+  // purpose.
   const found = all.length > 1 ? all.filter(({ isBlank }) => !isBlank) : all
   let Copies = withFound(tx, recorded, found, answers)
-  // A task that has its node may create the volume, or write to it, at any moment.
+  // The node of a live task counts as having a copy, since the task may create the volume or write to it at any moment.
   const inUse = bindingOf(tx, record).bound.flatMap((entry) =>
     entry.claim.isShared ? [] : entry.tasks.filter(mayBeAlive),
   )
@@ -129,7 +133,7 @@ function confirmByAnswers(
   const answered = { Query: undefined, Copies: withoutCopy(copies, Home) }
   const confirmed = { ...answered, Unconfirmed: undefined, Doubt: undefined, IsStillInUse: undefined }
   const isProtected = bindingOf(tx, record).policy !== "per-node"
-  // Only protected volumes get marks. A later one shows that the label was lost with the managers' state.
+  // Only protected volumes get marks, so a later generation shows that the label was lost with the managers' state.
   if (!isProtected && Generation <= (record.Generation ?? 0))
     return void changeVolume(tx, ID, { ...confirmed, Users: warnedUsers(record, found) })
   const isOvertaken = found.some(({ nodeId, mark }) =>
@@ -167,15 +171,18 @@ function confirmByAnswers(
 }
 
 /**
- * Notes where an unprotected volume's data probably is. Nothing waits for such a volume, but a copy that the record
- * lacks is probably where the task has run since.
+ * The users of an unprotected volume, with a warning where their data probably is. No task waits for such a volume, but
+ * a copy that the record lacks is probably where the task has run since.
  */
 function warnedUsers(record: VolumeRecord, found: ReadonlyArray<Found>): ReadonlyArray<VolumeUser> {
   const DataOn = found.find(({ nodeId }) => nodeId !== record.Home && !copyOn(record, nodeId))?.nodeId
   return record.Users.map((user) => (user.Node === undefined || user.DataOn ? user : { ...user, DataOn }))
 }
 
-/** Whether only moves lead from what the record knows to this mark. Another identity means a choice by hand. */
+/**
+ * Whether the newest mark follows from the record through moves alone. Another identity means that somebody chose a
+ * copy by hand.
+ */
 function continuesRecord(record: VolumeRecord, newest: CopyMark, found: ReadonlyArray<Found>): boolean {
   const { id, generation } = newest
   const expected = expectedCopy(record)

@@ -21,9 +21,9 @@ import { copyOn, movingTogether } from "./records.ts"
 
 /** The volumes of one home that firm ties connect, and that therefore move together. */
 export interface VolumeGroup {
-  /** Sorted by name. */
+  /** The volumes, sorted by name. */
   readonly volumes: ReadonlyArray<VolumeRecord>
-  /** Their owners, one for each service and slot. */
+  /** The owners of the volumes, one for each service and slot. */
   readonly users: ReadonlyArray<LiveUser>
   /** Other services that are stopped for the last pass, and follow if they can. */
   readonly guests: ReadonlyArray<LiveUser>
@@ -59,15 +59,18 @@ function mismatch(source: Node, target: Node): string | undefined {
 }
 
 /**
- * Refuses a target that has a user's earlier data. A move there would set aside the very data that the user may want
- * back.
+ * The reason to refuse a target that has a service's earlier data. A move there would set aside the very data that the
+ * user may want back.
  */
 function leftData({ volumes }: VolumeGroup, target: Node): string | undefined {
   const left = volumes.find(({ Users }) => Users.some(({ DataOn }) => DataOn === target.ID))
   return left && `has the earlier data of ${left.ID}, so first choose a copy with 'drydock volume use'`
 }
 
-/** Refuses a target on which a database would wait for its host folder. Only the user moves its volumes there. */
+/**
+ * The reason to refuse a target on which a database would wait for its host folder. Only a user may move its volumes
+ * there.
+ */
 function leftFolder(reader: Reader, { users }: VolumeGroup, target: Node): string | undefined {
   for (const { service, tasks } of users) {
     const task = newestOf(tasks)
@@ -90,7 +93,10 @@ export class Targets {
     this.#reader = reader
   }
 
-  /** The best target, or why there is none. `previous`: that of the last attempt, which has part of the data. */
+  /**
+   * The ID of the best target node, or why there is none. `previous` is the last attempt's target, which is preferred
+   * because it has part of the data.
+   */
   *choose(
     group: VolumeGroup,
     {
@@ -190,7 +196,10 @@ export class Targets {
   }
 }
 
-/** For the firm part and for the whole group: its services, and where its other volumes are or are going. */
+/**
+ * The services that are tied to these volumes, and the nodes where their other volumes are or are going. The first
+ * entry follows only firm ties, and the second all ties.
+ */
 function surroundingsOf(
   reader: Reader,
   { volumes }: VolumeGroup,
@@ -208,7 +217,7 @@ function surroundingsOf(
 
 const reservationId = ({ volumes }: VolumeGroup, user: number): string => `move ${volumes[0]?.ID} ${user}`
 
-/** Why a node takes no tasks. */
+/** Why a node takes no tasks, in one word such as "down" or "drained". */
 export function closed(node: Node | undefined): string {
   if (node === undefined) return "removed"
   if (node.Status.State !== "ready") return node.Status.State

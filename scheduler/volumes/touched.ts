@@ -8,7 +8,10 @@ import { claimsOfTask, hasPlainVolume, mayHaveClaims } from "./claims.ts"
 import { keepsVolumes } from "./project-files/mounts.ts"
 import { isBeforeStop } from "./records.ts"
 
-/** Whether a loop has to look at all volumes: it is new, or the cluster has just got homes or another default. */
+/**
+ * Whether a loop has to check all volumes: it is in its first turn, or the cluster's store format or default volume
+ * policy has changed.
+ */
 export const concernsAll = ({ first, changes }: CycleInput): boolean =>
   first ||
   changes.some(
@@ -71,7 +74,10 @@ function volumesIn(reader: Reader, change: Applied): ReadonlyArray<string> {
   }
 }
 
-/** The node on which a move may have kept tasks that it keeps no longer, because it is over or they are not bound. */
+/**
+ * The node on which a move kept tasks running, if this change ends that: the move is over, or the volume's users have
+ * changed.
+ */
 export function releasedNode({ table, before, after }: Applied): string | undefined {
   if (table !== "volumes" || !isBeforeStop(before?.Move)) return undefined
   return after?.Move === undefined || before?.Users !== after.Users ? before?.Home : undefined

@@ -24,41 +24,41 @@ import { hasUnknownNodes } from "./targets.ts"
 /** A volume as clients see it. Nodes are given by their host names. */
 export interface ShownVolume {
   readonly Name: string
-  /** What it stands for, if no service names it. */
+  /** What the volume stands for, if no service names it: an anonymous volume or a project path. */
   readonly Origin?: VolumeOrigin
   /** For an anchor: the host folder. The volume is empty, and only keeps its services on the node with that folder. */
   readonly HostFolder?: string
-  /** The path of a project whose data it has. Leaders before 0.10.0 do not note it. */
+  /** The project path whose data the volume has. Leaders before 0.10.0 do not record it. */
   readonly ProjectPath?: string
-  /** The last answer to `--path` for the path that it holds. */
+  /** The user's last `--path` answer for that project path. */
   readonly PathAnswer?: string
   readonly Policy: VolumePolicy
-  /** The node that has its data. With "per-node", that is where a task last started. */
+  /** The node that has the volume's data. With "per-node", that is where a task last started. */
   readonly Home?: string
   readonly HomeID?: string
   readonly Epoch: number
   /** The stack of a volume that no spec names. */
   readonly Stack?: string
   readonly Services: ReadonlyArray<string>
-  /** Where removed services of a project have written to it, or to its host folder. */
+  /** The container paths at which removed services of a project wrote to the volume, or to its host folder. */
   readonly FormerMounts?: ReadonlyArray<{ readonly Service: string; readonly Target: string }>
-  /** Services of which only one replica may write to it. Further replicas would wait. */
+  /** The services of which only one replica may write to the volume. Further replicas would wait. */
   readonly SingleWriters?: ReadonlyArray<string>
   readonly Copies: ReadonlyArray<VolumeCopy>
   /** What is going on or wrong, as a sentence. Empty if there is nothing to say. */
   readonly Status: string
   /** Set after a recovery, until it is known which copy is the newest. `Status` has what the nodes have answered. */
   readonly IsUnconfirmed?: true
-  /** Set if its home has no volume of that name, or another one. */
+  /** Set if the volume's home has no volume of that name, or a different one. */
   readonly IsMissing?: true
-  /** Set if the scheduler has chosen its home, but no container is known to have created it. */
+  /** Set if the scheduler has chosen the volume's home, but no container is known to have created it. */
   readonly IsNew?: true
-  /** Set if its services are removed or have no tasks. */
+  /** Set if the volume's services are removed or have no tasks. */
   readonly IsIdle?: true
   readonly WithoutData?: ReadonlyArray<WithoutData>
   readonly Move?: ShownMove
   readonly LastMove?: MoveOutcome
-  /** The import under way. `IsStuck`: its node is down. */
+  /** The import under way. `IsStuck` is true if its node is down. */
   readonly Import?: { readonly ID: string; readonly To: string; readonly IsStuck: boolean }
   readonly LastImport?: ImportOutcome
 }
@@ -69,7 +69,7 @@ export interface ShownMove {
   readonly To?: string
   readonly Reason: "drain" | "constraints" | "request"
   readonly StartedAt: string
-  /** Failed attempts, and the reason of the last one. */
+  /** The number of failed attempts. `Error` is the reason of the last one. */
   readonly Failures: number
   readonly Error?: string
   readonly Progress?: MoveProgress
@@ -80,7 +80,10 @@ export interface ShownMove {
 export interface ClusterVolumes {
   readonly Default: VolumePolicy
   readonly Volumes: ReadonlyArray<ShownVolume>
-  /** The anonymous volumes of one stack that will be deleted with their tasks. Only if a stack was asked for. */
+  /**
+   * The anonymous volumes of one stack that will be deleted with their tasks. Present only if the request named a
+   * stack.
+   */
   readonly Unrecorded?: ReadonlyArray<Pick<ShownVolume, "Name" | "Origin">>
   /** Warnings about the data of that stack's services. Managers before 0.10.0 have none. */
   readonly Warnings?: ReadonlyArray<string>
@@ -146,7 +149,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
 function isStuck(reader: Reader, record: VolumeRecord): boolean {
   const { Home = "", Move, Stuck } = record
   const state = reader.get("nodes", Home)?.Status.State ?? "down"
-  // A failed install is taken back, if the source still has its copy.
+  // A failed install is taken back, so it is stuck only if the source is down or no longer has its copy.
   if (Move?.State === "installing")
     return (
       Move.IsReturning === true &&
@@ -156,7 +159,10 @@ function isStuck(reader: Reader, record: VolumeRecord): boolean {
   return Stuck !== undefined && !hasUnknownNodes(reader)
 }
 
-/** Whether a record is worth showing: that of a service whose tasks have never started is not. */
+/**
+ * Whether a volume is known to exist on some node, and so is worth showing. It does not if its tasks have never
+ * started.
+ */
 export const isKnownSomewhere = ({ Home, Copies, Doubt, Import }: VolumeRecord): boolean =>
   Import !== undefined || Doubt !== undefined || Home !== undefined || Copies.length > 0
 
@@ -198,7 +204,7 @@ function describeMove(
 function describeProgress(progress: MoveProgress | undefined): string {
   if (progress === undefined) return ""
   const { Pass, Bytes, DoneBytes, LastPass_ms } = progress
-  // The first pass copies everything, so it says little about the last.
+  // The downtime is estimated only from the second pass on, since the first copies everything.
   const away = Pass > 2 || (Pass === 2 && DoneBytes >= Bytes) ? expectedAway(LastPass_ms) : ""
   return `: pass ${Pass}, ${humanSize(DoneBytes, 3)} of ${humanSize(Bytes, 3)}${away}`
 }

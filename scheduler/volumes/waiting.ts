@@ -16,7 +16,10 @@ import { volumeGroupOf } from "./targets.ts"
 
 /* Why a bound task cannot start, in the words of `docker service ps`. */
 
-/** How to run more than one replica on a protected volume. A service that its file constrains to a node gets no anchor. */
+/**
+ * Advice on how to run more than one replica on a protected volume. For a host folder it is a constraint, because a
+ * service that its file pins to a node gets no anchor.
+ */
 export function replicaAdvice(reader: Reader, record: VolumeRecord): string {
   const [folder] = hostFoldersOf(reader, [record])
   if (folder === undefined) return `put {{.Task.Slot}} into the volume's name, or set ${volumeLabel}=per-node`
@@ -42,7 +45,9 @@ export function reasonOfSurplus(reader: Reader, task: Task): string | undefined 
   return `waiting for volume ${record.ID}, which another task of the service writes to; ${replicaAdvice(reader, record)}`
 }
 
-/** Reasons for which the home need not be asked whether it has the volume, or cannot be. */
+/**
+ * Why a task waits for its volumes before their home is even queried, such as an import, a move or a home that is down.
+ */
 export function reasonBeforeCheck(reader: Reader, volumes: ReadonlyArray<VolumeRecord>): string | undefined {
   for (const record of volumes) {
     const { ID, Fixed, Home, Move } = record
@@ -65,7 +70,10 @@ export function reasonBeforeCheck(reader: Reader, volumes: ReadonlyArray<VolumeR
   return undefined
 }
 
-/** Why a task waits after the nodes were asked, if it does. `isChecked`: they have answered for all volumes. */
+/**
+ * Why a task waits after the nodes were queried, if it does. `isChecked` says whether they have answered for all
+ * volumes.
+ */
 export function reasonAfterCheck(
   reader: Reader,
   task: Task,

@@ -3,10 +3,10 @@ import { defaultUpdateConfig } from "../../../core/model/defaults.ts"
 import { hasSwitchedCheckout } from "../../../core/model/in-place.ts"
 import type { Service } from "../../../core/model/service.ts"
 
-/** An update's configuration with Swarm's defaults. */
+/** The settings of an update or a rollback, with Swarm's defaults filled in. */
 export interface UpdateSettings {
   readonly rollback: boolean
-  /** Slots at a time; 0 for all at once. */
+  /** How many slots are updated at a time, or 0 for all at once. */
   readonly parallelism: number
   readonly delay: Millis
   readonly monitor: Millis

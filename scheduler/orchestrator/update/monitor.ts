@@ -13,7 +13,7 @@ export class Monitor {
   readonly #period: Millis
   readonly #createdAt: Instant
   #nextEnd: Instant | undefined
-  /** Whether any task has shown yet if the spec works. */
+  /** Whether any task has survived, completed or failed yet, and so shown whether the spec works. */
   hasResult = false
 
   constructor(now: Instant, period: Millis, tasks: ReadonlyMap<string, Instant | undefined>) {
@@ -38,12 +38,14 @@ export class Monitor {
     if (this.#tasks.has(taskId)) this.#tasks.set(taskId, now)
   }
 
-  /** Whether the task's period has passed by the leader's clock. */
+  /** Whether the task's monitor period has passed, by the leader's clock. */
   isPastPeriod(taskId: string, now: Instant): boolean {
     return now - (this.#tasks.get(taskId) ?? now) > this.#period
   }
 
-  /** Whether a task's period ended under an earlier leader, which may have had the confirmation. */
+  /**
+   * Whether a task's monitor period ended under an earlier leader, to which its node may have confirmed its survival.
+   */
   mayHaveSurvived(taskId: string): boolean {
     return this.isPastPeriod(taskId, this.#createdAt)
   }
@@ -60,7 +62,7 @@ export class Monitor {
   }
 
   /**
-   * Stops monitoring the tasks whose nodes confirm their survival. For one that was given up, it monitors the
+   * Stops monitoring the tasks whose nodes confirm that they have survived. A task that was given up is swapped for its
    * replacement.
    */
   *review({ tx, now }: CycleInput, hasConfirmed: HasConfirmed): Work<void> {

@@ -14,9 +14,9 @@ import { isEqualSpec } from "../../spec-equality.ts"
 import { type NewTaskContext, newTask, slotOrNodeOf } from "../../tasks.ts"
 
 /**
- * Has the node of a running task pull the image of its replacement and unpack its files, before the task is stopped. The
- * replacement cannot do that itself: it may get no node until the old task frees its host ports and reservations. Request
- * and answer are stored in the old task, so a new leader continues. Each revision asks again.
+ * Makes the node of a running task pull the image of its replacement and unpack its files, before the task is stopped.
+ * The replacement cannot do that itself: it may get no node until the old task frees its host ports and reservations.
+ * Request and answer are stored in the old task, so a new leader can continue. Each revision makes a new request.
  */
 export function prefetch(tx: Transaction, service: Service, old: Task): "ready" | "pulling" | Incident {
   const { TaskTemplate } = service.Spec
@@ -30,7 +30,7 @@ export function prefetch(tx: Transaction, service: Service, old: Task): "ready" 
   const node = tx.get("nodes", old.NodeID ?? "")
   if (!policyOf(tx).pullsBeforeStop || !node || !supports(node, "prefetch") || node.Status.State === "down")
     return "ready"
-  // The image may be only on the nodes to which the service is moving.
+  // A node that the service is leaving does not pull, because the image may exist only on the nodes that it moves to.
   if (!nodeMatches(constraintsOf(TaskTemplate), node)) return "ready"
   if (old.Prefetch?.Revision !== Revision)
     tx.update("tasks", { ...old, Prefetch: { Revision, Image, ...(Files.length > 0 && { Files }) } })
@@ -69,8 +69,8 @@ export function rejectReplacement(context: NewTaskContext, service: Service, old
 }
 
 /**
- * The spec version for a task's restart. It is the service's, but the old task's while an update is paused on an image
- * from which no container was ever made.
+ * The spec version for a task's restart. It is usually the service's. While an update is paused on an image from which
+ * no container was ever created, it is the old task's.
  */
 export function restartVersion(reader: Reader, service: Service, old: Task): Task["SpecVersion"] {
   const { ID, Spec, SpecVersion, UpdateStatus } = service
@@ -81,7 +81,8 @@ export function restartVersion(reader: Reader, service: Service, old: Task): Tas
   const exists = reader
     .find("tasks", "service", ID)
     .some((task) => task.Status.ContainerStatus?.ContainerID && hasNewImage(task))
-  // The enforcer would reject a task that is placed by outdated constraints.
+  // The old version is used only if the constraints are the same, since the enforcer would reject a task placed by old
+  // ones.
   const isPlacedAlike = isEqualSpec(
     specOf(reader, old)?.Placement?.Constraints,
     Spec.TaskTemplate.Placement?.Constraints,

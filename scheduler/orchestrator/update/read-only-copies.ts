@@ -8,13 +8,14 @@ import { writtenSources } from "../../data/sharing.ts"
 import { hasAnonymousData } from "../../volumes/project-files/mounts.ts"
 
 /**
- * The template with which a task is compared. Projects of 0.5.0 mount all shipped files read-only, and a database is
- * not restarted only to make its `init.sql` writable.
+ * The template to compare a task with, to decide whether it is outdated. Projects of 0.5.0 mount all shipped files
+ * read-only, so for their tasks with data the template does too: a database is not restarted only to make its
+ * `init.sql` writable.
  */
 export function templateFor(reader: Reader, task: Task, template: TaskSpec): TaskSpec {
   const { Mounts = [] } = template.ContainerSpec ?? {}
   const labels = specRecordOf(reader, task)?.ServiceLabels
-  // `compose restart` adds the first label too, but only a deploy adds both.
+  // Only a deploy adds both labels. `compose restart` adds the keep label alone.
   const isUpgraded = hasKeepLabel(labels) && isOfProject(labels)
   if (!Mounts.some(sharedPathOf) || isUpgraded) return template
   if (!hasAnonymousData(task) && writtenSources(Mounts).length === 0) return template

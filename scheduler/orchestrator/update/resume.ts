@@ -16,7 +16,7 @@ import { isUnderWay } from "./status.ts"
 /** State of an update that an earlier leader started. */
 export interface InProgressUpdate {
   readonly slots: ReadonlyMap<string, SlotUpdate>
-  /** The tasks that it created and that are still monitored, with their start times. */
+  /** The IDs of the tasks that the update created and that are still monitored, with their start times. */
   readonly made: ReadonlyMap<string, Instant | undefined>
 }
 
@@ -43,9 +43,10 @@ export function* slotsInProgress(
       found.set(key, { phase: "coming-up", slot: key, taskId: task.ID, startFirst: slot.length > 1 })
       continue
     }
-    // From the task's age, as `now` is monotonic time. The previous leader's clock may have been ahead of this one's.
+    // `now` is monotonic time, so the start is derived from the task's age. The age is clamped, because the previous
+    // leader's clock may have been ahead.
     const startedAt = now - Math.max(0, tx.steadyTime - updatedAt(task))
-    // What the nodes have confirmed to the last leader is not stored.
+    // The task is monitored again, because what the nodes confirmed to the last leader is not stored.
     made.set(task.ID, startedAt)
     if (slot.length === 1 && startedAt + delay > now)
       found.set(key, { phase: "delay", slot: key, until: startedAt + delay })
@@ -54,12 +55,13 @@ export function* slotsInProgress(
 }
 
 /**
- * Whether the update under way has created a task. The version does not show that, because a rollback also finds older
- * tasks of its spec version.
+ * Whether a task was created by the update that is under way. Its spec version does not show that, because a rollback
+ * also finds older tasks of that version.
  */
 function isOfThisUpdate(service: Service, task: Task): boolean {
   if (!isUnderWay(service)) return false
-  // Timestamps mislead if a clock was set back, or the last leader's was behind. The order of the log does not.
+  // The order of the log is checked first, since timestamps mislead if a clock was set back or the last leader's was
+  // behind.
   const isWrittenSince = task.Version.Index >= service.Version.Index
   return isWrittenSince || isCreatedSinceStart(service, task)
 }

@@ -42,14 +42,14 @@ export function lacksRoomBeside(tx: Transaction, service: Service, old: Task): b
 const isReady = (reader: Reader, nodeId: string): boolean => reader.get("nodes", nodeId)?.Status.State === "ready"
 
 /**
- * Whether a task fits on a node, if the task `without` is gone. An election takes no room away, so the node counts as
- * registered.
+ * Whether a task fits on a node once the task `without` is gone. A node that has yet to register with a new leader
+ * counts as ready.
  */
 function fitsOn(reader: Reader, next: Task, nodeId: string, without?: Task): boolean {
   const nodes = new NodeIndex()
   const node = reader.get("nodes", nodeId)
   if (node) nodes.putNode(asRegistered(node))
-  // Tasks that are stopping will make room by themselves.
+  // Tasks that are stopping reserve nothing here, because they will make room by themselves.
   for (const task of reader.find("tasks", "node", nodeId))
     if (isDesiredRunning(task) && task.ID !== without?.ID) nodes.updateReservation(reader, task.ID, task)
   const info = nodes.get(nodeId)

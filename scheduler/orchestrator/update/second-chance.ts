@@ -12,8 +12,9 @@ import { isUnderWay } from "./status.ts"
 export const secondChances_max = 3
 
 /**
- * A compose project's app may exit because the same release is replacing its database. Under docker compose, its next
- * start succeeds. Returns the task by which the update is judged instead, if that may have happened.
+ * Returns the restart of a crashed task, by which its update is judged instead, if another service of the project is in
+ * a stop-first update. An app may exit because the same release is replacing its database, and under docker compose its
+ * next start would succeed.
  */
 export function secondChance(reader: Reader, crashed: Task): Task | undefined {
   const service = reader.get("services", crashed.ServiceID)

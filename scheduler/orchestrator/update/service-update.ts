@@ -25,12 +25,12 @@ import { advanceSlot, type SlotContext, type SlotUpdate, startSlot } from "./slo
 /** Effect of a task's failure on the whole update. `message` is Swarm's. */
 export type FailureAction = { readonly action: "pause" | "rollback"; readonly message: string }
 
-/** The action on an update that has failed because of this task. Mostly, its image could not be pulled. */
+/** The action to take on an update that has failed because of `task`, usually because its image could not be pulled. */
 export type Rejection = FailureAction & { readonly task: Task }
 
 /** The slots of an update. */
 export interface Scope {
-  /** Slots to begin with, in their order. */
+  /** The keys of the slots that have yet to be updated, in order. */
   readonly dirty: ReadonlyArray<string>
   /** The part of the update that an earlier leader had begun. */
   readonly inProgress: InProgressUpdate
@@ -58,15 +58,15 @@ export class ServiceUpdate {
   /** The number of second chances that each slot has had. */
   readonly #secondChances = new Map<string, number>()
   #monitorUntil: Instant | undefined
-  /** Whether the last monitor period is over, but the results of its tasks are not known yet. */
+  /** Whether the last monitor period is over, but it is not known yet whether all tasks have survived. */
   #isOvertime = false
   #stopped = false
   /** The last replacement whose image could not be pulled. */
   #rejected: Task | undefined
   #rejection: Rejection | undefined
   /**
-   * A failure that has not been acted on yet. Swarm looks for failures while it waits to begin a slot, and then not
-   * until the last slots are done.
+   * A failure that has not been acted on yet, under Swarm's policy. Swarm checks for failures while it waits to begin a
+   * slot, and then not again until the last slots are done.
    */
   #unnoticed: Rejection | undefined
 
@@ -144,14 +144,15 @@ export class ServiceUpdate {
     this.#isOvertime = needsProof && (!this.#monitor.isEmpty || (yield* this.#isUntried(turn, service, hasConfirmed)))
     if (this.#isOvertime) return "going-on"
 
-    // Even if failures are tolerated, an update that has left old tasks is not complete. A paused one can be retried.
+    // An update that could not pull its image has left old tasks, so it pauses even if failures are tolerated, and can
+    // be retried.
     const task = this.#rejected
     return task ? { action: "pause", message: `update paused ${dueTo(task)}`, task } : "completed"
   }
 
   /**
-   * Whether a global service's new spec has yet to be tried. Its tasks get no replacements, so if all have left, the
-   * update waits for a node, and monitors the task there.
+   * Whether a global service's new spec has yet to be tried on any node. Its tasks get no replacements, so if all have
+   * left, the update waits for an eligible node and monitors the task there.
    */
   *#isUntried(turn: CycleInput, service: Service, hasConfirmed: HasConfirmed): Work<boolean> {
     const { tx } = turn
@@ -209,14 +210,17 @@ export class ServiceUpdate {
     )
   }
 
-  /** Whether no task has shown yet if the spec works, and no replacement of this one will. */
+  /**
+   * Whether this task decides the update: no task has shown yet whether the spec works, and this one will not be
+   * restarted.
+   */
   #isLastWord(reader: Reader, task: Task): boolean {
     return !this.#monitor.hasResult && !isDesiredRunning(task) && !mayRestart(reader, task)
   }
 
   /**
-   * Whether a task's end does not count as a failure. Swarm counts every task that ends. But here no update fails
-   * because of a move, and no project's because of a lost node.
+   * Whether a task's end does not count as a failure of the update. Swarm counts every task that ends. Drydock excuses
+   * a task that was moved, and in a project also one whose node was lost.
    */
   #isExcused(reader: Reader, task: Task): boolean {
     if (isForVolume(task.StopCause)) return true
@@ -224,7 +228,9 @@ export class ServiceUpdate {
     return hasKeepLabel(this.spec.Labels) && !isOwnFailure(task)
   }
 
-  /** Monitors the restart of a crashed task in its place, if it gets a second chance. */
+  /**
+   * Gives a crashed task a second chance if it may have one, by monitoring its restart instead. Returns whether it did.
+   */
   #awaitRestart(reader: Reader, crashed: Task): boolean {
     const slot = slotKey(crashed)
     const chances = this.#secondChances.get(slot) ?? 0

@@ -24,9 +24,9 @@ export type SlotUpdate =
   | { readonly phase: "starting"; readonly slot: string; readonly taskId: string }
   /** The slot is updated, and the next one may not start before `until`. */
   | { readonly phase: "delay"; readonly slot: string; readonly until: Instant }
-  /** Waiting for a copy of the slot's volumes to end. */
+  /** Waiting until the slot's volumes have been copied. */
   | { readonly phase: "held"; readonly slot: string }
-  /** The old task runs on while its node pulls the new image. */
+  /** The old task keeps running while its node pulls the new image. */
   | { readonly phase: "pulling"; readonly slot: string }
   | { readonly phase: "done" }
 
@@ -50,7 +50,7 @@ export interface SlotContext {
 export function startSlot(context: SlotContext, slot: string, wasPulling = false): SlotUpdate {
   const { tx } = context.turn
   const tasks = tx.find("tasks", "slot", slot)
-  // The last task may have been given up since the rollback began, when free slots were filled.
+  // A rollback refills slots that were given up only when it begins, so one that was given up later is updated here.
   const updatable = updatableTasksInSlot(tx, context.service, tasks) ?? givenUp(tx, tasks)
   if (!updatable || !isOpenTo(context, updatable)) return { phase: "done" }
   const right = updatable.filter((task) => isDesiredRunning(task) && !isTaskDirty(tx, context.service, task))
@@ -61,13 +61,15 @@ export function startSlot(context: SlotContext, slot: string, wasPulling = false
     context.onTaskCreated(existing.ID)
     return watch(context, { phase: "coming-up", slot, taskId: existing.ID, startFirst: false })
   }
-  // Two tasks must not write to one volume.
+  // Start-first falls back to stop-first if both tasks would write to the same data, or do not fit on their node
+  // together.
   const isInTheWay = (task: Task): boolean =>
     task.Serves !== undefined ||
     mustStopFirst(tx, context.service, task) ||
     (!existing && lacksRoomBeside(tx, context.service, task))
   const own = context.startFirst && updatable.some(isInTheWay) ? { ...context, startFirst: false } : context
-  // An update that starts first finds a missing image by itself, but would retry it for ever if it ignores failures.
+  // A start-first update needs no prefetch to notice a missing image, unless it ignores failures and would retry for
+  // ever.
   const findsOut = own.startFirst && updateSettingsOf(context.service).failureAction !== "continue"
   const serving = findsOut || (existing && runs(existing)) ? undefined : updatable.filter(isDesiredRunning).find(runs)
   const image = serving ? prefetch(tx, context.service, serving) : "ready"
@@ -161,7 +163,7 @@ function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "com
   return successor ? watch(context, { ...update, taskId: successor.ID }) : finish(context, update.slot)
 }
 
-/** Stops the old task first after all, if nothing else lets its replacement start. */
+/** Falls back from start-first to stopping the old task, if its replacement cannot be placed otherwise. */
 function makeRoom(context: SlotContext, update: SlotUpdate, next: Task): SlotUpdate {
   const { turn, service } = context
   const old = taskInTheWay(turn.tx, service, next)

@@ -31,7 +31,9 @@ export class UpdateSupervisor implements ControlLoop {
   readonly #updates = new Map<string, ServiceUpdate>()
   readonly #timers = new Timers()
   readonly #confirmations: Confirmations
-  /** The services whose updates wait for a node's confirmation, and how many answers this loop has seen. */
+  /**
+   * The services whose updates wait for a node's confirmation. `#answers` is how many confirmations this loop has seen.
+   */
   readonly #unconfirmed = new Set<string>()
   #answers = 0
 
@@ -42,7 +44,8 @@ export class UpdateSupervisor implements ControlLoop {
 
   *turn(turn: CycleInput): Work<void> {
     const services = new Set<string>()
-    // An update begins in the entry that asks for it. So a new leader resumes running ones, and begins only those of its first entry.
+    // An update begins in the log entry that asks for it. So a new leader resumes those under way, and begins only
+    // those of its own first entry.
     if (turn.first) {
       for (const service of turn.tx.all("services")) {
         yield
@@ -86,7 +89,7 @@ export class UpdateSupervisor implements ControlLoop {
       if (isNewGoal(change.before, change.after)) services.add(change.id)
     } else if (change.table === "nodes") {
       for (const id of this.#unconfirmed) due.add(id)
-      // A node that has returned to an older release answers no prefetch.
+      // A node that was downgraded to an older Drydock answers no prefetch, so updates have to stop waiting for it.
       if (change.before?.Features?.length !== change.after?.Features?.length)
         for (const id of this.#updates.keys()) due.add(id)
       if (change.after && isOpen(change.after) && !isUnchanged(change.before, change.after)) {
@@ -97,7 +100,7 @@ export class UpdateSupervisor implements ControlLoop {
       if (change.before?.Move?.State === "copying") for (const id of this.#updates.keys()) due.add(id)
     } else if (change.table === "tasks") {
       if (change.after?.Moving && !change.before?.Moving) services.add(change.after.ServiceID)
-      // A loop before this one may have added why the task has to stop.
+      // The task is read again, because an earlier loop may have added why it has to stop.
       const task =
         (this.#updates.size > 0 ? turn.tx.get("tasks", change.id) : undefined) ?? change.after ?? change.before
       const update = task && this.#updates.get(task.ServiceID)
@@ -109,7 +112,10 @@ export class UpdateSupervisor implements ControlLoop {
     return undefined
   }
 
-  /** Starts an update of the service if it needs one and has none towards the same spec. */
+  /**
+   * Starts an update of the service if it needs one. An update towards the same spec that is already running is
+   * continued.
+   */
   *#consider(turn: CycleInput, service: Service): Work<void> {
     const { tx } = turn
     const existing = this.#updates.get(service.ID)
@@ -194,7 +200,10 @@ export class UpdateSupervisor implements ControlLoop {
   }
 }
 
-/** Whether a rollback has freed slots. The orchestrator refills them only while the rollback is in progress. */
+/**
+ * Whether a rollback has freed slots that were given up. The orchestrator refills them only while the rollback is in
+ * progress.
+ */
 function* isRefilled(tx: Transaction, { UpdateStatus, ...service }: Service, occupied: number): Work<boolean> {
   return UpdateStatus?.State === "rollback_started" && (yield* slotsOf(tx, service)).occupied.length > occupied
 }
@@ -245,7 +254,7 @@ const replacedSpecs = (tx: Transaction, service: Service, { made }: InProgressUp
   [...made.keys()].some((id) => {
     const task = tx.get("tasks", id)
     const others = task ? tx.find("tasks", "slot", slotKey(task)).filter((other) => other.ID !== id) : []
-    // A drain may have moved the update's own task since.
+    // A task that this update created and a drain has since moved is not the one that was replaced.
     const replaced = newestOf(others.filter((other) => !(isLeaving(other) && isCreatedSinceStart(service, other))))
     return replaced === undefined || !isLeaving(replaced)
   })

@@ -40,7 +40,7 @@ export class VolumeGatherer implements ControlLoop {
       this.#retryAt = undefined
       this.#tried.clear()
     }
-    // What was refused is tried again only if the cluster has changed since.
+    // Refused moves are tried again only if the cluster has changed since.
     if (this.#tried.size > 0 && turn.changes.length > 0) this.#retryAt ??= now + retry_ms
 
     for (const stray of tx.find("volumes", "state", "stray")) {
@@ -50,14 +50,14 @@ export class VolumeGatherer implements ControlLoop {
       if (Note !== undefined) changeVolume(tx, stray.ID, { Origin: { ...stray.Origin, Note } })
     }
 
-    // A new leader's `HomeWaiter` rewrites no task whose reason is the same.
+    // A new leader scans all tasks, because `HomeWaiter` does not rewrite those whose reason is unchanged.
     if (turn.first && tx.count("volumes") > 0) yield* scan(tx.all("tasks"), (task) => this.#note(task))
     yield* scan(turn.changes, ({ table, after }) => table === "tasks" && after && this.#note(after))
     for (const id of this.#waiting) {
       const task = tx.get("tasks", id)
       const volumes = task?.WaitsFor && isDesiredRunning(task) ? boundVolumes(tx, task) : []
       const service = tx.get("services", task?.ServiceID ?? "")
-      // A move stops the services that own the data, which a check is not worth.
+      // Volumes are not moved for a check, because a move stops the services that own the data.
       if (volumes.length < 2 || !service || !keepsVolumes(tx, service) || isCheck(service.Spec))
         this.#waiting.delete(id)
       else if (areApart(volumes)) yield* this.#unite(turn, { service, slot: task?.Slot })
@@ -69,7 +69,10 @@ export class VolumeGatherer implements ControlLoop {
     if (WaitsFor) this.#waiting.add(ID)
   }
 
-  /** Starts all moves that bring the volumes of a waiting task to one node, or none: some alone would only cause outages. */
+  /**
+   * Starts all moves that bring the volumes of a waiting task to one node, or none of them: starting only some would
+   * cause outages for nothing.
+   */
   *#unite(turn: CycleInput, member: Member): Work<void> {
     const { tx } = turn
     const volumes = volumesToUnite(tx, member)
@@ -94,7 +97,10 @@ export class VolumeGatherer implements ControlLoop {
     return true
   }
 
-  /** Asks for a move to the home of another volume, unless it has just been tried. Returns why it is refused. */
+  /**
+   * Requests a move of `record` to the home of another volume, unless that was just tried. Returns the reason if it is
+   * refused.
+   */
   *#move(turn: CycleInput, record: VolumeRecord, { Home = "" }: VolumeRecord): Work<string | undefined> {
     const target = turn.tx.get("nodes", Home)
     if (target === undefined || !this.#isFirstTry(`${record.ID} ${record.Epoch} ${Home}`)) return undefined
@@ -108,8 +114,8 @@ const areApart = (volumes: ReadonlyArray<VolumeRecord>): boolean =>
   new Set(volumes.flatMap((record) => (volumeState(record) === "settled" ? record.Home : []))).size > 1
 
 /**
- * The volumes to bring together: all that mounts connect, or two readers would pull a volume back and forth. Firm ties
- * come first, since a reader must not hold up an owner.
+ * The volumes to bring together for a member: all that are connected through mounts, or two readers would pull a volume
+ * back and forth. Firmly tied volumes come first, since a reader must not hold up an owner.
  */
 function volumesToUnite(reader: Reader, member: Member): ReadonlyArray<VolumeRecord> {
   const graph = new TieGraph(reader)
@@ -120,7 +126,7 @@ function volumesToUnite(reader: Reader, member: Member): ReadonlyArray<VolumeRec
 const follows = (reader: Reader, record: VolumeRecord): boolean => bindingOf(reader, record).policy === "follow"
 
 /**
- * Whether these volumes may be moved without a user. Each attempt stops their tasks, so after a failed move the user
+ * Whether these volumes may be moved automatically. Each attempt stops their tasks, so after a failed move the user
  * decides.
  */
 const mayLeave = (reader: Reader, { volumes }: VolumeGroup): boolean =>

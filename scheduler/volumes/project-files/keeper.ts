@@ -44,7 +44,7 @@ export class VolumeKeeper implements ControlLoop {
 
     const services = new Set<string>()
     if (turn.first) yield* scan(tx.all("services"), ({ ID }) => services.add(ID))
-    // The changes of a leader's first cycle are not passed to its loops.
+    // A leader's first cycle passes no changes to its loops, so the transaction's own writes stand in.
     yield* scan(turn.first ? [...tx.steps] : turn.changes, ({ table, id, before, after }) => {
       if (table === "services" && after && before?.Spec !== after.Spec) services.add(id)
       if (table !== "tasks" || after?.Status.Volumes === undefined) return
@@ -75,7 +75,7 @@ export class VolumeKeeper implements ControlLoop {
       )
       if (own === undefined || own.Name === record.ID || !record.Fixed) continue
       if (useOf(mount, service.Spec).policy === "per-node") continue
-      // Without a node that suits all its users, the replacement would never start.
+      // The task stays if no node suits all users of the volume, because its replacement would never start.
       const users = record.Users.flatMap(({ Service }) => tx.find("services", "name", Service))
       if (![...tx.all("nodes")].some((node) => [service, ...users].every((user) => acceptsNode(user, node)))) continue
       replace(turn, this.#starts, service, task, leaving(tx, record, task))
@@ -85,7 +85,8 @@ export class VolumeKeeper implements ControlLoop {
 }
 
 /**
- * Orders a slot's tasks so that the first has its newest data. One that waits for its start has only an empty volume.
+ * Orders a slot's tasks so that the first has the slot's newest data. A task that has yet to start comes last, since it
+ * has only an empty volume.
  */
 function currentFirst(a: Task, b: Task): number {
   const rank = (task: Task): number => (hasStarted(task) ? Number(isTerminal(task.Status.State)) : 2)

@@ -27,7 +27,10 @@ export const keepsVolumes = (reader: Reader, { Spec }: Service): boolean =>
 export const sharedPathsOf = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
   spec?.ContainerSpec?.Mounts?.flatMap((mount) => sharedPathOf(mount) ?? []) ?? []
 
-/** The volume with a path's data. One that was a data folder before it got shipped files has the path's own name. */
+/**
+ * The record of the volume that has a project path's data. If the path was a data folder before it got shipped files,
+ * that volume has the path's own name.
+ */
 export const dataOfPath = (reader: Reader, path: string): VolumeRecord | undefined =>
   reader.get("volumes", path) ??
   reader.find("volumes", "origin", `/${path}`).find(({ Origin }) => Origin?.Kind === "path")
@@ -43,14 +46,17 @@ export function anonymousOfSlot(reader: Reader, { Spec }: Service, slot: number)
   for (const record of reader.find("volumes", "origin", Spec.Name)) {
     const { ID, Origin } = record
     if (Origin?.Kind !== "anonymous") continue
-    // A single replica may have been in any slot when its volume was adopted, and comes back in the first.
+    // A single replica may have been in any slot when its volume was adopted, and comes back in slot 1.
     const isInherited = slot === 1 && replicasOf(Spec) === 1 && isRandomName(ID) && !records.has(Origin.Target)
     if (Origin.Slot === slot || isInherited) records.set(Origin.Target, record)
   }
   return records
 }
 
-/** What a new task with this spec has to mount. */
+/**
+ * The recorded volumes that a new task with this spec has to mount: those of its written paths, and its slot's
+ * anonymous ones.
+ */
 export function keptMounts(reader: Reader, service: Service, spec: TaskSpec, slot: number): ReadonlyArray<KeptMount> {
   const { Mounts = [] } = spec.ContainerSpec ?? {}
   const kept: Array<KeptMount> = []

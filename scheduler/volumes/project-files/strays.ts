@@ -1,4 +1,5 @@
-// Containers may write to a second copy of a path before they are brought to the first. Its changes are merged in.
+// Merges stray copies of a project path into its data. Containers may write to a second copy of a path before they are
+// moved to the first.
 
 import type { VolumeOrder, VolumeReport } from "../../../core/model/data/volume-orders.ts"
 import { volumeState } from "../../../core/model/data/volume-state.ts"
@@ -38,8 +39,8 @@ export function applyMerge(tx: Transaction, { ID, Origin }: VolumeRecord, { stat
 }
 
 /**
- * Why a task waits for a stray copy, if it does. It waits for files that are on their way to its path, but not for
- * those that cannot come now.
+ * Why a task waits for a stray copy, if it does. It waits for files that are about to be merged into its path, but not
+ * for those that cannot be merged now.
  */
 export function reasonOfStrays(reader: Reader, task: Task): string | undefined {
   for (const path of sharedPathsOf(specOf(reader, task))) {
@@ -48,7 +49,8 @@ export function reasonOfStrays(reader: Reader, task: Task): string | undefined {
     const stray = straysOfPath(reader, path).find((copy) => isComing(reader, copy))
     if (stray) return `waiting for the files that were written to volume ${stray.ID} on ${hostOf(reader, stray.Home)}`
 
-    // Only its last report says whether the task before it has written to another copy.
+    // The task waits for its predecessor to stop, since only the last report shows whether that has written to another
+    // copy.
     const stopping = reader
       .find("tasks", "slot", slotKey(task))
       .filter((other) => mayBeAlive(other) && !isDesiredRunning(other))

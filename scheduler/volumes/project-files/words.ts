@@ -27,7 +27,10 @@ interface Remark {
   readonly Details?: ReadonlyArray<string>
 }
 
-/** Why a service depends on one node although its file names no volume, and what has become of its written files. */
+/**
+ * The remarks on a service's unnamed data: why it depends on one node although its file names no volume, and what has
+ * become of its written files.
+ */
 export function keptDataOf(reader: Reader, { ID, Spec }: Service): ReadonlyArray<Remark> {
   const records = reader.find("volumes", "service", Spec.Name).filter(({ Origin, Fixed }) => Origin && Fixed)
   const bonds = records.flatMap((record): ReadonlyArray<Remark> => {

@@ -1,4 +1,4 @@
-// What it costs that containers have written to a project's path, and the edit of the project that ends that.
+// Explains what it costs that containers have written to a project's path, and which edit of the project undoes that.
 
 import { places_max, type VolumeOrigin } from "../../../core/model/data/kept-volumes.ts"
 import { detailsLabel } from "../../../core/model/data/path-details.ts"
@@ -11,7 +11,7 @@ import { shellWord } from "../../../core/shell-word.ts"
 
 interface WrittenVolume {
   readonly Name: string
-  /** The host name of its node. */
+  /** The host name of the volume's home. */
   readonly Home?: string | undefined
   readonly Origin?: VolumeOrigin | undefined
 }
@@ -25,7 +25,10 @@ interface User {
   readonly name: string | undefined
 }
 
-/** Sentences about a volume, for a stack with these services. None if it is no written path that binds them. */
+/**
+ * Sentences that say what a written project path costs the stack's services, and how to undo it. Empty unless the
+ * volume is such a path and binds a service.
+ */
 export function writeCosts(volume: WrittenVolume, specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> {
   const { Origin } = volume
   if (Origin?.Kind !== "path" || Origin.Places === undefined) return []
@@ -78,9 +81,9 @@ function editsOf({ spec, key, use, name }: User, folders: ReadonlyArray<string>)
   const { target } = use
   const inner = name && use.isWritable ? folders.map((folder) => `${name}/${folder}:${target}/${folder}`) : []
   const mounts = name && use.isWritable ? [`${name}:${target}:ro`, ...inner] : []
-  // A reader sees those folders too, and would keep them on one node without the label.
+  // Readers get the labels too, because they see the same folders and would otherwise keep them on one node.
   const labels = folders.map((folder) => `${volumeLabel}.${target}/${folder}=per-node`)
-  // A writable volume would make stop-first the default.
+  // Start-first has to be spelled out, because a writable volume would make stop-first the default.
   const keepsOrder = inner.length > 0 && spec.UpdateConfig?.Order === "start-first"
   return [
     ...(mounts.length > 0 ? [`in ${key}'s volumes, replace the mount at ${target} with: ${mounts.join(", ")}`] : []),
