@@ -2,10 +2,13 @@ import { locationAt, mappingOf, nodeAt } from "./document.ts"
 import { variablesOf } from "./interpolate/variables.ts"
 import type { LoadedStack } from "./load.ts"
 
-/** Docker's words for a constraint that it cannot parse. */
+/** Matches Docker's error messages for a constraint that it cannot parse. */
 const invalidConstraint = /(key|value) '.*' is invalid|constraint expected one operator/
 
-/** Adds the constraints that have an unset variable to the managers' refusal of one. They see only the result. */
+/**
+ * Adds a hint to the managers' error about an invalid constraint, which names the constraints that use an unset
+ * variable. The managers cannot know that, because they see only the interpolated text.
+ */
 export function withConstraintHint(message: string, { documents, forDeploy }: LoadedStack): string {
   if (!invalidConstraint.test(message)) return message
   const hints = documents.flatMap((document) =>

@@ -32,12 +32,18 @@ export interface StackSpecs extends StackNetworks {
    * checks.
    */
   readonly skipped?: ReadonlyArray<string>
-  /** Names of deployed jobs with triggers that the files no longer have. */
+  /** The names of the deployed jobs with triggers that the files no longer have. */
   readonly retired?: ReadonlyArray<string>
-  /** The folder in which a project runs in place. `leavesCheckout` says that it stops using the one that it had. */
+  /**
+   * The folder in which a project runs in place. `leavesCheckout` is set if the project stops using the folder that it
+   * had.
+   */
   readonly checkout?: Checkout
   readonly leavesCheckout?: boolean
-  /** A project's keys that have no effect because of their value or of the cluster. The others are in `LoadedStack.ignored`. */
+  /**
+   * A project's keys that have no effect because of their value or of the cluster. Keys that never have one are in
+   * `LoadedStack.ignored`.
+   */
   readonly dropped?: ReadonlyArray<DroppedKey>
   /** Sentences about a project's keys that are kept, but may not do what the user expects. */
   readonly notes?: ReadonlyArray<string>
@@ -49,11 +55,11 @@ export interface ConvertOptions {
   /** Reads the file of a secret or config, by absolute path. */
   readonly readFile: ReadFile
   /**
-   * The cluster to deploy to. By default, one of this release whose daemons allow nothing. Keys are then never refused,
-   * but listed in `dropped`.
+   * The cluster to deploy to. Without it, a cluster of this release is assumed, whose daemons allow nothing, and keys
+   * are never refused but listed in `dropped`.
    */
   readonly target?: StackTarget | undefined
-  /** Whether the caller has replaced the mounts of the project's own files, so the remaining ones need no note. */
+  /** Whether the caller ships the project's mounted files to the nodes, so that no note about them is needed. */
   readonly shipsFiles?: boolean
 }
 
@@ -93,7 +99,7 @@ export const convertStack = (
   const badName = stackNameError(namespace)
   if (badName !== undefined) refuse(context, [], badName)
   checkImages(context, source !== undefined)
-  // A variable that only .env sets is the likely cause of an error.
+  // The hint names variables that only .env sets, since they are the likely cause of an error.
   const failure = () => Result.fail(withHint(errors, forDeploy?.notes[0]))
   if (errors.length > 0) return failure()
   const specs: StackSpecs = {

@@ -31,7 +31,7 @@ export interface WidenedPort {
 }
 
 export interface LoadContext {
-  /** See LoadInput. */
+  /** Whether ports keep their IP addresses: see `LoadInput.keepsAddresses`. */
   readonly keepsAddresses?: boolean
   readonly dialect: Dialect
   readonly document: Document
@@ -82,7 +82,7 @@ export const unconvertible = (cursor: Cursor, expected: string): undefined =>
     `'${cursor.name}' expected type '${expected}', got unconvertible type '${goType(cursor.node)}', value: '${goText(cursor.node)}'`,
   )
 
-/** Names in Docker's decoder that are neither the key itself nor the key with a capital. */
+/** The field names in Docker's decoder that do not follow the rule of `goName`. */
 const goNames: ReadonlyMap<string, string> = new Map([
   ["healthcheck", "HealthCheck"],
   ["dns", "DNS"],
@@ -108,7 +108,10 @@ export const item = (cursor: Cursor, index: number | string, node: Node): Cursor
   name: `${cursor.name}[${index}]`,
 })
 
-/** Finds a field by exact key, or else regardless of case. The latter only matters for objects with an open schema. */
+/**
+ * Finds a mapping's field by its exact key, or else regardless of case. The latter only matters for objects with an
+ * open schema.
+ */
 export const fieldOf = (mapping: Node | undefined, key: string): Node | undefined => {
   if (mapping?.kind !== "mapping") return undefined
   const exact = mapping.fields.get(key)
@@ -133,7 +136,7 @@ export const struct = (fields: Readonly<Record<string, Decoder<unknown>>>): Deco
     if (isNull(node)) return undefined
     if (node.kind !== "mapping") return unconvertible(cursor, "map")
     const decoded: Record<string, unknown> = {}
-    // A service has a hundred keys, of which few are set.
+    // Only the keys that are written are decoded, since a service has a hundred possible ones and sets few.
     const written = new Set([...node.fields.keys()].flatMap((name) => [name, name.toLowerCase()]))
     for (const [key, decode] of entries) {
       if (!written.has(key)) continue
@@ -156,7 +159,7 @@ export const list =
     return items.length === 0 ? undefined : items
   }
 
-/** Decoder for objects by name. `empty` replaces undefined ones. */
+/** Decoder for a mapping of names to objects. A value that decodes to undefined becomes `empty`. */
 export const mapOf =
   <T, E>(decode: Decoder<T>, empty: E): Decoder<ReadonlyMap<string, T | E>> =>
   (cursor) => {

@@ -12,7 +12,7 @@ export class Float {
 export class Timestamp {
   /** The text of Go's %v, such as `2020-01-02 00:00:00 +0000 UTC`, which labels and variables show. */
   readonly text: string
-  /** The text of Go's encoding/json, which the schema sees. */
+  /** The text of Go's encoding/json, which is what the schema validates. */
   readonly rfc3339: string
   constructor(text: string, rfc3339: string) {
     this.text = text
@@ -54,7 +54,7 @@ export interface MappingNode {
 /** A mapping with a key that is not a string. As in Docker, only the schema check refuses it. */
 export interface OpaqueNode {
   readonly kind: "opaque"
-  /** That key, as Go prints it. */
+  /** The first key that is not a string, as Go prints it. */
   readonly key: string
   readonly at: Position
   readonly tag?: undefined
@@ -84,7 +84,7 @@ const childOf = (node: Node | undefined, key: string | number): Node | undefined
 export const nodeAt = (root: Node, path: Path): Node | undefined =>
   path.reduce<Node | undefined>((node, key) => childOf(node, key), root)
 
-/** Position of the deepest existing node on a path: that of its key, or else its value. */
+/** The position of the deepest node on a path that exists: that of its key in a mapping, or else that of its value. */
 export const positionOf = (root: Node, path: Path): Position => {
   let node: Node | undefined = root
   let at = root.at

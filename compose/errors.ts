@@ -2,7 +2,7 @@
 export interface Position {
   readonly line: number
   readonly column: number
-  /** The file of this position, if it may differ from the one being read, because the value came from another. */
+  /** The file of this position. Set if the value may come from another file than the one being read. */
   readonly source?: Source
 }
 

@@ -11,8 +11,8 @@ import { parseDotEnv } from "./spec/dotenv.ts"
 type Errors = ReadonlyArray<ComposeError>
 
 /**
- * Loads files by the rules of `docker stack`, but keeps the restrictions that Docker ignores, and names the
- * variables that only `.env` sets. `peek` reads that file, which is no part of the stack.
+ * Loads files by the rules of `docker stack`, but keeps the restrictions that Docker ignores, and notes the variables
+ * that only `.env` sets. `peek` is used to read `.env`, which is not part of the stack.
  */
 export function loadForDeploy(input: LoadInput, peek: ReadFile = input.readFile): Result.Result<LoadedStack, Errors> {
   const unset = new Set<string>()

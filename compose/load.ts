@@ -39,13 +39,16 @@ export interface LoadedStack {
   readonly documents: ReadonlyArray<Document>
   /** The warnings that Docker logs while loading, in the order of the files. */
   readonly warnings: ReadonlyArray<string>
-  /** The ports that those warnings name. */
+  /** The ports whose IP address was dropped, each with its warning. */
   readonly widenedPorts?: ReadonlyArray<WidenedPort>
   /** The keys that a deploy ignores. `ignoredText` formats them. */
   readonly ignored: Ignored
-  /** The project that the stack was made from, which has the keys that `config` has no place for. */
+  /** The project that the stack was made from, if any. It has the keys that `config` has no place for. */
   readonly source?: ProjectSource
-  /** Set by `loadForDeploy`. Without it, a stack is converted exactly as by Docker. */
+  /**
+   * What a deploy needs besides the config. Only `loadForDeploy` sets it. Without it, a stack is converted exactly as
+   * by Docker.
+   */
   readonly forDeploy?: {
     readonly directory: string
     readonly notes: ReadonlyArray<string>
@@ -110,7 +113,7 @@ const loadDocument = (
     input.skipInterpolation === true ? { document, errors: [] } : interpolate(document, lookup, "swarm")
   const minor = minorOf(document)
   if (Result.isFailure(minor)) return Result.fail([...withNew(forbidden, interpolated.errors), minor.failure])
-  // A forbidden key also fails the schema as unknown, on the same line.
+  // `withNew` drops the schema's error for a forbidden key, which is also unknown to the schema.
   const invalid = withNew(withNew(forbidden, interpolated.errors), validate(interpolated.document, minor.success))
   if (invalid.length > 0) return Result.fail(invalid)
   const { workingDir, readFile } = input

@@ -17,7 +17,7 @@ export interface SourceFile {
 export const textLengthMax = 16 * 1024 * 1024
 
 /** Characters that Docker's YAML library refuses anywhere. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: these are the ones it is about
+// biome-ignore lint/suspicious/noControlCharactersInRegex: this pattern has to match control characters
 const control = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]|[\ud800-\udbff](?![\udc00-\udfff])/
 
 /** Moves a position beyond the text to the end of its last line. */

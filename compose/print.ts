@@ -59,7 +59,10 @@ export const configYaml = (config: StackConfig): string => {
   ].join("")
 }
 
-/** Converts the configuration's type for printing. Interfaces have no index signature. */
+/**
+ * Casts a section of the configuration to a printable type. The cast is needed because interfaces have no index
+ * signature.
+ */
 export const asPrintable = <T extends object>(map: ReadonlyMap<string, T>): ReadonlyMap<string, Printable> =>
   map as ReadonlyMap<string, object> as ReadonlyMap<string, Printable>
 

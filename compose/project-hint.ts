@@ -23,7 +23,7 @@ export function withProjectHint(errors: Errors, { files, workingDir: directory, 
   return withHint(errors, `this is a file for docker compose: ${advice}`)
 }
 
-/** The keys for which the other dialect would refuse the file too. */
+/** The keys of these files that `--compat spec` would refuse too. */
 function refusedKeys(input: ProjectInput): ReadonlyArray<string> {
   const services = Result.getOrUndefined(loadProject(input))?.project.services.values() ?? []
   return [...services].flatMap((service) =>
@@ -33,7 +33,7 @@ function refusedKeys(input: ProjectInput): ReadonlyArray<string> {
   )
 }
 
-/** The keys at which the errors point, if the other dialect would ignore all of them. */
+/** The keys at which the errors point, if `--compat spec` would ignore all of them. Otherwise empty. */
 function ignoredKeys(errors: Errors): ReadonlyArray<string> {
   const keys = errors.map(({ location }) => /^\w+(?=:)/.exec(location.source.slice(location.column - 1))?.[0] ?? "")
   return keys.every((key) => supportInSpec(key) === "ignored" && !isStackKey(key)) ? keys : []
@@ -53,7 +53,7 @@ function isProject(input: ProjectInput, errors: Errors): boolean {
  */
 function isValueInvalidInBoth(input: ProjectInput, errors: Errors): boolean {
   const invalid = Result.match(loadProject(input), { onSuccess: () => [], onFailure: (found) => found })
-  // A missing file or variable is not the line's fault.
+  // Only errors about values count, since a missing file or variable says nothing about the line.
   const values = invalid.filter(({ kind, message }) => kind === "decode" || message.includes("failed to cast"))
   return errors.every(({ kind, location }) =>
     values.some((other) => (kind === "decode" && other.kind === kind) || other.location.line === location.line),

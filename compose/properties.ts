@@ -20,7 +20,9 @@ const described = (keys: ReadonlyArray<string>, kind: "forbidden" | "deprecated"
 const valuesOf = (node: Node | undefined): ReadonlyArray<Node> =>
   [...mappingOf(node).values()].map((field) => field.node)
 
-/** Checks for forbidden properties. This comes before interpolation and schema validation, and hides their errors. */
+/**
+ * Returns an error for each forbidden property. They are reported before the errors of interpolation and of the schema.
+ */
 export function forbiddenProperties(document: Document): ReadonlyArray<ComposeError> {
   const uses = valuesOf(child(document.root, "services")).flatMap((one) =>
     [...mappingOf(one)].filter(([key]) => adviceFor(key, "forbidden")),
@@ -34,7 +36,10 @@ export function forbiddenProperties(document: Document): ReadonlyArray<ComposeEr
   }))
 }
 
-/** The keys within a value that pass a test, without the user's names and indexes: `ports.host_ip`. */
+/**
+ * The paths of the keys within a value that pass `test`, without the user's names and list indexes, such as
+ * `ports.host_ip`.
+ */
 function keysWith(
   test: (key: AnyKey["attributes"]) => unknown,
   key: AnyKey,

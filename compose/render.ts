@@ -14,7 +14,7 @@ export const renderError = (error: ComposeError, command: StackCommand = "config
     ...(error.path === undefined || error.path.length === 0 ? [] : [`  at ${error.path.join(".")}`]),
     ...(hint === undefined ? [] : [`  hint: ${hint}`]),
   ]
-  // An error of the command line, such as an unknown service, is in no file.
+  // An error of the command line, such as an unknown service, gets no location, because it is in no file.
   const place = error.kind === "file" && file === "-" && source === "" ? "" : `${file}:${line}:${column}: `
   const head = `${place}${sentenceFor(error, command)}`
   if (source.trim() === "") return [head, ...notes].join("\n")

@@ -1,4 +1,4 @@
-// What `--compat spec` makes of a service's key, so that it is advised only where it helps.
+// Decides what `--compat spec` does with a service's key, so that the option is recommended only where it helps.
 import { service } from "./keys/service.ts"
 
 /**

@@ -70,7 +70,9 @@ const otherInSpec: Readonly<Record<string, ReadonlyArray<string>>> = {
   refused: ["services.*.storage_opt", "services.*.volumes.[].image"],
 }
 
-/** The status of a key that a project's stack does not ignore. There is nothing to compare with if `compose` ignores it. */
+/**
+ * The status of a key that `--compat spec` does not ignore. If `compose` ignores it, there is nothing to compare with.
+ */
 function statusInSpec(key: string, isInCompose: boolean): string {
   const covers = (outer: string): boolean => key === outer || key.startsWith(`${outer}.`)
   const [status] = Object.entries(otherInSpec).find(([, keys]) => keys.some(covers)) ?? []
@@ -96,7 +98,7 @@ function supportOf(key: string, since: number, isInSpec: boolean): Support {
 
 export function supportTable(): ReadonlyArray<Support> {
   const versions = formats.filter((format) => format !== "spec").map((minor) => keysOf(schemaOf(minor)))
-  // The other keys of jobs and steps are those of a service.
+  // Keys that jobs and steps share with services are listed only once, under services.
   const isRepeated = (key: string): boolean =>
     /^jobs\.\*\.(?!triggers)/.test(key) || !((/\.pre_start\.\[\]\.(\w+)/.exec(key)?.[1] ?? "image") in stepKeys)
   const spec = keysOf(schemaOf("spec")).filter((key) => !isRepeated(key))

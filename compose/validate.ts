@@ -16,7 +16,7 @@ interface Unusable {
   readonly at: Position
 }
 
-/** The path of a node in a tree. It is a search, so only errors use it. */
+/** The path of a node in a tree. This searches the whole tree, so it is used only for rare values and errors. */
 const pathTo = (root: Node, target: Node): ReadonlyArray<string> | undefined => {
   if (root === target) return []
   const inner: Iterable<readonly [string, Node]> =
@@ -138,10 +138,10 @@ const findingOf = (document: Document, problem: Problem, format: Format): Findin
 }
 
 /**
- * The errors to report against a schema's first alternative. When all alternatives fail, Docker's library shows the one
- * that fits best, by points: an object has three, four more for each valid entry, one for each required one, and loses
- * two for each that is unknown, wrong or missing. If it scores below the first alternative, the error names that
- * alternative's type instead.
+ * Type errors to report in place of the errors of an object that is one of several alternatives. When all alternatives
+ * fail, Docker's library shows the one that fits best, by points: an object has three, four more for each valid entry,
+ * one for each required one, and loses two for each that is unknown, wrong or missing. If it scores below the first
+ * alternative, the error names that alternative's type instead.
  */
 const asFirstAlternative = (problems: ReadonlyArray<Problem>): ReadonlyArray<Problem> => {
   const byObject = new Map<string, Array<Problem>>()

@@ -21,7 +21,7 @@ import { type DroppedKey, managersLack, type StackTarget } from "./project/targe
 
 export interface CheckedServices {
   readonly services: ReadonlyArray<ServiceSpec>
-  /** Names of the checks that the cluster cannot judge. They are not among the services. */
+  /** The names of the checks that the managers are too old to judge. They are left out of `services`. */
   readonly skipped: ReadonlyArray<string>
   readonly dropped: ReadonlyArray<DroppedKey>
 }
@@ -76,8 +76,8 @@ function refuseMistakes(context: ConvertContext, spec: ServiceSpec, checks: Read
 }
 
 /**
- * Whether a check is a watching one: its compose file gives it a health check. One that only the image has is meant for
- * the image's server.
+ * Whether a check is a watching check, which is so if its compose file gives it a health check. The image's own health
+ * check does not count, because it is meant for the image's server.
  */
 function isWatching({ TaskTemplate }: ServiceSpec): boolean {
   const health = TaskTemplate.ContainerSpec?.Healthcheck

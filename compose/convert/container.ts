@@ -47,7 +47,7 @@ const convertCapabilities = (service: ServiceConfig): Pick<ContainerSpec, "Capab
   return { ...(add.length > 0 && { CapabilityAdd: add }), ...(drop.length > 0 && { CapabilityDrop: drop }) }
 }
 
-/** Converts the fields that cannot fail. */
+/** Converts the container fields of a service whose conversion cannot fail. */
 export const convertContainer = (service: ServiceConfig, namespace: string): ContainerSpec => ({
   ...convertKeys(keys.service, service, ContainerSpec),
   ...given("DNSConfig", orNone(convertKeys(keys.service, service, DnsConfig))),

@@ -14,7 +14,7 @@ export interface ConvertContext {
   readonly errors: Array<ComposeError>
 }
 
-/** The location of a path: in the last file that has all of it, or else that of its parent. */
+/** The location of a path in the last file that has it. If no file does, the location of its parent. */
 export const placeOf = (documents: ReadonlyArray<Document>, path: Path): SourceLocation => {
   const holder = documents.findLast((document) => nodeAt(document.root, path) !== undefined)
   if (holder !== undefined) return locationAt(holder, positionOf(holder.root, path))

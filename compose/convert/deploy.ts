@@ -84,8 +84,8 @@ const convertCpus = (cpus: string | undefined): Result.Result<Pick<Limits, "Nano
   cpus === undefined ? Result.succeed({}) : Result.map(parseCpus(cpus), (NanoCPUs) => ({ NanoCPUs }))
 
 /**
- * The swap that `memswap_limit` allows. That key counts memory and swap together, and has no meaning without a memory
- * limit.
+ * Converts `memswap_limit` to the amount of swap alone. That key counts memory and swap together, and has no meaning
+ * without a memory limit.
  */
 const convertSwap = (
   total: string | undefined,

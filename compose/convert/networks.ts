@@ -31,7 +31,7 @@ export const convertAttachments = (
     if (declared === undefined && name !== defaultNetwork) return Result.fail(`undefined network ${quote(name)}`)
     const own = service.networks?.get(name)
     const Target = clusterName(name, declared, namespace)
-    // The service's name is always added as an alias, even if the file already lists it.
+    // On a user-defined network the service's name is added as an alias, even if the file already lists it.
     const aliases = [...(own?.aliases ?? []), ...(isUserDefined(Target) ? [key] : [])]
     attachments.push({
       Target,

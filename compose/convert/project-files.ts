@@ -2,15 +2,16 @@ import { absolutePath, withSlashes } from "../../core/client-path.ts"
 import { type ConvertContext, placeOf } from "./context.ts"
 
 /**
- * Notes about bind mounts of files beside the compose file. They are not errors, because nodes do not report which
- * files they have.
+ * Notes that warn of bind mounts of the project's own files, which `stack deploy` does not copy. They are not errors,
+ * because nodes do not report which files they have.
  */
 export function projectFileNotes({ config, documents }: ConvertContext, directory: string): ReadonlyArray<string> {
   return [...config.services].flatMap(([name, { volumes = [] }]) => {
     const own = volumes.filter(({ type, source = "" }, index) => {
       if (type !== "bind") return false
       if (`${withSlashes(source)}/`.startsWith(`${withSlashes(directory)}/`)) return true
-      // The loaders have made the path absolute. Only its line shows that it was ../shared.
+      // The loaders have made the path absolute, so only its line in the file shows that it was relative, as in
+      // ../shared.
       const line = placeOf(documents, ["services", name, "volumes", index, "source"]).source
       return line.match(/\.\.?(\/[^\s:"',}\]]*|(?=:))/g)?.some((path) => absolutePath(directory, path) === source)
     })

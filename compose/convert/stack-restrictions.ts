@@ -11,9 +11,12 @@ import { checkNetworks, restricts } from "./project/restrictions.ts"
 import { type Remarks, ServiceKeys } from "./project/service-keys.ts"
 import type { StackTarget } from "./project/target.ts"
 
-/* `docker stack deploy` ignores some keys that restrict a service. Drydock treats those as it treats a project's. */
+/*
+ * Applies the keys that restrict a service and that `docker stack deploy` ignores. Drydock treats them as it does in a
+ * project.
+ */
 
-/** The ignored keys that can restrict, with their names in a project. */
+/** The keys that `docker stack deploy` ignores and that can restrict a service, each with its name in a project. */
 const projectNames = {
   cgroup_parent: "cgroup_parent",
   cgroupns_mode: "cgroup",
@@ -23,7 +26,10 @@ const projectNames = {
   tmpfs: "tmpfs",
 } as const satisfies { readonly [Key in keyof ServiceConfig]: keyof Service }
 
-/** Those keys of a service, each as a part of a project's service. Each security option is a part of its own. */
+/**
+ * The keys of `projectNames` that a service has, each as a fragment of a project's service. Each security option is a
+ * fragment of its own.
+ */
 function partsOf(service: ServiceConfig): ReadonlyArray<readonly [key: string, part: Service]> {
   return Object.entries(projectNames).flatMap(([key, name]) => {
     const values =
@@ -47,7 +53,10 @@ function restrictionsOf(service: ServiceConfig): Service {
   return Object.assign({}, ...parts, { ports, security_opt: parts.flatMap((part) => part.security_opt ?? []) })
 }
 
-/** A stand-in project, which suffices because none of these keys refers to anything else in its project. */
+/**
+ * A stand-in project for converting the restricting keys. It suffices because none of them refers to anything else in a
+ * project.
+ */
 const emptyProject: Project = {
   name: "",
   services: new Map(),
@@ -72,7 +81,8 @@ export function withStackRestrictions(
     const service = context.config.services.get(name) ?? {}
     const keys = new ServiceKeys(name, restrictionsOf(service), spec, target, remarks)
     for (const [key, part] of partsOf(service)) {
-      // The list of ignored keys does not name these. Without its tmpfs, a folder is on the disk, and has no size limit.
+      // These keys get their own warning, because the list of ignored keys leaves them out. A dropped tmpfs matters:
+      // its folder is then on the disk, without a size limit.
       const needsWarning = restricting.has(key) || part.tmpfs?.length
       if (!needsWarning || restricts(part)) continue
       for (const [inProject, value] of Object.entries(part))

@@ -35,13 +35,13 @@ export const hostsLine = (entry: string): string => {
   return `${entry.slice(cut + 1)} ${entry.slice(0, cut)}`
 }
 
-/** The members of an API type that the keys of an object set (see `Key.to`), in Go's order. */
+/** Converts an object's keys to the members of an API type that they set (see `Key.to`), in Go's order. */
 export function convertKeys<S extends object, A>(
   object: Key<S, unknown>,
   value: S | undefined,
   type: GoType<A>,
 ): Partial<A> {
-  // `Key.to` takes only members of A, and each is converted by its type.
+  // The cast is safe, because `Key.to` takes only members of A, and each is converted by its type.
   return convert(object, value ?? {}, type) as Partial<A>
 }
 

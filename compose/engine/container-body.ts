@@ -25,7 +25,7 @@ export interface ContainerOptions {
   readonly name: string
   readonly image: string
   readonly labels: Readonly<Record<string, string>>
-  /** Containers by service, for `network_mode: service:db` and the like. */
+  /** Returns a service's containers, for references such as `network_mode: service:db`. */
   readonly containersOf: ContainersOf
   /** Whether to leave out the service's names from the container's network aliases. */
   readonly noAliases?: boolean

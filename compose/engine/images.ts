@@ -10,7 +10,7 @@ export interface LocalImage {
   readonly age_ms: number
   /** Paths of its VOLUME instructions. */
   readonly volumes: ReadonlyArray<string>
-  /** In containerd's store, `id` may be that of an index. These are the manifests in it that the engine can run. */
+  /** The manifests that the engine can run, if `id` is that of an index, as it may be in containerd's store. */
   readonly manifests?: ReadonlyArray<Pick<LocalImage, "id" | "platform">>
 }
 
@@ -26,7 +26,7 @@ const architectures = new Map([
   ["i386", "386"],
 ])
 
-/** Whether there is an image for the service's platform. A variant counts only where both name one. */
+/** Whether `image` exists and fits the service's platform. A variant, such as v8, is compared only if both name one. */
 export function isPresent({ platform }: Service, image: Pick<LocalImage, "platform"> | undefined): boolean {
   if (image === undefined) return false
   const actual = image.platform.split("/")
@@ -41,7 +41,10 @@ export function manifestDigest(image: LocalImage, { platform = image.platform }:
 
 const units_ms: Readonly<Record<string, number>> = { s: 1e3, m: 6e4, h: 36e5, d: 864e5, w: 6048e5 }
 
-/** The age from which `daily`, `weekly`, `every_1d12h` and `refresh` pull again; undefined for other policies. */
+/**
+ * The age in milliseconds from which the pull policies `daily`, `weekly`, `every_1d12h` and `refresh` pull an image
+ * again. Undefined for other policies.
+ */
 export function refreshAfter_ms({ pull_policy: policy = "" }: Service): number | undefined {
   const named = new Map([
     ["daily", "1d"],

@@ -1,4 +1,4 @@
-/** Labels by which docker compose, and we, know what belongs to a project. */
+/** The labels by which docker compose and Drydock recognize what belongs to a project. */
 export const labels = {
   project: "com.docker.compose.project",
   service: "com.docker.compose.service",
@@ -19,6 +19,6 @@ export const labels = {
   /** The random ID in the name of a container that `run` made. */
   slug: "com.docker.compose.slug",
   version: "com.docker.compose.version",
-  /** Only Drydock writes this: the IDs of the images that a container mounts. */
+  /** The IDs of the images that a container mounts. Only Drydock writes this label. */
   mountedImages: "drydock.compose.mounted-images",
 } as const

@@ -11,7 +11,10 @@ export interface MountPoint {
 
 const clean = (path = ""): string => path.replace(/(.)\/+$/, "$1")
 
-/** A service's mounts for a container that replaces another: anonymous volumes, of the file or of the image, keep their data. */
+/**
+ * Adds the old container's anonymous volumes to a service's mounts, so that its replacement keeps their data. This
+ * covers those of the file and those of the image.
+ */
 export function withInherited(
   service: Service,
   before: ReadonlyArray<MountPoint>,

@@ -9,7 +9,7 @@ export type Operation =
       /** The containers that were on the network that this one replaces. */
       readonly reconnect: ReadonlyArray<ProjectContainer>
     }
-  /** Removes a network or volume so that it can be recreated. This removal must not fail. */
+  /** Removes a network or volume so that it can be recreated. Unlike other removals, a failure here is an error. */
   | { readonly op: "replace network" | "replace volume"; readonly name: string }
   | { readonly op: "create volume"; readonly key: string; readonly name: string }
   | {

@@ -37,7 +37,7 @@ export interface UpOptions {
   readonly networkHashOf: (network: Network) => string
 }
 
-/** Why a project cannot come up, as far as that is known before anything is changed. */
+/** Why `up` cannot succeed, as far as that is known before anything is changed. Undefined if nothing is wrong. */
 export function upError(project: EngineProject, state: ProjectState): string | undefined {
   const owners = new Map<string, string>()
   const willExist = (key: string): boolean =>
@@ -126,7 +126,10 @@ interface Replica {
   readonly isKept: boolean
 }
 
-/** Decides a service's containers, after those of the services that it refers to. Scaling down drops the outdated first. */
+/**
+ * Decides which containers a service keeps, replaces or creates. `decided` must already have the services that it
+ * refers to. Scaling down drops outdated containers first.
+ */
 function replicasFor(
   scope: Scope,
   key: string,
@@ -134,7 +137,7 @@ function replicasFor(
 ): ReadonlyArray<Replica> {
   const { project, state, options } = scope
   const service = project.services.get(key) ?? {}
-  // A container that is yet to be created has no ID that an existing hash could contain.
+  // A container that is yet to be created gets an empty ID, so that no existing hash matches.
   const future = (other: string) =>
     decided
       .get(other)
@@ -151,7 +154,7 @@ function replicasFor(
       return { existing, number, isKept, name: isKept ? existing.name : containerName(project, key, number) }
     })
     .sort((a, b) => Number(b.isKept) - Number(a.isKept) || a.number - b.number)
-    // A replacement that was interrupted leaves two containers with one number.
+    // Duplicates are dropped, because an interrupted replacement leaves two containers with one number.
     .filter(({ number }, index, all) => all.findIndex((other) => other.number === number) === index)
   const last = Math.max(0, ...present.map(({ number }) => number))
   return Array.from({ length: replicasOf(service) }, (_, index) => {
@@ -161,7 +164,7 @@ function replicasFor(
 }
 
 /**
- * Whether a container is current in what the config hash does not cover: the images, volumes and networks that the
+ * Whether a container is up to date in what the config hash does not cover: the images, volumes and networks that the
  * service names.
  */
 function isCurrent({ project, state }: Scope, service: Service, container: ProjectContainer): boolean {

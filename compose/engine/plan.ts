@@ -9,7 +9,7 @@ import { containersOf, type ProjectContainer, type ProjectState } from "./state.
 export interface Startable {
   readonly name: string
   readonly service: string
-  /** Operations that come first, besides those of its service's dependencies. */
+  /** The keys of the operations that must come before the start, besides those of the service's dependencies. */
   readonly needs?: ReadonlyArray<string>
 }
 
@@ -60,7 +60,8 @@ export function addStarts(
       const operation = { op: "pre_start", service: key, containers: own.map(({ name }) => name) } as const
       before.push(add(`pre_start ${key}`, operation, [...before, ...own.flatMap(({ needs = [] }) => needs)]))
     }
-    // The engine may give one port of a range to two containers that start at the same time.
+    // Containers with a port range start one by one, because the engine may give the same port to two that start at
+    // once.
     const isSerial = service.ports?.some(({ published }) => published?.includes("-"))
     const starts: Array<string> = []
     for (const { name, needs = [] } of own)
@@ -77,7 +78,7 @@ export const planStart = (
   op: "start" | "restart",
 ): ReadonlyArray<PlannedOperation> => planned((add) => addStarts(add, project, containers, op))
 
-/** What `run` waits for before it creates a container of a service. */
+/** Plans the waits for a service's dependencies, which `run` does before it creates a container. */
 export const planDependencies = (project: Project, key: string): ReadonlyArray<PlannedOperation> =>
   planned((add) => {
     for (const [other, dependency] of project.services.get(key)?.depends_on ?? [])
@@ -85,7 +86,7 @@ export const planDependencies = (project: Project, key: string): ReadonlyArray<P
   })
 
 /**
- * What `up --wait` waits for. A service that others wait to complete is a job, so it must complete instead of keep
+ * Plans the waits of `up --wait`. A service that others wait to complete is a job, so it must complete instead of keep
  * running.
  */
 export const planReadiness = ({ services }: Project): ReadonlyArray<PlannedOperation> =>
@@ -99,7 +100,7 @@ export const planReadiness = ({ services }: Project): ReadonlyArray<PlannedOpera
     }
   })
 
-/** Adds an operation for each container, after those of the services that depend on its own. */
+/** Adds an operation for each container, after the operations for the services that depend on its service. */
 function inReverseOrder(
   project: Project,
   containers: ReadonlyArray<ProjectContainer>,
@@ -144,13 +145,13 @@ export const planStop = (
 export interface DownOptions {
   /** The services to remove, together with those that depend on them. Empty means all. */
   readonly services: ReadonlyArray<string>
-  /** The orphans to remove too. If this is given, so are the services' one-off containers of `run`. */
+  /** The orphans to remove too. If this is given, the services' one-off containers from `run` are removed as well. */
   readonly orphans?: ReadonlyArray<ProjectContainer>
   readonly volumes: boolean
   readonly images?: ReadonlyArray<string>
 }
 
-/** What `down` has to do. */
+/** Plans what `down` has to do. */
 export function planDown(
   project: Project,
   state: ProjectState,

@@ -70,7 +70,10 @@ export function selectedServices(
   )
 }
 
-/** Services, and all that depend on them, directly or not, by a dependency that `counts`. */
+/**
+ * The services in `keys`, and all that depend on them, directly or not, through dependencies for which `counts` is
+ * true.
+ */
 export const withDependents = (
   { services }: Project,
   keys: ReadonlyArray<string>,
@@ -83,7 +86,7 @@ export const withDependents = (
     }),
   )
 
-/** The project with these services alone, which no longer depend on any other. */
+/** The project with only these services, and without their dependencies on any others. */
 export function withOnly(project: EngineProject, keys: ReadonlyArray<string>): EngineProject {
   const kept = new Set(keys)
   const only = <T>(all: Iterable<readonly [string, T]> = []) => new Map([...all].filter(([key]) => kept.has(key)))

@@ -1,7 +1,9 @@
 import type { Service } from "../spec/types.ts"
 import { type EngineProject, scopedName } from "./project.ts"
 
-/* References between containers. A file names services; the engine, and the config hash, take containers. */
+/*
+ * Resolves references between containers. A file names services, while the engine and the config hash need containers.
+ */
 
 const namespaces = [
   ["network_mode", "network namespace"],
@@ -12,7 +14,7 @@ const namespaces = [
 const serviceIn = (mode = ""): string | undefined => /^service:(.*)$/.exec(mode)?.[1]
 const nameIn = (entry: string): string => entry.replace(/:.*/, "")
 
-/** The services with whose first container a service shares something, and what that is. */
+/** The services whose first container this service shares volumes or a namespace with, each with what is shared. */
 const sharedWith = (service: Service): ReadonlyArray<readonly [service: string, what: string]> => [
   ...(service.volumes_from ?? []).flatMap((entry) =>
     entry.startsWith("container:") ? [] : [[nameIn(entry), "volume"] as const],

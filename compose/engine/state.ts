@@ -10,20 +10,20 @@ export interface ProjectContainer {
   readonly service: string
   readonly number: number
   readonly configHash: string
-  /** The ID of the image that it was made from, or the digest of its manifest. */
+  /** The ID of the image that the container was made from, or the digest of its manifest. */
   readonly imageId: string
-  /** IDs of the images that it mounts; docker compose does not record them. */
+  /** The IDs of the images that the container mounts. Drydock records them, and docker compose does not. */
   readonly mountedImages?: string | undefined
-  /** The digests of those images, as docker compose 5.5 records them. */
+  /** The digests of the images that the container mounts, as docker compose 5.5 records them. */
   readonly mountedDigests?: string | undefined
   /** Whether the container is running, paused or restarting. */
   readonly isRunning: boolean
   readonly isPaused?: boolean
-  /** Whether it was created, but never started. */
+  /** Whether the container was created, but never started. */
   readonly isNew?: boolean
-  /** Whether `run` made it. */
+  /** Whether `compose run` created the container. */
   readonly isOneOff: boolean
-  /** Names of the networks that it is on. */
+  /** The names of the networks that the container is on. */
   readonly networks: ReadonlyArray<string>
   readonly mounts: ReadonlyArray<MountPoint>
 }
@@ -34,7 +34,7 @@ export interface EngineResource {
   readonly labels: Readonly<Record<string, string>>
 }
 
-/** What an engine has of a project. */
+/** The containers, networks, volumes and images that an engine has for a project. */
 export interface ProjectState {
   /** The project's containers, sorted by name. */
   readonly containers: ReadonlyArray<ProjectContainer>

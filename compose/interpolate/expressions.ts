@@ -1,14 +1,14 @@
-/** A use of `$` in a template of the Compose Specification, from `start` to before `end`. */
+/** One use of `$` in a template of the Compose Specification. `start` is inclusive, and `end` exclusive. */
 export type Expression = { readonly start: number; readonly end: number } & (
   | { readonly kind: "dollar" }
   /**
-   * `$A`, or what is between the braces of `${A:-b}`. If it has an operator, `reach` is the index after the last
-   * closing brace of its line.
+   * A variable. `text` is the name in `$A`, or what is between the braces of `${A:-b}`. If it has an operator, `reach`
+   * is the index after the last closing brace of its line.
    */
   | { readonly kind: "variable"; readonly text: string; readonly reach?: number }
   /**
-   * `template` is what docker's error quotes. `text` is what follows the opening brace, if there are closing braces but
-   * none matches.
+   * An invalid expression. `template` is what docker's error quotes. `text` is what follows the opening brace, if there
+   * are closing braces but none matches.
    */
   | { readonly kind: "invalid"; readonly template: string; readonly text: string }
 )
@@ -22,7 +22,10 @@ const name = "[_a-zA-Z\\u017f\\u212a][_a-zA-Z0-9\\u017f\\u212a]*"
  */
 const opening = `\\$(?:(\\$)|(${name})|\\{(?:${name}(\\}|:?[-+?]))?)`
 
-/** The expressions of a template, without nested ones, in linear time. As in docker, one with an operator ends on its own line. */
+/**
+ * Finds the top-level expressions of a template, in linear time. As in docker, one with an operator has to end on the
+ * line on which it starts.
+ */
 export function* expressionsIn(template: string): Generator<Expression> {
   const pattern = new RegExp(opening, "g")
   let lineEnd = -1

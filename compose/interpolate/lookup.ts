@@ -1,4 +1,4 @@
-/** The variables of the command's environment. `.env` files are not read. */
+/** Variables by name, such as those of the command's environment. */
 export type Environment = Readonly<Record<string, string>>
 
 /** Looks up a variable. Undefined means unset, which differs from empty. */

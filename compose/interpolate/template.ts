@@ -1,14 +1,15 @@
 import * as Result from "effect/Result"
 import type { Lookup } from "./lookup.ts"
 
-// The long s and the Kelvin sign fold to s and k under Go's case-insensitive matching.
+// A variable's name. The long s and the Kelvin sign are included, because Go's case-insensitive matching folds them to
+// s and k.
 const name = "[a-zA-Z_\\u017f\\u212a][a-zA-Z_0-9\\u017f\\u212a]*"
 const expression = `${name}(?::?[-?][^}]*)?`
 /** Matches a variable. Operators work without braces too: `$A-rest` reaches to the next `}` or to the end. */
 const pattern = new RegExp(`\\$(?:(\\$)|(${expression})|\\{(${expression})\\}|())`, "g")
 /**
- * The pattern for the text after the last closing brace. With `pattern`, the search for one would restart at each
- * opening brace.
+ * Like `pattern`, for the text after the last closing brace. There `pattern` would search for a closing brace again at
+ * each opening one.
  */
 const withoutBraces = new RegExp(`\\$(?:(\\$)|(${expression}))?`, "g")
 
@@ -35,8 +36,8 @@ const evaluate = (text: string, lookup: Lookup): Result.Result<string, string> =
 }
 
 /**
- * Expands variables in one string like `docker stack`. As in Docker, the last operator's result overwrites earlier
- * errors in the same string. The failure is the text that Docker quotes.
+ * Expands variables in one string like `docker stack`. As in Docker, a later variable that expands without an error
+ * clears earlier errors in the same string. The failure is the text that Docker quotes.
  */
 export const substitute = (text: string, lookup: Lookup): Result.Result<string, string> => {
   if (!text.includes("$")) return Result.succeed(text)

@@ -32,7 +32,7 @@ import {
   wholeSize,
 } from "./values.ts"
 
-/* A service's secrets and configs, networks, ports, volumes, devices, files and dependencies. */
+/* The keys for a service's secrets and configs, networks, ports, volumes, devices, files and dependencies. */
 
 export const reference = textOr(
   "source",
@@ -97,7 +97,7 @@ export const port = object({
   mode: text.noEffectInCompose().to(PortConfig, "PublishMode"),
   host_ip: text.specOnly(),
   target: unsigned32.cast(toInteger).to(PortConfig, "TargetPort"),
-  /** In a project, a number or a range of them. */
+  /** The published port. In a project it may also be a range. */
   published: byDialect(unsigned32.cast(toInteger), specValue(spec.text, json.type("integer", "string"))).to(
     PortConfig,
     "PublishedPort",
@@ -113,7 +113,7 @@ export const ports = listOf(port)
   .schema(json.unique)
   .stack({ decode: shortOrLongPorts(stackDecoder(port)), merge: byKey(({ published = 0 }) => published) })
   .spec({ expand: expand.ports, unique: unique.byPort })
-  // A stack has an entry for each port of a range.
+  // A range is expanded, because a stack has one entry for each port.
   .converted((usual, given) =>
     usual.flatMap((one, index) => {
       const [from = 0, to = from] = (given[index]?.published ?? "").split("-").map(Number)

@@ -26,7 +26,7 @@ import {
   wholeSize,
 } from "./values.ts"
 
-/* `build`, `develop`, and the hooks of a container's life cycle. */
+/* The keys under `build` and `develop`, and those of a container's lifecycle hooks. */
 
 const context = text.spec({ path: path.context })
 const attestation = specValue(spec.text, json.type("boolean", "string")).spec({ expand: expand.toText })

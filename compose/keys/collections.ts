@@ -5,15 +5,15 @@ import { append, mapping, mergeExtensions, structure } from "../stack/merge.ts"
 import { type AnyKey, type Attributes, Key, type Table } from "./key.ts"
 
 /*
- * Keys that are made of other keys. Their schemas, decoders, types, merging and conversion follow from those of their
- * parts.
+ * Builds keys that are made of other keys. Their schemas, decoders, types, merging and conversion follow from those of
+ * their parts.
  */
 
 export type Fields<T extends Table, In extends "stack" | "project"> = {
   readonly [K in keyof T as [T[K]["types"][In]] extends [never] ? never : K]?: T[K]["types"][In]
 } & { readonly extensions?: Extensions }
 
-/** One attribute of each key in a table that has it. */
+/** Collects one attribute from each key of a table, by name. Keys without it are left out. */
 const column = <A>(
   table: Table,
   pick: (key: Attributes<unknown, unknown>, name: string) => A | undefined,
@@ -30,12 +30,16 @@ interface ObjectOptions {
   /** The dialects in which an empty object is the same as none. */
   readonly omitEmpty?: "stack" | "both"
   /**
-   * Where a project's `x-` keys are kept. By default they are in the project, but not in a stack that is made from it.
+   * Where a project's `x-` keys are kept. By default they are kept in the project, but not in a stack that is made from
+   * it.
    */
   readonly extensions?: "nowhere" | "everywhere"
 }
 
-/** An object with these keys and no others, except `x-` keys by the Compose Specification. */
+/**
+ * A key whose value is an object with the keys of `table` and no others. Under the Compose Specification, `x-` keys are
+ * allowed too.
+ */
 export function object<T extends Table>(
   table: T,
   { omitEmpty, extensions }: ObjectOptions = {},
@@ -64,7 +68,7 @@ export function object<T extends Table>(
         extensions: extensions === "everywhere" ? value.extensions : undefined,
       }),
   })
-  // Each field comes from the key of the same name, which the compiler cannot infer.
+  // The cast is needed, because the compiler cannot infer that each field comes from the key of the same name.
   return key as Key<Fields<T, "stack">, Fields<T, "project">>
 }
 

@@ -31,7 +31,7 @@ import {
   wholeSize,
 } from "./values.ts"
 
-/* `deploy`, and the other limits of a container. */
+/* The keys under `deploy`, and the other limits of a container. */
 
 export const update = object({
   parallelism: givenUnsigned.cast(toInteger).to(UpdateConfig, "Parallelism"),

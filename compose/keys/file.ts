@@ -107,7 +107,10 @@ export const volume = declared({
 export const fileObject = declared({
   name: text.since(5),
   file: text.spec({ path: path.unixPath }),
-  /** The variable that holds the content. A converted stack keeps this key only if that variable is unset. */
+  /**
+   * The variable that holds the content. A stack that is made from a project keeps this key only if that variable is
+   * unset.
+   */
   environment: text.since("spec"),
   content: text.since("spec"),
   external: external.schema(json.inextensible).schema(json.open),

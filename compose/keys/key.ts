@@ -70,8 +70,8 @@ export type InStack<K extends AnyKey> = K["types"]["stack"]
 export type InProject<K extends AnyKey> = K["types"]["project"]
 
 /**
- * All that is known about a key of a compose file. S is the type of its value in a stack, P in a project, `never` where it has none.
- * Each method returns a key with one more attribute.
+ * Everything that is known about one key of a compose file. S is the type of its value in a stack and P in a project,
+ * or `never` where the key does not exist. Each method returns a changed copy of the key.
  */
 export class Key<out S, out P> {
   declare readonly types: { readonly stack: S; readonly project: P }
@@ -121,21 +121,21 @@ export class Key<out S, out P> {
   }
 
   /**
-   * Stack files have the key from format 3.minor on. With "spec", no stack file has it, but a stack that is made from a
-   * project does.
+   * Marks a key that stack files have from format 3.`first` on. With "spec", no stack file has it, but a stack that is
+   * made from a project does.
    */
   since(first: number | "spec"): Key<S, P> {
     if (first === "spec") return this.with({ stack: undefined })
     return this.stackSchema((schema, minor) => (minor >= first ? schema : undefined))
   }
 
-  /** Only projects have the key. */
+  /** Marks a key that only projects have. */
   specOnly(): Key<never, P> {
     const { stack: _stack, toStack: _toStack, ...rest } = this.attributes
     return new Key<never, P>(rest)
   }
 
-  /** Only stack files have the key. */
+  /** Marks a key that only stack files have. */
   stackOnly(): Key<S, never> {
     const { spec: _spec, ...rest } = this.attributes
     return new Key<S, never>(rest)
@@ -158,12 +158,12 @@ export class Key<out S, out P> {
     return this.ignored({ stack: "warning" })
   }
 
-  /** Only projects have the key, and a swarm does not support it. */
+  /** Marks a key that only projects have, and that a swarm does not support. */
   composeOnly(): Key<never, P> {
     return this.specOnly().unsupported()
   }
 
-  /** The key has no effect in `compose up`. */
+  /** Marks a key that has no effect in `compose up`. */
   noEffectInCompose(): Key<S, P> {
     return this.ignored({ compose: "silent" })
   }

@@ -2,13 +2,16 @@ import type { Node } from "../document.ts"
 import { mapFields } from "../spec/nodes.ts"
 import type { AnyKey, Attributes } from "./key.ts"
 
-/** One attribute of a key and of the keys within it. Branches without any are cut off, so that a pass visits only what it changes. */
+/**
+ * One attribute of a key and of the keys nested in it, as a tree. Branches without the attribute are cut off, so that a
+ * pass visits only what it changes.
+ */
 export interface Rules<T> {
   readonly value: T | undefined
   readonly inner: ReadonlyMap<string, Rules<T>>
 }
 
-/** Collects an attribute. With `syntax`, only from keys of that dialect. */
+/** Collects an attribute from a key and the keys nested in it. With `syntax`, only keys of that dialect count. */
 export function rulesOf<T>(
   { attributes }: AnyKey,
   pick: (key: Attributes<unknown, unknown>) => T | undefined,
@@ -46,7 +49,7 @@ export function rewrite<T>(
   return changed.kind === "sequence" ? { ...changed, items: changed.items.map((item) => within(item, "[]")) } : changed
 }
 
-/** Collects an attribute on first use: a command needs few of them, and should start fast. */
+/** Like `rulesOf`, but collects on first use, because a command needs few attributes and should start fast. */
 export function lazyRulesOf<T>(...given: Parameters<typeof rulesOf<T>>): () => Rules<T> | undefined {
   let rules: Rules<T> | undefined
   return () => (rules ??= rulesOf(...given))

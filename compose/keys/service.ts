@@ -115,12 +115,12 @@ const int64 = truncated(integer).spec({ cast: toInt64 })
 const within = (range: json.Schema) => ({ schema: { ...json.firstOf("string", "integer"), ...range } })
 
 const useResources = { forbidden: "Set resource limits using deploy.resources" }
-/** For keys that `compose up` ignores with a warning. */
+/** The `ignored` attribute of keys that `compose up` ignores with a warning. */
 const upWarns = { compose: "warning" } as const
 
 /**
- * The keys of a service, in print order. Each is a kind of value (values.ts) with attributes (key.ts). Supported keys without `to` depend
- * on others or can fail: convert/service.ts converts them.
+ * The keys of a service, in print order. Each is a kind of value (values.ts) with attributes (key.ts). A supported key
+ * without `to` depends on others or can fail, so convert/service.ts converts it.
  */
 const keys = {
   profiles: nameSet.specOnly(),

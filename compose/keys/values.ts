@@ -11,8 +11,8 @@ import { byDialect } from "./collections.ts"
 import { Key } from "./key.ts"
 
 /*
- * The kinds of values that keys have. Zero and empty values are the same as none, except in the kinds called `given...`. By the Compose
- * Specification a text may stand wherever a number or a boolean is meant.
+ * The kinds of values that keys have. Zero and empty values are the same as none, except in the kinds called
+ * `given...`. Under the Compose Specification, a string may stand wherever a number or a boolean is meant.
  */
 
 /** A value with its decoders and schemas: first those of stack files, then those of the Compose Specification. */
@@ -66,9 +66,9 @@ export const fileMode = byDialect(
   (octal) => Number.parseInt(octal, 8),
 )
 
-/** Bytes in decimal, such as "67108864". */
+/** A size, decoded to its number of bytes as a decimal string, such as "67108864". */
 export const bytes = value(stack.bytes, spec.bytes, json.text)
-/** Bytes that may also be written as a number. */
+/** A size that may also be written as a number. */
 export const size = bytes.schema(() => json.numberOrText)
 export const wholeSize = bytes.schema(() => json.type("integer", "string"))
 
@@ -83,7 +83,7 @@ export const textList = value(stack.lines, spec.lines, json.listOf(json.text)).s
 export const textSet = textList.schema(json.unique)
 export const textOrSet = textSet.schema(json.orText).stack({ decode: stack.lineOrLines })
 export const textOrNumberSet = textSet.schema((schema) => ({ ...schema, items: json.type("string", "number") }))
-/** A list from which duplicates are also removed after merging. */
+/** A `textSet` from which duplicates are also removed after files are merged. */
 export const nameSet = textSet.spec({ unique: unique.byName })
 
 /**
@@ -95,14 +95,14 @@ export const mergedByName = { merge: merge.asLists, unique: unique.byName }
 const pairsOf = (...types: Lines) => json.mappingOrList(json.type(...types))
 const pairSchemas = [pairsOf("string", "number", "null"), pairsOf("string", "number", "boolean", "null")] as const
 
-/** `{k: v}` or `[k=v]`. */
+/** Pairs of names and values, written as `{k: v}` or `[k=v]`. */
 export const pairs = value(stack.texts, spec.texts, ...pairSchemas).stack({ merge: mapping })
 export const labels = pairs.spec(mergedByName)
 /** Pairs in which a name may have no value. */
 export const variables = value(stack.optionalTexts, spec.optionalTexts, ...pairSchemas).stack({ merge: mapping })
 export const driverOptions = pairs.schema(() => json.mappingOf(json.type("string", "number")))
 
-/** `host:ip` in a stack, `host=ip` in a project. */
+/** The entries of `extra_hosts`, decoded as `host:ip` in a stack and `host=ip` in a project. */
 export const hosts = value(stack.hosts, spec.hosts, pairSchemas[0], json.mappingOrList(json.textOrTexts))
   .stack({ merge: append })
   .spec({ merge: merge.hosts })

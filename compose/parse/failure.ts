@@ -20,8 +20,8 @@ export interface Mark {
 export const positionOf = (mark: Mark): Position => ({ line: mark.line + 1, column: mark.column + 1 })
 
 /**
- * Words an error with the line number that Docker's YAML library gives. That is the context's line, unless it is the
- * first, and otherwise the problem's. Scanner errors count lines from 1, but grammar errors from 0.
+ * Words an error with the line number that Docker's YAML library gives: the line of `context`, or that of the problem
+ * if there is no context or it is on the first line. Scanner errors count lines from 1, but grammar errors from 0.
  */
 const sentence = (problem: string, at: Mark, context: Mark | undefined, extra: 0 | 1): string => {
   const line = context !== undefined && context.line !== 0 ? context.line : at.line

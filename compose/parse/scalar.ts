@@ -41,7 +41,7 @@ const timestampOf = (text: string): Timestamp | undefined => {
   const found = timeForm.exec(text)
   if (found === null) return undefined
   const [, year = "", month, day, hour, minute, second, fraction = "", zone] = found
-  // Without a blank between date and time Go wants a zone, with a blank it wants none.
+  // Go requires a zone if a T separates date and time, and allows none if a blank does.
   if (hour !== undefined && (zone === undefined) !== text.includes(" ")) return undefined
   const date = `${year}-${two(month)}-${two(day)}`
   const probe = new Date(`${date}T${two(hour)}:${two(minute)}:${two(second)}Z`)

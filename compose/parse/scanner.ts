@@ -42,7 +42,7 @@ export class Scanner extends Cursor {
 
   /** Returns the next token without consuming it. */
   peek(): Token {
-    // Docker's library reads two tokens ahead (for its comments): errors there come before the grammar's.
+    // Docker's library reads two tokens ahead to handle comments, so errors in those tokens come before the grammar's.
     if (this.#next !== undefined) return this.#next
     for (;;) {
       const enough = this.#ended || this.#tokens.length - this.#head > 2

@@ -59,7 +59,7 @@ const stop = (state: State, node: YamlNode, message: string): Node => {
   return nullAt(node.at)
 }
 
-/** yaml.v3's guard against documents that grow by their aliases. */
+/** Whether aliases have expanded the document too much, by the same rule as yaml.v3's guard. */
 const tooMuchAliasing = (state: State): boolean => {
   if (state.aliased <= 100 || state.decoded <= 1000) return false
   const span = Math.min(Math.max((state.decoded - 400_000) / 3_600_000, 0), 1)
@@ -141,7 +141,7 @@ const buildMap = (state: State, node: YamlMapping): Node => {
     const keyNode = build(state, key)
     if (keyNode.kind !== "scalar") stop(state, key, `yaml: invalid map key: ${goSyntax(keyNode)}`)
     const built = build(state, value)
-    // A reset counts where it is written, not where an alias repeats it.
+    // A `!reset` counts only where it is written, not where an alias repeats it.
     if (state.dialect === "spec" && state.aliasDepth > 0 && built.tag === "!reset") continue
     const isEmpty = value.kind === "scalar" && value.plain && value.value === ""
     const keyAt = key.at

@@ -66,8 +66,8 @@ const plainIsSafe = (text: string): boolean => {
 }
 
 /**
- * Prints a string as a literal block, which keeps line breaks readable. Returns undefined if it has a space before a
- * break, or control characters.
+ * Prints a string as a literal block, which keeps line breaks readable. Returns undefined if it has no line break, a
+ * space before a break or at its end, or control characters.
  */
 const literal = (text: string, indent: string): string | undefined => {
   if (!text.includes("\n") || special.test(text) || /[ \t]\n|\r|[\u0085\u2028\u2029]|[ \t]$/.test(text))

@@ -40,7 +40,9 @@ const formats: ReadonlyMap<unknown, (text: string) => boolean> = new Map([
   ["ports", (text: string) => Result.isSuccess(parsePorts(text))],
 ])
 
-/** The numerator of a number's exact fraction, which Docker's library checks formats on: 80.5 is 161/2. */
+/**
+ * The numerator of a number's exact fraction, such as 161 for 80.5. Docker's library checks a number's format on that.
+ */
 const numerator = (value: number): string => {
   let scaled = value
   while (!Number.isInteger(scaled) && Math.abs(scaled) < 2 ** 53) scaled *= 2
@@ -55,7 +57,7 @@ const hasFormat = (name: unknown, value: unknown): boolean => {
 
 const relevant = new WeakMap<Schema, boolean>()
 
-/** Whether a schema, or one within it, has anything for us to check. */
+/** Whether a schema, or one within it, has a format or `uniqueItems` for this module to check. */
 const isRelevant = (schema: Schema): boolean => {
   const known = relevant.get(schema)
   if (known !== undefined) return known

@@ -20,7 +20,9 @@ const ajvOptions: Options = {
   inlineRefs: false,
 }
 
-/** Moves each schema with parts to the definitions, so that one that several keys have is compiled only once. */
+/**
+ * Moves each schema with nested schemas into `definitions`, so that one that several keys share is compiled only once.
+ */
 function withDefinitions(root: Schema): Schema {
   const numbers = new Map<string, number>()
   const definitions: Record<string, Schema> = {}
@@ -47,8 +49,8 @@ function withDefinitions(root: Schema): Schema {
 const require = createRequire(import.meta.url)
 
 /**
- * Returns a schema's validator. The built product has it precompiled in a file of this name, which halves the time to
- * the first answer. When run from the sources, ajv compiles it now.
+ * Returns a schema's validator. The build precompiles it into the file `name`, which halves the startup time. When run
+ * from the sources, ajv compiles it here.
  */
 export function compileSchema(name: string, schema: Schema): Validate {
   const compiled = fileURLToPath(new URL(name, import.meta.url))

@@ -58,7 +58,7 @@ export const orNames = (mapping: Schema): Schema => ({
   ...firstOf("array", "object"),
 })
 
-/** `{k: v}` or `[k=v]`. */
+/** The schema of pairs that are written as `{k: v}` or `[k=v]`. */
 export const mappingOrList = (value: Schema): Schema => ({
   ...orNames(closed(mappingOf(value, ".+"))),
   ...firstOf("object", "array"),

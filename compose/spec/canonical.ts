@@ -35,7 +35,7 @@ export interface Notes {
   readonly warnings: Array<string>
 }
 
-/** Writes out a short syntax. */
+/** Expands a short syntax to the long one. */
 export type Expand = (node: Node, notes: Notes, path: string) => Node
 
 export const toList: Expand = (node) => (textOf(node) === undefined ? node : sequenceNode(node.at, [node]))
@@ -110,7 +110,7 @@ export const ssh: Expand = (node, notes) => {
 
 export const toText: Expand = (node) => (textOf(node) === undefined ? scalarNode(node.at, goText(node)) : node)
 
-/** A port error in Compose's words. Here an IPv6 address needs its brackets. */
+/** Words a port's error as Compose does. Unlike `docker stack`, Compose requires brackets around an IPv6 address. */
 const portError = (text: string, error: string | undefined): string | undefined => {
   const ip = /^(.*):[^:]*:[^:]*$/.exec(text)?.[1] ?? ""
   if (ip.includes(":") && !/^\[.*\]$/.test(ip))

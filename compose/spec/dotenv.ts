@@ -26,7 +26,7 @@ const expandEscapes = (text: string): string =>
 
 const blanksAt = /[\t\v\f\r \u0085\u00a0]*/y
 
-/** Reads `KEY=value` after `KEY=value`: quotes, comments, `export`, values over several lines. */
+/** A reader of `KEY=value` lines, with quotes, comments, `export`, and values over several lines. */
 class Reader {
   readonly text: string
   #pos = 0
@@ -117,7 +117,8 @@ class Reader {
 }
 
 /**
- * Parses a .env file. Variables of files `before` it are visible; `lookup` is the environment, which takes precedence.
+ * Parses a .env file. `before` has the variables of earlier files, which its values may use. `lookup` is the
+ * environment, which takes precedence.
  */
 export const parseDotEnv = (
   text: string,

@@ -13,7 +13,7 @@ export interface Foreign {
   /** The file's absolute path. */
   readonly path: string
   readonly services: MappingNode
-  /** The paths that this file itself resets or overrides. */
+  /** The key paths that this file marks with `!reset` or `!override`. */
   readonly replaced: ReadonlySet<string>
 }
 

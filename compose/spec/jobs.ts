@@ -27,7 +27,7 @@ export function withJobsAsServices(root: MappingNode): MappingNode {
   for (const [name, { node }] of jobs.fields) checkJob(name, node, services)
   for (const [name, { node }] of fieldsOf(services)) checkWaits(name, node, jobs)
 
-  // A job runs to its end before one that depends on it, whatever the condition says.
+  // A dependency between jobs always waits for completion, whatever its condition says.
   const toEnd = (dependency: Node, name: string): Node =>
     has(jobs, name) && dependency.kind === "mapping"
       ? withField(dependency, "condition", scalarNode(dependency.at, completed))
@@ -60,7 +60,7 @@ function checkJob(name: string, job: Node, services: Node | undefined): void {
 }
 
 function checkWaits(service: string, node: Node, jobs: MappingNode): void {
-  // A Map iterates over what is added meanwhile.
+  // Iterating over a Map visits entries added meanwhile, so indirect dependencies are checked too.
   const awaited = new Map(fieldsOf(child(node, "depends_on")))
   for (const [name, { node: dependency }] of awaited) {
     const job = child(jobs, name)
@@ -90,7 +90,10 @@ export const jobsIn = ({ services }: Project): Project["services"] =>
 export const servicesIn = ({ services }: Project): Project["services"] =>
   new Map([...services].filter(([, { triggers }]) => triggers === undefined))
 
-/** The jobs that only their triggers start. One that a service waits for runs before that, as a migration does. */
+/**
+ * The jobs that only their triggers start. A job that a service waits for is left out, because it runs before that
+ * service, as a migration does.
+ */
 export function triggeredJobs(project: Project): ReadonlyArray<string> {
   const needed = new Set(servicesIn(project).keys())
   for (const key of needed) for (const other of project.services.get(key)?.depends_on?.keys() ?? []) needed.add(other)
@@ -98,8 +101,8 @@ export function triggeredJobs(project: Project): ReadonlyArray<string> {
 }
 
 /**
- * Moves Drydock's labels of each job to `deploy.labels`. A job's file cannot have that key, so they are written among
- * its container's labels.
+ * Moves Drydock's labels of each job to `deploy.labels`. A job cannot have `deploy` in the file, so the user writes
+ * them under `labels`.
  */
 export function withOwnLabelsMoved(project: Project): Project {
   const jobs = [...jobsIn(project)].map(([key, job]): [string, Service] => {

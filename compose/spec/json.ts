@@ -23,7 +23,10 @@ const limitsOf = (limits: Ulimits | undefined) =>
 const withCapitals = (one: object): object =>
   Object.fromEntries(Object.entries(one).map(([key, value]) => [key.charAt(0).toUpperCase() + key.slice(1), value]))
 
-/** A service as compose's JSON has it: some parts are present even when empty, and some are written differently. */
+/**
+ * A service in the form of compose's JSON, in which some parts are present even when empty, and some are written
+ * differently.
+ */
 const completeService = (service: Service): object => {
   const { deploy, develop, build, blkio_config: blkio, ulimits } = service
   const changed = {
@@ -54,7 +57,7 @@ const printed = (object: object): string => {
   return json(printable)
 }
 
-/** The texts that docker compose hashes for networks and volumes. */
+/** The JSON text that docker compose hashes for a network. `hashedVolume` does the same for a volume. */
 export const hashedNetwork = (network: Network): string => printed(completeNetwork(network))
 export const hashedVolume = ({ name, driver = "local", ...rest }: Volume): string =>
   printed(defined<object>({ name, driver, ...rest }))

@@ -26,7 +26,7 @@ import { takeVariableValues, type VariableValues } from "./variables.ts"
 export interface ProjectInput {
   /** The files in the order of the command line, with their paths as messages show them. */
   readonly files: ReadonlyArray<SourceFile>
-  /** The absolute paths of those files. */
+  /** The absolute paths of `files`. */
   readonly paths: ReadonlyArray<string>
   /** The absolute directory against which relative paths are resolved. */
   readonly directory: string
@@ -36,17 +36,17 @@ export interface ProjectInput {
   /** The name from --project-name or COMPOSE_PROJECT_NAME. It defaults to the file's `name`, then to the folder's. */
   readonly name?: string
   readonly profiles: ReadonlyArray<string>
-  /** If false, `$` stays as it is. */
+  /** Whether to expand variables. If false, `$` stays as it is. Default: true. */
   readonly interpolate?: boolean
   /** Whether to keep networks, volumes, secrets and configs that no service uses. */
   readonly allResources?: boolean
-  /** If false, `env_file` is not read into `environment`. */
+  /** Whether to read `env_file` into `environment`. Default: true. */
   readonly resolveEnvironment?: boolean
-  /** If false, names, the default network and implied dependencies are not filled in. */
+  /** Whether to fill in names, the default network and implied dependencies. Default: true. */
   readonly normalise?: boolean
-  /** If false, paths stay as they are written. */
+  /** Whether to make paths absolute. If false, they stay as they are written. Default: true. */
   readonly resolvePaths?: boolean
-  /** If false, the consistency checks are skipped. */
+  /** Whether to run the consistency checks. Default: true. */
   readonly consistency?: boolean
   /** Selects only these services and their dependencies, and activates their profiles. */
   readonly services?: ReadonlyArray<string>
@@ -72,8 +72,8 @@ export interface LoadedProject extends Omit<LoadedModel, "name"> {
   /** The directory against which the project's relative paths are resolved. */
   readonly directory: string
   /**
-   * Everything that the files declare, whether or not it is selected or active. Its env_file and label_file are not
-   * read.
+   * The project with everything that the files declare, whether or not it is selected or active. Its `env_file` and
+   * `label_file` entries are not read.
    */
   readonly whole: Project
   /** The services whose profiles are not active. */
@@ -95,7 +95,7 @@ export const projectNameError = (name: string): string | undefined =>
 const plainFailure = (message: string): LoadFailure =>
   new LoadFailure([{ kind: "file", message, location: noLocation }])
 
-/** The name that the user or the files give; "" if there is none. */
+/** The project name that the user or the files give, or "" if there is none. */
 const givenName = (input: ProjectInput): string => {
   if (input.name !== undefined && input.name !== "") {
     const bad = projectNameError(input.name)
@@ -112,7 +112,10 @@ const givenName = (input: ProjectInput): string => {
   return normaliseProjectName(Result.getOrElse(expanded, () => ""))
 }
 
-/** The name that release 0.5.0 made from a whole Windows path. Undefined if it gave the project today's name. */
+/**
+ * The project name that release 0.5.0 made from a whole Windows path. Undefined if that release gave the project the
+ * same name as today.
+ */
 export const formerProjectName = (input: ProjectInput): string | undefined =>
   isOnDrive(input.directory) && givenName(input) === "" ? normaliseProjectName(input.directory) : undefined
 

@@ -3,7 +3,8 @@ import type { Position, Source } from "../errors.ts"
 import { goText } from "../scalar-text.ts"
 
 /*
- * Trees are immutable: every change makes a new one, in which each node keeps its position in the file it came from.
+ * Builds and changes YAML trees. They are immutable: every change makes a new tree, in which each node keeps its
+ * position in the file it came from.
  */
 
 export const scalarNode = (at: Position, value: Scalar): Node => ({ kind: "scalar", at, value })

@@ -110,7 +110,10 @@ const canonicalised = (root: MappingNode, context: ReadContext): MappingNode => 
   return unique(changed)
 }
 
-/** The services of a file that is only extended: paths absolute, but neither checked nor completed. */
+/**
+ * Reads the services of a file that `extends` refers to. Their paths are made absolute, but they are neither validated
+ * nor given defaults.
+ */
 const openForeign = (path: string, name: string, at: Node, scope: Scope, context: ReadContext) => {
   const absolute = absolutePath(scope.directory, path)
   if (scope.open.length > fileDepthMax)
@@ -282,7 +285,7 @@ export const readModel = (files: ReadonlyArray<SourceFile>, scope: Scope, contex
   const invalid = checkValues(complete)
   if (invalid.length > 0) throw new LoadFailure(invalid)
   const variables = withVariables(complete, lookupIn(scope.env))
-  // Paths of included files are always resolved: their folder is not known later.
+  // Paths of included files are always resolved here, because their folder is not known later.
   if (!context.resolvePaths && scope.open.length < 2) return variables
   const notes: Notes = { errors: [], warnings: context.warnings }
   const resolved = resolvePaths(variables, { directory: scope.directory, home: context.home }, notes)

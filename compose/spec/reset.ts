@@ -9,7 +9,7 @@ export interface Untagged {
 
 const under = (path: string, key: string): string => (path === "" ? key : `${path}.${key}`)
 
-/** Removes `!reset` values from a tree, and returns the positions of all tags. */
+/** Removes `!reset` values from a tree, and returns the key paths of all `!reset` and `!override` tags. */
 export const takeTags = (root: MappingNode): Untagged => {
   const replaced = new Set<string>()
   const take = (node: Node, path: string): Node | undefined => {

@@ -1,5 +1,5 @@
-// A `pre_start` step may have any key of a container. On a cluster, such a step becomes a service that the others wait
-// for, so that its mounts are shipped and its keys are checked. Plain steps keep the specs of convert/project/hooks.ts,
+// Turns `pre_start` steps with further container keys into services. On a cluster, the other services then wait for
+// such a step, its mounts are shipped and its keys are checked. Plain steps keep the specs of convert/project/hooks.ts,
 // because another spec would run a deployed migration again.
 
 import { rollbackLabel } from "../../core/model/labels/rollback-label.ts"

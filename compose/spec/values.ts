@@ -9,7 +9,10 @@ import { integerScalar } from "../parse/scalar.ts"
 import { goText } from "../scalar-text.ts"
 import { fieldsOf, itemsOf, textOf } from "./nodes.ts"
 
-/* Values as the Compose Specification reads them: a text may stand wherever a number or a boolean is meant. */
+/*
+ * Decoders for values as the Compose Specification reads them: a string may stand wherever a number or a boolean is
+ * meant.
+ */
 
 const refuse = (cursor: Cursor, message: string): undefined => failDecoding(cursor, `'${cursor.name}' ${message}`)
 

@@ -4,8 +4,8 @@ import { goText } from "../scalar-text.ts"
 import { changeField, child, mapFields, scalarNode, sequenceNode, textOf, withField, withoutField } from "./nodes.ts"
 
 /*
- * Values that a project takes from its environment by name. They are taken while that project's own files are read,
- * because an included project has variables of its own.
+ * Resolves the values that a project takes from its environment by name. That happens while the project's own files are
+ * read, because an included project has variables of its own.
  */
 
 /** The key under which a secret or config keeps its variable's value. No file can have it. */

@@ -66,7 +66,7 @@ function decodeFileObject(at: Entry): FileObjectConfig {
   if (decoded.driver !== undefined && decoded.file !== undefined) {
     fail(at, "decode", `${kind} ${key}: ${kind}.driver and ${kind}.file conflict; only use ${kind}.driver`)
   }
-  // Without `file` it is the working directory itself, which deploy then cannot read.
+  // As in Docker, a missing `file` resolves to the working directory itself, which a deploy then cannot read.
   const file = decoded.driver === undefined ? absolutePath(at.load.workingDir, decoded.file ?? "") : undefined
   return inOrder(fileObject, { ...decoded, file })
 }
@@ -92,8 +92,8 @@ export function decodeStack({ root }: Document, minor: Minor, load: LoadContext)
 }
 
 /**
- * Merges two files' versions of a service. Even a later file that only names the service makes its keyed lists unique
- * and sorted.
+ * Merges two files' versions of a service. Its configs, ports, secrets and volumes become unique and sorted, even if
+ * the later file only names the service.
  */
 function mergeService(base: ServiceConfig, over: ServiceConfig): ServiceConfig {
   const keyed = ["configs", "ports", "secrets", "volumes"].flatMap((key) => (key in base ? [[key, []]] : []))

@@ -8,7 +8,7 @@ import type { Extensions, OptionalTexts, Plain, Texts } from "../decoder.ts"
 /** Merges two values of a field. If only one file has the field, its value is used. */
 export type Merge<T> = (base: T, over: T) => T
 
-/** The later duration, unless it is zero. */
+/** Merges two durations: the later one wins, unless it is zero. */
 export const optionalOverride = (base: string, over: string): string => (over === "0s" ? base : over)
 
 /** Appends lists, keeping duplicates. */

@@ -4,7 +4,10 @@ import { type Cursor, type Decoder, failDecoding, item } from "../decoder.ts"
 import { Float } from "../document.ts"
 import { textOf } from "./values.ts"
 
-/** The address in a port's short form. It is a symbol because the long form has no such key. */
+/**
+ * The key under which a port keeps the IP address of its short form. It is a symbol because the long form has no such
+ * key.
+ */
 const hostIp = Symbol("host_ip")
 
 export const addressOfPort = (port: object): string | undefined => (hostIp in port ? String(port[hostIp]) : undefined)
@@ -47,7 +50,7 @@ const shortPorts = (cursor: Cursor): ReadonlyArray<ShortPort> => {
     failDecoding(cursor, `error decoding 'Ports': ${parsed.failure}`)
     return []
   }
-  // Sorted as texts, as Docker does: 10 comes before 8.
+  // Ports are sorted as strings, as Docker does, so 10 comes before 8.
   const sorted = [...parsed.success].sort((a, b) => (asText(a) < asText(b) ? -1 : asText(a) > asText(b) ? 1 : 0))
   return sorted.map((port) => {
     const isBound = !["", "0.0.0.0", "::"].includes(port.ip)

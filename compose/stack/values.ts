@@ -58,7 +58,7 @@ export const givenUnsigned32: Decoder<number> = (cursor) => {
 }
 export const unsigned32: Decoder<number> = (cursor) => givenUnsigned32(cursor) || undefined
 
-/** Decoder for a 32-bit float, with the shortest exact text. */
+/** Decoder for a value that Docker stores as a 32-bit float. One that rounds to 0 is undefined. */
 export const ratio: Decoder<number> = (cursor) => {
   const { node } = cursor
   if (isNull(node)) return undefined

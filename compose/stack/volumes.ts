@@ -52,7 +52,9 @@ const withOptions = (options: string): Pick<ShortVolume, "read_only" | "bind" | 
   return readOnly ? { read_only: true, ...rest } : rest
 }
 
-/** Parses `[source:]target[:options]`. With `variables`, it may contain unexpanded ones. */
+/**
+ * Parses a mount's short syntax, `[source:]target[:options]`. With `variables`, it may contain unexpanded variables.
+ */
 export const parseVolume = (spec: string, variables = false): Result.Result<ShortVolume, string> => {
   if (spec === "") return Result.fail("invalid empty volume spec")
   if ([...spec].length <= 2) return Result.succeed({ type: "volume", target: spec })

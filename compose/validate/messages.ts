@@ -15,7 +15,10 @@ const typeNames: ReadonlyMap<string, string> = new Map([
   ["array", "list"],
 ])
 
-/** The types that an error names as expected. If there are alternatives, those are only the first one's. */
+/**
+ * The types that an error names as expected. If the schema has alternatives, only the first alternative's types are
+ * named.
+ */
 const expectedTypes = (schema: Schema): ReadonlyArray<string> =>
   [schema.type]
     .flat()

@@ -119,7 +119,8 @@ export function endMove(
       changeVolume(tx, member.ID, { ...afterAttempt(member), Move: undefined, LastMove: { ...LastMove, SetAside } })
     }
   }
-  // A cancellation must not fail an assertion even here, since the mover also cancels moves when a user ends a drain.
+  // The cancellation goes through even if an assertion fails, since the mover also cancels here when a user ends a
+  // drain.
   if (outcome.Result === "cancelled") unstoppableCall(tx, { Kind: "volume", Name: record.ID }, end)
   else end()
 }

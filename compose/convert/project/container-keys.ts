@@ -81,7 +81,7 @@ export function withContainerKeys(
       continue
     }
     const part = parsed.success
-    // `privileged: false` asks for nothing.
+    // A key that sets nothing, such as `privileged: false`, needs nothing from the cluster.
     if (Object.keys(part).length === 0) continue
     const isInEffect = Object.keys(part).every((member) => member in present)
     if (keys.keeps(key, { needs: needsOfKeys(part), isInEffect, isRestriction })) kept = merged(kept, part)
@@ -92,8 +92,8 @@ export function withContainerKeys(
 }
 
 /**
- * Changes the labels of a service's containers. Without `isChanged` the spec stays as it is, including any such label
- * that the user wrote by hand.
+ * Changes the labels of a service's containers. If `isChanged` is false, the spec is returned as it is, including any
+ * such label that the user wrote by hand.
  */
 export function withContainerLabels(
   spec: ServiceSpec,
@@ -108,7 +108,7 @@ export function withContainerLabels(
 
 type Part = readonly [key: string, members: object, securityOption?: string]
 
-/** Each key that the service has, with the members that it sets. */
+/** Yields each container key that the service has, with the members of the Engine API that it sets. */
 function* partsOf(keys: ServiceKeys, project: Project, readFile: ReadFile): Generator<Part> {
   const { service } = keys
   const membersFor = (part: Service): object => {
@@ -144,7 +144,9 @@ function withProfile(option: string, readFile: ReadFile): Result.Result<string, 
   return Result.map(readFile(path), (bytes) => `seccomp=${compactJson(new TextDecoder().decode(bytes))}`)
 }
 
-/** JSON without white space between its tokens. Parsing it would round the 64-bit numbers of a profile. */
+/**
+ * Removes the white space between the tokens of a JSON text. Parsing it instead would round a profile's 64-bit numbers.
+ */
 const compactJson = (text: string): string => text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, "$1")
 
 /** Merges two sets of container keys. The two list members that can come from several keys are concatenated. */

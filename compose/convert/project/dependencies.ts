@@ -29,7 +29,7 @@ export function withDependencies(spec: ServiceSpec, keys: ServiceKeys, context: 
     .filter(([name]) => project.services.has(name))
     .map(([name, { condition = "service_started", required = true, restart }]) => ({
       Service: scope(namespace, name),
-      // The schema allows only these words.
+      // The cast is safe, because the schema allows only these conditions.
       Condition: condition as Condition,
       ...(!required && { Optional: true }),
       ...(restart && { Restart: true }),
@@ -42,7 +42,10 @@ export function withDependencies(spec: ServiceSpec, keys: ServiceKeys, context: 
   return spec
 }
 
-/** Changes each service according to what others wait for. */
+/**
+ * Adapts each service to the conditions that others have on it in `depends_on`. One whose completion is awaited becomes
+ * a job, and one whose start is awaited gets a label to report it.
+ */
 export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
   const awaited = new Map<string, Array<readonly [ServiceSpec, Dependency]>>()
   for (const spec of specs) {
@@ -54,8 +57,8 @@ export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Serv
     }
   }
   /**
-   * A digest of the services that wait for a job, directly or through other jobs. A Set iterates over what is added
-   * meanwhile.
+   * A digest of the services that wait for a job, directly or through other jobs. The job runs again when it changes.
+   * The loop relies on a Set's iterator visiting entries that are added meanwhile.
    */
   const releaseOf = (job: ServiceSpec): string => {
     const members = new Set([job])
@@ -81,7 +84,8 @@ export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Serv
 function asJob(spec: ServiceSpec, release: string, needsHealthCheck: boolean): ServiceSpec {
   const { UpdateConfig: _, RollbackConfig: __, ...rest } = spec
   const { RestartPolicy, ContainerSpec } = spec.TaskTemplate
-  // A migration often has its application's image or settings. Their health check would get it killed, which docker compose never does.
+  // A migration often has its application's image or settings, whose health check would get it killed. Docker compose
+  // never does that.
   const health = needsHealthCheck ? {} : { Healthcheck: { Test: ["NONE"] } }
   return {
     ...rest,

@@ -52,7 +52,7 @@ function keptSteps(
 }
 
 function stepOf({ image, command, user, privileged, working_dir, environment }: Hook, ownImage?: string): InitStep {
-  // The loader has filled in the service's image, which a deploy may still pin to a digest.
+  // The service's own image is left out, because a deploy may still pin it to a digest.
   const other = image === ownImage ? undefined : image
   return defined<InitStep>({
     Image: other && (Result.getOrUndefined(parseImage(other))?.familiar ?? other),
@@ -75,7 +75,7 @@ export function withInitJobs(
 ): ReadonlyArray<ServiceSpec> {
   const all = keys.service.pre_start ?? []
   const once = all.filter(({ per_replica }) => !per_replica)
-  // Steps with further keys are services already: see spec/step-services.ts.
+  // Steps with further keys have already been turned into services: see spec/step-services.ts.
   if (dependenciesOf(spec).some(({ Service }) => Service.startsWith(`${spec.Name}-pre-start-`)))
     noteOwnVolumes(spec, keys)
   if (once.length === 0 || (modeOf(spec) === "replicated" && replicasOf(spec) === 0)) return [spec]
@@ -100,13 +100,14 @@ export function withInitJobs(
 
 function noteOwnVolumes(spec: ServiceSpec, keys: ServiceKeys): void {
   const uses = usesOf(spec).filter(({ isWritable }) => isWritable)
-  // `drydock deploy` gives data a home by default, and has its own warning, which knows the image's volumes too.
+  // `drydock deploy` gets no note here: it gives data a home by default, and has its own warning, which knows the
+  // image's volumes too.
   const isOfDeploy = hasKeepLabel(spec.Labels)
   const anonymous = uses.flatMap(({ kind, target }) => (kind === "anonymous" ? target : []))
   if (!isOfDeploy && anonymous.length > 0)
     keys.note(`runs pre_start on an empty anonymous volume in ${anonymous.join(", ")}. Mount a named volume there`)
 
-  // The job and the service both run at the home of a volume that has one.
+  // A volume with a home needs no note, because the job and the service both run there.
   const hasHomes = isOfDeploy && modeOf(spec) === "replicated"
   const hasOwnFiles = uses.some(({ mount, kind, isVolume, policy }) => {
     if (!mount.Source || kind === "system") return false

@@ -36,7 +36,7 @@ export function bindPorts(spec: ServiceSpec, keys: ServiceKeys): Bound {
   return { spec: { ...ordered, EndpointSpec: { ...spec.EndpointSpec, Ports } }, HostAddresses }
 }
 
-/** Publishes those ports in host mode that have one of the addresses. */
+/** Switches the ports that are bound to one of `addresses` to host mode. */
 function inHostMode(
   ports: ReadonlyArray<PortConfig>,
   addresses: ReadonlyArray<HostAddress>,
@@ -45,7 +45,7 @@ function inHostMode(
   return ports.flatMap((port) => {
     if (!addresses.some((address) => isAddressOf(address, port))) return port
 
-    // A port with an IPv4 and an IPv6 address is one port of the service.
+    // A port that is bound to both an IPv4 and an IPv6 address is still one port of the service.
     const bound: PortConfig = { ...port, PublishMode: "host" }
     const key = JSON.stringify(bound)
     if (seen.has(key)) return []

@@ -37,7 +37,8 @@ export function withTriggers(
     MissedFires: missed_fires,
   })
   const Labels = triggersLabel.written(spec.Labels, triggers)
-  // An older manager must not block the deploys of a project whose jobs the cluster has accepted before.
+  // Unchanged triggers are not checked again, so that an older manager does not block the deploys of jobs that were
+  // accepted before.
   const deployed = target?.deployed(spec.Name)
   const isUnchanged = deployed && hasTriggers(deployed) && isSame(triggersOf(deployed), triggersOf({ Labels }))
   const lack = isUnchanged ? undefined : managersLack(target, "jobs")
@@ -50,7 +51,8 @@ export function withTriggers(
     Mode: { ReplicatedJob: { MaxConcurrent: 0, TotalCompletions: 0 } },
     TaskTemplate: {
       ...TaskTemplate,
-      // A failing health check would get it killed, which docker compose never does.
+      // The health check is turned off, because a failing one would get the job killed, which docker compose never
+      // does.
       ContainerSpec: { ...TaskTemplate.ContainerSpec, Healthcheck: { Test: ["NONE"] } },
       RestartPolicy: { Condition: "none" },
     },

@@ -3,7 +3,9 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 
 const selinuxMembers: Readonly<Record<string, string>> = { user: "User", role: "Role", type: "Type", level: "Level" }
 
-/** Adds a security option to the fields that Docker's swarm has for it; undefined if it has none. */
+/**
+ * Adds a security option to a spec's `Privileges`, as Docker's swarm has them. Undefined if they have no field for it.
+ */
 export function withSecurityOption(spec: ServiceSpec, option: string): ServiceSpec | undefined {
   const { ContainerSpec } = spec.TaskTemplate
   const Privileges = privilegesWith(ContainerSpec?.Privileges, option)

@@ -25,7 +25,8 @@ export interface ProjectServices {
 
 /**
  * Adds the keys of a project that a service's spec has no fields for, as far as the cluster can honour them. The
- * result is in the order of dependencies: a service must not be updated before what it will wait for.
+ * services are returned in the order of their dependencies, because none may be updated before those that it will wait
+ * for.
  */
 export function withProjectKeys(
   specs: ReadonlyArray<ServiceSpec>,

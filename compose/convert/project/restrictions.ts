@@ -3,8 +3,9 @@ import type { ConvertContext } from "../context.ts"
 import type { ServiceKeys } from "./service-keys.ts"
 
 /*
- * A key that a cluster cannot honour either permits something or restricts it. Without the first kind a container can
- * do less, so it is dropped with a warning. Without the second it could do more, so the deploy is refused.
+ * Decides which keys restrict a container. A key that a cluster cannot honour either permits something or restricts it.
+ * Without the first kind a container can do less, so the key is dropped with a warning. Without the second it could do
+ * more, so the deploy is refused.
  */
 
 /**
@@ -18,12 +19,12 @@ const permittingOption =
 export function restricts(keys: Service): boolean {
   const { network_mode = "", ipc, runtime, blkio_config = {}, security_opt = [], tmpfs = [] } = keys
   return (
-    // The other container is often a VPN or a firewall.
+    // Sharing another container's network counts as a restriction, because that container is often a VPN or a firewall.
     /^(none$|service:|container:)/.test(network_mode) ||
     ipc === "none" ||
     ipc === "private" ||
     keys.cgroup === "private" ||
-    // Any other runtime may be a sandbox.
+    // Any runtime but the usual ones may be a sandbox.
     (Boolean(runtime) && !/^(runc|crun|io\.containerd\.runc\.v2|nvidia|amd)$/.test(runtime ?? "")) ||
     Boolean(keys.cgroup_parent || keys.cpuset) ||
     Number(keys.cpu_quota) > 0 ||
@@ -33,7 +34,10 @@ export function restricts(keys: Service): boolean {
   )
 }
 
-/** The options of Docker's bridge driver that restrict, with the values that do and what to write instead. */
+/**
+ * The options of Docker's bridge driver that restrict a network, each with the values that do so, and advice on what to
+ * write instead.
+ */
 const bridgeRestrictions: ReadonlyArray<readonly [option: string, value: RegExp, advice: string]> = [
   ["com.docker.network.bridge.host_binding_ipv4", /^(?!(0\.0\.0\.0|::)?$)/, "Write the address in each port"],
   ["com.docker.network.bridge.enable_icc", /^(false|f|0)$/i, "Give each service its own network"],

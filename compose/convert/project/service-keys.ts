@@ -3,10 +3,10 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Service } from "../../spec/types.ts"
 import { Candidates, type DroppedKey, type StackTarget } from "./target.ts"
 
-/** What the user is told about a project's keys. */
+/** The warnings and notes about a project's keys that are collected for the user. */
 export interface Remarks {
   readonly dropped: Array<DroppedKey>
-  /** Keys that are kept, but may not do what the user expects. */
+  /** Sentences about keys that are kept, but may not do what the user expects. */
   readonly notes: Array<string>
 }
 
@@ -37,8 +37,9 @@ export class ServiceKeys {
   }
 
   /**
-   * Whether a key is kept. One that no node can honour is dropped, so that the stack deploys as it does on Docker's
-   * swarm, or refused if it restricts. But a service never loses a key that it has: its new tasks wait for a node.
+   * Decides whether a key is kept, and records a remark if not. A key that no node can honour is dropped, so that the
+   * stack deploys as it does on Docker's swarm, or refused if it restricts. But a deployed service keeps a key that it
+   * already has, and its new tasks wait for a node.
    */
   keeps(key: string, { needs, isInEffect, nodes, isRestriction = false }: KeyRequest): boolean {
     const reason = this.candidates.require(needs, nodes)

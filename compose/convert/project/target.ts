@@ -14,7 +14,7 @@ export interface StackTarget {
   readonly managers: ReadonlyArray<TargetNode>
   /** The nodes that meet a service's constraints, up or not; all nodes if none does. */
   nodesFor(spec: ServiceSpec): ReadonlyArray<TargetNode>
-  /** The spec that a service has now. */
+  /** The spec of the deployed service with this name, if there is one. */
   deployed(name: string): ServiceSpec | undefined
 }
 
@@ -30,11 +30,14 @@ export interface DroppedKey {
    * instead of being dropped.
    */
   readonly isRestriction?: true
-  /** What a node must have for the key to take effect, if a node can have that. */
+  /** What a node must have for the key to take effect. Absent if no node could honour the key. */
   readonly needs?: ReadonlyArray<Need>
 }
 
-/** One line for each key and reason, with the services that have it; "" if there are none. */
+/**
+ * Formats dropped keys as warnings: one line for each key and reason, with the services that have it. "" if there are
+ * none.
+ */
 export function droppedText(dropped: ReadonlyArray<DroppedKey>): string {
   const groups = new Map<string, ReadonlyArray<DroppedKey>>()
   for (const one of dropped) {
@@ -55,7 +58,10 @@ const ordinaryNode: TargetNode = {
   offer: { features: offeredFeatures, allowed: [], runtimes: ["runc"], devices: [], gpus: [], addresses: [], cpus: 4 },
 }
 
-/** Why a cluster cannot enforce a feature. Any manager may become the leader, so all of them need it. */
+/**
+ * Why a cluster's managers cannot enforce a feature, or undefined if they can. Any manager may become the leader, so
+ * all of them need it.
+ */
 export function managersLack(target: StackTarget | undefined, feature: OfferedFeature): string | undefined {
   const older = target?.managers.filter(({ offer }) => !offer.features.includes(feature)) ?? []
   if (older.length === 0) return undefined
@@ -90,7 +96,10 @@ export class Candidates {
     return nodes.every(({ engineVersion = "" }) => Number.parseInt(engineVersion, 10) >= 25)
   }
 
-  /** Keeps the nodes that meet these needs, if there are at least `count`. Otherwise it returns why not. */
+  /**
+   * Narrows the candidates to the nodes that meet these needs, if at least `count` do. Otherwise it leaves them as they
+   * are, and returns the reason.
+   */
   require(needs: ReadonlyArray<Need>, count = 1): string | undefined {
     let nodes = this.#nodes
     for (const need of needs) {
