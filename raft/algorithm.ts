@@ -168,8 +168,8 @@ export function wake(state: State): void {
   if (role === "leader") {
     if (now >= state.heartbeatAt) leaderWake(state)
   } else if (now >= state.electionAt && isPromotable(state)) {
-    // Without a working disk, a member cannot even vote for itself. Nor may it start an election before its last vote
-    // is saved.
+    // A member without a working disk starts no election, because it cannot save its own vote. It also waits while its
+    // last vote is being saved.
     if (canSave) startElection(state)
     else resetElectionTimer(state)
   }
@@ -244,7 +244,10 @@ export function campaign(state: State, transfer: boolean): void {
   }
 }
 
-/** Whether the member ignores vote requests because it leads or recently heard from a leader (dissertation, §4.2.3). */
+/**
+ * Whether the member ignores vote requests because it leads or recently heard from a leader (dissertation, §4.2.3).
+ * Always false without `checkQuorum`.
+ */
 function inLease(state: State): boolean {
   const { behaviour, role, leader, now, leaderHeardAt, timing } = state
   if (!behaviour.checkQuorum) return false
@@ -370,7 +373,7 @@ function learnCommit({ log }: State, { prevIndex, prevTerm, commit }: Append): v
 
 function handleHeartbeat(state: State, from: MemberId, heartbeat: Heartbeat): void {
   state.log.commitTo(heartbeat.commit)
-  // Not after a save: a slow disk must not make the member look dead.
+  // This reply does not wait for pending saves, because a slow disk must not make the member look dead.
   state.outbox.send(from, { type: "heartbeat-reply", term: state.term, round: heartbeat.round })
   state.reads.retryForwarded(state)
 }

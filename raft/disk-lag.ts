@@ -5,11 +5,11 @@ import type { Index } from "./types.ts"
 interface Unsaved {
   readonly index: Index
   readonly appendedAt: number
-  /** When a quorum had them without the leader. */
+  /** When a quorum that does not include the leader had saved these entries. Undefined until then. */
   replicatedAt: number | undefined
 }
 
-/** A leader's disk counts as stalled only if it takes this many times as long as the disks of a majority. */
+/** How many times as long as the disks of a majority a leader's disk must take before it counts as stalled. */
 const stall_factor = 10
 
 /**

@@ -23,7 +23,10 @@ export class Forwarding {
   /** Leader: the index of each request's entry, by member and request. It is 0 if the request was refused. */
   readonly #seen = new Map<MemberId, Map<number, Index>>()
 
-  /** `first` differs after each start, so that late replies to an earlier process are ignored. */
+  /**
+   * `first` is where request numbers begin. It differs after each start, so that late replies to an earlier process are
+   * ignored.
+   */
   constructor(first: number) {
     this.#request = first
   }

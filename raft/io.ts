@@ -74,7 +74,7 @@ interface Refused<Error> {
   readonly leader: MemberId | typeof none
 }
 
-/** Result of a proposal. It is committed once an entry with this index and this term is. */
+/** The result of a proposal. An accepted one is committed once an entry with this index and this term is committed. */
 export type ProposeResult =
   | {
       readonly accepted: true

@@ -11,7 +11,7 @@ export interface Metrics {
   configurationChanges: number
   appendsSent: number
   entriesSent: number
-  /** Rejections received. */
+  /** How many rejections of its appends the member has received as leader. */
   appendsRejected: number
   heartbeatsSent: number
   reads: number

@@ -54,11 +54,13 @@ export class Progress {
   match: Index = 0
   /** The next entry to send. */
   next: Index
-  /** Highest commit index that was sent. If it was lost, the next heartbeat repeats it. */
+  /**
+   * The highest commit index that was sent to the follower. If that message was lost, the next heartbeat repeats it.
+   */
   sentCommit: Index = 0
-  /** State `probe`: an append is in flight. */
+  /** Whether an append is in flight, in the state `probe`. */
   probing = false
-  /** Time of the follower's last message, or of the leader's election. */
+  /** The time of the follower's last reply. Before the first one, it is when the leader began to track the follower. */
   heardAt: number
   /** Whether the follower has ever answered this leader. */
   heard = false

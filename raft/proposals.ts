@@ -20,8 +20,8 @@ interface Proposal {
 }
 
 /**
- * The term of the committed entries from `from` on. With `hidden`, they are in a snapshot, and the term is only an
- * upper bound.
+ * The term of the committed entries from index `from` on. With `hidden`, their exact terms are unknown, as in a
+ * snapshot, and `term` is only an upper bound.
  */
 interface TermRange {
   readonly from: Index

@@ -28,7 +28,7 @@ type ReadRequester = { readonly context: ReadContext } | { readonly member: Memb
 interface Waiting {
   readonly requester: ReadRequester
   readonly index: Index
-  /** Leader: heartbeat round to be confirmed. Follower: request to be answered. */
+  /** On a leader, the heartbeat round that must be confirmed. On a follower, the request that must be answered. */
   readonly round: number
 }
 
@@ -88,7 +88,7 @@ export class ReadIndexQueue {
 
   /** Follower: handles the reply to a request, which also answers all earlier requests. */
   handleReply(state: ReadState, request: number, index: Index): void {
-    // A late reply to a request from before a restart.
+    // A higher number than any sent so far is a late reply to a request from before a restart.
     if (request > this.#request) return
     while (this.#waiting[0] !== undefined && this.#waiting[0].round <= request) {
       const { requester } = this.#waiting[0]

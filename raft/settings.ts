@@ -2,7 +2,10 @@
 export interface Timing {
   /** Interval of a leader's heartbeats. */
   readonly heartbeat_ms: number
-  /** A follower starts an election after a random time in [min, max) without a leader (§5.2). */
+  /**
+   * The range of the election timeout. A follower starts an election after a random time in [min, max) without a leader
+   * (§5.2).
+   */
   readonly election_ms_min: number
   readonly election_ms_max: number
   /** How long to wait before retrying a failed save. */
@@ -29,7 +32,7 @@ export interface Limits {
   readonly uncommitted_entries_max: number
   /** The most bytes of uncommitted entries that a leader holds. A single entry may be larger. */
   readonly uncommitted_bytes_max: number
-  /** The most reads in progress. */
+  /** The most reads in progress. It also limits a follower's forwarded proposals that have no reply yet. */
   readonly waiting_max: number
   /** A snapshot is due after this many applied entries. */
   readonly snapshotInterval_entries: number
@@ -67,7 +70,7 @@ export const defaultLimits: Limits = {
   promotionLag_entries: 100,
 }
 
-/** Extensions of the paper. Use the same for all members of a group. */
+/** Extensions of the paper. Use the same for all members of a group, except for `commitAfterOwnSave`. */
 export interface Behaviour {
   /** Ask for votes before starting a new term, so that a member that was cut off does not depose a leader (dissertation, §9.6). */
   readonly preVote: boolean

@@ -21,7 +21,7 @@ export interface RaftOptions {
   readonly voters: ReadonlyArray<MemberId>
   /** Returns a number in [0, 1), for election timeouts. */
   readonly random: () => number
-  /** Milliseconds, as in every later call. */
+  /** The current time in milliseconds, by the same clock as in every later call. */
   readonly now: number
   /** The persistent state, from `LogStorage.load()`. */
   readonly restored: PersistentState & {

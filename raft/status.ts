@@ -10,7 +10,7 @@ export interface FollowerStatus {
   readonly state: Progress["state"]
   /** Append messages in flight. */
   readonly inflight: number
-  /** Milliseconds since the follower's last message, or since the leader was elected. */
+  /** Milliseconds since the follower's last reply, or since the leader began to track it. */
   readonly silent_ms: number
   /** Whether the follower has answered this leader. */
   readonly heard: boolean
@@ -20,7 +20,7 @@ export interface FollowerStatus {
   readonly refusesSnapshot?: true
 }
 
-/** A snapshot of a member's state, as plain data. */
+/** A member's current state, as plain data. */
 export interface RaftStatus {
   readonly id: MemberId
   readonly role: Role
@@ -31,12 +31,12 @@ export interface RaftStatus {
   readonly configuration: ConfigurationData
   /** Index of the configuration's entry; above `commit` while the change is in progress. */
   readonly configurationIndex: Index
-  /** Entries up to here are only in the snapshot. */
+  /** The last compacted index. Entries up to it are only in the snapshot. */
   readonly offset: Index
   /** The last index in the snapshot, or 0 if there is none. */
   readonly snapshotIndex: Index
   readonly commit: Index
-  /** The last entry that was output as `committed`. */
+  /** The last entry that the application was given, in a `committed` output or within a restored snapshot. */
   readonly delivered: Index
   /** Last entry on this member's disk. */
   readonly durable: Index
@@ -45,11 +45,14 @@ export interface RaftStatus {
   readonly progress: ReadonlyArray<FollowerStatus>
   /** Leader: target of a leadership transfer. */
   readonly transferee: MemberId | typeof none
-  /** When the election timeout ends; for a leader, when the next heartbeat is due. Milliseconds, as `now`. */
+  /**
+   * When the election timeout ends or, for a leader, when the next heartbeat is due, in milliseconds. Absent for a
+   * stopped member and for a follower without a vote.
+   */
   readonly timer?: number
-  /** The longest duration of that timer. */
+  /** The longest duration of `timer`: the heartbeat interval for a leader, and otherwise `election_ms_max`. */
   readonly timer_ms_max: number
-  /** Candidate: the members that voted for it, itself included. */
+  /** The members that have granted this candidate or pre-candidate their vote, itself included. */
   readonly votes: ReadonlyArray<MemberId>
   /** Reads in progress. */
   readonly waitingReads: number

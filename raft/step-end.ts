@@ -12,7 +12,10 @@ export interface Reported {
 
 export const reportOf = (state: State): Reported => ({ role: roleOf(state), configuration: state.configuration })
 
-/** Ends every call by outputting changes for observers, the save, committed entries and reads, in that order. */
+/**
+ * Ends a call by producing its outputs in this order: changes for observers, the save, committed entries, reads and
+ * `snapshot-due`. Before that, it acts on a newly committed configuration.
+ */
 export function finishStep(state: State, reported: Reported): Reported {
   advanceConfiguration(state)
   const now = report(state, reported)

@@ -6,8 +6,9 @@ import { type MemberId, none } from "./types.ts"
 type Refusal = Extract<TransferResult, { accepted: false }>["error"]
 
 /**
- * Starts a leadership transfer (dissertation, §3.10): no new proposals, bring the transferee up to date, then send it TimeoutNow. Abandoned after an
- * election timeout. A transfer to this member cancels it, one to another member redirects it.
+ * Starts a leadership transfer (dissertation, §3.10): the leader refuses new proposals, brings the transferee up to
+ * date, then sends it TimeoutNow. It gives up after the longest election timeout, or after the time of four saves if
+ * that is longer. During a transfer, `to` cancels it if it is this member, and redirects it if it is another voter.
  */
 export function beginTransfer(state: State, to: MemberId | undefined): MemberId | { readonly error: Refusal } {
   const { transfer } = state
@@ -48,7 +49,7 @@ function isBetter(state: State, one: Progress, other: Progress): boolean {
   return one.match > other.match || (one.match === other.match && one.heardAt > other.heardAt)
 }
 
-/** Whether a message came from it within the shortest election timeout. */
+/** Whether the follower has replied within the shortest election timeout. */
 export const isRecentlyActive = ({ now, timing }: State, progress: Progress | undefined): boolean =>
   progress !== undefined && now - progress.heardAt < timing.election_ms_min
 

@@ -10,7 +10,10 @@ export type Term = number
 /** A position in the log. The first entry has index 1; index 0, of term 0, stands before it. */
 export type Index = number
 
-/** `command`: for the application. `configuration`: a membership change, in the format of encodeConfiguration(). */
+/**
+ * The kinds of entries. A `command` is for the application. A `configuration` is a membership change, in the format of
+ * encodeConfiguration().
+ */
 export type EntryKind = "command" | "configuration"
 
 /** One entry of the replicated log. A new leader's first entry of its term is a command without data (§8). */
@@ -25,7 +28,7 @@ export interface Entry {
 export interface HardState {
   readonly term: Term
   readonly vote: MemberId | typeof none
-  /** A lower bound: it is only saved along with other changes. */
+  /** A lower bound of the commit index, because it is saved only along with other changes. */
   readonly commit: Index
 }
 
@@ -55,7 +58,7 @@ export interface SnapshotMetadata {
   readonly index: Index
   readonly term: Term
   readonly configuration: ConfigurationData
-  /** Of the data, by checksum(). */
+  /** The checksum of the snapshot's data, from checksum(). */
   readonly checksum: number
 }
 
@@ -70,13 +73,16 @@ export interface Snapshot extends SnapshotMetadata {
  */
 export interface Save {
   readonly hardState?: HardState | undefined
-  /** Newer than the previous one. */
+  /** A snapshot to store. It must be newer than the stored one. */
   readonly snapshot?: Snapshot | undefined
-  /** At most the snapshot's index. May be beyond the last entry: the log is then empty and continues after it. */
+  /**
+   * The last entry to delete, at most the snapshot's index. It may be beyond the last entry: the log is then empty and
+   * continues after it.
+   */
   readonly compactTo?: Index | undefined
-  /** Index of an entry that remains after `compactTo`. */
+  /** The first entry to delete from the end of the log. It must be one that remains after `compactTo`. */
   readonly truncateFrom?: Index | undefined
-  /** Consecutive; the first one follows the last entry that remains, or `compactTo`. */
+  /** The consecutive entries to append. The first one follows the last entry that remains, or `compactTo`. */
   readonly entries: ReadonlyArray<Entry>
 }
 

@@ -30,7 +30,7 @@ const prime5 = 0x1656_67b1 | 0
 
 const stripe_bytes = 16
 
-/** From this length on, a DataView is faster. */
+/** The input length from which hashing through a DataView is faster. */
 const long_bytes_min = 256
 
 /** Hashes a long input in four independent lanes of 4 bytes each. The length must be a multiple of 16. */

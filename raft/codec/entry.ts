@@ -64,7 +64,7 @@ const kinds: ReadonlyArray<EntryKind> = ["command", "configuration"]
 /** The most bytes that an entry takes besides its data: its kind, its term and the length of the data. */
 const entry_overhead_max = 1 + 2 * number_bytes_max
 
-/** An entry takes at least the bytes of its kind, its term and the length of its data. */
+/** The fewest bytes that an entry takes: one each for its kind, its term and the length of its data. */
 const entry_bytes_min = 3
 
 function writeEntry(w: Writer, entry: Entry): void {

@@ -7,7 +7,7 @@ import type { Writer } from "./writer.ts"
 
 /** Encoding of one type of message, after its tag and its term. */
 export interface Layout<M extends Message> {
-  /** Identifies the type in a frame. Never reused. */
+  /** The number that identifies the message type in a frame. A tag is never reused. */
   readonly tag: number
   readonly write: (w: Writer, message: M) => void
   readonly read: (r: Reader, term: Term) => M

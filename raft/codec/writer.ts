@@ -1,6 +1,6 @@
 import { InvariantViolation } from "../invariant.ts"
 
-/** Frames share chunks of this size, as an allocation for each would cost more than the encoding. */
+/** The size of the buffers that frames share. An allocation for each frame would cost more than the encoding. */
 const chunk_bytes = 64 * 1024
 
 /** Extra room in a new chunk, so that the checksum still fits after a large frame. */
@@ -80,7 +80,7 @@ export class Writer {
     this.#at += length
   }
 
-  /** The checksum of the frame so far, by `sum`. */
+  /** Computes the checksum of the frame so far with the hash function `sum`. */
   checksum(sum: (bytes: Uint8Array, start: number, end: number) => number): number {
     return sum(this.#chunk, this.#start, this.#at)
   }

@@ -28,7 +28,7 @@ export function advanceConfiguration(state: State): void {
     if (state.role === "leader") handOverLeadership(state)
     stop(state)
   } else if (state.role !== "leader") {
-    // The next leader does the rest.
+    // Only a leader acts on a committed configuration, so there is nothing to do here.
   } else if (log.commit < state.termStart) {
     return
   } else if (configuration.joint) {
@@ -76,8 +76,8 @@ function handOverLeadership(state: State): void {
 }
 
 /**
- * Tells removed members of their removal, as they do not receive its entry. If this message is lost, a member is told
- * again when it next sends one.
+ * Tells removed members of their removal, as they do not receive its entry. If this message is lost, a removed member
+ * is told again when it next contacts another member.
  */
 function notifyRemovedPeers(state: State): void {
   for (const id of state.removedPeers) {

@@ -13,7 +13,10 @@ export interface SavePlan {
 
 interface PendingSave {
   readonly ticket: Ticket
-  /** Last index at which the disk equals the log once this save is durable. Lower if entries are replaced meanwhile. */
+  /**
+   * The last index at which the disk equals the log once this save is durable. It is lowered if entries are replaced
+   * meanwhile.
+   */
   valid: Index
   /** End of the disk's log after this save. */
   readonly end: Index

@@ -79,7 +79,10 @@ export class Entries {
     return bytes
   }
 
-  /** Index after which at most `count` entries up to `index` remain, with at most `bytes_max` of data. */
+  /**
+   * The index after which a compaction up to `index` keeps entries, so that at most `count` entries with at most
+   * `bytes_max` of data remain.
+   */
   tailBefore(index: Index, count: number, bytes_max: number): Index {
     const lowest = Math.max(this.#offset, index - count)
     let from = index

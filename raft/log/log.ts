@@ -58,7 +58,7 @@ export class Log {
     this.#checkRestored(entries)
   }
 
-  /** Last index that is only in the snapshot. */
+  /** The last compacted index. The log holds only the entries after it. */
   get offset(): Index {
     return this.#entries.offset
   }
@@ -80,7 +80,10 @@ export class Log {
     return this.#uncommittedBytes
   }
 
-  /** Bytes committed since the last snapshot or `snapshot-due`. */
+  /**
+   * The bytes of the entries committed since the last `snapshot-due`, or since the snapshot that was restored or
+   * installed.
+   */
   get uncompactedBytes(): number {
     return this.#uncompactedBytes
   }
@@ -170,7 +173,10 @@ export class Log {
     return this.#entries.slice(Math.max(this.offset, this.lastIndex - count) + 1, this.lastIndex + 1)
   }
 
-  /** Index after which at most `count` entries up to `index` remain, with at most `bytes_max` of data. */
+  /**
+   * The index after which a compaction up to `index` keeps entries, so that at most `count` entries with at most
+   * `bytes_max` of data remain.
+   */
   tailBefore(index: Index, count: number, bytes_max: number): Index {
     return this.#entries.tailBefore(index, count, bytes_max)
   }
@@ -180,7 +186,7 @@ export class Log {
     return this.#entries.bytes(after + 1, to + 1) + (to - after) * entryMemory_bytes
   }
 
-  /** Restarts the count of uncompacted bytes, when a snapshot is due or taken. */
+  /** Restarts the count of uncompacted bytes. It is called when `snapshot-due` is output. */
   resetUncompactedBytes(): void {
     this.#uncompactedBytes = 0
   }

@@ -39,9 +39,12 @@ interface Pending {
   cancelDeadline: () => void
 }
 
-/** Without an answer for this long, the next member is tried. A late answer still counts. */
+/** How long a client waits for an answer before it tries the next member. A late answer still counts. */
 const attempt_ms = 500
-/** The delay before a retry when a reply names no other member as leader, or after a call's first two redirects. */
+/**
+ * The delay before a refused attempt is retried, if the reply names no other member as leader or the call has already
+ * followed two redirects.
+ */
 const pause_ms = 50
 /**
  * The most calls in progress at once. A session runs one command at a time, so this also limits a client's sessions.

@@ -35,7 +35,7 @@ function visit(value: unknown, path: string, isState: boolean, parents: Array<ob
   if (frozen.has(value)) return
   if (parents.includes(value)) throw new NotJsonError(`${path} contains itself, which JSON cannot hold`)
   const isList = Array.isArray(value)
-  // Do not compare with Object.prototype: under a test runner there may be several.
+  // Check the length of the prototype chain, because a test runner may create several `Object.prototype`s.
   const prototype = Object.getPrototypeOf(value)
   if (!isList && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     throw new NotJsonError(`${path} is a ${value.constructor.name}, which JSON cannot hold`)

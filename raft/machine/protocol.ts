@@ -1,7 +1,7 @@
 import type { MemberId } from "../types.ts"
 import type { Call, CallResult } from "./perform.ts"
 
-/* The messages between a client and a member. They may be lost or late, but a link never repeats one. */
+/* What a client asks a member. Questions and replies may be lost or late, but a link never repeats one. */
 
 export type Question =
   | { readonly type: "open" }

@@ -59,7 +59,7 @@ export async function listen(options: ListenerOptions): Promise<() => Promise<vo
 }
 
 function refusal(request: IncomingMessage, from: MemberId | undefined, options: ListenerOptions): number | undefined {
-  // Any web page can open a WebSocket to loopback. Only browsers send this header.
+  // Refuse browsers, because any web page can open a WebSocket to loopback. Only browsers send the Origin header.
   if (request.headers.origin !== undefined) return 403
   const { secret, clientSecret } = options
   const proves = (one: string | undefined): boolean =>

@@ -16,7 +16,7 @@ import { listen } from "./listener.ts"
 export interface TlsOptions {
   /** The certificate, which must name the host of the member's address. */
   readonly cert: string | Uint8Array
-  /** Its private key. */
+  /** The certificate's private key. */
   readonly key: string | Uint8Array
   /** The authority that signed the other members' certificates. Default: those that Node trusts. */
   readonly ca?: string | Uint8Array

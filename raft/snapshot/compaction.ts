@@ -7,7 +7,7 @@ import type { Index } from "../types.ts"
 /** Replaces the entries up to `index` by a snapshot of the application's state (§7). */
 export function takeSnapshot(state: State, index: Index, data: Uint8Array): void {
   const { log, limits, metrics } = state
-  // A snapshot from the leader was installed meanwhile.
+  // This snapshot is obsolete if a later one, such as the leader's, was installed meanwhile.
   if (index <= log.snapshotIndex) return
   const term = log.term(index)
   if (term === undefined || index > log.delivered)

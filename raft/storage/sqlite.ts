@@ -87,7 +87,7 @@ export class SqliteLogStorage implements LogStorage {
       this.#transaction = transactionOn(database, sealing, this.#snapshots)
     } catch (error) {
       close()
-      // The statements are ours: if SQLite rejects one, the tables are damaged.
+      // The SQL statements are fixed, so if SQLite rejects one, the tables are damaged.
       throw storageErrorOf(error, path, "damaged")
     }
   }

@@ -11,7 +11,7 @@ export interface Member {
   process: Process | undefined
   /** Number of starts. */
   starts: number
-  /** How far its clock is ahead of the group's. */
+  /** How far the member's clock is ahead of the group's. */
   clockOffset_ms: number
 }
 

@@ -4,7 +4,7 @@ import type { Settings } from "./scripted-group.ts"
 
 type Switch = "preVote" | "checkQuorum" | "forwardProposals"
 
-// Keyed by the names in Behaviour, Limits and Timing, so that the compiler finds missing ones.
+// These tables give the script's name for each setting. Their types make the compiler find a missing limit or timeout.
 const switches: Readonly<Record<Switch, string>> = {
   preVote: "pre-vote",
   checkQuorum: "check-quorum",

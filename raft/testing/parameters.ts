@@ -89,7 +89,7 @@ const restriction = word<Message["type"] | number>(
   "a type of message, first, last or a position",
 )
 
-/** `1->2`, `1->2 append`, `1->2 append last`, `1->2 3`. */
+/** A parameter that selects messages in transit, such as `1->2`, `1->2 append`, `1->2 append last` or `1->2 3`. */
 export const which: Parameter<MessageSelector> = {
   usage: "FROM->TO [TYPE] [first|last|N]",
   read(words, group) {
@@ -112,7 +112,7 @@ const kinds: Readonly<Record<ConfigurationChange["type"], true>> = {
 const isKind = (text: string): text is ConfigurationChange["type"] => Object.hasOwn(kinds, text)
 const kind = word("KIND", (text) => (isKind(text) ? text : undefined), `one of ${Object.keys(kinds).join(", ")}`)
 
-/** `add-learner 4 remove 2`. */
+/** A parameter with membership changes, such as `add-learner 4 remove 2`. */
 export const changes: Parameter<ReadonlyArray<ConfigurationChange>> = {
   usage: "KIND ID...",
   read(words, group) {
@@ -126,7 +126,7 @@ export const changes: Parameter<ReadonlyArray<ConfigurationChange>> = {
   },
 }
 
-/** `name=value`. */
+/** A parameter of the form `name=value`. */
 export const assignment: Parameter<readonly [name: string, value: string]> = word(
   "NAME=VALUE",
   (text) => {

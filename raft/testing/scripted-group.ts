@@ -44,7 +44,7 @@ export class ScriptedGroup {
   settings: Settings = paper
   /** Whether effects are not printed. */
   silent = false
-  /** Hears all that happens, printed or not. */
+  /** Called with every event, whether it is printed or not. */
   observe: (event: GroupEvent) => void = () => {}
   /** Initial disks of members that are added later. */
   readonly disks = new Map<MemberId, Disk>()
@@ -53,7 +53,10 @@ export class ScriptedGroup {
   readonly #members = new Map<MemberId, Member>()
   #output: string[] = []
   #depth = 0
-  /** Selects the messages that arrive within the present command, and are printed only then. */
+  /**
+   * Selects the messages that will be delivered within the present command. They are printed on arrival, and not when
+   * they are sent.
+   */
   #flows: (message: InFlightMessage) => boolean = () => false
 
   /** All members, in the order in which they were added. */
@@ -122,7 +125,7 @@ export class ScriptedGroup {
     if (process !== undefined) this.#execute(member, process, process.raft.step(this.#clock(member), input))
   }
 
-  /** Calls another method of `Raft` and executes its outputs. */
+  /** Calls a method of `Raft` other than `step`, through `make`, and executes its outputs. */
   call<R extends { readonly accepted: boolean; readonly outputs?: ReadonlyArray<RaftOutput> }>(
     member: Member,
     process: Process,
@@ -215,11 +218,11 @@ export class ScriptedGroup {
   /** The random number that gives the member its election timeout. */
   #chance({ id, starts }: Member): number {
     const { min, max } = this.electionSpan
-    // Different by default, in the order in which members were added.
+    // By default, each member's timeout is 100 ms longer than that of the member added before it.
     const place = [...this.#members.keys()].indexOf(id)
     const timeout_ms = this.timeouts.get(id) ?? Math.min(min + 100 * place, max - 1)
-    // A fraction of a millisecond, which Raft rounds down: it differs after each start, so that request numbers do not
-    // repeat.
+    // Add a fraction of a millisecond, which Raft rounds down. It differs after each start, so that request numbers do
+    // not repeat.
     const part = 1 - 1 / (starts + 1)
     return (timeout_ms - min + part) / (max - min)
   }
@@ -272,5 +275,5 @@ export class ScriptedGroup {
   }
 }
 
-/** Limit per command, to end endless exchanges. */
+/** The most messages that one `stabilize` delivers. It throws then, so that an endless exchange ends. */
 const deliveries_max = 10_000

@@ -26,7 +26,10 @@ export interface MessageSelector {
 const onLink = ({ from, to }: Link, message: { readonly from: MemberId; readonly to: MemberId }): boolean =>
   (from ?? message.from) === message.from && (to ?? message.to) === message.to
 
-/** `->`: arrives. `~>`: is sent. `-x`: is lost. */
+/**
+ * Formats a message with its sender and receiver. The arrow says whether it arrives (`->`), is sent (`~>`) or is lost
+ * (`-x`).
+ */
 export const showInFlight = ({ from, to, message }: InFlightMessage, arrow: "->" | "~>" | "-x"): string =>
   `${from} ${arrow} ${to} ${showMessage(message)}`
 

@@ -44,7 +44,7 @@ function showForwarded(result: ForwardedProposal): string {
   }
 }
 
-/** Sorts the outputs of one step for readers. Their order has no other meaning. */
+/** The order in which the outputs of one step are printed. It only serves readers of a transcript. */
 const ranks: Readonly<Record<RaftOutput["type"], number>> = {
   role: 0,
   configuration: 1,

@@ -8,7 +8,7 @@ export const textOf = (data: Uint8Array): string => decoder.decode(data)
 
 export const showMember = (id: MemberId): string => (id === none ? "none" : String(id))
 
-/** `4/2 "x"`: index 4, term 2. A leader's first entry of its term has no data. */
+/** Formats an entry as `4/2 "x"`, for index 4 and term 2. A leader's first entry of its term has no data. */
 export function showEntry({ index, term, kind, data }: Entry): string {
   const place = `${index}/${term}`
   if (kind === "configuration") return `${place} ${showConfiguration(decodeConfiguration(data))}`
@@ -17,7 +17,7 @@ export function showEntry({ index, term, kind, data }: Entry): string {
 
 export const showEntries = (entries: ReadonlyArray<Entry>): string => `[${entries.map(showEntry).join(", ")}]`
 
-/** `{voters 1 2 3 learners 4}`, without empty lists. */
+/** Formats a configuration as `{voters 1 2 3 learners 4}`, without its empty lists. */
 export function showConfiguration(configuration: ConfigurationData): string {
   const { voters, outgoing, learners, joining, demoted, removed } = configuration
   const parts = Object.entries({ voters, outgoing, learners, joining, demoted, removed })
@@ -41,7 +41,9 @@ export function showSave({ hardState, snapshot, compactTo, truncateFrom, entries
   return parts.join(", ")
 }
 
-/** Request numbers start at a random multiple of this after each start; readers see 1, 2, 3. */
+/**
+ * Request numbers start at a random multiple of this after each start. Transcripts show only the remainder: 1, 2, 3.
+ */
 const requestsPerStart = 2 ** 16
 export const showRequest = (request: number): string => `request ${request % requestsPerStart}`
 

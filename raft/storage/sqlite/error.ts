@@ -14,7 +14,9 @@ import { sqliteCodeOf } from "./node-sqlite.ts"
  */
 export type StorageFault = "full" | "read-only" | "locked" | "sealed" | "damaged" | "newer" | "failed"
 
-/** A failed read or write of the storage. Nothing of it is durable. The message says what to do. */
+/**
+ * A failed read or write of the storage. The message says what to do. A failed write must not be treated as durable.
+ */
 export class StorageError extends Error {
   override readonly name = "StorageError"
   readonly _tag = "StorageError"

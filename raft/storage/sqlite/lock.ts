@@ -22,7 +22,7 @@ export function lockBeside(path: string): Database {
 function locked(file: string): Database {
   const lock = openSqlite(file, { timeout: 0 })
   try {
-    // Nothing is ever written to it, so there is nothing to roll back after a crash.
+    // The lock file is never written, so it needs no journal on disk to roll back after a crash.
     lock.pragma("journal_mode = MEMORY")
     lock.exec("BEGIN EXCLUSIVE")
     return lock

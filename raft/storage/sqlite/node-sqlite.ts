@@ -142,7 +142,7 @@ class NodeStatement<Parameters extends unknown[]> implements Statement<Parameter
   }
 }
 
-/** The names of SQLite's result codes that concern the disk or other processes. */
+/** The names of the SQLite result codes that error.ts classifies as faults, by number. */
 const names: Readonly<Record<number, string>> = {
   2: "SQLITE_INTERNAL",
   3: "SQLITE_PERM",

@@ -74,18 +74,19 @@ function flushLastSave(database: Database): void {
 const checkpoint_bytes = 4_096_000
 
 function configure(database: Database, path: string): void {
-  // Small pages, because each save rewrites several whole ones. An existing database keeps its page size.
+  // Use small pages, because each save rewrites several whole ones. An existing database keeps its page size.
   database.pragma("page_size = 2048")
   const mode = database.pragma("journal_mode = WAL", { simple: true })
   // Without WAL, every commit would take several flushes, and readers would stop the member.
   if (mode !== "wal") throw new StorageError("read-only", path, `sqlite keeps its journal as "${mode}", not as WAL`)
-  // A commit is on the disk when it returns.
+  // With FULL, a commit is on the disk when it returns.
   database.pragma("synchronous = FULL")
   // On macOS, a plain fsync leaves the data in the drive's cache. Elsewhere this changes nothing.
   database.pragma("fullfsync = ON")
   const page_bytes = Number(database.pragma("page_size", { simple: true }))
   database.pragma(`wal_autocheckpoint = ${Math.floor(checkpoint_bytes / page_bytes)}`)
-  // Otherwise the WAL keeps the size of the largest transaction. This is just above its size at a usual checkpoint.
+  // Without a limit, the WAL keeps the size of the largest transaction. This one is just above its size at a usual
+  // checkpoint.
   database.pragma(`journal_size_limit = ${4 * 1024 * 1024}`)
 }
 
@@ -105,7 +106,8 @@ function checkMark(path: string, marked: number | "damaged" | undefined, saves: 
 
 /** Makes the files readable for their owner only, existing ones, too. SQLite gives new files beside the database the same mode. */
 export function makePrivate(path: string): void {
-  // Closing any descriptor of a file releases all of this process's locks on it, also those of a storage that is open.
+  // Existing files are not opened, because closing any descriptor of a file releases all of this process's locks on it,
+  // including those of an open storage.
   for (const file of [path, `${path}-lock`]) {
     if (statSync(file, { throwIfNoEntry: false })?.isFile()) accessSync(file, constants.W_OK)
     else closeSync(openSync(file, "a", 0o600))

@@ -11,7 +11,7 @@ export interface Damage {
   readonly damage: string
 }
 
-/** Reads everything, and checks it against its checksums and the state row. */
+/** Reads the snapshot and the log, and checks them against their checksums and the state row. */
 export function readStored(
   database: Database,
   state: StateRow,

@@ -51,7 +51,7 @@ const migrations: ReadonlyMap<number, string> = new Map([
 
 /** Creates the tables in a new database, and brings older ones up to date. Returns the version that was found, 0 for a new one. */
 export function migrate(database: Database): number {
-  // Always take the write lock: it is better to be refused now than at the first vote.
+  // Take the write lock even if nothing changes: it is better to be refused now than at the first vote.
   return database
     .transaction(() => {
       const found = Number(database.pragma("user_version", { simple: true }))

@@ -5,8 +5,8 @@ import type { Database } from "./database.ts"
 import type { Sealing } from "./sealing.ts"
 
 /**
- * Larger snapshots are stored in parts of this size. Each is written in about ten milliseconds, and SQLite accepts no
- * value above a billion bytes.
+ * The size of the parts in which a larger snapshot is stored. Each part is written in about ten milliseconds, and
+ * SQLite accepts no value above a billion bytes.
  */
 export const part_bytes = 1024 * 1024
 
@@ -118,7 +118,7 @@ type Open = (stored: Uint8Array) => Uint8Array | undefined
 function readPart(stored: Uint8Array, expected: unknown, open: Open): Uint8Array | string {
   if (xxh32(stored, 0, stored.length) !== expected) return "its snapshot's data are corrupt"
   const plain = open(stored)
-  // A plain Uint8Array, as it was saved, not a Buffer.
+  // Return a plain Uint8Array, as it was saved, and not a Buffer.
   return plain ? new Uint8Array(plain.buffer, plain.byteOffset, plain.length) : "its snapshot cannot be unsealed"
 }
 

@@ -5,11 +5,11 @@ import type { Database } from "./database.ts"
 
 /** The row of raft_state: persistent state except entries and snapshot. */
 export interface StateRow {
-  /** Number of transactions. */
+  /** The number of transactions that `saveAll` has committed. */
   readonly saves: number
   readonly hardState: HardState
   readonly extent: Extent
-  /** See ApplicationWrites.applied. */
+  /** The last entry that is applied in the application's own tables. See `ApplicationWrites.applied`. */
   readonly applied: Index
 }
 

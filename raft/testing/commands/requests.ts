@@ -4,7 +4,7 @@ import { changes, id, type Running, running } from "../parameters.ts"
 import type { ScriptedGroup } from "../scripted-group.ts"
 import { showMember } from "../show.ts"
 
-/** Requests to members. */
+/** Commands that make a request of a member. */
 export const requestCommands: Readonly<Record<string, Command>> = {
   campaign: define(running, "Fire a member's election timeout", (group, { member, process }) => {
     const at = process.raft.nextWake()
