@@ -1,4 +1,7 @@
-/** Divides items, in their order, into batches of at most `bytes_max`. A larger item gets a batch of its own. */
+/**
+ * Divides items, in their order, into batches of at most `bytes_max` and `count_max`. An item that is larger than
+ * `bytes_max` gets a batch of its own.
+ */
 export function* batchesOf<Item>(
   items: Iterable<Item>,
   bytes_max: number,

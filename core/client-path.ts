@@ -22,5 +22,5 @@ export function absolutePath(directory: ClientPath, path: ClientPath): ClientPat
  */
 export const withSlashes = (path: ClientPath): string => (isWindows ? path.replaceAll("\\", "/") : path)
 
-/** The variable that names the folder `~`. */
+/** The environment variable that names the user's home folder, `~`. */
 export const homeVariable: string = isWindows ? "USERPROFILE" : "HOME"

@@ -1,7 +1,7 @@
 // Paths in containers. They follow Unix's rules on any client.
 import { type ContainerPath, cleanPath } from "./go/path.ts"
 
-/** An absolute, clean path. A relative `path` begins at `folder`. */
+/** Resolves `path` to an absolute, clean path in a container. A relative one begins at `folder`. */
 export const containerPath = (folder: ContainerPath, path: ContainerPath = ""): ContainerPath =>
   cleanPath(path.startsWith("/") ? path : `/${folder}/${path}`)
 

@@ -4,12 +4,15 @@ import * as Cron from "effect/Cron"
 import * as Result from "effect/Result"
 import { type Instant, minutes } from "./instant.ts"
 
-/** The first due time after a moment. */
+/** A function that returns a schedule's first due time after a given moment. */
 export type NextDue = (after: Instant) => Instant
 
 const fieldNames = ["minute", "hour", "day of the month", "month", "day of the week"]
 
-/** One item of a cron field. The library also accepts seconds, names and `5/10`, but Compose does not promise those. */
+/**
+ * Matches one item of a cron field. The cron library also accepts seconds, names and `5/10`, but Compose does not
+ * promise those.
+ */
 const listItem = /^(\d+|(\*|\d+-\d+)(\/\d+)?)$/
 
 /**
@@ -55,7 +58,7 @@ export function parseSchedule(expression: string, zone = "UTC"): Result.Result<N
   const byLibrary: NextDue = (after) => Cron.next(cron, Math.floor(after)).getTime()
   if (zone === "UTC" || cron.hours.size > 0) return Result.succeed(byLibrary)
 
-  // The library leaves out the repeated hour, so the coming hour is searched first.
+  // The cron library skips the hour that repeats when daylight saving time ends, so search the next 60 minutes first.
   return Result.succeed((after) => {
     const minute = Math.floor(after / minutes(1))
     for (let next = minute + 1; next <= minute + 60; next++) if (Cron.match(cron, minutes(next))) return minutes(next)
@@ -66,7 +69,10 @@ export function parseSchedule(expression: string, zone = "UTC"): Result.Result<N
 /** Time zone abbreviations that mean what users expect, also in summer. */
 const plainAbbreviations = ["UTC", "UCT", "GMT", "CET", "EET", "MET", "WET"]
 
-/** The zone that Node uses for an abbreviation, which is often not the one that the user means: BST is Bangladesh. */
+/**
+ * The zone that Node uses for a three-letter abbreviation, which is often not the one that the user means: BST is
+ * Bangladesh. Undefined for any other name, and for `plainAbbreviations`.
+ */
 export function zoneOfAbbreviation(name: string): string | undefined {
   if (!/^[a-z]{3}$/i.test(name) || plainAbbreviations.includes(name.toUpperCase()) || !isTimeZone(name))
     return undefined

@@ -44,7 +44,7 @@ export class StateMachineDriver<
     if (this.#stepping) this.#inputs.push(input)
     else if (this.#inputs.length === 0) this.#run(input)
     else {
-      // A step threw and left inputs in the queue. They come first.
+      // An earlier step threw and left inputs in the queue. They run before the new one.
       this.#inputs.push(input)
       this.#run(this.#inputs.shift())
     }

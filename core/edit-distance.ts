@@ -1,6 +1,6 @@
 /**
- * Number of characters to change, insert, delete or swap with their neighbour to turn one word into the other. `swap`: what a swap
- * counts; with 2 it is Levenshtein's distance.
+ * The number of characters to change, insert, delete or swap with their neighbour to turn one word into the other.
+ * `swap` is the cost of a swap; with 2, the result is Levenshtein's distance.
  */
 export function editDistance(a: string, b: string, swap = 1): number {
   let before: Array<number> = []
@@ -21,10 +21,13 @@ export function editDistance(a: string, b: string, swap = 1): number {
 
 const errorsAllowed = (candidate: string): number => Math.max(1, Math.min(2, Math.floor(candidate.length / 3)))
 
-/** The known words with the fewest typing errors, at most two. */
+/**
+ * The known words that are closest to `word`. A match may have up to two typing errors, or one if it has fewer than six
+ * characters.
+ */
 export function closestMatches(word: string, known: ReadonlyArray<string>): Array<string> {
   const near = known
-    // Each missing or extra character is an error, and lengths are much cheaper to compare.
+    // Filter by length first, which is much cheaper: each missing or extra character is an error.
     .filter((candidate) => Math.abs(candidate.length - word.length) <= errorsAllowed(candidate))
     .map((candidate) => ({ candidate, away: editDistance(word, candidate) }))
     .filter(({ candidate, away }) => away <= errorsAllowed(candidate))

@@ -12,7 +12,7 @@ const statements_max = 25
 /** The most other statements between an error and the one that it caused. */
 const gap_max = 2
 
-/** How many lines are quoted together when an error is only their heading. */
+/** How many lines are quoted together when an error's own line is only a heading for those below it. */
 const continued_max = 4
 
 const errorLevel = /(?<![\w/.-])(?:fatal|panic|emerg|crit|critical|severe|error|err|exception)(?![\w/-]|\.\w)/i
@@ -59,11 +59,11 @@ interface Statement extends ErrorLine {
 
 export interface ErrorLine {
   readonly text: string
-  /** The index of the line, or of the first of them. */
+  /** The index of the line in the log. If `text` joins several lines, it is that of the first. */
   readonly at: number
   /**
-   * Whether the program itself calls the line an error. A mere word such as "cannot" is enough only if the program has
-   * exited.
+   * Whether the program itself calls the line an error. An unmarked line, with a mere word such as "cannot", counts
+   * only if the program has exited.
    */
   readonly isMarked: boolean
 }

@@ -54,7 +54,7 @@ export const deadlineExceeded = rpcError("DeadlineExceeded", "context deadline e
 
 /**
  * A broken invariant of a cluster's state machines. The process must end, unless a leader can discard the work
- * (store/assertions.ts). Raft has a class of its own, as neither may import the other.
+ * (store/assertions.ts). Raft has its own class, because core and raft may not import each other.
  */
 export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation"

@@ -7,7 +7,7 @@ export const idLength = 25
 
 /** A new ID in Swarm's format: 25 characters of base 36, about 128 bits. */
 export function newId(random: Random): string {
-  // A 128-bit number has a first digit below "g".
+  // The first digit is below "g", as that of a 128-bit number is.
   const codes = [digits.charCodeAt(random.int(16))]
   while (codes.length < idLength) codes.push(digits.charCodeAt(random.int(36)))
   // Build the string at once: V8 would keep a concatenated one as a tree of its parts.

@@ -32,8 +32,8 @@ export function repositoryOf(image: string): string {
 }
 
 /**
- * Display name of an image, without docker.io/, library/, and, if it has a tag, its digest. Invalid names are returned
- * unchanged.
+ * The display name of an image with a tag: without docker.io/, library/ and its digest. A name without a tag, or an
+ * invalid one, is returned unchanged.
  */
 export function familiarImage(image: string): string {
   const match = /^([^@]+?):([\w][\w.-]{0,127})(?:@[a-z0-9]+(?:[.+_-][a-z0-9]+)*:[0-9a-f]{32,})?$/.exec(image)
@@ -42,7 +42,10 @@ export function familiarImage(image: string): string {
   return `${withoutHub(name)}:${tag}`
 }
 
-/** Display name with ":latest" if there is no tag or digest. IDs and invalid names are returned unchanged. */
+/**
+ * The display name of an image, with ":latest" added if it has no tag. IDs, names with a digest and invalid names are
+ * returned unchanged.
+ */
 export function taggedImage(image: string): string {
   if (
     image === "" ||
@@ -54,7 +57,10 @@ export function taggedImage(image: string): string {
   return familiarImage(/:[^/]+$/.test(image) ? image : `${image}:latest`)
 }
 
-/** Display name without the digest. */
+/**
+ * The display name of an image, without docker.io/, library/ and its digest. IDs and invalid names are returned
+ * unchanged.
+ */
 export function displayName(image: string): string {
   const bare = image.replace(/@[a-z0-9]+(?:[.+_-][a-z0-9]+)*:[0-9a-f]{32,}$/, "")
   if (/^[0-9a-f]{64}$/.test(bare) || !/^(?:[\w.:[\]-]+\/)?[a-z0-9._/-]+(?::[\w][\w.-]{0,127})?$/.test(bare))

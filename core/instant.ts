@@ -18,7 +18,7 @@ export const millisToNanos = (ms: Millis): Nanos => ms * 1_000_000
 export function toRfc3339(at: Instant): string {
   const whole = Math.trunc(at)
   const second = Math.floor(whole / 1_000)
-  // Cached, because formatting a date is slow.
+  // The text of the last second is cached, because formatting a date is slow.
   if (second !== last.second) last = { second, text: new Date(second * 1_000).toISOString().slice(0, -".000Z".length) }
   const ms = whole - second * 1_000
   return ms === 0 ? `${last.text}Z` : `${last.text}${String(ms / 1_000).slice(1)}Z`

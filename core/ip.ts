@@ -10,7 +10,8 @@ export interface Cidr {
 
 /** Parses an IP address, or returns undefined. IPv4 must have four decimal parts, and IPv6 no zone. */
 export function parseAddress(text: string): Address | undefined {
-  // ipaddr.js checks a text by throwing and catching, which is slow. Names and empty texts do not get that far.
+  // ipaddr.js checks a text by throwing and catching, which is slow, so cheap tests first rule out names and empty
+  // texts.
   if (/^[\d.]{7,15}$/.test(text)) return ipaddr.IPv4.isValidFourPartDecimal(text) ? ipaddr.IPv4.parse(text) : undefined
   return text.includes(":") && !text.includes("%") && ipaddr.IPv6.isValid(text) ? ipaddr.IPv6.parse(text) : undefined
 }

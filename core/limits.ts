@@ -1,4 +1,4 @@
-/** All limits of a cluster, with their reasons. */
+/** The main limits of a cluster, with their reasons. Some limits on single fields are beside their types in model/. */
 export const limits = {
   /** The longest name of a service. It is that of a DNS label, because service names become host names. */
   serviceNameLength: 63,
@@ -7,25 +7,35 @@ export const limits = {
    * accepts about twice as many connections.
    */
   nodes: 4_000,
-  /** Work that a manager does on one job before it looks at its timers and messages, as WorkMeter counts it: about 10 ms. */
+  /**
+   * The most work that a manager does on one job before it looks at its timers and messages, as WorkMeter counts it:
+   * about 10 ms.
+   */
   workPerPortion: 4_000,
-  /** New tasks in one cycle of the leader, during which requests wait. */
+  /** The most tasks that the leader creates in one cycle. Requests wait meanwhile. */
   tasksMadePerCycle: 10_000,
-  /** Task statuses and nodes' registrations that one cycle writes. The others wait for the next. */
+  /**
+   * The most task statuses, and the most registrations of nodes, that one cycle writes. Further ones wait for the next
+   * cycle.
+   */
   reportsPerCycle: 1_000,
   registrationsPerCycle: 100,
-  /** Changes in one log entry, which is encoded, saved and applied in one piece. A cycle with more writes several entries. */
+  /**
+   * The most changes in one log entry, which is encoded, saved and applied in one piece. A cycle with more writes
+   * several entries.
+   */
   changesPerEntry: 500,
   /**
-   * One log entry, as sizeOf() counts it, and what requests may write in one cycle; the rest waits for the next. As JSON it may take
-   * six times as much, which is still less than the 64 MiB that Raft takes. A single request may write more.
+   * The size limit of one log entry, as sizeOf() counts it, and of what requests may write in one cycle. Further
+   * requests wait for the next cycle, but a single request may write more. As JSON an entry may take six times as much,
+   * which is still less than the 64 MiB that Raft takes.
    */
   entryBytes: 8 * 1024 * 1024,
   /** How long a start-first task on a drained node waits for its replacement. It allows for a large pull. */
   drainHandover_ms: 300_000,
   /** How long `docker start` and `docker restart` wait for the next task of a replica. Many clients give up after a minute. */
   replicaStart_ms: 50_000,
-  /** Requests that wait for the leader's next cycle. Further ones are refused. */
+  /** The most requests that wait for the leader's next cycle. Further ones are refused. */
   queuedRequests: 10_000,
   /** The most bytes of queued requests, which is about the size of a full store. A single request may be larger. */
   queuedRequestBytes: 512 * 1024 * 1024,
@@ -45,9 +55,12 @@ export const limits = {
   requestTimeout_ms: 20_000,
   /** How long the response to a forwarded request is kept, in case it is repeated. */
   requestRecord_ms: 60_000,
-  /** Removed nodes whose join requests are still recognized, so that a late copy adds no node. */
+  /** How many removed nodes are remembered by their join request, so that a late copy of the request adds no node. */
   removedJoins: 100,
-  /** Removed nodes that are refused by their ID. Beyond that, a manager refuses every node that it does not know. */
+  /**
+   * How many removed nodes are remembered, and refused by their ID. Once the list is full, a manager refuses every
+   * worker that it does not know.
+   */
   removedNodes: 1_000,
   /** How long requests wait for a leader before they fail. */
   leaderlessTimeout_ms: 10_000,
@@ -59,19 +72,22 @@ export const limits = {
   storeBytes: 480 * 1024 * 1024,
   /** Extra room beyond `storeBytes` for small updates, so that a full cluster can still be operated. */
   storeReserveBytes: 8 * 1024 * 1024,
-  /** An uncompressed backup. JSON can be larger than what sizeOf() counts. */
+  /**
+   * The largest backup, uncompressed. It is far above `storeBytes`, because JSON can be larger than what sizeOf()
+   * counts.
+   */
   backupBytes: 2_000 * 1024 * 1024,
-  /** HTTP request body. The largest config has 1000 KiB, in base 64. */
+  /** The largest body of an HTTP request. The largest config has 1000 KiB, and is sent in base 64. */
   requestBodyBytes: 16 * 1024 * 1024,
   /**
    * The largest archive, packed or unpacked, that a client sends to a simulated engine: an image, or a build context.
    */
   uploadBytes: 128 * 1024 * 1024,
-  /** A spec as JSON. Swarm's log accepts at most 1.5 MB. */
+  /** The largest spec, as JSON. Swarm's log accepts at most 1.5 MB. */
   specBytes: 2 * 1024 * 1024,
-  /** Events in a manager's memory, for `docker events --since`. */
+  /** The most events that are kept in memory for `docker events --since`. */
   rememberedEvents: 1_000,
-  /** Events in the replicated history: about 2 MB. */
+  /** The most events in the replicated history, which take about 2 MB. */
   historyEvents: 5_000,
   /** The most history events per node and per service. A service's deploys and incidents count separately. */
   historyEventsPerGroup: 100,
@@ -80,14 +96,19 @@ export const limits = {
    * them.
    */
   historyRolloutEvents: 30,
-  /** Events that one control cycle adds for the tasks of one service, and in all. Tasks keep their own causes. */
+  /**
+   * The most history events that one control cycle adds for the tasks of one service, and the most that it adds in all.
+   * A task whose event is dropped still has its own cause.
+   */
   historyEventsPerService: 20,
   historyEventsPerCycle: 1_000,
-  /** Specs of a service to which it can be rolled back, the present one included. */
+  /** How many specs of a service are kept for a rollback, the present one included. */
   revisions: 10,
-  /** Releases of a stack to which it can be rolled back, the present one included. */
+  /** How many releases of a stack are kept for a rollback, the present one included. */
   releases: 10,
-  /** A release as JSON. Its log entry has each spec up to five times, and is saved and applied in one piece. */
+  /**
+   * The largest release, as JSON. Its log entry has each spec up to five times, and is saved and applied in one piece.
+   */
   releaseBytes: 4 * 1024 * 1024,
   /** The unit in which shipped images are hashed, stored and sent. Records depend on it, so it cannot change. */
   chunkBytes: 1024 * 1024,
@@ -95,7 +116,10 @@ export const limits = {
   packedChunkBytes: 1040 * 1024,
   /** A shipped layer is smaller than this, so that its size fits into a tar header. */
   layerBytes: 8 * 1024 ** 3,
-  /** Entries in the listing of a project's path, which the leader compares in one piece. Clients ship about half as many. */
+  /**
+   * The most entries in the listing of a project's path, which the leader compares in one piece. Clients ship about
+   * half as many.
+   */
   listedFiles: 40_000,
   /** How long an uploaded image waits for its release. The other images of the project may still have to be built. */
   uploadKept_ms: 3_600_000,
@@ -104,28 +128,36 @@ export const limits = {
    * log, rows and two snapshots.
    */
   diskReserveBytes: 2 * 1024 ** 3,
-  /** A page of a node's assignments, as sizeOf() counts it. It is encoded in one step. A single spec or config may be larger. */
+  /**
+   * The size limit of a page of a node's assignments, as sizeOf() counts it. A page is encoded in one step. A single
+   * spec or config may be larger.
+   */
   assignmentPageBytes: 1024 * 1024,
   /**
    * The most bytes of network records in a message without pages, or of tasks for a node that does not support pages. A
    * link accepts six times as much.
    */
   unpagedBytes: 8 * 1024 * 1024,
-  /** Task statuses in one batch of an agent. */
+  /** The most task statuses in one batch of an agent. */
   statusesPerBatch: 1_000,
-  /** A batch of an agent's statuses, attachments or volume reports, as JSON: half of what a link accepts. */
+  /**
+   * The size limit of a batch of an agent's statuses, attachments or volume reports, as JSON: half of what a link
+   * accepts.
+   */
   reportBatchBytes: 512 * 1024,
-  /** The host ports that a task's status lists. Further ones are published all the same. */
+  /** The most host ports that a task's status lists. Further ones are published all the same. */
   reportedPorts: 1_000,
-  /** Network digests in a node's registration. For further networks, the node gets all records. */
+  /** The most network digests in a node's registration. For further networks, the node gets all records. */
   networkDigestsPerNode: 4_000,
-  /** Standalone containers on swarm networks per node and per message, and the names of each. */
+  /**
+   * The most standalone containers on swarm networks per node and per message, and the most names of each container.
+   */
   attachmentsPerNode: 1_000,
   attachmentsPerBatch: 100,
   namesPerAttachment: 30,
-  /** Reports about volumes in one message of an agent. */
+  /** The most reports about volumes in one message of an agent. */
   volumeReportsPerBatch: 300,
-  /** Recorded inputs of a simulated session, to go back in it: about 150,000 requests. */
+  /** The most bytes of inputs that a simulated session records in order to go back in time: about 150,000 requests. */
   rememberedInputBytes: 32 * 1024 * 1024,
   /**
    * The size of a simulated container's log, and of a task's, which is smaller because tasks are many. Each line counts
@@ -133,11 +165,11 @@ export const limits = {
    */
   simulatedLogBytes: 10 * 1024 * 1024,
   simulatedTaskLogBytes: 512 * 1024,
-  /** Log bytes that an agent buffers for a slow reader, before it stops reading from the engine. */
+  /** The most log bytes that an agent buffers for a slow reader, before it stops reading from the engine. */
   gatheredLogBytes: 256 * 1024,
-  /** Log bytes in one message, with 128 of overhead per line. */
+  /** The most log bytes in one message, counting 128 bytes of overhead per line. */
   logBatchBytes: 128 * 1024,
-  /** Concurrent log readers of an agent, and of a manager. */
+  /** The most concurrent log readers, both of an agent and of a manager. */
   logReaders: 200,
   /** Swarm's limits for secrets and configs. */
   secretBytes: 500 * 1024,

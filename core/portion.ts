@@ -14,7 +14,9 @@ const item_units = 2
 
 const large_bytes = 2 ** 16
 
-/** Charges for work on objects of this size. A quarter of a megabyte ends a portion, and ordinary objects cost nothing. */
+/**
+ * Charges extra for work on large objects. A quarter of a megabyte ends a portion, and less than 64 KiB costs nothing.
+ */
 export function* chargeFor(bytes: number): Work<void> {
   if (bytes >= large_bytes) yield Math.ceil(((bytes / large_bytes) * limits.workPerPortion) / (4 * item_units))
 }

@@ -24,7 +24,7 @@ export class Random {
     this.#d = (this.#d + 1) | 0
     this.#a = this.#b ^ (this.#b >>> 9)
     this.#b = (this.#c + (this.#c << 3)) | 0
-    // Truncated to 32 bits: a larger number in a field would be allocated on the heap.
+    // The state is truncated to 32 bits, because a larger number in a field would be allocated on the heap.
     this.#c = (((this.#c << 21) | (this.#c >>> 11)) + sum) | 0
     return sum >>> 0
   }

@@ -3,7 +3,10 @@
  * can move the cursor or hide a line, and a change of writing direction can show text in a false order.
  */
 
-/** Control characters, line and paragraph separators, and marks that change the writing direction. Joiners stay: languages need them. */
+/**
+ * Matches control characters, line and paragraph separators, and marks that change the writing direction. Joiners stay:
+ * languages need them.
+ */
 const hidden = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu
 
 /** A control character as its JSON escape. */

@@ -14,11 +14,11 @@ import type { Instant } from "./instant.ts"
  */
 export interface StateMachine<Input, Output> {
   step(now: Instant, input: Input | Wake): ReadonlyArray<Output>
-  /** Time of the next `wake`; undefined: none. */
+  /** The time of the next `wake`, or undefined if none is needed. */
   nextWake(): Instant | undefined
 }
 
-/** The time of nextWake() has come. Early or repeated wakes have no effect. */
+/** The input that says that the time of nextWake() has come. Early or repeated wakes have no effect. */
 export interface Wake {
   readonly type: "wake"
 }

@@ -3,7 +3,7 @@
  * variables, and file names. The API, Dockerfiles and stacks use text, which becomes bytes where it enters a container.
  */
 
-/** The bytes of a text in UTF-8. */
+/** Encodes a text in UTF-8, and returns the bytes as a latin1 string. */
 export const bytesOf = (text: string): string => (isAscii(text) ? text : Buffer.from(text, "utf8").toString("latin1"))
 
 /** Decodes bytes from a container as UTF-8 text. */

@@ -7,7 +7,10 @@ import { piece_bytes } from "./pieces.ts"
  */
 const known = new WeakMap<File, ReadonlyArray<string>>()
 
-/** The smallest piece worth copying on its own: Node keeps strings of this length outside the heap. */
+/**
+ * The smallest piece of a large file that is worth copying on its own: Node keeps strings of this length outside the
+ * heap.
+ */
 export const copied_min = 2 ** 20
 
 /** Makes a file from pieces, without copying them. */

@@ -13,15 +13,19 @@ export function capabilityName(name: string): string {
   return upper === all || upper === reset || upper.startsWith("CAP_") ? upper : `CAP_${upper}`
 }
 
-/** Normalized and sorted lists. Adding wins over dropping, and ALL replaces everything else in its list. */
+/**
+ * Normalizes and sorts both lists of capabilities. Adding wins over dropping, and ALL replaces everything else in its
+ * list.
+ */
 export function effectiveCapabilities({ add, drop }: Capabilities): Capabilities {
   const added = setOf(add)
   return { add: [...added].sort(), drop: [...setOf(drop)].filter((name) => !added.has(name)).sort() }
 }
 
 /**
- * Applies an update. A capability that is in the opposite list is only removed there, so that it has the default again.
- * RESET clears a list first. Source: docker/cli command/service/update.go updateCapabilities.
+ * Applies a service update to the lists of capabilities. A capability that is in the opposite list is only removed
+ * there, so that it has the default again. RESET clears a list first. Source: docker/cli command/service/update.go
+ * updateCapabilities.
  */
 export function updateCapabilities(present: Capabilities, change: Capabilities): Capabilities {
   const added = new Set(change.add.map(capabilityName))

@@ -20,7 +20,7 @@ function compareChunks(a: string, b: string): number {
 
 const plain = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
-/** Sorts objects by name in docker's order. */
+/** Makes a comparison function that sorts objects by name in docker's order. */
 export const byName =
   <A>(name: (item: A) => string) =>
   (a: A, b: A): number =>

@@ -1,6 +1,8 @@
 import * as Result from "effect/Result"
 import { parseAddress } from "../ip.ts"
-/** One published or container port of a short syntax entry. */
+/**
+ * One mapping from the short syntax of `ports`: a container port, and the host's address and port if they are given.
+ */
 export interface PortMapping {
   readonly ip: string
   /** The port on the host, if one is given. */

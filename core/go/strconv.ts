@@ -12,7 +12,7 @@ const forms = {
   10: /^[0-9]+$/,
 } as const
 
-/** An integer of 64 bits. Base 0 takes `0x`, `0b`, `0o` and a leading 0 for octal. */
+/** Parses an integer of 64 bits as Go's `parser` does. Base 0 accepts `0x`, `0b`, `0o`, and a leading 0 for octal. */
 export function parseInteger(
   parser: "Atoi" | "ParseInt" | "ParseUint",
   text: string,

@@ -30,7 +30,7 @@ export type CheckKind = "script" | "watching"
  * to have a `Gap`.
  */
 export interface CheckResult {
-  /** Counts the task's results from 1. */
+  /** The number of this result. A task's results count from 1. */
   readonly Number: number
   readonly IsFailing: boolean
   /** Why the check fails, in one line without secrets: the error in its output, or else its exit code. */
@@ -55,7 +55,7 @@ export interface FailureRate {
 
 /** A node's report that a check has begun or ceased to fail often, or that its rate of failures has changed much. */
 export interface CheckTrend {
-  /** Counts the task's reports from 1. */
+  /** The number of this report. A task's reports count from 1. */
   readonly Number: number
   /** How often the check fails. Absent once it is steady again. */
   readonly Rate?: FailureRate

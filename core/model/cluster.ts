@@ -24,7 +24,7 @@ import type { VolumePolicy } from "./volume.ts"
 
 const protocols = ["cfssl"] as const
 
-/** An external CA that signs certificates with the key of a root. Without CACert, that is the current root. */
+/** An external CA that signs certificates with the key of the root in `CACert`, by default the current root. */
 export const ExternalCa = struct("swarm.ExternalCA", {
   Protocol: always(
     word("swarm.ExternalCAProtocol", protocols, { anyCase: true, needed: true, refusal: invalid("protocol") }),
@@ -57,7 +57,7 @@ export const ClusterSpec = struct("swarm.Spec", {
       /** The next root certificate and its key, PEM. Neither stored here nor shown. */
       SigningCACert: text,
       SigningCAKey: text,
-      /** Each change requests a new root certificate. */
+      /** A counter that requests a new root certificate whenever it changes. */
       ForceRotate: uint64,
     }),
   ),
@@ -66,7 +66,7 @@ export const ClusterSpec = struct("swarm.Spec", {
 })
 export interface ClusterSpec extends TypeOf<typeof ClusterSpec> {}
 
-/** What the leader was working on. With the kind "cluster", the name describes the work. */
+/** What the leader was working on when an assertion failed. With the kind "cluster", the name describes the work. */
 export interface AssertionSubject {
   readonly Kind: "cluster" | "stack" | "volume"
   readonly Name: string
@@ -120,8 +120,8 @@ export interface Cluster extends Meta {
    */
   readonly MayLackNodes?: true
   /**
-   * How long such nodes have to reconnect. It is set only during that time, in which new protected volumes wait (not
-   * shown by the Engine API).
+   * How long the nodes that a recovered store may lack have to reconnect, in seconds. It is set only during that time,
+   * in which new protected volumes wait (not shown by the Engine API).
    */
   readonly ReconnectWait_s?: number | undefined
   /** The store format that managers may write, 1 by default (not shown by the Engine API). */

@@ -34,7 +34,10 @@ export function modeOf(spec: ServiceSpec): ModeName {
 
 export const isJobMode = (mode: ModeName): boolean => mode === "replicated-job" || mode === "global-job"
 
-/** Concurrency and total completions of a replicated job. Each defaults to the other. */
+/**
+ * The concurrency and total completions of a replicated job. Concurrency defaults to 1, and completions to the
+ * concurrency.
+ */
 export function jobSizeOf(spec: ServiceSpec): { readonly maxConcurrent: number; readonly totalCompletions: number } {
   const job = spec.Mode?.ReplicatedJob
   const maxConcurrent = job?.MaxConcurrent ?? 1

@@ -16,12 +16,12 @@ type Sign = "announcement" | "offer" | "release" | "response" | "nothing"
 export interface FeatureRow {
   /** The first release that has the feature. */
   readonly since: `${number}.${number}.0`
-  /** Who needs that release, for the manual. */
+  /** Which nodes or clients need that release, in words for the manual. */
   readonly on: string
   readonly shownBy: Sign
-  /** The format of the store that came with it. All managers must have the feature before that is written. */
+  /** The store format that came with the feature. All managers must have the feature before that format is written. */
   readonly format?: number
-  /** In Markdown, for the manual. */
+  /** What the feature is, in Markdown for the manual. */
   readonly what: string
 }
 

@@ -32,7 +32,7 @@ export function earlyChecks(check: Healthcheck, doublings: number): Healthcheck 
   const whole = Math.max(first, Math.min(first * 2 ** doublings, startTime_ns_max))
   return {
     StartPeriod: Math.min(whole - afterPeriod, Number.MAX_SAFE_INTEGER),
-    // A long recovery needs the CPU more than its check does.
+    // Check less often once the start time was doubled, because a long recovery needs the CPU more than its check does.
     StartInterval: check.StartInterval || Math.min(interval, (doublings > 0 ? 5 : 1) * second_ns),
   }
 }

@@ -42,7 +42,7 @@ export interface Incident {
   readonly ExitCode?: number
   /** For an exit: set if somebody had the engine kill the container. */
   readonly WasKilled?: true
-  /** See `TaskStatus.Gap`. */
+  /** What a simulated engine lacks, if that caused the incident. See `TaskStatus.Gap`. */
   readonly Gap?: string
   /** A health check's output, an engine's error, how a node went down, or a volume's name. */
   readonly Detail?: string
@@ -58,7 +58,7 @@ export type Cause = Incident | number
 export const isForVolume = (cause: Cause | undefined): boolean =>
   typeof cause === "object" && ["volume-moved", "volume-imported", "volume-unproven"].includes(cause.Type)
 
-/** Whether a task had to leave a node that works, such as a drained one. That is not a failure of the task either. */
+/** Whether a task had to leave a node that works, such as a drained one. That is not a failure of the task. */
 export const isMove = (cause: Cause | undefined): boolean =>
   typeof cause === "object" && ["node-drained", "drain-cancelled", "constraint", "rebalance"].includes(cause.Type)
 
@@ -71,7 +71,7 @@ export interface FailedTask {
 
 /** How a service got one of its specs. */
 export interface Deploy {
-  /** Counts a service's specs from 1. A rollback is a new revision, too. */
+  /** The number of the spec, which counts from 1 for each service. A rollback is a new revision, too. */
   readonly Revision: number
   /** The command that set the spec. "unknown" means that the service had it before the cluster kept a history. */
   readonly Action: "create" | "update" | "scale" | "rollback" | "unknown"
@@ -101,7 +101,7 @@ interface OfNode {
 
 export interface TaskReference {
   readonly ID: string
-  /** The host name of its node, if it had one. */
+  /** The host name of the task's node, if it had one. */
   readonly Node?: string
 }
 
@@ -117,7 +117,7 @@ export interface ServiceEvent extends OfService {
   readonly Failed?: FailedTask
 }
 
-/** A task was stopped, created, or both: replaced. */
+/** An event in which a task was stopped or created. If it has both, one task replaced the other. */
 export interface TaskEvent extends OfService {
   readonly Kind: "task"
   /** The task's name: "web.2", or "agent.worker1" for a global service. */

@@ -22,7 +22,10 @@ export function nodeAddresses({ Status, ManagerStatus, Description }: Node): Rea
 export const nodeRoutes = ({ Description }: Node): ReadonlyArray<string> =>
   Description.Engine.Labels?.[routesLabel]?.split(" ").filter((route) => route !== "") ?? []
 
-/** Engine labels without what the daemon reports about its host: routes, addresses and devices. */
+/**
+ * A node's engine labels without its routes and its offer (features, runtimes, devices, GPUs and addresses). What it
+ * allows with `--allow` stays.
+ */
 export function withoutRoutes({ [routesLabel]: _, ...labels }: Labels): Labels {
   const allowed = labels[offerLabels.allowed]
   return { ...withoutOffer(labels), ...(allowed && { [offerLabels.allowed]: allowed }) }

@@ -31,7 +31,10 @@ export const describeCheckout = ({ Folder, Hostname }: Checkout): string => `${F
 export const otherCheckoutError = (stack: string, checkout: Checkout): string =>
   `project ${stack} runs in place, in ${describeCheckout(checkout)}. Run 'drydock deploy' in that folder. To stop using the folder, run 'drydock deploy --in-place=false'`
 
-/** Whether a service's last update has moved it into or out of a checkout, so that a rollback would give it other data. */
+/**
+ * Whether a service's last update has moved it into, out of or between checkouts, so that a rollback would give it
+ * other data.
+ */
 export const hasSwitchedCheckout = ({ Spec, PreviousSpec = Spec }: Service): boolean =>
   Spec.Labels?.[inPlaceLabel] !== PreviousSpec.Labels?.[inPlaceLabel]
 

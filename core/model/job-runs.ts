@@ -1,4 +1,4 @@
-// What the leader remembers of a job with triggers. All times are by its wall clock.
+// What the leader remembers of a job with triggers. Times are by its wall clock, except for `RunWait.Since`.
 
 import type { Instant, Millis } from "../instant.ts"
 import type { Labels } from "./common.ts"
@@ -29,7 +29,7 @@ export interface JobRuns {
 
 export type Span = readonly [first: Instant, last: Instant]
 
-/** The queued run is late because of the job's dependencies: it waits for them, or for a run that has done so. */
+/** Why the queued run is late: it waits for the job's dependencies, or for a current run that they have delayed. */
 export interface RunWait {
   readonly Due: Instant
   /** When the wait began, in steady time. */
@@ -59,7 +59,7 @@ export interface EndedRun extends JobRun {
 export interface MissedRun {
   readonly Due: Instant
   readonly Because: "overlap" | "outage"
-  /** The number of the latest run at that time. */
+  /** The number of the job's latest run when this one was missed. */
   readonly After: number
 }
 

@@ -11,8 +11,8 @@ export const stoppedReason = "stopped until 'drydock compose start' or the next 
 export const oneOffLabel = "drydock.one-off"
 
 /**
- * The label of such a job if it runs the checkout's image. It names the service's image, so that both count as the same
- * program.
+ * The label of a `compose run` job that runs a new image instead of the deployed one. It names the service's image, so
+ * that both count as the same program.
  */
 export const deployedImageLabel = "drydock.deployed-image"
 

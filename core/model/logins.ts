@@ -42,7 +42,10 @@ export function pullsOf(
 const fieldsOf = (auth = ""): Readonly<Record<string, unknown>> =>
   Object(jsonOr(Buffer.from(auth, "base64").toString()))
 
-/** The Engine API has one login for a service. Those for further registries go into a field of it that engines ignore. */
+/**
+ * Joins the logins for a template's registries into one value, because the Engine API has only one login for a service.
+ * Those for further registries go into a field that engines ignore.
+ */
 export function joinedLogins(template: TaskSpec, logins: Logins): string | undefined {
   const [first, ...others] = registriesOf(template)
   const own = loginAt(logins, first)

@@ -38,16 +38,16 @@ export interface MountUse {
    * expanded.
    */
   readonly volume: string | undefined
-  /** Whether an engine lists it among its volumes. */
+  /** Whether the mount is a volume, which an engine lists among its volumes. */
   readonly isVolume: boolean
   /** The source path of a bind mount, as written. */
   readonly hostPath: string | undefined
   /** The node's cleaned path, also behind a volume with `o: bind`. Undefined for sockets and system paths. */
   readonly folder: string | undefined
   readonly isWritable: boolean
-  /** Whether its target is for dependencies, which must come from each new image, or for temporary files. */
+  /** Whether the mount's target is for dependencies, which must come from each new image, or for temporary files. */
   readonly isDisposable: boolean
-  /** Whether it exposes a node's disk. That includes system paths such as `/`, but no socket or device. */
+  /** Whether the mount exposes a node's disk. That includes system paths such as `/`, but no socket or device. */
   readonly isOnHostDisk: boolean
   /**
    * The volume policy that the service asks for. Undefined leaves it to the volume's other users, and to the cluster's

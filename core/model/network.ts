@@ -31,7 +31,7 @@ export const NetworkCreate = struct("network.CreateRequest", {
 })
 export interface NetworkCreate extends TypeOf<typeof NetworkCreate> {}
 
-/** Predefined networks of every engine, which services name directly. */
+/** The predefined networks of every engine. Services may use only the `serviceNetworks` among them. */
 export const predefinedNetworks: ReadonlyArray<string> = ["bridge", "host", "none"]
 
 /** The predefined networks that services may use. */

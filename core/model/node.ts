@@ -69,7 +69,10 @@ export const NodeDescription = struct("swarm.NodeDescription", {
 })
 export interface NodeDescription extends TypeOf<typeof NodeDescription> {}
 
-/** The engine label of a daemon that has `--on-problem`. The next label names a folder whose disk is nearly full. */
+/**
+ * Engine labels for alerts. `onProblemLabel` marks a daemon that has `--on-problem`, and `lowSpaceLabel` names a folder
+ * whose disk is nearly full.
+ */
 export const onProblemLabel = "drydock.on-problem"
 export const lowSpaceLabel = "drydock.low-space"
 
@@ -94,7 +97,7 @@ export interface NodeProblem extends TypeOf<typeof NodeProblem> {}
 
 export const diskStates = ["full", "failing", "slow"] as const
 
-/** A disk whose flushes take this long is reported as slow. */
+/** How long a flush must take for its disk to be reported as slow. */
 export const slowFlush_ms = 500
 
 /** What is wrong with the disk of a node's data directory. */
@@ -150,7 +153,7 @@ export const ManagerStatus = struct("swarm.ManagerStatus", {
   Leader: bool,
   Reachability: always(word("swarm.Reachability", ["unknown", "unreachable", "reachable"])),
   Addr: always(text),
-  /** The node's Raft member. */
+  /** The ID of the node's Raft member. */
   RaftID: own(uint64),
 })
 export interface ManagerStatus extends TypeOf<typeof ManagerStatus> {}
@@ -210,7 +213,10 @@ export const nodeName = ({ ID, Description }: Pick<Node, "ID" | "Description">):
 export const hasClone = (node: Node | undefined): boolean =>
   node?.Status.Problems?.some(({ Type }) => Type === "cloned") ?? false
 
-/** The engine label of nodes whose networks end at their host: "host". */
+/**
+ * The engine label, with the value "host", of a node whose networks end at its host, so that it has no overlay
+ * networks.
+ */
 export const networksLabel = "drydock.networks"
 
 /** Docker's message for a node that a new leader has not heard of yet. */

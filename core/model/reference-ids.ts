@@ -9,7 +9,7 @@ export interface ReferenceIds {
   readonly config: (name: string) => string | undefined
 }
 
-/** A secret or config does not exist. The message is Docker's. */
+/** The error for a secret or config that does not exist. The message is Docker's. */
 export interface MissingReference {
   readonly message: string
   readonly service: string

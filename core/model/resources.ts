@@ -18,7 +18,7 @@ export const Reservations = struct("swarm.Resources", {
 })
 export interface Reservations extends TypeOf<typeof Reservations> {}
 
-/** Limits apply to the container; only Reservations count for scheduling. */
+/** A task's resources. Limits apply to the container; only Reservations count for scheduling. */
 export const ResourceRequirements = made(
   struct("swarm.ResourceRequirements", {
     Limits: explicit(pointer(Limits)),

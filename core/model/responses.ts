@@ -17,7 +17,7 @@ import type { Hold } from "./labels/values/dependencies.ts"
 
 /* Objects as the Engine API returns them, where that differs from how the store keeps them. */
 
-/** A service of GET /services. `Status` requires `status=true`. */
+/** A service of GET /services. It has `ServiceStatus` only if the request has `status=true`. */
 export interface ApiService extends Meta {
   readonly Spec: ServiceSpec
   readonly PreviousSpec?: ServiceSpec
@@ -46,7 +46,7 @@ export interface ApiTask extends Meta {
   readonly Status: TaskStatus & { readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> | null } }
   readonly DesiredState: TaskState
   readonly JobIteration?: Version
-  /** The task's networks. Only these show which subnets a network was asked to have. */
+  /** The task's networks. The Engine API shows only here which subnets a network was asked to have. */
   readonly NetworksAttachments?: ReadonlyArray<{
     readonly Network?: {
       readonly Spec?: {
@@ -82,7 +82,7 @@ export interface ApiNetwork {
   readonly Labels?: Readonly<Record<string, string>> | null
 }
 
-/** GET /swarm. */
+/** The response of GET /swarm. */
 export interface ApiSwarm extends Meta {
   readonly Spec: ClusterSpec
   readonly TLSInfo?: TlsInfo

@@ -13,7 +13,7 @@ export const RootCa = Schema.Struct({
   /** DER of the certificate's subject and public key, in base 64, for CertIssuerSubject and CertIssuerPublicKey. */
   Subject: Schema.String,
   PublicKey: Schema.String,
-  /** This root's key signed by the previous root, PEM, for nodes that only trust that one. */
+  /** This root's key signed by the previous root, in PEM, for nodes that trust only the previous root. */
   CrossSigned: Schema.optionalKey(Schema.String),
 })
 export interface RootCa extends Schema.Schema.Type<typeof RootCa> {}

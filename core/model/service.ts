@@ -122,11 +122,11 @@ export interface Service extends TypeOf<typeof Service> {
   readonly AwaitsRelease?: true
   /** The iteration of a job that a rollback has started, whose failure holds no service back (not shown by the Engine API). */
   readonly RollbackRun?: Version
-  /** The copies that nodes make before the tasks of that iteration start (not shown by the Engine API). */
+  /** The copies that nodes make before the tasks of `RollbackRun` start (not shown by the Engine API). */
   readonly CopyFirst?: ReadonlyArray<RollbackCopy>
   /** The runs of a job with triggers. */
   readonly Runs?: JobRuns
-  /** Where deploys have pulled such a job's images (not shown by the Engine API). */
+  /** For a job with triggers: the nodes on which deploys have pulled its images (not shown by the Engine API). */
   readonly Pulled?: ReadonlyArray<{ readonly NodeID: string; readonly Image: string }>
   /**
    * The host names of the service's replicas with data, by slot, or by node for a global service (not shown by the

@@ -93,7 +93,7 @@ export interface CheckRun {
 export interface Trial {
   /** The services that the release changed, and those that no earlier release was seen working with. */
   readonly Unproven: ReadonlyArray<string>
-  /** Other services that were already unwell when the release began. */
+  /** The services, other than `Unproven`, that were already unwell when the release began. */
   readonly Ignored?: ReadonlyArray<string>
   /**
    * Unchanged services that already lacked their node, and on which no changed one depends. A check waits for them only

@@ -68,7 +68,9 @@ export interface TaskStatus {
   readonly IsUnhealthy?: true
   /** Set for a project's replica with data, once it has been unhealthy during a user's command. */
   readonly Spared?: SparedSince
-  /** Set if such a replica ended before its health check had ever passed (not shown by the Engine API). */
+  /**
+   * Set if a project's replica with data ended before its health check had ever passed (not shown by the Engine API).
+   */
   readonly NeverHealthy?: true
   /**
    * When a project's database began to run init scripts on empty data. Set until something shows that they have
@@ -122,7 +124,10 @@ export interface Task extends Meta {
    * `servesOnDownNode`. The name is stored, and has nothing to do with a problem's last resort.
    */
   readonly LastResort?: { readonly ServiceVersion: number }
-  /** Set if the task has lost that traffic because its data is written elsewhere now. See `isCutOff`. */
+  /**
+   * Set if the task has lost the traffic that it kept as `LastResort`, because its data is written elsewhere now. See
+   * `isCutOff`.
+   */
   readonly CutOff?: true
   /**
    * Set if the node has registered without the task's container, and has yet to report the task's end (not shown by the
@@ -184,7 +189,10 @@ export interface SpecRecord extends Meta {
 /** Whether the task still runs but is being replaced, because of a rebalance or a drain. */
 export const isLeaving = (task: Task): boolean => task.Moving === true || task.DrainDeadline !== undefined
 
-/** Whether other nodes reset their connections to a task. An older leader leaves the field in a task that it adopts. */
+/**
+ * Whether other nodes reset their connections to a task. `CutOff` alone does not show that, because an older leader
+ * leaves it in a task that it adopts.
+ */
 export const isCutOff = ({ CutOff, DesiredState }: Task): boolean => CutOff === true && DesiredState !== "running"
 
 /** Whether a task was given up with its node, and still gets its service's traffic while no other task serves. */
@@ -192,7 +200,7 @@ export const servesOnDownNode = ({ LastResort, DesiredState, Status, StopCause }
   LastResort !== undefined &&
   DesiredState === "shutdown" &&
   Status.State === "running" &&
-  // A leader of an earlier release leaves the field in a task that it adopts.
+  // The cause is checked because a leader of an earlier release leaves `LastResort` in a task that it adopts.
   typeof StopCause === "object" &&
   StopCause.Type === "node-down"
 

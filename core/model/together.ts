@@ -29,7 +29,10 @@ interface Ends {
   readonly hasLoopbackPort: boolean
   readonly folders: ReadonlyArray<MountUse>
   readonly paths: ReadonlyArray<MountUse>
-  /** Whether it is a job or a check, which goes where the others are, and keeps none of them from moving. */
+  /**
+   * Whether the service is a job or a check, which goes where the services tied to it are, and keeps none of them from
+   * moving.
+   */
   readonly isGuest: boolean
 }
 

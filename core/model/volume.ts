@@ -7,12 +7,15 @@ import type { Adoption } from "./data/volume-mark.ts"
 
 export const volumePolicies = ["follow", "stay", "per-node"] as const
 
-/** What happens to a task whose volume is on a node that it cannot use. "per-node" is Swarm's behaviour. */
+/**
+ * The policies for what happens to a task whose volume is on a node that it cannot use. "per-node" is Swarm's
+ * behaviour.
+ */
 export type VolumePolicy = (typeof volumePolicies)[number]
 
 export const isVolumePolicy = (word: unknown): word is VolumePolicy => volumePolicies.some((policy) => policy === word)
 
-/** An engine label that says why its node cannot copy volumes. Nodes that can do not have it. */
+/** The engine label that says why a node cannot copy volumes. A node that can copy them lacks the label. */
 export const copyErrorLabel = "drydock.volume-copy"
 
 /** An engine label with the "uid.gid" to which the engine maps root. Owners of files differ between mappings. */
@@ -60,9 +63,12 @@ export interface VolumeUser {
   readonly OwnSlot?: number | undefined
   /** The node on which the service's task last used the volume. */
   readonly Node?: string | undefined
-  /** Set once one of its tasks was running. `Node` does not show that, because a task that waits has a container too. */
+  /**
+   * Set once one of the service's tasks was running. `Node` does not show that, because a task that waits has a
+   * container too.
+   */
   readonly HasRun?: true | undefined
-  /** That node for each slot, while several replicas mount the same name. */
+  /** The node on which each slot's task last used the volume, while several replicas mount the same name. */
   readonly Nodes?: Readonly<Record<number, string>> | undefined
   /**
    * The node that has the data, if the service's task started elsewhere without it. Set until the user chooses a copy.
@@ -73,8 +79,8 @@ export interface VolumeUser {
 }
 
 /**
- * The stages of a move. "waiting" is for a target, or for the next attempt. The home changes between "finishing" and
- * "installing".
+ * The stages of a move. In "waiting", it waits for a target or for the next attempt. The home changes between
+ * "finishing" and "installing".
  */
 export type MoveState = "waiting" | "copying" | "stopping" | "finishing" | "installing"
 
@@ -217,7 +223,10 @@ export interface VolumeRecord extends Meta {
   readonly Missing?: true | undefined
   /** With `Missing`: the home has another volume of that name. */
   readonly Replaced?: "empty" | "with files" | undefined
-  /** With `Replaced`: that volume is an earlier state of the data, as on a restored disk. */
+  /**
+   * With `Replaced`: the age of the volume that the home has, if it is an earlier state of the data, as on a restored
+   * disk.
+   */
   readonly Older?: CopyAge | undefined
   /**
    * Set if the record is from before a recovery, and the data may have moved since. No task starts until that is known.
@@ -230,16 +239,16 @@ export interface VolumeRecord extends Meta {
   readonly AsideOf?: string | undefined
   /** The volume or folder of which this is a rollback's copy. */
   readonly CopyOf?: string | undefined
-  /** The release with which that copy is removed. */
+  /** For a rollback's copy: the release with which it is removed. */
   readonly KeptWith?: CopyKeeper | undefined
-  /** Set once that release is gone, so that the nodes remove the copy. */
+  /** Set once the release in `KeptWith` is gone, so that the nodes remove the copy. */
   readonly IsDiscarded?: true | undefined
   /**
    * Set if the volume has a driver or options, which the specs of external volumes do not show. Tasks are not bound to
    * it.
    */
   readonly NotLocal?: true | undefined
-  /** What such a volume mounts over the network. */
+  /** For a `NotLocal` volume: what it mounts over the network. */
   readonly Share?: string | undefined
   /** Identifies the engine on which a task last used the volume without protection. Several nodes may share one. */
   readonly Engine?: string | undefined

@@ -9,7 +9,7 @@ let closedPort: MessagePort | undefined
  * zlib allocates its own output, so no pool can help. Left to V8, every few dozen megabytes cost a full collection.
  */
 export function freeBuffer({ buffer }: Uint8Array): void {
-  // Small buffers share their memory with others.
+  // Small buffers are not freed, because they share their memory with others.
   if (!(buffer instanceof ArrayBuffer) || buffer.byteLength <= 2 * Buffer.poolSize) return
 
   // Node 20 lacks ArrayBuffer.transfer. A closed port also takes what is transferred to it, and drops it.

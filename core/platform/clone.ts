@@ -20,7 +20,7 @@ function buildArguments(part: Part): ReadonlyArray<string> | undefined {
   const ensure = new URL("tools/ensure.mjs", root)
   if (!import.meta.url.endsWith(".js") || existsSync(new URL(parts[part], root)) || !existsSync(ensure))
     return undefined
-  // The page includes the interpreters.
+  // The web page includes the interpreters, so they are built first.
   return [fileURLToPath(ensure), ...(part === "page" ? ["runtimes", part] : [part])]
 }
 

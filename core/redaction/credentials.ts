@@ -26,7 +26,7 @@ const dataSourceNames = [/^[^:]*:(?!\/\/)(.+)@\w*(?:\([^()]*\))?\//d, /^jdbc:ora
 /** Matches the schemes in which a user without a password is usually a token. */
 const takesToken = /(^|\+)(https?|wss?|nats|rediss?)$/i
 
-/** A user's name of this length is more likely a token, with any scheme. */
+/** The length from which a URL's user name counts as a token, with any scheme. */
 const tokenLength_min = 20
 
 /** The credentials in a program's output. */

@@ -12,7 +12,10 @@ const isSecretFlag = (word: string): boolean =>
 export const isSecretArgument = (before: string, word: string): boolean =>
   isSecretFlag(before) && word !== "" && !/^(--[a-z][a-z.-]*(=|$)|-[a-zA-Z]$)/.test(word)
 
-/** A flag and what separates it from its value, in a shell's line or a JSON list. `maskSecrets` finds `--flag=value`. */
+/**
+ * Matches a flag and what separates it from its value, in a shell's line or a JSON list. An unquoted `--flag=value` is
+ * left to `maskSecrets`.
+ */
 const flagInText = /(?<![\w.-])(--?\w[\w.-]{0,100})(?:",\s*(?=")|["']?(?:\s|\\\r?\n)+|=(?=["']))/g
 
 const shellWord = /"(?:[^"\\]|\\.)*"(?=[,\]])|(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|\S)+/sy

@@ -64,7 +64,7 @@ export function readingsOf(bytes: string): ReadonlyArray<Reading> {
 }
 
 function decoded(outer: Reading, escapes: Escapes): Reading {
-  // Most readings contain no secret, and need no origins.
+  // Origins are computed on first use, because most readings contain no secret and need none.
   let origins: ReadonlyArray<number> | undefined
   return {
     bytes: outer.bytes.replace(escapes.pattern, escapes.decode),

@@ -21,7 +21,7 @@ const base64 = /[\w+/-]{6,}(?:(?<=[\w+/-]{60})\r?\n[\w+/-]+)*={0,2}/g
 /** Hides known values in a text. The time is linear in the size of the values plus that of the text. */
 export class Redactor {
   readonly #values = new Set<string>()
-  /** The lengths of the values that begin with certain bytes. */
+  /** The lengths of the values, by their first `secretLength_min` bytes. */
   readonly #lengths = new Map<string, Set<number>>()
 
   /** Values are texts, or the bytes of a file that may not be text. */
@@ -73,7 +73,7 @@ export class Redactor {
    */
   *#findInBase64(bytes: string): Generator<Span> {
     for (const { index, 0: encoded } of bytes.matchAll(base64)) {
-      // Other characters of the alphabet may stand before it, as in a path.
+      // Try each alignment, because other base64 characters may stand before the encoded text, as in a path.
       const decodings = [0, 1, 2, 3].map((skip) => Buffer.from(encoded.slice(skip), "base64").toString("latin1"))
       if (decodings.some((decoded) => !this.#find(decoded).next().done))
         yield { start: index, end: index + encoded.length }

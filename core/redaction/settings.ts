@@ -22,7 +22,7 @@ export function jsonSettings(text: string): ReadonlyArray<Setting> | undefined {
         if (typeof value === "string" || typeof value === "number") settings.push({ name, value: String(value) })
       return member
     })
-    // `JSON.parse` rounds numbers of this length.
+    // Long numbers are also taken from the text, because `JSON.parse` rounds them.
     return [...settings, ...(text.match(/\d{16,}/g) ?? []).map((value) => ({ name: "", value }))]
   } catch {
     return undefined

@@ -56,7 +56,7 @@ function* valuesIn(untrimmed: string, secrecy: Secrecy, depth: number): Generato
 }
 
 function* valuesInLine(line: string, secrecy: Secrecy, depth: number): Generator<string> {
-  // The name of a section, such as `database:` in YAML.
+  // Skip the name of a section, such as `database:` in YAML.
   if (/^[\w-]+:$/.test(line)) return
   yield* ifHidden(line, secrecy)
 
@@ -94,7 +94,8 @@ function unnamedValuesIn(line: string): ReadonlyArray<string> {
   const values = [...keys, ...fieldsOf(line.replace(addresses, ":"))]
   if (!/^(#|;|\/\/) |^[a-z]+ [a-z]+ [a-z ]+$/i.test(line)) return values
 
-  // No program prints single words of a comment or of a passphrase, and errors have the same words.
+  // In a comment or a passphrase, plain words stay visible: no program prints them singly, and errors have the same
+  // words.
   return [
     ...values.filter((value) => !/^[a-z]+[.!?]?$/i.test(value)),
     ...(/\bpassword (\w+)/.exec(line)?.slice(1) ?? []),

@@ -19,8 +19,9 @@ export function checkInvariant(tx: Transaction, holds: boolean, message: string,
 }
 
 /**
- * Runs work so that a failed assertion discards only its writes, and makes the result undefined. Its changes in memory
- * stay. This also holds inside `unstoppable` work, which can continue without it.
+ * Runs work so that a failed assertion discards only that work's writes, and makes the result undefined. What it
+ * changed in memory is not undone. The same holds inside `unstoppable` work, which can continue without the discarded
+ * part.
  */
 export function* isolated<A>(
   tx: Transaction,

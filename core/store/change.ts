@@ -42,8 +42,8 @@ export const formatFor = (changes: ChangeSet): number =>
 
 function formatOf(change: Change): number {
   const switched = change.table === "clusters" && change.op === "put" ? (change.object.StoreFormat ?? 1) : 1
-  // From format 3 on, the switch is written in the new format. Otherwise an older manager could join and vote until
-  // the first row of a new table came.
+  // From format 3 on, the change that sets `StoreFormat` is itself written in the new format. Otherwise an older
+  // manager could join and vote until the first row of a new table came.
   return switched >= 3 ? switched : (tableFormats[change.table] ?? 1)
 }
 

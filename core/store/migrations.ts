@@ -9,8 +9,8 @@ export interface StoredChange {
 /**
  * The newest format of change sets, in log entries and snapshots. Anything that managers of the previous release cannot
  * read needs a new number here, a migration below, and an example in test/releases/. Formats 2 to 4 only add tables.
- * The control loops fill that of format 3 from the tasks, once a cluster has switched to it. Format 5 adds a kind of
- * layer, and the layers of format 4 keep their meaning.
+ * The control loops fill format 3's table, "volumes", from the tasks, once a cluster has switched to it. Format 5 adds
+ * a kind of layer, and the layers of format 4 keep their meaning.
  */
 export const storeFormat = 5
 

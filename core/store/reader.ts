@@ -8,7 +8,10 @@ export interface Reader {
   get<T extends TableName>(table: T, id: string): Tables[T] | undefined
   /** All objects of a table. Controllers should use find(). */
   all<T extends TableName>(table: T): Iterable<Tables[T]>
-  /** The objects with this key in this index, in the order in which they were written. */
+  /**
+   * The objects with this key in this index, in the order in which they got the key. In a transaction, the objects that
+   * it has written come last.
+   */
   find<T extends TableName>(table: T, index: IndexName<T>, key: string): ReadonlyArray<Tables[T]>
   count(table: TableName): number
 }

@@ -37,7 +37,7 @@ export const growthOf = (before: object | undefined, after: object | undefined):
 /** The overhead of an object in a change set. */
 const change_bytes = 40
 
-/** Quotation marks or brackets, and the comma or colon that follows. */
+/** The bytes that are counted for a pair of quotation marks or brackets, and the comma or colon that follows. */
 const quotes_bytes = 3
 
 const number_bytes = 6

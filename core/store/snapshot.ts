@@ -13,7 +13,7 @@ const index_bytes = 8
 /** How many changes are encoded as JSON at a time, unless they are large. */
 const changesPerText = 100
 
-/** Characters of JSON that are read at a time. */
+/** About how many bytes of JSON are encoded or parsed at a time. */
 const portion_bytes = 256 * 1024
 
 const encoder = new TextEncoder()

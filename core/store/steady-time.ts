@@ -10,7 +10,10 @@ import { fromRfc3339, type Instant, type Millis } from "../instant.ts"
 export interface SteadyTimes {
   readonly CreatedAt: string
   readonly UpdatedAt: string
-  /** The cluster's `ClockStepSum` at these two times. Absent if both were 0. Not shown by the Engine API. */
+  /**
+   * The cluster's `ClockStepSum` at these two times. Only tasks and request records get it, and not while both sums are
+   * 0. Not shown by the Engine API.
+   */
   readonly ClockSteps?: { readonly Created: Millis; readonly Updated: Millis }
 }
 

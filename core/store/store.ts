@@ -113,7 +113,7 @@ export class ClusterStore implements Reader {
     return new SnapshotLoader(bytes).load(Number.POSITIVE_INFINITY) ?? new ClusterStore()
   }
 
-  /** Adds objects of a snapshot, with the versions that they have. `index`: the snapshot's. */
+  /** Adds objects of a snapshot, with the versions that they have. `index` is the snapshot's log index. */
   load(changes: ChangeSet, index: number): void {
     for (const change of changes)
       if (change.op === "put") (this.table(change.table) as Table<TableName>).put(change.object)

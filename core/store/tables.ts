@@ -43,7 +43,7 @@ export interface Tables {
 
 export type TableName = keyof Tables
 
-/** The tables in the order of snapshots, in which references point only to earlier tables. */
+/** The tables, in the order in which a snapshot holds them. Most references point to an earlier table. */
 export const tableNames: ReadonlyArray<TableName> = [
   "clusters",
   "nodes",

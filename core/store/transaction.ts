@@ -14,7 +14,7 @@ import { type IndexName, sameKeysOf, type TableName, type Tables } from "./table
 export type Draft<T extends TableName> = Omit<Tables[T], "Version" | "CreatedAt" | "UpdatedAt">
 
 interface Overlay {
-  /** Changed objects; undefined: deleted. */
+  /** The changed objects by ID. A deleted one is undefined. */
   readonly rows: Map<string, Tables[TableName] | undefined>
   /** Indexes of the changed objects, created on demand. */
   readonly indexes: Map<string, KeyIndex<string>>
@@ -23,7 +23,7 @@ interface Overlay {
 /** How the assertions of a real manager's transaction fail. See assertions.ts. */
 export interface AssertionHandler {
   readonly note: (subject: AssertionSubject, violation: InvariantViolation) => void
-  /** Set during `unstoppable` work. */
+  /** What the leader is working on, while that work is `unstoppable`. */
   unstoppable?: AssertionSubject | undefined
 }
 
@@ -130,8 +130,8 @@ export class Transaction implements Reader {
   }
 
   /**
-   * Replaces an existing object. It has an internal version until it is committed. If there is none, an assertion fails,
-   * and nothing is written.
+   * Replaces an existing object, which then has an internal version until it is committed. If the object does not
+   * exist, an assertion fails, and nothing is written.
    */
   update<T extends TableName>(table: T, object: Tables[T]): Tables[T] {
     const before = this.get(table, object.ID)

@@ -77,7 +77,8 @@ export class ArchiveCheck {
     if (typeof expected === "object")
       return this.#readExtension(expected.kind, blocks.toString("latin1", 0, expected.size))
     if (expected === "sparse map") this.#expected = blocks[504] ? "sparse map" : "header"
-    // A file of zeros is what a crash leaves, and must not empty a volume.
+    // Blank blocks count as padding only after an entry: a file of zeros is what a crash leaves, and must not empty a
+    // volume.
     else if (isBlank && this.#hasBegun) this.#expected = "padding"
     else return this.#readHeader(blocks)
     return undefined

@@ -17,7 +17,7 @@ export function headerNumber(header: Buffer, offset: number, length: number): nu
 }
 
 export function headerPath(header: Buffer): string {
-  // GNU tar's magic ends in a space, and it keeps times where POSIX has the prefix.
+  // Only POSIX headers have a path prefix. GNU tar's magic ends in a space, and it keeps times in that field.
   const above = headerText(header, 257, 6) === "ustar" ? headerText(header, 345, 155) : ""
   return `${above && `${above}/`}${headerText(header, 0, 100)}`
 }

@@ -5,7 +5,7 @@ import { hasRightChecksum, headerNumber, headerPath, headerText } from "./tar-he
 
 export const block = 512
 
-/** Bytes that one archive may unpack to. */
+/** The most bytes that one archive may unpack to. */
 const unpacked_max = 256 * 2 ** 20
 
 /** Linux's PATH_MAX. It also bounds how deep folders can nest. */

@@ -30,7 +30,7 @@ export function filePieces(name: string, data: ReadonlyArray<Buffer>): ReadonlyA
   return [fileHeader(name, length), ...data, padding(length)]
 }
 
-/** The header that precedes such a file's data. `padding` follows the data. */
+/** The header of a file with a short name. The file's data follows it, and then `padding`. */
 export const fileHeader = (name: string, length: number): Buffer => header(name, "0", length, {})
 export const padding = (length: number): Buffer => Buffer.alloc(-length & (block - 1))
 

@@ -18,7 +18,7 @@ export interface GoType<A> {
   /** Go's zero value. */
   readonly zero: unknown
   readonly shape: Shape
-  /** Whether the member is kept when its value is empty. Other members are then left out. */
+  /** Whether the member is kept when its value is empty. Without this, an empty member is left out. */
   readonly kept?: boolean
   /** Whether the member is always present, with its zero value if the client sent none. */
   readonly printed?: boolean
@@ -203,9 +203,9 @@ export const word = <const W extends string>(
   options: {
     readonly anyCase?: boolean
     readonly refusal?: (given: string) => string
-    /** Whether an empty word is refused, too. */
+    /** Whether an empty word is refused like an unknown one. */
     readonly needed?: boolean
-    /** The default for an empty word. */
+    /** The word to use in place of an empty or unknown one. */
     readonly usual?: W
   } = {},
 ): GoType<W> => ({
@@ -292,7 +292,10 @@ export const isEmpty = (value: unknown): boolean =>
 /** A pointer member, which distinguishes an absent value from an empty one. */
 export const pointer = <A>(type: GoType<A>): GoType<A> => ({ ...type, kept: true })
 
-/** A member whose absence means a default. An update that only adds it, empty, restarts tasks (seen on Docker 28.5). */
+/**
+ * Marks a member for which an empty value differs from an absent one, which means a default. An update that only adds
+ * the member, empty, restarts tasks (seen on Docker 28.5).
+ */
 export const explicit = <A>(type: GoType<A>): GoType<A> => ({ ...type, explicit: true })
 
 /** A member without omitempty: it is always present after reading. Its TypeScript type is still optional. */

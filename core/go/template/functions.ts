@@ -16,7 +16,10 @@ export function goPrint(value: unknown): string {
   return `map[${entries.map(([key, inner]) => `${key}:${goPrint(inner)}`).join(" ")}]`
 }
 
-/** Formats a number: an integer in full, and any other as Go's %v of a float64. */
+/**
+ * Formats a number: an integer in full, and any other in decimal form, or with Go's two-digit exponent if it is below
+ * 1e-4.
+ */
 function goNumber(value: number): string {
   if (Number.isInteger(value)) return BigInt(value).toString()
   const exponent = Math.floor(Math.log10(Math.abs(value)))

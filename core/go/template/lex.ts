@@ -57,7 +57,7 @@ export function lex(source: string, name = ""): Result.Result<ReadonlyArray<Piec
   return Result.succeed(pieces)
 }
 
-/** The end of an action. With a dash, it trims the text after it. */
+/** Matches the end of an action. With a dash, it trims the white space after it. */
 const closing = /(?:\s+-|\s*)\}\}/y
 
 interface LexError {

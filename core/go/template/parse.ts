@@ -64,7 +64,7 @@ class Syntax extends Error {}
 interface Scope {
   /** The declared variables, innermost last. */
   readonly variables: Array<string>
-  /** How many `range` blocks are around it. */
+  /** How many `range` blocks are around the action. */
   loops: number
 }
 

@@ -19,7 +19,7 @@ export interface RunOptions {
   readonly type: string
   /** Whether a missing field is an error instead of "<no value>". This applies only to the data's top-level fields. */
   readonly strict?: boolean
-  /** The wording of that error: for a Go struct ("type", the default) or for a map. */
+  /** The wording of the error for a missing field: that for a Go struct ("type", the default) or for a map ("key"). */
   readonly missing?: "type" | "key"
   /** Nested objects whose missing fields are errors too, each with the name of its Go type. */
   readonly types?: ReadonlyMap<unknown, string>
@@ -67,7 +67,7 @@ interface Variable {
   value: unknown
 }
 
-/** How a list of nodes ended, if not at its end. */
+/** The `break` or `continue` that ended a list of nodes early, if any. */
 type Jump = "break" | "continue" | undefined
 
 type Block = Extract<Node, { readonly otherwise: Nodes }>

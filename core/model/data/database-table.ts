@@ -1,15 +1,18 @@
 // The known databases. databases.ts and servers.ts answer questions from this table.
 
 export interface DatabaseRow {
-  /** Servers of one family use the same files. */
+  /** The name of the database's family. Servers of one family use the same files. */
   readonly family: string
   /** Matches the names of the database's images, without a tag. */
   readonly images: RegExp
   /** The mount points that hold its data. Folders for dumps, logs and settings are not among them. */
   readonly folders: RegExp
-  /** A writable mount here shows that an image of any name is this database, such as one that a project builds. */
+  /**
+   * Matches the mount points at which a writable mount shows that an image of any name is this database, such as one
+   * that a project builds.
+   */
   readonly recognizedAt?: RegExp
-  /** The usual data directories, if they are below such a mount point. */
+  /** The usual data directories that lie below a mount point in `folders`. */
   readonly directories?: ReadonlyArray<string>
   /** The variable and the flag that choose another data directory. */
   readonly variable?: string
@@ -28,7 +31,10 @@ const mysql = {
   clients: /^(mysql|mariadb)(-?(admin|dump|pump|check|import|binlog|sh|backup))?$|^(maria|xtra)backup$|^mydumper$/,
 }
 
-/** The known databases. The first row that matches applies. */
+/**
+ * The known databases. For an image or a mount point, the first row that matches applies; for a server's name, the
+ * last.
+ */
 export const databaseTable: ReadonlyArray<DatabaseRow> = [
   {
     family: "postgres",
@@ -58,7 +64,7 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "mssql",
-    // Matches nothing: the image is called "server", which is too common a name.
+    // This pattern matches nothing, because the image is called "server", which is too common a name.
     images: /(?!)/,
     folders: /^\/var\/opt\/mssql(\/data)?$/,
     recognizedAt: /^\/var\/opt\/mssql(\/|$)/,
@@ -180,7 +186,7 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
     images: /(^|\/)cockroach$/,
     folders: /^\/cockroach\/cockroach-data$/,
     flag: /--store(?:=path)?/,
-    // Its image's entrypoint takes these as subcommands.
+    // The entrypoint of CockroachDB's image takes these words as subcommands.
     servers: /^start(-single-node)?$/,
     clients: /^(sql|init|cert|node)$/,
   },

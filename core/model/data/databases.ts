@@ -44,7 +44,7 @@ export function chosenFolder(
   const words = [...Command, ...Args]
   const pathAfter = (name: string, among = words) =>
     new RegExp(`(?:^|\\s)(?:${name})[= ]["']?(/[^\\s;,"']+)`).exec(among.join(" "))?.[1]
-  // A standby's pg_basebackup has the same flag, and may write elsewhere.
+  // Ignore the flags of clients: a standby's pg_basebackup has the same flag, and may write elsewhere.
   const calls = flag && pathAfter(flag.source) ? callsOf(words) : []
   const hasServer = calls.some(({ program }) => servers.test(program))
   const flags = hasServer ? calls.flatMap(({ program, args }) => (clients?.test(program) ? [] : args)) : words
@@ -67,7 +67,7 @@ export function isDataFolder(spec: ServiceSpec, { target, isWritable }: MountUse
 
 export const initFolder = "/docker-entrypoint-initdb.d"
 
-/** The databases whose images run the scripts in that folder. */
+/** The databases whose images run the init scripts in `initFolder`. */
 const importers = databaseTable.filter(({ family }) => /^(postgres|mysql|mongo|clickhouse|influxdb|solr)$/.test(family))
 
 /**

@@ -98,7 +98,8 @@ export function timesAfter(previous: TimedFiles, next: TimedFiles, now: number):
   const times = entriesIn(next.listing, next.times).map(({ digest, own, seen }) => {
     const kept = before.get(digest)
     if (kept === undefined) return now
-    // Another service may have come to these files from a release in which this one differed.
+    // Take the later time, because another service may have come to these files from a release in which this entry
+    // differed.
     const time = next.times ? Math.max(kept, seen) : kept
     return time === own ? ownTime : time
   })

@@ -63,9 +63,12 @@ export interface StandaloneServer {
   readonly Family: string
   /** The server's data directory, below the share or folder that the node was asked about. It starts with a slash. */
   readonly Directory: string
-  /** Its data directory is unknown, and may be anywhere at or below `Directory`. */
+  /** Set if the server's data directory is unknown, and may be anywhere at or below `Directory`. */
   readonly MayBeBelow?: true
-  /** Only its mount point suggests a database, so it holds one only at that one's first start. */
+  /**
+   * Set if only the container's mount point suggests a database. It then holds back only a database that has not run on
+   * the data yet.
+   */
   readonly HasOnlyMountPoint?: true
   /** Advice on how to stop the server from using the data. */
   readonly Remedy: string
@@ -118,10 +121,10 @@ export interface FolderHome {
    */
   readonly SelfEmptied?: ReadonlyArray<string>
   /**
-   * Set if the service was removed after that run. Meanwhile the folder may have been moved, or given to another
-   * container.
+   * Set if the service was removed after the replica last ran. Meanwhile the folder may have been moved, or given to
+   * another container.
    */
   readonly WasRemoved?: true
-  /** Set if the service was stopped or scaled to 0 after that run. */
+  /** Set if the service was stopped or scaled to 0 after the replica last ran. */
   readonly WasStopped?: true
 }

@@ -29,8 +29,8 @@ export interface TaskVolume {
   /** The shared path of which the volume is a copy. */
   readonly Path?: string
   /**
-   * The first file that was written to that copy, or "." for the copy as a whole. From then on, the copy counts as
-   * data.
+   * The first file that was written to this copy of a shared path, or "." for the copy as a whole. From then on, the
+   * copy counts as data.
    */
   readonly Written?: string
   /** Where containers have written: folders without shipped files, each with a final slash, and other entries. */
@@ -62,8 +62,9 @@ export type VolumeOrigin = { readonly Stack?: string | undefined } & (
     }
   | {
       /**
-       * "path" holds the path's data. "stray" is another written copy, whose changes are not merged into that yet.
-       * "merged" is one whose changes are.
+       * What kind of copy of a shared path the volume is. "path" holds the path's data. "stray" is another written
+       * copy, whose changes are not merged into the "path" volume yet. "merged" is a copy whose changes have been
+       * merged.
        */
       readonly Kind: "path" | "stray" | "merged"
       readonly Path: string

@@ -8,7 +8,7 @@ export interface NetworkData {
   readonly Name: string
   /** Where the data directory is: below a volume's share, or below the folder's real path. */
   readonly Directory: string
-  /** The data directory is unknown, and may be anywhere at or below `Directory`. */
+  /** Set if the data directory is unknown, and may be anywhere at or below `Directory`. */
   readonly MayBeBelow?: true
   /** For a host folder: its facts on the server's node. */
   readonly Facts?: FolderFacts

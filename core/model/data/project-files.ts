@@ -9,7 +9,7 @@ import { scope, stackNameOf } from "../stack.ts"
  */
 export const filesLabel = "drydock.files"
 
-/** The folder of such an image that has the files. */
+/** The folder that holds the files in an image of a project's files. */
 export const filesFolder = "files"
 
 /** Files that a task's replacement will mount. */

@@ -16,7 +16,7 @@ export interface RollbackCopy {
   readonly Of: string
   /** Set if `Of` is the name of a volume. */
   readonly IsVolume?: true
-  /** Where the job mounts it. */
+  /** Where the job mounts `Of`. */
   readonly Target: string
   readonly KeptWith: CopyKeeper
 }

@@ -2,10 +2,10 @@
 
 import { descope } from "../stack.ts"
 
-/** For an unknown image, which may have the mount only for a socket or for backups. */
+/** Advice for a service with an unknown image, which may have the mount only for a socket or for backups. */
 export const readOnlyAdvice = "if this service is no database, make its mount read-only (:ro)"
 
-/** For a job that waits for a database of its own project. */
+/** Advice for a job that waits for a database of its own project. */
 export function stopAndStartAdvice(project: string, service: string): string {
   const name = descope(project, service)
   return `stop that database with 'drydock compose stop ${name}', and once this job has finished, run 'drydock compose start ${name}'`

@@ -61,7 +61,7 @@ export interface Server {
   readonly canShare: boolean
   /** The place of the server's data directory. Two nodes have the same one only on network storage. */
   readonly directory: string
-  /** Its data directory is unknown, and may be anywhere at or below `directory`. */
+  /** Set if the server's data directory is unknown, and may be anywhere at or below `directory`. */
   readonly mayBeBelow?: true
   readonly project: string | undefined
   readonly hasShareLabel: boolean
@@ -74,7 +74,7 @@ export type ImageAndCommand = Pick<Program, "image" | "imageId" | "command">
 
 /** A project's database, as the leader describes it to a node. Leaders before 0.13.0 lack these fields. */
 export interface ProjectDatabase extends Server {
-  /** It has run on this data before. */
+  /** Whether the database has run on this data before. */
   readonly hasRun?: boolean
   readonly program?: ImageAndCommand
 }
@@ -213,7 +213,10 @@ type Outline = Pick<Program, "image" | "command" | "imageCommand"> & {
   readonly mounts: ReadonlyArray<Omit<PlacedMount, "place">>
 }
 
-/** Whether a container may be a database server. If not, nothing else about it can make it one. */
+/**
+ * Whether a container's image, mount points or command suggest a known database. If they do not, it is no server,
+ * whatever else is known of it.
+ */
 export const mayBeDatabase = (outline: Outline): boolean => rowOf(outline) !== undefined
 
 function rowOf(program: Outline): DatabaseRow | undefined {
@@ -235,14 +238,14 @@ function roleOf(row: DatabaseRow, program: Program): "server" | "client" | "open
 
   const hasOwnCommand = callsOf(program.command).some((call) => call.program === "")
   if (hasOwnCommand && rowOfImage(program.image)) return "server"
-  // Somebody may start the server by hand in a container of its image that only idles.
+  // An idle container of a database's image may be a server, because somebody may start one in it by hand.
   if (rowOfImage(program.image) && calls.every((call) => /^(sleep|tail)$/.test(call.program))) return "open"
   const isClient = (call: Call): boolean =>
     isPlain(call) || fileTools.test(call.program) || !!row.clients?.test(call.program)
   return isToolImage(program) || calls.every(isClient) ? "client" : "open"
 }
 
-/** The images of Postgres keep their data in "data", "18/docker" or "17/main" below this folder. */
+/** The folder below which the images of Postgres keep their data, in "data", "18/docker" or "17/main". */
 const postgresHome = "/var/lib/postgresql"
 
 /** The data directory in the container. On a node, `env` and `mounts` include those of the image. */

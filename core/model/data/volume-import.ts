@@ -1,4 +1,7 @@
-/** The replacement of a volume's data. The home changes only when the node has reported that it is done. */
+/**
+ * An import in progress, which replaces a volume's data. The home changes only when the node has reported that it is
+ * done.
+ */
 export interface VolumeImport {
   /** The import's ID, which also becomes the identity of the new copy. */
   readonly ID: string

@@ -16,10 +16,7 @@ export interface ImageToPull {
   readonly auth?: string
 }
 
-/**
- * Who may write to a volume at the same time. By default, tasks may and other containers may not. These are the
- * exceptions.
- */
+/** The exceptions to who may write to a volume at the same time. By default, tasks may and other containers may not. */
 export interface Sharing {
   /** Pairs of services that must not write at the same time. */
   readonly rivals: ReadonlyArray<readonly [string, string]>
@@ -50,7 +47,7 @@ export type VolumeOrder = {
       /** Set if the volume is needed because it stands for a project's folder. */
       readonly isFolder?: true
     }
-  /** The node is the home: start tasks of these services only on the expected copy. Without one, start none. */
+  /** The node is the home: start tasks of these services only on the expected copy. Without `expected`, start none. */
   | {
       readonly type: "guard"
       readonly services: ReadonlyArray<string>
@@ -66,7 +63,10 @@ export type VolumeOrder = {
       readonly repeats: boolean
       /** The folder's path, if it would not fit into a report as `name`. */
       readonly path?: string
-      /** Somebody may be copying files into the folder, so report them only once they have stopped changing. */
+      /**
+       * Set if somebody may be copying files into the folder. The node then reports them only once they have stopped
+       * changing.
+       */
       readonly awaitsRest?: true
     }
   /** Report the standalone servers on a share or in a host folder, and list them again while the order stands. */
@@ -146,14 +146,14 @@ export interface VolumeReport {
   readonly isOlder?: boolean
   /** For a "guard" order: see `VolumeRecord.Sharers`. */
   readonly sharers?: ReadonlyArray<string>
-  /** With "removed": no service mounted it at that moment. */
+  /** With "removed": whether no service mounted the volume when it was removed. */
   readonly wasUnused?: boolean
   readonly progress?: MoveProgress
   /** With "finished": the digest of the listing of all files. */
   readonly digest?: string
-  /** With "installed": another volume was in the way. */
+  /** With "installed": whether another volume was in the way, and was set aside. */
   readonly isSetAside?: boolean
   readonly error?: string
-  /** With "failed": another attempt would fail in the same way. */
+  /** With "failed": whether another attempt would fail in the same way. */
   readonly isPermanent?: boolean
 }

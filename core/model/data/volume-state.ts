@@ -5,13 +5,13 @@ import { originKey } from "./kept-volumes.ts"
 export type VolumeState =
   /** The record is from before a recovery. */
   | "unconfirmed"
-  /** No node is known to have its data. */
+  /** No node is known to have the volume's data. */
   | "homeless"
-  /** Its home is only where a task last started. */
+  /** The volume's home is only where a task last started, and binds no task. */
   | "unprotected"
-  /** It has a home, at which no container has created it yet. */
+  /** The volume has a home, at which no container has created it yet. */
   | "new"
-  /** Its home has lost it. */
+  /** The volume's home no longer has it. */
   | "missing"
   | "moving"
   | "importing"
@@ -73,6 +73,7 @@ export function wrongChange(before: VolumeRecord, after: VolumeRecord): string |
   if (was && was.ID === is?.ID && is.State !== was.State && is.State !== stateAfter[was.State])
     return `is ${is.State} after ${was.State}`
 
-  // A record that an earlier release has stored in a wrong state must not stop every leader.
+  // Report only new contradictions: a record that an earlier release has stored in a wrong state must not stop every
+  // leader.
   return contradictionIn(before) === undefined ? contradictionIn(after) : undefined
 }

@@ -10,7 +10,7 @@ import { allLabelsOf, isRollbackChoice, rollbackLabel } from "./rollback-label.t
 import { labelValueError } from "./user-labels.ts"
 import { isPolicyKey, mountPrefix, overlapLabel, volumeLabel } from "./volume-labels.ts"
 
-/** Labels that are reserved for features which do not exist, with what they would ask for. */
+/** Labels that are reserved for features which do not exist, each with the reason to refuse it. */
 const unsupported: ReadonlyMap<string, string> = new Map([
   ["drydock.standby", "standby copies of volumes are not supported"],
   ["drydock.failover", "automatic failover of volumes is not supported"],
@@ -44,7 +44,7 @@ export function volumeLabelError(spec: ServiceSpec, before?: ServiceSpec): strin
     if (!looksLikePolicy(key, value)) continue
     if (!isPolicyKey(key)) return `label ${key} is unknown: did you mean ${volumeLabel}?`
     const path = key.slice(mountPrefix.length)
-    // Only the node knows the volumes that the image declares.
+    // A path may name a volume that the image declares, which only the node knows.
     if (hasKeepLabel(spec.Labels) && path.startsWith("/")) continue
     if (key !== volumeLabel && !targets.includes(cleanPath(path)))
       return `label ${key}: the service mounts no volume at ${JSON.stringify(path)}`

@@ -27,7 +27,7 @@ function warningFor(key: string, value: string, place: LabelPlace, ofService: La
     return `label ${JSON.stringify(key)} has no effect: did you mean ${spellingOf(meant)}${where}?`
   }
 
-  // A YAML anchor may give both places the same labels.
+  // Do not warn if the service has the same label, because a YAML anchor may give both places the same labels.
   if (!label.places.includes(place))
     return ofService[key] === value ? undefined : `label ${key} has no effect in ${place}: it belongs in deploy.labels`
   if (label.needs && ofService[label.needs] === undefined) return `label ${key} has no effect without ${label.needs}`
@@ -41,7 +41,7 @@ function wordsOf(key: string): ReadonlyArray<string> {
     .toLowerCase()
     .replace(/dry[^a-z]?dock/, " drydock ")
   const words = text.match(/[a-z]+/g) ?? []
-  // Only a prefix such as "com." may stand before it. Further on, it is a name in another tool's label.
+  // Only a prefix such as "com." may stand before "drydock". Further on, that word is a name in another tool's label.
   const at = words.slice(0, 2).findIndex((word) => editDistance(word, "drydock") <= 1)
   return at < 0 ? [] : words.slice(at + 1)
 }

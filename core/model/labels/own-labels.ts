@@ -46,8 +46,8 @@ const descriptiveLabels: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Removes the labels that only describe a service. An upgrade of Drydock can add them to the services of an unchanged
- * file, and nobody rolls back to undo that.
+ * Removes the labels that a deploy adds by itself, as notes or to turn on a default. An upgrade of Drydock can add them
+ * to the services of an unchanged file, and nobody rolls back to undo that.
  */
 export function withoutDescriptiveLabels(spec: ServiceSpec): ServiceSpec {
   const isDescriptive = (key: string): boolean => descriptiveLabels.has(key) || key.startsWith(dataFolderLabel)

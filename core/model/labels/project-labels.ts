@@ -7,7 +7,8 @@ import type { ServiceSpec } from "../service.ts"
 import { stackNameOf } from "../stack.ts"
 
 /**
- * Makes the service's name resolve to a task's own address for that task, and to starting tasks while none is healthy.
+ * The label that makes a service's name resolve early: for a task to its own address, and for others to starting tasks
+ * while none is healthy.
  */
 export const earlyNamesLabel = "drydock.early-names"
 
@@ -79,7 +80,10 @@ export const containerNameLabel = "drydock.container-name"
  */
 export const mayStopFirstLabel = "drydock.may-stop-first"
 
-/** Gives new containers `rotatedLog`, unless the service, the cluster or the node's engine has its own setting. */
+/**
+ * The label that gives new containers `rotatedLog`, unless the service, the cluster or the node's engine has its own
+ * setting.
+ */
 export const rotateLogsLabel = "drydock.rotate-logs"
 
 export const rotatedLog = { Name: "json-file", Options: { "max-size": "10m", "max-file": "3" } } as const

@@ -1,7 +1,9 @@
 import type { Labels } from "../common.ts"
 import type { ServiceSpec } from "../service.ts"
 
-/** Says whether a stack's rollback that changes a job runs it. It is a label of the job, or of its containers. */
+/**
+ * The label that says whether a stack's rollback runs a job that it changes. It can be on the job or on its containers.
+ */
 export const rollbackLabel = "drydock.rollback"
 
 export type RollbackChoice = "rerun" | "skip"

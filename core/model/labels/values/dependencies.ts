@@ -53,8 +53,9 @@ export const isRunOnce = (spec: Labelled): boolean => spec.Labels?.[runOnceLabel
 export const stopMigrationHint = "(if it hangs, deploy or roll back with --stop-migrations)"
 
 /**
- * Asks agents to report when a service's containers have started. Otherwise managers learn nothing until the health
- * check passes, and the extra report would double their work for every task.
+ * The label that asks agents to report when a service's containers have started. Without it, managers learn nothing
+ * until the health check passes. It is not the default, because the extra report would double their work for every
+ * task.
  */
 export const reportStartLabel = "drydock.report-start"
 
@@ -71,7 +72,10 @@ export interface Wait {
   readonly SawUpdate?: boolean
 }
 
-/** What a check waits for. It has no condition of its own, so that older clients can describe it too. */
+/**
+ * The wait of a check, which starts after all other services. It uses an existing condition, so that older clients can
+ * describe it too.
+ */
 export const otherServices: Wait = { Service: "the other services", Condition: "service_healthy" }
 
 /** Why a service's latest spec is held back: its dependencies have yet to meet their conditions. */

@@ -11,7 +11,7 @@ export function initStepSpec(task: TaskSpec, step: InitStep): TaskSpec {
   const own = task.ContainerSpec ?? {}
   const { Mounts, Secrets, Configs, Hosts, DNSConfig, PullOptions } = own
   const { NetworkMode } = containerKeysOf(task)
-  // A user of the service's image need not exist in another one.
+  // A step with its own image does not inherit the service's user, who need not exist in that image.
   const User = step.User ?? (step.Image === undefined ? own.User : undefined)
   const Dir = step.WorkingDir ?? own.Dir
   const Env = mergeEnv(own.Env, step.Env)

@@ -8,7 +8,7 @@ import type { Labels } from "../../common.ts"
  * update a service. They keep labels, so these keys travel as JSON in labels.
  */
 
-/** Longest value of such a label. A seccomp profile has about 15,000 characters. */
+/** The longest value of a JSON label, in characters. A seccomp profile has about 15,000. */
 const length_max = 100_000
 
 /** An API level above all real ones, because no member of a label depends on the level. */
@@ -23,7 +23,7 @@ export class JsonLabel<A> {
   /** A cache of parsed values. Specs are immutable and shared by their tasks, so each is parsed once. */
   readonly #parsed = new WeakMap<Labels, Result.Result<A, string>>()
 
-  /** `empty`: the value without the label. `check` returns what is wrong with a value of the right type. */
+  /** `empty` is the value when the label is absent. `check` returns what is wrong with a value of the right type. */
   constructor(name: string, type: GoType<A>, empty: A, check: (value: A) => string | undefined) {
     this.name = name
     this.#type = type

@@ -16,9 +16,12 @@ export type Need =
   | { readonly kind: "allowance"; readonly name: Allowance }
   | { readonly kind: "device" | "device driver" | "runtime" | "address"; readonly name: string }
   | { readonly kind: "CPUs"; readonly count: number }
-  /** Without a driver, GPUs of any vendor will do. */
+  /** A number of GPUs. Without `driver`, those of any vendor will do. */
   | { readonly kind: "GPUs"; readonly count: number; readonly driver?: string }
-  /** No node meets this. Managers refuse such labels, but those of an earlier release may have stored one. */
+  /**
+   * Stands for a malformed label, and no node meets it. Managers refuse such labels, but those of an earlier release
+   * may have stored one.
+   */
   | { readonly kind: "valid label"; readonly error: string }
 
 const none: ReadonlyArray<Need> = []
@@ -77,8 +80,8 @@ export function needsOfKeys(keys: ContainerKeys): ReadonlyArray<Need> {
 const ordinarySecurityOption = /^(no-new-privileges|seccomp|apparmor|label)([=:]|$)/
 
 /**
- * Matches the annotations that a runtime acts on: runc passes the first kind to systemd, and crun can run programs for
- * the second.
+ * Matches the annotations that a runtime acts on. For example, runc passes `org.systemd.*` to systemd, and crun can run
+ * programs for `run.oci.*`.
  */
 const runtimeAnnotation = /^(org\.systemd\.|run\.oci\.|module\.wasm\.|io\.(katacontainers|containerd)\.|dev\.gvisor\.)/
 

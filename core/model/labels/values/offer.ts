@@ -19,7 +19,7 @@ export const offerLabels = {
   features: "drydock.features",
   allowed: "drydock.allow",
   runtimes: "drydock.runtimes",
-  /** Paths, `/dev/folder/*` for a folder with too many to name, CDI names, and `amdDriver`. */
+  /** The node's devices: paths, `/dev/folder/*` for a folder with too many to name, CDI names, and `amdDriver`. */
   devices: "drydock.devices",
   /** The numbers of the NVIDIA GPUs that the engine can hand out. */
   gpus: "drydock.gpus",
@@ -59,7 +59,7 @@ export function offerOf(description: Offering): Offer {
   return offer
 }
 
-/** The engine labels for these lists. Empty ones get none. */
+/** Builds the engine labels for an offer's lists. An empty list gets no label. */
 export function labelsFor(lists: Partial<Pick<Offer, ListName>>): Readonly<Record<string, string>> {
   const labels: Record<string, string> = {}
   for (const [name, label] of Object.entries(offerLabels)) {
