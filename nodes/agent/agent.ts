@@ -63,7 +63,10 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   #commands = 0
   #taken = 0
   #pages = new PageReader()
-  /** Why the last message was left out. Important messages are repeated, so the reason is reported only for a while. */
+  /**
+   * Why the last unsendable message was left out. Heartbeats report the reason only until `until`: an important message
+   * is repeated, and would set it again.
+   */
   #unsent: { readonly reason: string; readonly until: Instant } | undefined
   readonly #unapplied = new UnappliedChanges()
   #rollCall: RollCallAnswer | undefined
@@ -217,8 +220,8 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   }
 
   /**
-   * The networks that the engine lists. In Docker's swarm, these include the networks of its running tasks, even after
-   * the swarm has removed them.
+   * The networks of this node's running tasks, which Docker's engine still lists after the swarm has removed them.
+   * Empty under Drydock's policy.
    */
   engineNetworks(): ReadonlyArray<Network> {
     if (this.#policy.forgetsRemovedNetworks) return []
@@ -317,7 +320,8 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     const tasks = [...this.#tasks.controllers.values()].flatMap(({ task, status }) =>
       task ? { task, state: status.State, volumes: status.Volumes } : [],
     )
-    // A leader that was restored from a backup may lack volumes or the answer to a prefetch. A digest shows neither.
+    // A leader that was restored from a backup may lack a task's volumes or its prefetch result. The digest covers
+    // neither, so none is sent if a task has one of them.
     const hasDigest =
       tasks.length > 0 && !tasks.some(({ task, state, volumes }) => volumes ?? (task.Prefetch && state === "running"))
     return {
@@ -392,11 +396,11 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
         this.#outputs.push({ type: "networks", changes, complete })
         if (this.#confirmsNetworks) this.#unapplied.add(message)
       }
-      // Orders come first, because they may keep these tasks from starting.
+      // The orders for volumes are applied before the tasks, because they may keep those tasks from starting.
       if (complete || message.volumes) this.#volumes?.assign(this.#now, message.volumes ?? [])
       for (const assignment of message.assign) {
-        // Nothing can be stopped without the engine, and when the engine returns, the leader may want the task after
-        // all.
+        // While the engine is down, an order to stop a task that may be adopted is skipped. Nothing can be stopped now,
+        // and when the engine returns, the leader may want the task after all.
         if (this.#engine.error === undefined || !this.#tasks.mayBeAdopted(assignment))
           this.#tasks.assign(assignment, complete)
       }
@@ -435,7 +439,10 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return number
   }
 
-  /** The demand for a pull that an update or a move has started. A move that has failed is tried again. */
+  /**
+   * Whether a pull that a prefetch or a volume's move has started is still needed. The pull of a move that has ended
+   * counts as "replaced", because a failed move is tried again.
+   */
   #demandFor(command: number): Demand {
     return this.#tasks.prefetches.demandFor(command) ?? (this.#volumes?.awaits(command) ? "wanted" : "replaced")
   }

@@ -19,9 +19,14 @@ interface Batch {
  */
 export class AttachmentReporter {
   readonly #timing: AgentTiming
-  /** Undefined until the node has listed its attachments. Until then, the managers keep those that they have. */
+  /**
+   * The node's attachments, by ID. Undefined until the node has listed them, and the managers keep theirs until then.
+   */
   #wanted: ReadonlyMap<string, AttachmentRequest> | undefined
-  /** What the managers have confirmed. Undefined value: known from an earlier session, and possibly outdated. */
+  /**
+   * The attachments that the managers have confirmed, by ID. The value is undefined for one that they know from an
+   * earlier session, and which may be outdated.
+   */
   #told = new Map<string, AttachmentRequest | undefined>()
   #isDirty = false
   #batch: Batch | undefined

@@ -19,7 +19,7 @@ interface Watched {
   trend: CheckTrend | undefined
   /** The last reply that had a failed run. */
   failure?: Extract<EngineReply, { readonly op: "health" }>
-  /** The number of the last command. */
+  /** The number of the engine command that last asked for the container's health. */
   asked?: number
 }
 
@@ -28,7 +28,9 @@ const runsPerPoll = 3
 
 const poll_ms_min = seconds(1)
 
-/** Counts the runs of a node's watching checks. An engine's events show only failures in a row, so it has to be polled. */
+/**
+ * Counts the runs of a node's watching checks. The engine is polled, because its events show only failures in a row.
+ */
 export class CheckTrends {
   readonly #options: Options
   /** The watched tasks and their timers, both by task ID. */
@@ -53,7 +55,7 @@ export class CheckTrends {
     const watched = this.#watched.get(taskId)
     if (Check === undefined || watched === undefined) return status
 
-    // After five retries, the engine no longer has the last pass.
+    // The engine keeps only five runs, so after five failures the time of the last pass comes from earlier polls.
     const PassedAt = Check.IsFailing && (Check.PassedAt ?? watched.runs.passedAt)
     return {
       ...status,
@@ -86,7 +88,8 @@ export class CheckTrends {
     const { reply } = event
     runs.add(reply.runs ?? [])
     if (reply.exitCode !== undefined) watched.failure = reply
-    // The leader uses the time of the task's last write as the time at which the check began to fail.
+    // No trend is reported while the check fails, because the leader takes the time of the task's last write for the
+    // time at which the check began to fail.
     if (controller.status.Check?.IsFailing !== false) return
 
     const Rate = runs.rateAfter(

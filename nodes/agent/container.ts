@@ -23,9 +23,9 @@ export interface Container {
   readonly isRevived?: boolean | undefined
   readonly isUnsafe?: true | undefined
   readonly hasDeadSocket?: true | undefined
-  /** Undefined without a health check. */
+  /** The container's health. Undefined if it has no health check. */
   readonly health?: Health | undefined
-  /** The host ports that it was given, if the engine reports them. */
+  /** The host ports that the container was given, if the engine reports them. */
   readonly ports?: ReadonlyArray<PortConfig> | undefined
 }
 
@@ -46,10 +46,10 @@ export const containerFrom = (found: FoundContainer): Container => ({
 
 /** The container of a task that is assigned again after a restart of the agent. */
 export function containerOfTask(found: FoundContainer, { State, ContainerStatus, IsUnhealthy }: TaskStatus): Container {
-  // A task can fail before its container is stopped. That container still has the same process.
+  // A task can fail before its container is stopped, so a running container counts as revived only if its PID is new.
   const isRevived = found.state === "running" && isEndedByAgent(State) && found.pid !== ContainerStatus?.PID
   if (isRevived) return containerFrom({ ...found, state: "exited", isRevived })
-  // Its health check may have passed since, but the container is still stopped for the earlier failure.
+  // A container that was reported as unhealthy is still to be stopped, even if its health check has passed since.
   return containerFrom(IsUnhealthy ? { ...found, health: "unhealthy" } : found)
 }
 
@@ -86,7 +86,7 @@ export function exitError(
     return wasSignalled && endsByItself ? "the container was stopped by its engine or by hand" : undefined
   }
 
-  // These are Swarm's words.
+  // The wording of this error is Swarm's.
   const cause = health === "unhealthy" ? "dockerexec: unhealthy container" : error
   return `task: non-zero exit (${exitCode})${cause ? `: ${cause}` : ""}`
 }

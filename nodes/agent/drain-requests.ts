@@ -10,7 +10,9 @@ export class DrainRequests {
   readonly #withdraw: boolean
   #askAt: Instant | undefined
 
-  /** `withdraw` means that the leader does not know yet that the tasks will stop. */
+  /**
+   * With `withdraw`, the requests also ask to withdraw the tasks from traffic: the leader does not know that they stop.
+   */
   constructor(timing: AgentTiming, { withdraw = false } = {}) {
     this.#timing = timing
     this.#withdraw = withdraw

@@ -57,7 +57,8 @@ function* secretsOf(assignment: Secrets | undefined): Generator<string | Buffer>
   for (const { spec } of assignment?.secrets ?? []) {
     const file = Buffer.from(spec.Data ?? "", "base64")
     const text = file.toString()
-    // A key of random bytes is not text, and a keystore has no settings.
+    // A binary secret, such as a random key, is hidden as a whole. One with NUL bytes, such as a keystore, is not
+    // searched for settings.
     const isUtf8 = !text.includes("\ufffd")
     if (!isUtf8) yield file
     if (isUtf8 || !text.includes("\0")) yield* valuesOfSecret(text)

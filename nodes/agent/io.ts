@@ -27,7 +27,7 @@ export type AgentInput =
   | { readonly type: "volume"; readonly event: VolumeEvent | MarksListed }
   /** A list of managers from a node that may not be a manager itself. */
   | { readonly type: "redirect"; readonly from: string; readonly redirect: ManagerRedirect }
-  /** There is a link to this node again. What was sent to it while there was none is lost. */
+  /** The link to a manager is up again. What was sent to that manager while the link was down is lost. */
   | { readonly type: "link-up"; readonly manager: string }
   /** The link to a manager broke. This only speeds up failover: missed heartbeats are detected too. */
   | { readonly type: "link-down"; readonly manager: string }
@@ -98,7 +98,7 @@ export interface AgentOptions {
   readonly random: Random
   readonly now: Instant
   readonly timing?: Partial<AgentTiming>
-  /** Default: Drydock's. */
+  /** Whose behaviour the agent follows: Drydock's, which is the default, or that of Docker's swarm. */
   readonly policy?: Policy | undefined
   /** The host carries out `volume` commands. Without that, the node accepts no orders for volumes. */
   readonly handlesVolumes?: boolean

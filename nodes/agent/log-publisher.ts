@@ -59,8 +59,8 @@ export class LogPublisher {
   }
 
   /**
-   * Extends the subscriptions when a new session begins. Meanwhile, no leader could renew them or pass their batches
-   * on.
+   * Extends the subscriptions when a new session begins, because without a session no leader could renew them or pass
+   * their batches on.
    */
   restart(now: Instant): void {
     for (const subscription of this.#subscriptions.values()) {
@@ -73,7 +73,7 @@ export class LogPublisher {
   entries(command: number, entries: ReadonlyArray<LogEntry>): void {
     const source = this.#byCommand.get(command)
     source?.take(entries)
-    // Pausing is not left to `take`, which is not called while the agent has no session.
+    // The stream is paused here, and not in this class's `take`, which is not called while the agent has no session.
     if (source && source.bytes >= limits.gatheredLogBytes) this.#pause(source, true)
   }
 
@@ -124,7 +124,8 @@ export class LogPublisher {
       subscription = { ...fresh, batch: undefined, resendAt: undefined, resendAfter_ms: resend_ms }
       this.#subscriptions.set(id, subscription)
     } else if (!options.follow && tasks.length > 0 && this.#around.hasEngine()) {
-      // The engine may search a large log for minutes, and managers before 0.11.0 would take that for an outage.
+      // An empty batch is sent as a sign of life. The engine may search a large log for minutes, and managers before
+      // 0.11.0 would take the silence for an outage.
       subscription.owesBatch = true
     }
     subscription.expires = now + lease_ms

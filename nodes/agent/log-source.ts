@@ -25,13 +25,13 @@ export class LogSource {
   #read: LogPosition | undefined
   /** The position at the end of the queue. */
   #gathered: LogPosition | undefined
-  /** The entry before that position, if this source has seen it. */
+  /** The last entry before the position `#gathered`, if this source has seen it. */
   #last: LogEntry | undefined
   #queue: Array<Queued> = []
   #bytes = 0
-  /** The engine command under way. */
+  /** The number of the engine command that is reading the log, if any. */
   command: number | undefined
-  /** Whether that command is paused. */
+  /** Whether `command` is paused. */
   isPaused = false
   #isRemoved = false
   /** Entries to drop after reopening the log: `since` repeats all entries of its millisecond. */
@@ -164,7 +164,7 @@ export class LogSource {
   }
 
   #after(position: LogPosition | undefined, { at }: LogEntry): LogPosition {
-    // The times of stdout and stderr are not in order.
+    // An entry can be older than the one before it, because stdout and stderr are interleaved. `at` never goes back.
     return position && at <= position.at ? { at: position.at, skip: position.skip + 1 } : { at, skip: 1 }
   }
 

@@ -14,8 +14,8 @@ const sharedViews = new WeakMap<RecordLog, NetworkView>()
 export type NetworkOutline = Pick<NodeNetworks, "networks" | "published" | "ingress">
 
 /**
- * What a node knows of its networks. It keeps only logs until somebody asks for the view, and only the view from then
- * on. Most nodes of a large simulation never look up a name or an address.
+ * What a node knows of its networks. It keeps only cheap logs of records until `view` is first read, and only that
+ * indexed view from then on, because most nodes of a large simulation never look up a name or an address.
  */
 export class NodeNetworks {
   readonly #logs = new Map<string, RecordLog>()

@@ -1,7 +1,10 @@
 import type { Mount } from "../../core/model/container-spec.ts"
 import { writtenSources } from "../../scheduler/data/sharing.ts"
 
-/** A task's container, with its mounts. Those are unknown for one that was found after its task was removed. */
+/**
+ * A task's container, with its mounts. The mounts are unknown for a container that was found after its task was
+ * removed.
+ */
 export interface MountingTask {
   /** The container's name: service.slot.taskID. */
   readonly name: string
@@ -11,8 +14,9 @@ export interface MountingTask {
 const slotName = ({ name }: MountingTask): string => name.slice(0, name.lastIndexOf("."))
 
 /**
- * Whether a task must wait for one that is being stopped, because it may replace that one as the writer of a volume.
- * Managers wait neither for a removed service, which may live on under another name, nor for a node that is down.
+ * Whether `task` must wait for the stopping task `ending`, because it may replace that task as the writer of a volume.
+ * The node has to check this: managers wait neither for a removed service, which may live on under another name, nor
+ * for a node that is down.
  */
 export function waitsForPredecessor(
   task: MountingTask,

@@ -7,7 +7,7 @@ import type { TaskController } from "./task-controller.ts"
 
 interface Host {
   readonly controllers: ReadonlyMap<string, TaskController>
-  /** Returns the command's number. */
+  /** Sends a command to the engine, and returns its number. */
   readonly command: (command: EngineCommand) => number
   readonly answer: (taskId: string, answer: NonNullable<TaskStatus["Prefetched"]>) => void
 }

@@ -2,8 +2,8 @@ import type { Instant } from "../../core/instant.ts"
 import type { StatusReporter } from "./status-reporter.ts"
 
 /**
- * An engine that took longer than this to reply was hanging. It gets this much time again to report the exits that it
- * has missed.
+ * The reply time above which an engine counts as having hung. Such an engine gets this much time again to report the
+ * exits that it has missed.
  */
 const slowEngine_ms = 1_000
 

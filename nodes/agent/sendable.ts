@@ -57,8 +57,8 @@ export function descriptionRefusal(description: NodeDescription): string | undef
 }
 
 /**
- * The messages to send in place of one that has no reporter of its own. `leftOut` is called with the reason for each
- * part that is not sent.
+ * Turns a heartbeat or volume report that a manager would refuse into messages that it accepts. Any other message is
+ * returned as it is. `leftOut` is called with the reason for each part that is not sent.
  */
 export function sendable(message: AgentMessage, leftOut: (reason: string) => void): ReadonlyArray<AgentMessage> {
   if (message.type !== "volumes" && message.type !== "heartbeat") return [message]

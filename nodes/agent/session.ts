@@ -37,13 +37,16 @@ export interface Outgoing {
   readonly message: AgentMessage
 }
 
-/** Redirects to follow before backing off. Two managers may each name the other as the leader. */
+/** The most redirects to follow before backing off. Two managers may each name the other as the leader. */
 const hopsMax = 4
 
-/** After this many failures in a row, registrations repeat as steadily as heartbeats, and get the same slack. */
+/**
+ * After this many failures in a row, registrations repeat as steadily as heartbeats, and are also delayed by
+ * `heartbeatSlack_ms`.
+ */
 const lastingFailures = 10
 
-/** After this many failures, each attempt has the longest timeout. */
+/** After this many failures in a row, each attempt has the longest timeout, and the managers are tried in turn. */
 const outageFailures = 3
 
 /** Limit on the managers learned from nodes that are not managers. It is more than any swarm has. */
@@ -78,19 +81,19 @@ export class Session {
   #timeout: Millis
   /** Why the node's engine is unreachable; undefined while it is reachable. */
   #engineError: string | undefined
-  /** Why the last registration lacked the engine's description. */
+  /** Why the last registration had only a minimal description: the full one would have been refused. */
   #descriptionError: string | undefined
   /** The engine error that was last sent to the leader. */
   #toldEngineError: string | undefined
   #outgoing: Array<Outgoing> = []
-  /** Sent with every heartbeat. */
+  /** The problems of this node. Every heartbeat reports them, along with `answering` and `disk`. */
   problems: ReadonlyArray<NodeProblem> = []
   answering: ReadonlyArray<string> = []
   disk: DiskReport | undefined
-  /** Sent with every registration. */
+  /** The addresses of this node, which every registration reports. */
   address: Pick<AgentOptions, "addr" | "managerAddr">
 
-  /** See `ClockState`. */
+  /** Extra time between heartbeats, which only a simulation sets: see `ClockState`. */
   heartbeatSlack_ms: Millis = 0
 
   constructor(options: ConnectionOptions, now: Instant) {
@@ -111,7 +114,7 @@ export class Session {
     return this.#last
   }
 
-  /** Whether the node has a leader. One that renews its session still has, unless that attempt fails. */
+  /** Whether the node has a leader. A node that is only renewing its session counts as having one, until that fails. */
   get hasLeader(): boolean {
     return this.#phase.kind === "connected" || (this.#isRenewing && this.#failures === 0)
   }
@@ -389,8 +392,8 @@ export class Session {
     const managers = this.#managers.map((manager) => manager.nodeId)
     if (this.#failures === 0 && failed === undefined && managers.includes(nodeId)) return nodeId
 
-    // In a long outage the managers are tried in turn, so that a recovered manager is found while it waits for
-    // forgotten nodes.
+    // In a long outage the managers are tried in turn, so that the agent finds a manager that was restored from a
+    // backup while that manager still waits for nodes that the backup lacks.
     if (failed !== undefined && this.#failures >= outageFailures && managers.length > 2)
       return managers[(managers.indexOf(failed) + 1) % managers.length]
 

@@ -34,7 +34,10 @@ export class StatusReporter {
   #sentAt: Instant | undefined
   /** The service of each task whose container is being created or started. A health check can make that last minutes. */
   readonly #starting = new Map<string, string>()
-  /** Whether all statuses since the last batch are of services that start many tasks here, and no task has ended. */
+  /**
+   * Whether the next batch may wait for `gatherWhileStarting`: all statuses since the last batch are of services that
+   * start many tasks here, and no task has ended.
+   */
   #mayWait = true
 
   constructor(timing: AgentTiming) {
@@ -61,8 +64,8 @@ export class StatusReporter {
   }
 
   /**
-   * Returns a function that tells whether the present statuses, or later ones of their tasks, are confirmed. A busy
-   * node always has further statuses.
+   * Returns a function that tells whether the statuses that are unconfirmed now, or later ones of their tasks, have
+   * been confirmed. Waiting for an empty queue would not do, because a busy node always has further statuses.
    */
   mark(): () => boolean {
     const marked = { tasks: new Set([...this.#news.keys(), ...this.#withheld.keys()]), batch: this.#number }

@@ -5,7 +5,7 @@ import type { AgentTiming } from "./timing.ts"
 export class StopDelay {
   /** The earliest time for the stop. Set once the container has to stop. */
   #stopAt: Instant | undefined
-  /** How long to wait for the leader's confirmation; undefined if none is awaited. */
+  /** The deadline for the leader's confirmation that the connections are drained; undefined if none is awaited. */
   #drainedBy: Instant | undefined
 
   /** Starts the wait, unless it has begun. `asksForDrain`: the leader confirms when the connections are drained. */

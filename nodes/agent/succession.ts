@@ -23,10 +23,10 @@ import { allowsRestart } from "../../scheduler/orchestrator/restart-policy.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { serviceSpecOf } from "./service-spec.ts"
 
-/** A task of this node, as the others see it. */
+/** A task of this node, as the node's other tasks see it. */
 export interface LocalTask {
   readonly taskId: string
-  /** Undefined for a container that was found after its task was removed. */
+  /** The task's assignment. Undefined for a container that was found after its task was removed. */
   readonly assignment: Assignment | undefined
   readonly status: TaskStatus
   readonly containerId: string | undefined
@@ -36,9 +36,9 @@ export interface LocalTask {
   readonly folders: ReadonlyArray<string>
   readonly networks: ReadonlyArray<Network>
   readonly isRemoving: boolean
-  /** Its container runs or is being started, by the agent or by a user. */
+  /** Whether the task's container runs or is being started, by the agent or by a user. */
   readonly mayWrite: boolean
-  /** Its container was started at some time. */
+  /** Whether the task's container was ever started. */
   readonly hasRun: boolean
   readonly retirement: "due" | "done" | undefined
 }
@@ -77,8 +77,8 @@ const hasOneWriter = (task: LocalTask, node: LocalTasks): boolean =>
   protectedVolumesOf(task, node).length > 0 || task.folders.length > 0
 
 /**
- * Rule 1: the tasks that have yet to retire before this one starts. A removed service may be this task's own service
- * under an earlier name.
+ * Rule 1: the tasks that have yet to retire before this one starts. Tasks that are being removed count whatever their
+ * service, which may be this task's own under an earlier name.
  */
 export function unfencedPredecessors(task: LocalTask, node: LocalTasks): ReadonlyArray<string> {
   if (!hasOneWriter(task, node)) return []
@@ -122,13 +122,13 @@ export interface Replica {
   readonly lastContainerId: string | undefined
   /** The networks of the queried container, until its task ends. */
   readonly networks: ReadonlyArray<Network>
-  /** Its checkout, and its data folders if it is a database. Its next task may be waiting for one of them. */
+  /** The replica's checkout, and its data folders if it is a database. Its next task may be waiting for one of them. */
   readonly neededFolders: ReadonlyArray<string>
   readonly now: SlotState
 }
 
 type SlotState =
-  /** "starting": its health check has yet to pass. */
+  /** The slot has a container that runs. "starting" means that its health check has yet to pass. */
   | { readonly state: "running" | "starting"; readonly containerId: string }
   /** A task will start, as far as this node can tell. */
   | { readonly state: "due" }
@@ -136,7 +136,10 @@ type SlotState =
   /** No task follows the last one. */
   | { readonly state: "ended"; readonly hasCompleted: boolean }
 
-/** Follows the replica of a container, also after its task is removed. Undefined if these rules do not cover it. */
+/**
+ * Follows the replica of a container, also after its task is removed. Undefined if the rules at the top of this file do
+ * not cover the container.
+ */
 export function followReplica(
   containerId: string,
   node: LocalTasks,

@@ -69,8 +69,8 @@ export interface ControllerOptions {
 }
 
 /**
- * How often a container or image that was lost before the start is made again. A prune takes a moment, so it can hit
- * the second container too. More losses have another cause.
+ * How often a container or image that was lost before the start is created or pulled again. A prune takes a moment, so
+ * it can hit the second container too. More losses than this have another cause.
  */
 const losses_max = 3
 
@@ -92,21 +92,24 @@ type RetriedFailure =
 type Removal = "none" | "removing" | "removing-but-keeping-volumes"
 
 /**
- * Drives one task to its desired state. The agent calls `next` for a command, and gives the engine's answer to `done`
- * or `failed`. Those only record facts: `next` takes every step, by the task's state.
+ * Drives one task to its desired state. The agent calls `next` for a command, and gives the engine's reply to `done` or
+ * `failed`. Those two record the outcome, and `next` chooses the following step by the task's state:
  *
- * | the task is | step | the controller |
- * |---------------------|------------|-------------------------------------------------------------------------| |
- * preparing | `prepare` | pulls the image, and creates the container | | ready | | waits until the leader wants it to
- * run | | starting | `start` | meets preconditions/list.ts, starts it, and waits for its health | | running | `watch` |
- * ends the task when its container exits, or stays unhealthy | | to stop, or ended | `stop` | lets other nodes drain
- * their connections, and stops the container | | ended, and stopped | `afterEnd` | fences the container if another one
- * gets its data (succession.ts) | | no longer assigned | `cleanUp` | stops and removes the container |
+ * | the task is        | step       | the controller                                                         |
+ * |--------------------|------------|------------------------------------------------------------------------|
+ * | preparing          | `prepare`  | pulls the image, and creates the container                             |
+ * | ready              |            | waits until the leader wants the task to run                           |
+ * | starting           | `start`    | checks preconditions/list.ts, starts the container, awaits its health  |
+ * | running            | `watch`    | ends the task when its container exits, or stays unhealthy             |
+ * | to stop, or ended  | `stop`     | lets other nodes drain their connections, and stops the container      |
+ * | ended, and stopped | `afterEnd` | fences the container if another one gets its data (succession.ts)      |
+ * | no longer assigned | `cleanUp`  | stops and removes the container                                        |
  *
- * - One command is open at a time. Only a pull is abandoned, because it leaves nothing to undo.
- * - A task's state never goes back. A failure to create or start the container ends the task, unless it is a
- *   `RetriedFailure`.
- *   Other commands are retried.
+ * - One command is open at a time. Of its own commands, the controller abandons only a pull, which leaves nothing to
+ *   undo.
+ * - A task's state never goes back. A failure to create or start the container ends the task, unless the controller can
+ *   repair the cause, such as a `RetriedFailure`. After a failed pull, the engine's local image is tried. Other failed
+ *   commands are retried.
  */
 export class TaskController implements LocalTask {
   readonly taskId: string
@@ -294,7 +297,7 @@ export class TaskController implements LocalTask {
   revived(containerId: string): void {
     if (containerId !== this.#container?.id || this.#container.state === "running") return
     this.#setContainer({ isRevived: true })
-    // Somebody has removed the fence, or the engine has refused it.
+    // A retired container must be fenced again: somebody has removed its fence, or the engine had refused to set one.
     this.#retirement &&= "due"
   }
 
@@ -513,7 +516,7 @@ export class TaskController implements LocalTask {
     if (abort !== undefined || container === undefined) return abort
     if (container.isRevived) return this.#stopRevived(now, container)
     if (container.state === "running") return this.#stopCommand(now, container)
-    // A removal can keep failing, and no successor should wait for that.
+    // The container is fenced before its removal, which can keep failing, so that no successor has to wait for that.
     if (this.#retirement === "due") return { op: "fence", containerId: container.id }
     const keepsVolumes = this.#removal === "removing-but-keeping-volumes"
     return { op: "remove", containerId: container.id, ...(keepsVolumes && { keepsVolumes }) }
@@ -537,8 +540,8 @@ export class TaskController implements LocalTask {
       if (!hasEnded && this.#lingers(now)) return undefined
       return hasEnded ? this.#afterEnd(now) : this.#move(now, "shutdown", "shutdown", this.#hooks?.stopFailure)
     }
-    // This also applies to a running container, because the daemon may have been restarted without the flag that
-    // allowed it.
+    // The refusal also applies to a running container, because the daemon may have been restarted without the flag that
+    // allowed the container.
     const refusal = refusalOf(this.#needAssignment().spec, this.#options.node.description)
     if (refusal !== undefined) return this.#fail(now, refusal)
     switch (this.status.State) {
@@ -600,7 +603,7 @@ export class TaskController implements LocalTask {
 
   #start(now: Instant): EngineCommand | undefined {
     const container = this.#container
-    // Removing a container that is gone also deletes the files that were written for it.
+    // The lost container is removed although it is gone, because that also deletes the files that were written for it.
     if (this.#retriedFailure === "container-lost" && this.#filesError === undefined)
       return container ? { op: "remove", containerId: container.id } : this.#prepare(now)
     if (container?.state === "created") return this.#launch(now, container.id)
@@ -612,7 +615,8 @@ export class TaskController implements LocalTask {
     if (hook !== undefined) return hook
     if (this.#hooks?.startFailure) return this.#fail(now, this.#hooks.startFailure)
     if (!this.#health.delaysStart) return this.#move(now, "running", "started")
-    // With hooks, the report also keeps a restarted daemon from running `post_start` again.
+    // The start is reported if the service's label asks for that, or if the task has hooks: the report keeps a
+    // restarted daemon from running `post_start` again.
     if (this.#hooks || this.#assignment?.serviceLabels?.[reportStartLabel]) this.#progress.showStart(now, this.#facts)
     return undefined
   }

@@ -8,7 +8,7 @@ import type { Container } from "./container.ts"
 import type { TaskProgress } from "./task-progress.ts"
 import { UnhealthyGrace } from "./unhealthy-grace.ts"
 
-/** A container that fails longer than this after its import began is not suspected of having failed in the import. */
+/** How long after a database's first import began a failure of its container may still be blamed on that import. */
 const import_ms_max = hours(24)
 
 interface WatchedTask {
@@ -46,8 +46,8 @@ export class TaskHealth {
   }
 
   /**
-   * Whether the task has to wait for its health check before it counts as running. A watching check does not, because
-   * drains and updates must not wait for it to pass.
+   * Whether the task has to wait for its health check before it counts as running. A watching check never waits,
+   * because drains and updates must not wait for it to pass.
    */
   get delaysStart(): boolean {
     return this.#task.container?.health === "starting" && !this.#isWatchingCheck
@@ -80,7 +80,7 @@ export class TaskHealth {
       return
     }
     if (this.#progress.status.ImportingSince) return
-    // The engine could not distinguish a hook from a user's command.
+    // A task that runs a hook is not spared, because the engine cannot distinguish the hook from a user's command.
     const { hasData, assignment, isRunningHook } = this.#task
     if (this.#isUnhealthy || !hasData || assignment?.task.IsOnTrial || isRunningHook) this.#giveUp()
   }

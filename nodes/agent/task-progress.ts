@@ -45,7 +45,8 @@ export class TaskProgress {
     const { Volumes, ImportingSince } = this.#status
     this.#status = { Timestamp: toRfc3339(now), State: state, Message: message, ...containerStatus(state, facts) }
     if (Volumes) this.#status = { ...this.#status, Volumes }
-    // A container that exits with 0 passes through "running" without having been healthy.
+    // The import counts as finished only once the container is healthy. The state does not show that, because a
+    // container that exits with 0 passes through "running" without having been healthy.
     if (ImportingSince && facts.container?.health !== "healthy") this.#status = { ...this.#status, ImportingSince }
     if (this.failure && isTerminal(state)) this.#status = { ...this.#status, Failure: this.failure }
     if (this.gap && isTerminal(state)) this.#status = { ...this.#status, Gap: this.gap }
@@ -114,7 +115,10 @@ export class TaskProgress {
     this.#status = { ...this.#status, Check: { Number: (Check?.Number ?? 0) + 1, ...result } }
   }
 
-  /** Sets the container's volumes, and keeps what was known about them. Managers refuse a status that exceeds a limit. */
+  /**
+   * Sets the container's volumes, and keeps what was known about them. Volumes that exceed a limit are left out,
+   * because managers would refuse the whole status.
+   */
   showVolumes(volumes: ReadonlyArray<TaskVolume> | undefined): void {
     if (volumes === undefined) return
     const { Volumes: known = [] } = this.#status

@@ -10,7 +10,10 @@ import { namespaceLabel } from "../../core/model/stack.ts"
 import type { KeptVolumes } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 
-/** What the engine needs in order to keep a task's unnamed volumes. Those of jobs are disposable. */
+/**
+ * What the engine needs in order to keep a task's unnamed volumes. A job gets no `prefix`, because its volumes are
+ * disposable.
+ */
 export function keptVolumes({ task, volumes, serviceName, serviceLabels = {} }: Assignment): KeptVolumes | undefined {
   if (volumes === undefined) return undefined
   const stack = serviceLabels[namespaceLabel]
@@ -24,7 +27,7 @@ export function keptVolumes({ task, volumes, serviceName, serviceLabels = {} }: 
   }
 }
 
-/** A spec's mounts, and those of the data that it does not name. */
+/** A spec's mounts, plus a mount for each of the task's data volumes that the spec does not name. */
 export function withUnnamed(mounts: ReadonlyArray<Mount>, volumes: ReadonlyArray<TaskVolume>): ReadonlyArray<Mount> {
   const data = volumes.filter(({ Path, Written }) => Path === undefined || Written !== undefined)
   const isReader = (path: string): boolean =>

@@ -57,7 +57,9 @@ export class Tasks {
   readonly #controllerOptions: ControllerOptions
   /** The status that was last reported for each task. */
   readonly #noted = new Map<string, TaskStatus>()
-  /** Tasks that a restored leader has assigned again during their removal. They start once it is done. */
+  /**
+   * Tasks that a restored leader has assigned again during their removal. They start again once the removal is done.
+   */
   readonly #returned = new Map<string, Assignment>()
   readonly #byContainer = new Map<string, TaskController>()
   /** By task: the time of the last reported out-of-memory kill of a process, by the monotonic and by the wall clock. */
@@ -99,7 +101,7 @@ export class Tasks {
 
   wake(): void {
     this.trends.wake(this.#now)
-    // This needs no timer, because every heartbeat wakes the agent.
+    // The search for other servers needs no timer, because every heartbeat wakes the agent.
     this.#lookedForServersAt ??= this.#now
     if (this.#now - this.#lookedForServersAt >= serverLook_ms) {
       this.#lookedForServersAt = this.#now
@@ -112,7 +114,7 @@ export class Tasks {
 
   /** The running tasks, which the leader may adopt if it gave them up while this node was unreachable. */
   offer(): { readonly running?: ReadonlyArray<string> } {
-    // An offer would also end the withdrawal of these tasks.
+    // A host that shuts down offers no tasks, because that would end their withdrawal from traffic.
     if (this.#isShuttingDown) return {}
     const running = [...(this.#found?.runningTaskIds ?? [])]
     for (const { taskId, status, ending, isRemoving } of this.controllers.values()) {
@@ -160,13 +162,14 @@ export class Tasks {
     this.#restoredAt = restoredAt
     this.#hasHeardLeader = true
 
-    // A leader that was restored from a backup may have an earlier result. Any other leader ignores the repetition.
+    // The results of checks are reported again, because a leader that was restored from a backup may have earlier ones.
+    // Any other leader ignores the repetition.
     for (const controller of this.controllers.values()) if (controller.status.Check) this.#noteAgain(controller)
   }
 
   /**
-   * Removes all tasks when the node leaves its swarm. That is also the first step of undoing a recovery, so volumes may
-   * be kept.
+   * Removes all tasks when the node leaves its swarm. Leaving is also the first step of undoing a recovery, so
+   * anonymous volumes are kept unless the cluster is known never to have been recovered.
    */
   removeAll(): void {
     this.#removeExcept([], this.#restoredAt !== undefined || !this.#hasHeardLeader)
@@ -263,7 +266,7 @@ export class Tasks {
     const { taskId, status } = controller
     if (controller.isRemoving || this.#noted.get(taskId) === status) return
     this.#noted.set(taskId, status)
-    // Controllers know only monotonic time.
+    // Controllers know only monotonic time, so the timestamp is converted to the wall clock here.
     const offset = this.#options.wallOffset()
     const known = this.trends.statusOf(controller)
     const { OutOfMemoryAt } = this.#memoryKills.get(taskId) ?? {}
@@ -281,7 +284,7 @@ export class Tasks {
   #forget({ taskId }: TaskController): void {
     for (const known of [this.controllers, this.#noted, this.#memoryKills]) known.delete(taskId)
     this.#options.reports.forget(taskId)
-    // The leader confirms nothing for a task that it has deleted.
+    // The leader confirms no drain for a task that it has deleted, so the wait for that ends here.
     this.drained([taskId])
 
     const returned = this.#returned.get(taskId)
@@ -295,7 +298,7 @@ export class Tasks {
     op: EngineOp,
     event: Extract<EngineEvent, { readonly type: "done" | "failed" }>,
   ): void {
-    // #drive adds the remaining containers again.
+    // The reply may remove a container, so all are dropped from the index. #drive adds the remaining ones again.
     for (const id of controller.containerIds) this.#byContainer.delete(id)
     if (event.type === "done") controller.done(this.#now, event.reply)
     else controller.failed(this.#now, op, event.error)
@@ -339,7 +342,8 @@ export class Tasks {
     else if (event.type === "revived") controller.revived(event.containerId)
     else controller.health(event)
     this.#drive(controller)
-    // It may be the container of a successor that was still waiting for its turn.
+    // The revived container may belong to a successor that was still waiting to start, so ended tasks may have to
+    // retire.
     if (event.type === "revived") this.reviewEnded()
   }
 }

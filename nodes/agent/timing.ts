@@ -7,7 +7,10 @@ export interface AgentTiming {
    * it.
    */
   readonly gossipDelay: Millis
-  /** How much longer a task waits for the leader to confirm that its connections are drained. */
+  /**
+   * How long after `gossipDelay` a stopping task still waits for the leader to confirm that its connections are
+   * drained.
+   */
   readonly drainTimeout: Millis
   /** Minimum timeout for a heartbeat's reply. After two timeouts in a row, the agent tries another manager. */
   readonly heartbeatTimeout: Millis
@@ -20,8 +23,8 @@ export interface AgentTiming {
   /** Minimum interval between batches of status reports, so that the changes of many tasks are committed together. */
   readonly gather: Millis
   /**
-   * The same interval for a service while many of its tasks start, because the commits would take CPU time from their
-   * containers.
+   * The longer interval that replaces `gather` while many tasks of a service start on the node, because frequent
+   * commits would take CPU time from their containers.
    */
   readonly gatherWhileStarting?: Millis
   /** Delay before unconfirmed reports are resent. It doubles each time, up to the maximum. */
@@ -32,8 +35,8 @@ export interface AgentTiming {
 }
 
 /**
- * `gossipDelay` is Swarm's (daemon/cluster/executor/container/controller.go). Swarm's dispatcher also batches for 100
- * ms.
+ * The default timing. `gossipDelay` is Swarm's (daemon/cluster/executor/container/controller.go). Swarm's dispatcher
+ * also batches for 100 ms.
  */
 export const defaultAgentTiming: AgentTiming = {
   gossipDelay: 2_000,

@@ -21,8 +21,8 @@ export const isReplicaWithData = ({ task, serviceLabels }: Assignment, mounts: R
   isOfProject(serviceLabels) && task.JobIteration === undefined && mountsData(mounts)
 
 /**
- * Decides how long an unhealthy container may keep running. The task's status records since when, so that this survives
- * a restart of the daemon.
+ * Decides how long an unhealthy container may keep running. The task's status records since when it is spared, so that
+ * this survives a restart of the daemon.
  */
 export class UnhealthyGrace {
   readonly #progress: TaskProgress

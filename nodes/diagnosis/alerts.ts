@@ -37,7 +37,7 @@ interface Watched {
   absent_ms: Millis
   /** The level that this manager has delivered. A warning that becomes a failure is reported again. */
   reported: Problem["Level"] | undefined
-  /** How long the problem has affected each service, and the services that were delivered. */
+  /** How long the problem has affected each service. `reportedServices` has those that a delivered alert has named. */
   readonly affected_ms: Map<string, Millis>
   readonly reportedServices: Set<string>
   isSending: boolean
@@ -127,7 +127,7 @@ const namedServices_max = 10
 /** An alert as one sentence, which names the services that suffer. It quotes no log. */
 export function messageOf({ state, problem }: Alert, reporter: string): string {
   const { Level, Cause, Services, MayStillServe } = problem
-  // The first word keeps a program from taking the sentence for an option or a file.
+  // The sentence starts with a fixed word, so that a program cannot take it for an option or a file.
   const word = state === "resolved" ? "Resolved" : { failure: "Problem", warning: "Warning" }[Level]
   const words = Cause.split(/[^\w-]+/)
   const names = [...new Set(Services)]

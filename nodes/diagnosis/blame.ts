@@ -12,7 +12,7 @@ import type { Suspect } from "./rollback.ts"
  */
 export type Blame = Suspect | "host" | "unknown"
 
-/** What has made a task fail by itself. */
+/** Decides what is at fault for a task that has failed by itself: a part of its spec, or its host. */
 export function blameFor(reader: Reader, service: Service, incident: Incident, task: Task | undefined): Blame {
   const known = knownErrorOf(incident.Detail ?? "")?.blames
   if (incident.Type === "pull-failed") return known === "host" ? known : "image"
@@ -33,8 +33,8 @@ const hasRun = (task: Task): boolean =>
   ["running", "complete", "failed"].includes(task.Status.State) && !failedToStart(task)
 
 /**
- * Whether a task was refused by its engine. A task also ends with an error if a hook fails, or if somebody stops its
- * container.
+ * Whether a task was refused by its engine. An error alone does not show that: a task also has one if a hook fails, or
+ * if somebody stops its container.
  */
 function wasRefused(reader: Reader, task: Task): boolean {
   const hasOwnSteps = Boolean(hooksOf(specOf(reader, task)).PreStart?.length || task.CopyFirst)

@@ -66,7 +66,8 @@ function failedScript(facts: ClusterFacts, service: Service, task: Task): Proble
     ...about("check", ofService(service)),
     ...end,
     Cause: `the check ${service.Spec.Name} has failed: ${end.Cause}`,
-    // Otherwise the script has not run to its end, and says nothing of the other services.
+    // Only a script that has exited gets the advice for checks. After any other end, it says nothing of the other
+    // services.
     ...(incident.Type === "exit" && { Advice: adviceFor(facts, service) }),
   }
 }

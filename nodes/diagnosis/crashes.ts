@@ -23,14 +23,14 @@ const window_ms = hours(1)
 const crashes_min = 3
 
 /**
- * Crashes within this time count as one, because replicas that crash together have one cause, and so have the first
- * attempts after it.
+ * Crashes within this time count as one, because replicas that crash together have one cause, which their first
+ * restarts share.
  */
 const burst_ms = minutes(1)
 
 /**
- * Warnings about crashes at irregular times, each of which is over before it is reported. A service that fails now has
- * its own problem.
+ * Warnings about services that have crashed repeatedly in the last hour, but recover too quickly for any one crash to
+ * be reported. A service that fails now is skipped, because it has its own problem.
  */
 export function* repeatedCrashes(facts: ClusterFacts, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
@@ -99,8 +99,8 @@ const replicaCountOf = (reader: Reader, { ID, Spec }: Service): number =>
   Spec.Mode?.Replicated?.Replicas ?? reader.find("tasks", "service", ID).filter(isDesiredRunning).length
 
 /**
- * A warning if the kernel has killed a process of a container that keeps running, such as a worker of gunicorn or
- * PHP-FPM.
+ * A warning if, in the last hour, the kernel has killed a process of a container that keeps running, such as a worker
+ * of gunicorn or PHP-FPM.
  */
 export function* killedProcesses({ reader, now }: ClusterFacts, service: Service): Work<ReadonlyArray<Problem>> {
   let last: { readonly task: Task; readonly at: Instant } | undefined
@@ -128,8 +128,8 @@ export function* killedProcesses({ reader, now }: ClusterFacts, service: Service
 const killedProcess = "killed process"
 
 /**
- * Adds the killed processes of a failing check's witnesses to its evidence, because that check is the alert that gets
- * read.
+ * Adds to a failing check's evidence the out-of-memory kills in the services whose logs may explain it, because the
+ * check is the alert that gets read.
  */
 export function withKilledProcesses(check: Problem, known: ReadonlyArray<Problem>): Problem {
   const isWitness = (name: string): boolean => check.Witnesses?.some(({ Service }) => Service === name) ?? false

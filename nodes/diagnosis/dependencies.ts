@@ -9,7 +9,10 @@ import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
 import { outagesBehind } from "./outages.ts"
 
-/** Follows `depends_on`: a service that only waits joins the problem that it waits for, and one that crashes comes after it. */
+/**
+ * Relates problems by `depends_on`. A service that only waits is added to the problem of the service that it waits for.
+ * The crash of a service with a broken dependency is listed after that dependency's problem.
+ */
 export function* withDependencies(
   { reader }: ClusterFacts,
   known: ReadonlyArray<Problem>,

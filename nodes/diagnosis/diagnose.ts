@@ -59,7 +59,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
 
   if (facts.listed) return problems.map(withoutRepair)
   if (managers?.Level !== "failure") return problems
-  // Nothing can be written, and the store may be out of date.
+  // Repairs that need a quorum are dropped, because nothing can be written, and the store may be out of date.
   return problems.map((problem) => (needsQuorum(problem.Repair?.Action) ? withoutRepair(problem) : problem))
 }
 

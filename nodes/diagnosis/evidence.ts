@@ -1,5 +1,5 @@
-// What logs say about a problem. For a task that has ended, that is the end of its log. For one that runs, it is what
-// has changed.
+// What logs say about a problem. The end of the log is quoted for a task that has ended, and the lines that are new for
+// one that runs.
 
 import { isErrorLine } from "../../core/error-line.ts"
 import type { Instant } from "../../core/instant.ts"
@@ -71,8 +71,8 @@ function countErrors(lines: ReadonlyArray<string>): ReadonlyMap<string, number> 
 }
 
 /**
- * Leaves out routine errors. Among errors that are not new, the cause is one that has become more frequent, and is not
- * much rarer than another such error.
+ * Leaves out routine errors. An error is kept only if it has become more than twice as frequent as expected, and is
+ * more than half as frequent as the commonest such error.
  */
 function withoutRoutineErrors(
   lines: ReadonlyArray<string>,

@@ -8,7 +8,7 @@ import { isStopped } from "../manager/dispatcher/node-records.ts"
 import type { Problem, Subject } from "../protocol/problem.ts"
 import type { Member } from "../protocol/quorum.ts"
 
-/** A host's fault as a simulation knows it, which is earlier and more exact than its managers do. */
+/** A fault of a simulated host. The simulation knows of it earlier and more exactly than the managers do. */
 export type HostFault = "crashed" | "frozen" | "locked" | "cut off" | "no engine" | "disk full"
 
 /** The state of a cluster, as far as the caller knows it. */
@@ -22,7 +22,10 @@ export interface ClusterFacts {
   readonly hosts?: ReadonlyMap<string, HostFault>
   /** The error for each published port that a simulation cannot open on the user's machine. */
   readonly closedPorts?: ReadonlyMap<number, string>
-  /** Set if the reader has only what a client can list. That is too little to tell whether a command is safe. */
+  /**
+   * Set if the reader has only what a client can list. That is too little to tell whether a repair is safe, so none is
+   * offered.
+   */
   readonly listed?: { readonly volumes: ReadonlyArray<ShownVolume> }
 }
 

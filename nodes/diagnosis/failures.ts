@@ -110,14 +110,14 @@ function failureOf(
   )
 
   if (isPaused(service) && !service.Hold) {
-    // Swarm's message ends with the ID of the task.
+    // The message of a paused update ends with the ID of the failed task, as in Swarm.
     const task = crashed ?? reader.get("tasks", service.UpdateStatus?.Message?.split(" ").at(-1) ?? "")
     if (task) return of("paused", task)
     const event = recordsOfService(reader, service.Spec.Name, ["deploys"]).at(-1)?.Event
     return { state: "paused", task, incident: event?.Kind === "service" ? event.Failed?.Cause : undefined }
   }
 
-  // A slot is also empty for a moment while an update replaces its task.
+  // A task that an update has stopped does not count as given up, because its slot is empty only for a moment.
   const abandoned = tasksOf("given-up").find(({ StopCause }) => typeof StopCause !== "number")
   if (abandoned) return of("given up", abandoned)
   const isRepeated = slots.some(({ failures }) => failures.length > 1 && !failures.slice(0, 2).some(wasInterrupted))

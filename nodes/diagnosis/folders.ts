@@ -34,7 +34,7 @@ export function examineFolderWait(facts: ClusterFacts, service: Service, task: T
 function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string): string {
   if (hasEmptiedHome(reader, task))
     return "mount its disk, or restore the files. It starts by itself when they are back"
-  // Its volumes were moved without the folder, and do not return by themselves.
+  // The task's volumes may have been moved without the folder, and they do not return by themselves.
   const volume = volumeHomeOf(reader, task)
   const move =
     volume && !volume.nodes.includes(nodeId)
@@ -43,7 +43,10 @@ function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string):
   return `let it run on the node with its data again${move}, or copy the folder before you run that command`
 }
 
-/** Tasks that their nodes do not start beside another writer, or without their checkout. */
+/**
+ * The problems of tasks that their nodes hold back, because another container writes to their data, their checkout is
+ * missing, or their engine cannot list its containers.
+ */
 export const heldStarts = (
   { reader }: ClusterFacts,
   service: Service,
@@ -62,7 +65,7 @@ function endOfWait(reason = ""): string {
   return reason.startsWith("waiting for its engine") ? "the engine answers" : "that container has stopped"
 }
 
-/** Databases beside which somebody has started a second server. */
+/** The problems of a service's tasks on whose data directory somebody has started a second database server. */
 export const secondServers = (facts: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
   facts.reader.find("tasks", "service", service.ID).flatMap(({ ID, NodeID = "", Status }): Problem | [] => {
     const { Container, Remedy = "", CanShare, IsUncertain } = Status.OtherServer ?? {}

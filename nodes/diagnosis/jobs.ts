@@ -22,8 +22,8 @@ import { describeEnd } from "./task-end.ts"
 import { witnessesAmong } from "./witnesses.ts"
 
 /**
- * A run counts as hung, and no longer just as slow, if it is older than this and has caused `hungRunDrops` runs to be
- * dropped.
+ * A run counts as hung, and no longer just as slow, if it is older than this and has caused at least `hungRunDrops`
+ * runs to be dropped.
  */
 const hungRun_ms = hours(24)
 const hungRunDrops = 2

@@ -29,8 +29,8 @@ import { witnessesAmong } from "./witnesses.ts"
 const outage_ms_max = minutes(10)
 
 /**
- * Adds the outages that none of these problems names. A mere warning does not cover the outage of a service that used
- * to run.
+ * Adds the long outages of services that none of the `known` problems names. A mere warning does not cover the outage
+ * of a service that used to run.
  */
 export function* withLastingOutages(facts: ClusterFacts, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
@@ -77,7 +77,7 @@ function outageOf({ reader, now }: ClusterFacts, service: Service): Problem | un
   const attempts = attemptsOf(reader, service, tasks)
   const since = Math.max(downSince(attempts), wantedSince(reader, service) - steps)
   const startPeriod = nanosToMillis(Spec.TaskTemplate.ContainerSpec?.Healthcheck?.StartPeriod ?? 0)
-  // Listed tasks may lack their times.
+  // `since` can be NaN, because tasks that a client has listed may lack their times.
   if (Number.isNaN(since) || now - steps - since < outage_ms_max + startPeriod) return undefined
 
   const hasRun = attempts.some(({ unreadySince }) => unreadySince === undefined) || isInWorkingRelease(reader, service)

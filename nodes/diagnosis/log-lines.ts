@@ -11,19 +11,19 @@ export const logLinesRead_max = 200
 
 const lines_max = 10
 
-/** How much of a log is examined. A manager searches it for secrets on its only thread. */
+/** How many characters at the end of a log are examined. A manager searches it for secrets on its only thread. */
 const logLength_max = 65_536
 const lineLength_max = 16_384
 
 /**
- * The largest total size of a task's secrets. Parsing takes up to a millisecond for each kilobyte. This is enough for a
- * bundle of root certificates.
+ * The largest total size of a task's secrets for which its log is still quoted. Parsing takes up to a millisecond for
+ * each kilobyte. This is enough for a bundle of root certificates.
  */
 const secrets_bytes_max = 256 * 1024
 
 /**
- * All that has to be removed from a task's log. Undefined if the log must not be quoted: a value is unknown or too
- * short, or all of them are too large.
+ * The secrets that have to be removed from a task's log. Undefined if the log must not be quoted, because a secret's
+ * value is unknown or too short, or the secrets together are too large.
  */
 export function secretsIn(reader: Reader, spec: TaskSpec): Secrets | undefined {
   const secrets: Array<SecretFile> = []
@@ -73,13 +73,13 @@ export interface Quote {
   readonly Lines: ReadonlyArray<string>
   /** The line that says why the program has ended. Absent if the log is empty. */
   readonly Line?: string
-  /** Whether the program has marked that line as an error. */
+  /** Whether the program has marked `Line` as an error. */
   readonly IsError?: true
   /** The last line, if it is not `Line`. */
   readonly FinalLine?: string
   /** Only for a log since some time: whether no earlier line is like `Line`. */
   readonly IsNew?: true
-  /** If `Line` is new but no error: an error since that time which is like an earlier one. */
+  /** Only if `Line` is new but not an error: an error from the same period that is like an earlier one. */
   readonly RepeatedError?: string
 }
 
@@ -91,7 +91,7 @@ export function quoteOfLines(lines: ReadonlyArray<string>, secrets: Secrets): Qu
 
   const isAbove = error.at < lines.length - lines_max
   const Lines = isAbove ? [lines[error.at] ?? "", "...", ...lines.slice(2 - lines_max)] : lines.slice(-lines_max)
-  // A line of JSON has been decoded, which may have revealed a secret.
+  // Secrets are removed once more, because decoding a line of JSON may have revealed one.
   const Line = failureWithDetail("exit", error.text, secrets).Detail
   const last = lastStatementOf(lines)?.text ?? ""
   const FinalLine = error.text.includes(last) ? undefined : failureWithDetail("exit", last, secrets).Detail

@@ -6,7 +6,10 @@ import { diskAdvice } from "./nodes.ts"
 
 const heading = about("quorum", named("cluster", "managers"))
 
-/** The problem that keeps any write from succeeding. The managers in its `Nodes` get no problem of their own. */
+/**
+ * The problem of the managers that keeps every write from succeeding, if there is one. The managers in its `Nodes` get
+ * no problem of their own.
+ */
 export function managersProblem(facts: ClusterFacts): Problem | undefined {
   const { managers = [] } = facts
   const { problem: Cause, isLost, unwritable } = quorumOf({ managers })

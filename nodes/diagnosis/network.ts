@@ -7,7 +7,7 @@ import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, isOutOfAction, ofNode } from "./facts.ts"
 
-/** The number of further reports of the same thing that are listed. */
+/** The most reports of other nodes about the same subject that a problem lists as evidence. */
 const reports_max = 5
 
 /** What nodes report about ports, their hosts and each other. Many nodes that miss one peer are one problem. */
@@ -96,7 +96,7 @@ function adviceFor(node: Node, { Type, Subject }: NodeProblem): string {
   return "let the overlay's traffic pass between the two hosts: UDP port 4789 by default, and ESP if it is encrypted"
 }
 
-/** The services that publish the port, or are reached through the silent node. */
+/** The services that a report affects: those that publish its port, or that have tasks with networks on its node. */
 function servicesOf(reader: Reader, { Type, Subject }: NodeProblem): ReadonlyArray<string> {
   if (Type === "port-taken") {
     const [number, protocol] = Subject.split("/")

@@ -24,8 +24,8 @@ import { about, type ClusterFacts, type Consequence, isOutOfAction, named, ofNod
 const consequences_max = 8
 
 /**
- * The problems of nodes: lost nodes, each with all its consequences, bad disks and lack of CPU. `explained` has the IDs
- * of nodes to leave out.
+ * The problems of nodes, such as lost nodes with all their consequences, bad disks and lack of CPU. `explained` has the
+ * IDs of nodes to leave out.
  */
 export function* nodeProblems(
   facts: ClusterFacts,
@@ -132,7 +132,7 @@ const diskProblem = (node: Node, disk: DiskReport): Problem => ({
 })
 
 function lostNode(facts: ClusterFacts, node: Node, consequences: ReadonlyArray<Consequence>): Problem {
-  // Data that exists nowhere else matters most.
+  // Consequences with a last resort come first, because they concern data that exists nowhere else.
   const sorted = consequences.toSorted((a, b) => Number(Boolean(b.lastResort)) - Number(Boolean(a.lastResort)))
   const isUp = hostAnswers(facts, node.ID)
   const serving = isUp ? servingTasksOn(facts.reader, node) : []

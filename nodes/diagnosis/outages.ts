@@ -13,9 +13,9 @@ import type { Problem } from "../protocol/problem.ts"
 import { about, ofService } from "./facts.ts"
 
 /**
- * The outages behind failing checks and crashes. A service without a running task is no problem while it merely starts,
- * or if somebody has stopped it. It becomes one when a check fails, or a service that needs it crashes. Without
- * `depends_on`, only a service that is being rolled back is assumed to be needed.
+ * Finds the services that are down behind failing checks and crashes. A service without a running task is no problem
+ * while it merely starts, or if somebody has stopped it. It becomes one when a check fails, or a service that needs it
+ * crashes. Without `depends_on`, only a service that is being rolled back is assumed to be needed.
  */
 export function* outagesBehind(reader: Reader, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const explained = new Set(known.flatMap(({ Level, Services }) => (Level === "failure" ? Services : [])))

@@ -104,7 +104,7 @@ function* searchFor(facts: ClusterFacts, room: Room, service: Service, tasks: Re
   return { service, tasks, request, candidates, hasData: withData.size > 0 }
 }
 
-/** How many such tasks surely fit on a node that has room for one. */
+/** How many tasks with this request surely fit on a node that has room for one of them. */
 function capacityOf(request: Request, info: NodeInfo): number {
   const { nanoCpus, memoryBytes, hostPorts, generic, maxReplicas, serviceId } = request
   if (hostPorts.length > 0 || generic.length > 0) return 1
@@ -116,7 +116,7 @@ function capacityOf(request: Request, info: NodeInfo): number {
   return Math.floor(Math.min(...limits))
 }
 
-/** Whether all tasks could run on this node, and none would start there without its data. */
+/** Whether all tasks could run on the candidate's node, and none would start there without its data. */
 const takesAll = ({ request, tasks, hasData }: Search, candidate: Candidate): boolean =>
   capacityOf(request, candidate.info) >= tasks.length && (candidate.hasData || !hasData)
 

@@ -25,7 +25,7 @@ export function* releaseProblems(facts: ClusterFacts, known: ReadonlyArray<Probl
   const stacks = new Set<string>()
   yield* each(reader.all("services"), (service) => {
     stacks.add(stackNameOf(service.Spec) ?? "")
-    // A rollback that a user asks for keeps the previous spec.
+    // Only an automatic rollback is a problem. It leaves no `PreviousSpec`, whereas one that a user asks for does.
     const { UpdateStatus, PreviousSpec, Deploy, UpdatedAt } = service
     const isRolledBack = UpdateStatus?.State === "rollback_started" || UpdateStatus?.State === "rollback_completed"
     if (isRolledBack && !PreviousSpec && isNews(Deploy?.At ?? UpdatedAt))
@@ -45,8 +45,8 @@ export function* releaseProblems(facts: ClusterFacts, known: ReadonlyArray<Probl
 }
 
 /**
- * Whether a release still counts as failed. Late crashes do not make it so, because the service's own problems show
- * whether they are over.
+ * Whether a release still counts as failed. One that failed only later counts only if a service was rolled back,
+ * because a service's own problems show whether its crashes are over.
  */
 const isStillFailed = ({ Release: { Failed, Outcome } }: ReleaseRecord): boolean =>
   Failed === true &&
@@ -89,7 +89,7 @@ function rolledBackUpdate(reader: Reader, service: Service): Problem {
   }
 }
 
-/** The end of the last task that has failed since a change began. */
+/** Describes how the last failed task of a service ended, among the tasks that were created at or after `since`. */
 function lastFailure(reader: Reader, service: Service, since = ""): ReturnType<typeof describeEnd> | undefined {
   const failed = reader
     .find("tasks", "service", service.ID)

@@ -29,8 +29,8 @@ const suspects = {
 export type Suspect = keyof typeof suspects
 
 /**
- * The remedy with `advice`. It includes a rollback if the last change is to blame, an earlier spec has worked, and
- * going back is safe.
+ * Builds a remedy around `advice`. It includes a rollback if the last change is to blame, an earlier spec has worked,
+ * and going back is safe.
  */
 export function* rollbackFor(facts: ClusterFacts, service: Service, part: Suspect, advice: string): Work<Remedy> {
   const { reader } = facts
@@ -46,8 +46,8 @@ export function* rollbackFor(facts: ClusterFacts, service: Service, part: Suspec
   if (facts.listed || isUndoneAnyway || !(isOfBadRelease || hasFailedInUpdate(reader, service)))
     return { Advice: advice }
 
-  // The services of a release belong together, so they are rolled back together. If the last release is a rollback, the
-  // user or the leader has just left all that came after its target.
+  // The services of a release belong together, so they are rolled back together. If the last release is itself a
+  // rollback, no release after its target is offered: the user or the leader has just left those.
   const newest = last?.Release.Restores ?? Number.POSITIVE_INFINITY
   const good = releases.findLast((record) => isOfBadRelease && isGood(record) && record.Release.Number <= newest)
   const before = good?.Services.find((spec) => spec.Name === Name)

@@ -32,8 +32,8 @@ import type { Room } from "./room.ts"
 import { examineVolumeWait } from "./volumes.ts"
 
 /**
- * The number of a service's tied tasks that are examined. Tasks that are tied to a node can each wait for a different
- * reason.
+ * The most pending tasks of a service that are examined one by one. Those are the tasks that are bound to a node or
+ * wait for volumes, each of which can have its own reason.
  */
 const tiedTasks_max = 20
 
@@ -92,7 +92,7 @@ function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<Readon
   ]
 }
 
-/** Containers that somebody has started again after their tasks had ended. */
+/** Warnings about containers that somebody has started again after their tasks had ended. */
 export function* revivedContainers(facts: ClusterFacts, service: Service): Work<ReadonlyArray<Problem>> {
   const problems: Array<Problem> = []
   yield* scan(facts.reader.find("tasks", "service", service.ID), (task) => {
@@ -114,7 +114,7 @@ export function* revivedContainers(facts: ClusterFacts, service: Service): Work<
   return problems
 }
 
-/** Unhealthy replicas that their nodes do not stop. */
+/** Warnings about unhealthy replicas that their nodes do not stop, because a user's command was running in them. */
 export function* sparedReplicas(facts: ClusterFacts, service: Service): Work<ReadonlyArray<Problem>> {
   const problems: Array<Problem> = []
   yield* scan(facts.reader.find("tasks", "service", service.ID), (task) => {
@@ -178,7 +178,8 @@ function* examinePending(
 }
 
 /**
- * The problem of tasks that get no address or port. Such a task stays new, as does one that waits for other services.
+ * The problem of tasks that get no address or port. Such a task stays new. So does one whose service waits for others,
+ * which is why such a service is skipped.
  */
 function unallocated(service: Service, tasks: ReadonlyArray<Task>): ReadonlyArray<Problem> {
   const stuck = tasks.filter(({ Status }) => Status.State === "new" && Status.Err)

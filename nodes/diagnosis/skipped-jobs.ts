@@ -11,7 +11,10 @@ import { choiceFor } from "../manager/stacks/rollback-jobs.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
 
-/** Jobs without a label that a rollback has skipped, if a service that reads their output fails, or a check does. */
+/**
+ * The problems of jobs that a rollback has skipped, and that have no label `drydock.rollback`. A job is reported if a
+ * service reads its output, and such a service or a check fails.
+ */
 export function* skippedJobProblems(
   { reader }: ClusterFacts,
   known: ReadonlyArray<Problem>,

@@ -69,7 +69,7 @@ function missingWhileIdle(facts: ClusterFacts, record: VolumeRecord): ReadonlyAr
   return [{ ...homeless(facts, first.service, record), Cause, Services }]
 }
 
-/** A lost node is the root cause for the services that have started elsewhere without their data. */
+/** The services that have started elsewhere without their data on a lost node, as consequences of that node's loss. */
 export const dataOnLostNodes = (facts: ClusterFacts): ReadonlyArray<Consequence> =>
   facts.reader.find("volumes", "state", "left").flatMap(({ ID, Users }) =>
     Users.flatMap(({ Service, DataOn }) => {
@@ -114,7 +114,8 @@ function leftData(facts: ClusterFacts, volume: string, { Service, Node, DataOn }
     return repairedBy(advice, { Type: "use-volume", Volume: volume, Node: nodeArgument(reader, holder.ID) })
   }
 
-  // The way back is named even while it is closed, so that the last resort is never the only command.
+  // The command that returns to the data is named even while it cannot work, so that the last resort is never the only
+  // command.
   const remedy = wayBack()
   const isKnown = holder !== undefined || reader.find("nodes", "name", DataOn).length > 0
   const command = commandLine(["volume", "use"], volume, holder ? nodeArgument(reader, holder.ID) : DataOn)
@@ -171,7 +172,8 @@ export function examineVolumeWait(
       const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
       return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
     }
-    // These waits end by themselves.
+    // A wait for a move, an import, a new volume, a confirmation or reconnecting nodes ends by itself, and is no
+    // problem.
     if (Move || Import || (Missing && NewBy) || (Unconfirmed && !Doubt) || (!Fixed && reconnectWaitOf(reader)))
       return []
     if (!Fixed || !exists || Missing || Unconfirmed) return [homeless(facts, service, record)]
@@ -198,7 +200,8 @@ function homeless(facts: ClusterFacts, service: Service, record: VolumeRecord): 
     Advice,
   }
 
-  // A host that has joined again still has the very copy that was last used. The source of a move never has.
+  // A repair is offered only for the very copy that was last used, as on a host that has joined again. The copy that
+  // the source of a move has kept is always older.
   const [newest] = copies
   const node = reader.get("nodes", newest?.nodeId ?? "")
   const isSame = Fixed && !Doubt && newest?.copy?.Kind !== "kept" && newest !== undefined && isLatest(record, newest)
@@ -239,7 +242,7 @@ function lastResortOf(facts: ClusterFacts, service: Service, record: VolumeRecor
   return { Command, Loses: `all data in ${record.ID}` }
 }
 
-/** Services that share data or a socket, and run on different nodes. */
+/** Warnings about services that share data or a socket, but run on different nodes. */
 export function* splitGroups({ reader, listed: isPartial }: ClusterFacts): Work<ReadonlyArray<Problem>> {
   if (isPartial) return []
   const problems: Array<Problem> = []

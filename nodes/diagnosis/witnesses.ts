@@ -12,7 +12,10 @@ import { secretsOfTask } from "./log-lines.ts"
 /** The number of logs that a client reads for one check. */
 const witnesses_max = 40
 
-/** When a failing check last passed. It is an estimate if its node is older, or its engine no longer had that run. */
+/**
+ * When a failing check last passed. The time is an estimate if its node runs an older release, or its engine no longer
+ * had that run.
+ */
 export function lastPassOf({ Spec }: Service, { Status, UpdatedAt }: Task): string {
   if (Status.Check?.PassedAt) return Status.Check.PassedAt
 
@@ -23,8 +26,8 @@ export function lastPassOf({ Spec }: Service, { Status, UpdatedAt }: Task): stri
 }
 
 /**
- * The tasks whose logs may explain a failing check. Its output says that requests fail, and any replica of the stack's
- * other services may log why.
+ * The tasks whose logs may explain a failing check. The check's own output only says that requests fail, and any
+ * replica of the stack's other services may log why.
  */
 export function witnessesOf(reader: Reader, { Spec }: Service, Since: string): ReadonlyArray<Witness> {
   const runs = (task: Task): boolean => task.Status.State === "running" && isDesiredRunning(task)

@@ -21,8 +21,9 @@ export const failureTimes = (reader: Reader, { ID, Spec }: Service): ReadonlyArr
     .map(({ CreatedAt }) => fromRfc3339(CreatedAt))
 
 /**
- * The latest revision that the cluster has seen working, and whose tasks differ from the present one's. Jobs have none.
- * A revision that somebody has left for an earlier one never counts: it had a fault, although its tasks may have run.
+ * The latest revision that the cluster has seen working, and whose tasks differ from the present one's. A job has no
+ * such revision. A revision that somebody has left for an earlier one never counts: it had a fault, although its tasks
+ * may have run.
  */
 export function* lastWorkingRevision(reader: Reader, service: Service): Work<RevisionRecord | undefined> {
   if (service.JobStatus) return undefined

@@ -4,7 +4,7 @@ import { parseAddress } from "../../core/ip.ts"
 
 /** Where a node listens and under which address others reach it. */
 export interface Addresses {
-  /** "ip:port". */
+  /** The "ip:port" at which the node's manager listens. */
   readonly listenAddr: string
   readonly advertiseAddr: string
   /** The IP address of `advertiseAddr`. */
@@ -12,7 +12,7 @@ export interface Addresses {
   /** The IP address at which other hosts reach its containers, if it differs from `addr`. */
   readonly dataPathAddr?: string
   /**
-   * The address for its containers, if the host did not have that address when it joined, because a router translates
+   * The data path address, if none of the host's interfaces had it when the host joined, because a router translates
    * it.
    */
   readonly natAddr?: string

@@ -19,14 +19,14 @@ export type AgentEvent = Exclude<AgentOutput, { readonly type: "send" | "command
 export class EngineCommands {
   readonly #platform: Pick<Platform, "engine">
   #last = 0
-  /** The last number that the earlier agents used. */
+  /** The highest command number that earlier agents used. */
   #earlier = 0
 
   constructor(platform: Pick<Platform, "engine">) {
     this.#platform = platform
   }
 
-  /** Call this when another agent starts. */
+  /** Continues the numbering for a new agent. Call this when that agent starts. */
   restart(): void {
     this.#earlier = this.#last
   }

@@ -7,7 +7,7 @@ import type { Identity } from "./identity.ts"
 import type { CertificateEvent, Platform } from "./platform.ts"
 import type { SigningAuthority } from "./signing-authority.ts"
 
-/** The delay between two attempts, and how long one may take. */
+/** The delay before a failed renewal is retried. A manager that signs for itself retries after `attempt_ms` instead. */
 const retry_ms = seconds(1)
 const attempt_ms = seconds(5)
 /**
@@ -21,13 +21,14 @@ const answer_ms = minutes(5)
  */
 const sessionless_ms = seconds(60)
 /**
- * The minimum time between two regular renewals. On a host whose clock is far ahead, every new certificate looks old.
+ * The minimum time between two regular renewals, or a tenth of the certificate's lifetime if that is shorter. On a host
+ * whose clock is far ahead, every new certificate looks old.
  */
 const rest_ms = minutes(5)
 
 export interface CertificateRenewerOptions {
   readonly identity: () => Identity | undefined
-  /** Undefined on a worker. */
+  /** What the node's manager signs certificates with. Undefined on a worker. */
   readonly authority: () => SigningAuthority | undefined
   readonly problem: () => CertificateProblem | undefined
   readonly renewed: (identity: Identity) => void
@@ -53,7 +54,7 @@ export class CertificateRenewer {
   #isRemoved = false
   /** Whether another manager claims that the member was removed. */
   #isDoubted = false
-  /** The node has had no session for a minute. */
+  /** Whether the node has had no session for about a minute. */
   #isSessionless = false
   /** The last event that was reported, so that each attempt does not repeat it. */
   #reported = ""
@@ -186,7 +187,8 @@ export class CertificateRenewer {
       const isDoubted = this.#isDoubted
       this.#isDoubted = false
       if (outcome === undefined || Result.isFailure(outcome)) {
-        // A manager may not have read its log yet. For a worker, only a change of some clock can help.
+        // With an invalid certificate, a manager retries soon, because it can sign its own once it has read its log. A
+        // worker waits longer, because only a change of some clock can help it.
         const isHopeless = problem !== undefined && current.raftId === undefined
         const canWait = isHopeless || (this.#isSessionless && !this.#isDue())
         this.#setAlarm(this.#platform.now() + (canWait ? this.#spread(sessionless_ms) : retry_ms))
@@ -194,7 +196,7 @@ export class CertificateRenewer {
         return
       }
       const { role, raftId } = outcome.success.admission
-      // The member was not removed, or not yet.
+      // The same role and Raft ID disprove the claim that the member was removed, at least for now.
       if (isDoubted && role === current.role && raftId === current.raftId && !this.#isDue()) this.#schedule()
       else this.#take(current, outcome.success)
     })

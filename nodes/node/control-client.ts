@@ -30,8 +30,8 @@ export class ControlClient {
   #lastNumber = 0
 
   /**
-   * Sends a request to the cluster. With `streams`, the answer to a list is a Listing. Errors: 503 where no manager runs;
-   * whatever the cluster answers.
+   * Sends a request to the cluster. With `streams`, the answer to a list is a Listing. Errors: 503 where no manager
+   * runs; otherwise those of the cluster.
    */
   request(request: ControlRequest, reply: Reply, { streams = false } = {}): void {
     if (this.#manager === undefined) {

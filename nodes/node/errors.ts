@@ -1,7 +1,9 @@
 import { type ApiError, apiError, rpcError } from "../../core/errors.ts"
 import { type DiskReport, describeDisk } from "../../core/model/node.ts"
 
-/** Docker's errors for a host that cannot do what it is asked (moby daemon/cluster/errors.go). */
+/**
+ * The error of a host that is in no swarm. It has Docker's wording, like many below (moby daemon/cluster/errors.go).
+ */
 
 export const notPart = apiError(503, "This node is not part of a swarm")
 
@@ -81,7 +83,7 @@ export function managerLeaves(managers: { readonly reachable: number; readonly u
   return apiError(503, participating + lost + onlyWay)
 }
 
-/** The same error when the number of managers is unknown. */
+/** The error for a manager that tries to leave without force, when the number of managers is unknown. */
 export const managerLeavesBlindly = apiError(
   503,
   `You are attempting to leave the swarm on a node that is participating as a manager. ${onlyWay}`,

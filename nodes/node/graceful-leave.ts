@@ -15,8 +15,8 @@ export interface GracefulLeaveCallbacks {
 }
 
 /**
- * Removes a leaving manager from the consensus group before it stops. That may take a while: until another manager is back, or removed too, the others
- * may have no quorum without this one. After a timeout the manager leaves anyway.
+ * Removes a leaving manager from the consensus group before it stops. That may take a while, because the remaining
+ * managers may lack a quorum until one that is down is back or removed. After a timeout the manager leaves anyway.
  */
 export class GracefulLeave {
   readonly #callbacks: GracefulLeaveCallbacks
@@ -30,7 +30,8 @@ export class GracefulLeave {
   begin(then: (isOut: boolean) => void): void {
     if (this.#then) return
     this.#then = then
-    // Compare the callback: when the timer fires, the host may already be leaving another swarm.
+    // The timer checks that `then` is still the current callback, because the host may be leaving another swarm by
+    // then.
     this.#callbacks.after(timeout_ms + this.#callbacks.extra_ms(), () => this.#then === then && this.#end(false))
     this.#ask(then)
   }

@@ -36,7 +36,7 @@ export class GracefulStop {
    */
   announceStop(timeout: Millis, done: () => void): void {
     const session = this.#node.agent()?.machine.session
-    // A running agent would register with the next leader, and be ready again.
+    // The agent is stopped first, or it would register with the next leader and make the node ready again.
     this.#node.agent()?.stop()
     if (session === undefined) {
       done()

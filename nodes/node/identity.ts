@@ -5,7 +5,7 @@ import type { BootstrapOptions } from "../manager/initial-members.ts"
 
 /** A certificate as a platform keeps it. */
 export interface Certificate {
-  /** What `docker node inspect` shows of it. */
+  /** What `docker node inspect` shows of the certificate. */
   readonly tls: NonNullable<NodeDescription["TLSInfo"]>
   /** The digest of the root certificate that signed it (RootCa.Digest). */
   readonly digest: string
@@ -27,7 +27,7 @@ export interface Identity extends Admission {
   /** The IP address at which other hosts reach its containers, if it differs from `addr`. */
   readonly dataPathAddr?: string
   /**
-   * The address for its containers, if the host did not have that address when it joined, because a router translates
+   * The data path address, if none of the host's interfaces had it when the host joined, because a router translates
    * it.
    */
   readonly natAddr?: string
@@ -39,9 +39,12 @@ export interface Identity extends Admission {
   readonly founding?: BootstrapOptions
   /** The index of the entry with which `--force-new-cluster` made this manager the only one. */
   readonly recoveredAt?: number
-  /** The Raft ID that has stored data on this disk. If the disk is then found empty, the member's votes are lost. */
+  /**
+   * The ID of the Raft member that has stored data on this disk. If its storage is later found empty, its votes are
+   * lost.
+   */
   readonly storedAs?: number
-  /** The Raft ID whose data is lost: the node asks for another one. */
+  /** The ID of a Raft member whose data is lost. The node then asks the managers for another ID. */
   readonly lostMember?: number
   /**
    * Whether this worker was a manager. If so, it keeps listening and redirects agents that were offline and still take

@@ -108,7 +108,7 @@ export class NodeRuntime {
     return store && clusterOf(store)
   }
 
-  /** Undefined while the node's certificate is valid. */
+  /** Why other nodes may refuse this node's certificate. Undefined while it is valid. */
   get certificateProblem(): CertificateProblem | undefined {
     return this.identity && certificateProblem(this.identity, wallTime(this.#platform), this.#manager !== undefined)
   }
@@ -136,7 +136,7 @@ export class NodeRuntime {
   restore(identity: Identity, unlockKey: string | undefined, state: Save, failed: () => void): void {
     const { member } = this.#platform
     this.storage.unlockKey = unlockKey
-    // The storage is encrypted with a key of the identity.
+    // The identity is set before the save, because the member's storage is encrypted with one of its keys.
     this.storage.identity = identity
     member.wipe()
     const saved = (durable: boolean): void => {
@@ -244,7 +244,7 @@ export class NodeRuntime {
     this.#agent?.input({ type: "clone-refused", clone: { nodeId, address } })
   }
 
-  /** A link has dropped a message that its peer would refuse. */
+  /** Reports that a link has dropped a message that its peer would refuse. */
   unsendable(reason: string): void {
     this.#agent?.input({ type: "unsent", reason })
   }
@@ -258,7 +258,7 @@ export class NodeRuntime {
     this.#platform.links.shutDown?.()
   }
 
-  /** Messages from other nodes have been waiting this long to be handled. */
+  /** Tells the manager how long messages from other nodes have been waiting to be handled. */
   linksBehind(waited_ms: Millis): void {
     this.#manager?.input({ type: "links-behind", waited_ms })
   }
@@ -370,12 +370,13 @@ export class NodeRuntime {
   #startManager(identity: Identity, stored: PersistentState | undefined): void {
     const { raftId } = identity
     if (raftId === undefined || stored === undefined) {
-      // Its member was removed from the group, and no manager has told the node its new role yet.
+      // The node's Raft member was removed from the group, and no manager has told the node its new role yet.
       this.#renewer.memberRemoved(undefined)
       return
     }
     if (identity.storedAs === raftId && isEmpty(stored)) {
-      // It may have voted before. As the same member it could vote twice, or create a second swarm.
+      // The member's storage is lost, but it may have voted before. Under the same ID it could vote twice, or create a
+      // second swarm.
       this.storage.identity = { ...identity, lostMember: raftId }
       this.#renewer.memberRemoved(raftId)
       this.#callbacks.storageLost()
@@ -412,7 +413,7 @@ export class NodeRuntime {
         this.#memberRemoved()
         break
       case "removal-claimed":
-        // A node that leaves has nothing else to wait for.
+        // A node that is leaving believes the claim without checking it, because its removal is all that it waits for.
         if (this.#gracefulLeave.isWaiting) this.#memberRemoved()
         else this.#renewer.checkMembership(event.by)
     }
@@ -452,12 +453,13 @@ export class NodeRuntime {
 
   #checkReady(): void {
     if (this.identity === undefined || !this.#hasSession) return
-    // A manager has a session with itself even if nobody else accepts its certificate. Renewal starts a new session.
+    // An expired certificate keeps the node from being ready, because a manager has a session with itself even if
+    // nobody else accepts its certificate. A renewal starts a new session, which repeats this check.
     if (this.certificateProblem?.type === "expired") return
     if (this.identity.role === "worker" || this.manager?.isMember === true) this.#callbacks.ready()
   }
 
-  /** The node has a new certificate, and perhaps another role. */
+  /** Stores a renewed identity, and stops or starts the manager if the node's Raft ID has changed. */
   #renewed(identity: Identity): void {
     const { raftId } = identity
     if (raftId !== this.identity?.raftId) {

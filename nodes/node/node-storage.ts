@@ -17,7 +17,7 @@ export class NodeStorage {
   #epoch = 0
   /** Counts the calls of `saveRenewed`. */
   #renewals = 0
-  /** The storage may still have the state of a member that the identity no longer names. */
+  /** Whether the storage may still have the state of a member that the identity no longer names. */
   #hasFormerMember = false
 
   /** `progressed` is called when the disk has finished a load or a save. */
@@ -41,7 +41,10 @@ export class NodeStorage {
     })
   }
 
-  /** Stores the identity of a node that has just joined. It must not name a new member while a former one's files exist. */
+  /**
+   * Stores the identity of a node that has just joined. The member's storage is wiped first, so that a new member never
+   * gets a former one's files.
+   */
   saveFirst(identity: Identity, durable: () => void): void {
     this.identity = identity
     this.#wipeMember(() => this.save(identity, durable))

@@ -25,8 +25,8 @@ import type { Certificate, Identity } from "./identity.ts"
 import type { SigningAuthority } from "./signing-authority.ts"
 
 /**
- * The host under a SwarmNode, simulated or real. Nothing here blocks or returns a promise. Callbacks come after the call has returned, and never after
- * the node was halted.
+ * The host under a SwarmNode, simulated or real. Nothing here blocks or returns a promise. Unless its comment says
+ * otherwise, a callback comes after the call has returned. None comes after the node was halted.
  */
 export interface Platform {
   /** Monotonic time. */
@@ -38,7 +38,7 @@ export interface Platform {
   readonly clock?: () => ClockState
   /** Creates a timer. The returned function sets it, replacing the earlier time, or turns it off if given undefined. */
   readonly alarm: (ring: () => void) => (at: Instant | undefined) => void
-  /** Different at every start of the process. */
+  /** The source of randomness. Its sequence differs at every start of the process. */
   readonly random: Random
   /** The host's own IP address, advertised by default. */
   readonly address: string
@@ -60,7 +60,7 @@ export interface Platform {
   readonly raftTiming?: Partial<Timing>
   readonly electionTimeout_ms?: ManagerOptions["electionTimeout_ms"]
   readonly logAssertion?: ManagerOptions["logAssertion"]
-  /** Default: Drydock's. Only a simulation has another. */
+  /** Whose behaviour the node follows. The default is Drydock's, and only a simulation sets another. */
   readonly policy?: Policy | undefined
   /**
    * Called with the work that a step of the manager has done, as WorkMeter counts it. Absent where work takes real
@@ -102,7 +102,7 @@ export interface Links {
   readonly open: (identity: Identity) => void
   /** Checks, before a host becomes a manager, that it can listen at "ip:port". `done` gets the system's reason why not. Absent where it always can. */
   readonly tryListen?: (listenAddr: string, done: (why: string | undefined) => void) => void
-  /** Called when the node has left its swarm. */
+  /** Closes all links, because the node has left its swarm. */
   readonly close: () => void
   /** Sends a message. This never fails, but messages may be lost. A node can send to itself. */
   readonly send: (nodeId: string, envelope: Envelope) => void
@@ -110,7 +110,10 @@ export interface Links {
   readonly know: (nodeId: string, addr: string) => void
   /** Keeps links to these managers open, in case one of them becomes the leader. Absent where links cost nothing. */
   readonly standBy?: (nodeIds: ReadonlyArray<string>) => void
-  /** See the manager's output `encode-ahead`. Absent where messages are not encoded. */
+  /**
+   * Encodes network records before the messages that will carry them: see the manager's output `encode-ahead`. Absent
+   * where messages are not encoded.
+   */
   readonly encodeAhead?: (records: ReadonlyArray<NetworkRecord>) => void
 }
 
@@ -122,11 +125,17 @@ export interface MemberStorage {
    * called at once. It is not called if another load or a wipe comes first.
    */
   readonly load: (loaded: (stored: PersistentState) => void) => void
-  /** Calls `done(true)` when durable, in the order of saves; `done(false)`: the disk refused this save and all later ones. */
+  /**
+   * Stores a save. Calls `done(true)` once it is durable, in the order of the saves. `done(false)` means that the disk
+   * has refused this save and all later ones.
+   */
   readonly save: (save: Save, done: (durable: boolean) => void) => void
   /** Returns the changes in a log entry by its index, where that is cheaper than decoding them. */
   readonly decode?: ManagerOptions["decode"]
-  /** The same shortcut for encoding a snapshot. `last` is the entry that changed the store last, where it is known. */
+  /**
+   * Encodes a snapshot, where the storage has a cheaper way than the store's own. `last` is the entry that changed the
+   * store last, where it is known.
+   */
   readonly encode?: ManagerOptions["encode"]
   /**
    * Writes a snapshot ahead of the save that will contain it, so that neither that save nor others take long. `done` is
@@ -138,7 +147,7 @@ export interface MemberStorage {
    * it.
    */
   readonly note?: (index: number, changes: ReadonlyArray<Applied>) => void
-  /** Deletes everything, including the saves under way, when the member has left its group for good. */
+  /** Deletes all of the member's state, including the saves under way. */
   readonly wipe: () => void
   /** Calls back once all earlier loads and wipes have finished. Absent where they take no time. */
   readonly whenIdle?: (done: () => void) => void
@@ -195,7 +204,7 @@ export interface Authority {
 /** What became of a certificate that is expired or not yet valid. */
 export type CertificateEvent =
   | { readonly type: "renewed locally" }
-  /** `reason`: why a manager could not renew it. */
+  /** The certificate is still invalid. `reason` says why a manager could not renew its own. */
   | { readonly type: "invalid"; readonly message: string; readonly reason?: string }
 
 export interface SecretsRequest {
@@ -213,7 +222,7 @@ export interface JoinParameters {
   readonly remote: string
   readonly token: string
   readonly availability: Availability
-  /** The same in every attempt, so that an attempt whose response was lost creates no second node. */
+  /** An ID that is the same in every attempt, so that an attempt whose response was lost creates no second node. */
   readonly joinId: string
   /** Called when the manager has proved that it belongs to the token's swarm, and before it decides. */
   readonly reached?: () => void

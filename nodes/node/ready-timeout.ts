@@ -5,7 +5,10 @@ import type { Platform } from "./platform.ts"
 /** How long the client of `init` or `join` waits while nothing happens. It is Swarm's limit for the whole wait. */
 const idle_ms = seconds(20)
 
-/** How long that client waits at most. A manager that never gets its vote may still be sent entries for ever. */
+/**
+ * How long the client of `init` or `join` waits at most. A manager that never gets its vote may still be sent entries
+ * for ever.
+ */
 const wait_ms_max = minutes(5)
 
 /**
@@ -30,7 +33,8 @@ export function startReadyTimeout(platform: Platform, runtime: NodeRuntime, time
       timedOut()
       return
     }
-    // Creating a database takes many flushes. Its end counts as progress.
+    // The node is judged only once its pending writes have ended, which counts as progress. Creating a database takes
+    // many flushes.
     setAlarm(endsAt)
     runtime.storage.whenStored(judge)
   })

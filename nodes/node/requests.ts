@@ -8,16 +8,18 @@ import type { Availability } from "../../core/model/node.ts"
 export interface InitRequest {
   readonly listenAddr: string
   readonly advertiseAddr: string
-  /** An IP address or an interface. */
+  /** The address for the traffic of overlay networks: an IP address or the name of an interface. */
   readonly dataPathAddr?: string
-  /** 0 means Swarm's default, 4789. */
+  /** The UDP port for the traffic of overlay networks. 0 means Swarm's default, 4789. */
   readonly dataPathPort: number
   readonly forceNewCluster: boolean
   readonly spec: ClusterSpec
   readonly availability: Availability
-  /** Without it, a swarm has Swarm's own pool and subnet size. */
+  /**
+   * The address ranges from which networks get their subnets. If absent, Swarm's default pool and subnet size apply.
+   */
   readonly defaultAddrPool?: ReadonlyArray<string>
-  /** 0 means the default, 24. */
+  /** The prefix length of the subnets that are taken from `defaultAddrPool`. 0 means the default, 24. */
   readonly subnetSize: number
 }
 
@@ -25,14 +27,14 @@ export interface InitRequest {
 export interface JoinRequest {
   readonly listenAddr: string
   readonly advertiseAddr: string
-  /** An IP address or an interface. */
+  /** The address for the traffic of overlay networks: an IP address or the name of an interface. */
   readonly dataPathAddr?: string
   readonly remoteAddrs: ReadonlyArray<string>
   readonly token: string
   readonly availability: Availability
 }
 
-/** What the networks of a new swarm are made from. */
+/** The address pool, subnet size and data path port for the networks of a new swarm. */
 export interface Addressing {
   readonly defaultAddrPool: ReadonlyArray<string>
   readonly subnetSize: number

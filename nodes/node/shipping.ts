@@ -42,8 +42,8 @@ export class NodeShipping {
   }
 
   /**
-   * Deletes the chunks, which a worker does not need. After a restore or a forced new cluster, a former manager may
-   * have the only ones, so it first waits a while for a promotion.
+   * Deletes the chunks of shipped images, which a worker does not need. A former manager first waits a while for a
+   * promotion, because after a restore or a forced new cluster it may have the only copies.
    */
   runsAsWorker({ wasManager }: Identity): void {
     const { alarm, now, disk } = this.#context

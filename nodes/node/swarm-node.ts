@@ -37,7 +37,7 @@ export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "lock
 /** The part of GET /info that a host knows without asking the cluster. */
 export interface LocalSwarm {
   readonly nodeId: string
-  /** An IP address. */
+  /** The node's advertised IP address, or outside a swarm the host's default address. */
   readonly address: string
   readonly swarm: LocalNodeState
   /** Docker's ControlAvailable: whether the node is a manager with a vote. */
@@ -50,7 +50,9 @@ export interface LocalSwarm {
 
 type Reply<A = unknown> = (answer: Answer<A>) => void
 
-/** How often the settings are applied again after a recovery, when the leader also writes to the cluster's object. */
+/**
+ * How often the update of the swarm's settings after a recovery is retried if it conflicts with a write of the leader.
+ */
 const settingsRetries = 10
 
 /** The client of `init` or `join`, until the node is ready. */
@@ -89,7 +91,7 @@ export class SwarmNode {
     })
   }
 
-  /** Undefined outside a swarm, and while locked. */
+  /** The node's identity in its swarm. Undefined outside a swarm, and while the node is locked. */
   get identity(): Identity | undefined {
     return this.runtime.identity
   }
@@ -118,9 +120,10 @@ export class SwarmNode {
   local(): LocalSwarm {
     const { identity, manager } = this
     const problem = this.runtime.certificateProblem
-    // A manager stays in service: its API is needed to repair the certificate authority.
+    // An expired certificate is an error only on a worker. A manager's API is needed to repair the certificate
+    // authority.
     const isShutOut = problem?.type === "expired" && manager === undefined
-    // The others may admit this manager again before its agent has a session, which clears the error.
+    // The error is cleared only when the agent has a session, but the other managers may have admitted this one before.
     const isReadmitted = this.#error === words.lostState && manager?.isMember === true
     const ownError = isReadmitted ? "" : this.#error
     const error = isShutOut ? problem.message : ownError

@@ -1,14 +1,14 @@
 import type { NetworkRecord } from "../network/record.ts"
 
 /*
- * Replicas have the same spec, secrets and configs. A node gets each such value once, under a number, and keeps it while a
- * task of its session uses it. An assignment message that is still large is sent in pages, one at a time. They have its
- * sequence number, and the node acts only on the whole message.
+ * Replicas have the same spec, secrets and configs. A node gets each such value once, under a number, and keeps it
+ * while a task of its session uses it. An assignment message that is still large is sent in pages, one at a time. All
+ * pages have the message's sequence number, and the node acts only on the whole message.
  */
 
 export interface AssignmentPage {
   readonly index: number
-  /** The last page comes with the message's other fields. */
+  /** Whether this is the message's last page. Only the message around the last page counts for the other fields. */
   readonly isLast: boolean
   readonly items: ReadonlyArray<PageItem>
 }
@@ -22,7 +22,7 @@ export type PageItem =
   /** An element of `networks.put`. */
   | { readonly type: "record"; readonly record: NetworkRecord }
 
-/** The places in an assignment whose values other tasks may have too. */
+/** The fields of an assignment whose values several tasks may have in common. */
 export interface Sharing {
   readonly spec: unknown
   readonly serviceLabels?: unknown
@@ -32,7 +32,7 @@ export interface Sharing {
   readonly networks?: ReadonlyArray<unknown>
 }
 
-/** A copy of the assignment, with the value in each of those places replaced. */
+/** A copy of the assignment, in which `replace` has been applied to each value that other tasks may share. */
 export function replaceShared(assignment: Sharing, replace: (value: unknown) => unknown): Sharing {
   const { spec, serviceLabels, ports, secrets, configs, networks } = assignment
   return {

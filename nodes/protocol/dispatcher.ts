@@ -23,7 +23,7 @@ import type { LogBatchMessage, LogOrder } from "./log-broker.ts"
 /** The longest engine error that a node reports, in characters. */
 export const engineError_max = 256
 
-/** The beginning of that error if the engine answers, but its description exceeds a limit. */
+/** The start of the engine error that a node reports if its engine responds, but its description exceeds a limit. */
 export const undescribed = "its labels, plugins or resources exceed a limit"
 
 /** Where a manager is reached. */
@@ -50,22 +50,22 @@ export interface DesiredNode {
 
 /** From an agent to a manager. Followers answer with a redirect. */
 export type AgentMessage =
-  /** `attempt` is unique; a repeated message has the same. */
+  /** Asks for a session. `attempt` identifies the registration: a repeated message has the same value. */
   | {
       readonly type: "register"
       readonly attempt: string
       readonly description: NodeDescription
       readonly addr: string
-      /** "ip:port" of its manager, if it has or gets one. */
+      /** The "ip:port" of the node's own manager, if it has or gets one. */
       readonly managerAddr?: string
       /** Digests of what the node knows of its networks, by ID. What is unchanged need not be sent again. */
       readonly networks?: Readonly<Record<string, string>>
-      /** The same for the tasks that it was assigned: see task-digest.ts. */
+      /** A digest of the tasks that the node was assigned, so that they need not be sent again: see task-digest.ts. */
       readonly tasks?: string
       readonly engineError?: string
       /** Tasks whose containers run, and which the node was not told to stop. */
       readonly running?: ReadonlyArray<string>
-      /** For `Node.Features`. */
+      /** The features that the node supports. The leader stores them in `Node.Features`. */
       readonly features?: ReadonlyArray<string>
     }
   | {
@@ -75,23 +75,32 @@ export type AgentMessage =
       readonly engineError?: string
       /** All that the node knows to be broken. Managers before 0.5.0 ignore it. */
       readonly problems?: ReadonlyArray<NodeProblem>
-      /** For `NodeStatus.Answering`. Managers before 0.12.0 ignore it. */
+      /**
+       * The IDs of nodes that are down, but whose hosts respond to this node's probes. Managers before 0.12.0 ignore
+       * it.
+       */
       readonly answering?: ReadonlyArray<string>
-      /** Absent while its disk is healthy. */
+      /** What is wrong with the node's disk. Absent while the disk is healthy. */
       readonly disk?: DiskReport
-      /** The marks on its disk, after each registration and until acknowledged. Managers before 0.6.0 ignore them. */
+      /**
+       * The marks of the protected volumes on the node's disk. They are sent after each registration, until a heartbeat
+       * with them is acknowledged. Managers before 0.6.0 ignore them.
+       */
       readonly marks?: ReadonlyArray<MarkedVolume>
       readonly clone?: RefusedClone
       /** What the node cannot send, and why. Managers before 0.11.0 ignore it. */
       readonly unsent?: string
       /** Answers the roll call with this `at`: all that the node knew of its tasks then is committed. */
       readonly confirms?: number
-      /** The daemon stops, and its containers keep running. It is acknowledged once that is committed. */
+      /**
+       * Announces that the daemon stops, while its containers keep running. The leader acknowledges this heartbeat once
+       * that is committed.
+       */
       readonly stopping?: boolean
     }
   /**
-   * Confirms assignment messages up to this number. `applied` is the last one that the host's networks reflect. If
-   * absent, it is the same number.
+   * Confirms the assignment messages up to `sequence`. `applied` is the last one that the host's networks reflect, and
+   * equals `sequence` if absent.
    */
   | {
       readonly type: "assigned"
@@ -101,7 +110,7 @@ export type AgentMessage =
       /** How many pages of the next message have arrived. */
       readonly pages?: number
     }
-  /** These tasks are to end, and wait until no node sends them new connections. */
+  /** Lists tasks that are about to stop, and asks the leader to reply once no node sends them new connections. */
   | {
       readonly type: "draining"
       readonly session: string
@@ -120,7 +129,7 @@ export type AgentMessage =
       readonly session: string
       readonly batch: number
     } & AttachmentChanges)
-  /** Only in reply to orders, so a leader that gives none never gets it. */
+  /** The node's reports on its orders for volumes. A leader that gives no such orders never gets this message. */
   | { readonly type: "volumes"; readonly session: string; readonly reports: ReadonlyArray<VolumeReport> }
   /** The node leaves the swarm for good and runs nothing any more. */
   | { readonly type: "leave" }
@@ -142,13 +151,18 @@ export interface AttachmentRequest {
   readonly network: string
   /** The container's name first, then its aliases. */
   readonly names: ReadonlyArray<string>
-  /** How many more the engine will give it, such as its short ID. Only the node itself reads this. */
+  /**
+   * How many further names the engine will give the container, such as its short ID. Only the node itself reads this.
+   */
   readonly laterNames?: number
-  /** The IPv4 address that it is to have; absent: any. */
+  /** The IPv4 address that the container asks for. Absent if any address will do. */
   readonly address?: string
 }
 
-/** The changes of a node's attached containers. `drop` has the IDs of those that are gone. Both may be repeated. */
+/**
+ * The changes of a node's attached containers: `put` has new and changed ones, and `drop` the IDs of those that are
+ * gone. The same change may arrive more than once.
+ */
 export interface AttachmentChanges {
   readonly put: ReadonlyArray<AttachmentRequest>
   readonly drop: ReadonlyArray<string>
@@ -160,7 +174,7 @@ export const attachTimedOut =
 
 export interface RefusedAttachment {
   readonly id: string
-  /** An HTTP status and Docker's words. */
+  /** The HTTP status of the refusal. `message` is the error in Docker's wording. */
   readonly status: number
   readonly message: string
 }
@@ -170,10 +184,13 @@ export type DispatchMessage =
   | { readonly type: "redirect"; readonly leader?: string; readonly managers: ReadonlyArray<ManagerAddress> }
   | {
       readonly type: "session"
-      /** From the `register` message. The session is sent again when anything in it changes. */
+      /**
+       * The `attempt` of the `register` message that this answers. The session is sent again when anything in it
+       * changes.
+       */
       readonly attempt: string
       readonly session: string
-      /** Milliseconds between heartbeats, each to be varied by a tenth. */
+      /** Milliseconds between heartbeats, which the agent varies at random by up to a tenth. */
       readonly heartbeatPeriod: number
       readonly managers: ReadonlyArray<ManagerAddress>
       readonly wanted: DesiredNode
@@ -181,7 +198,10 @@ export type DispatchMessage =
   /** The session is not (or no longer) known here: register again. */
   | { readonly type: "session-lost"; readonly session: string }
   | { readonly type: "heartbeat-ack"; readonly session: string; readonly wanted: DesiredNode }
-  /** Only for a node that has announced "roll-calls". `at`: by the leader's monotonic clock. */
+  /**
+   * Asks the node to confirm that the leader knows the state of its tasks. `at` is by the leader's monotonic clock. It
+   * is sent only to a node that has announced the feature "roll-calls".
+   */
   | { readonly type: "roll-call"; readonly session: string; readonly at: number }
   /** The node's leaving is committed. */
   | { readonly type: "leave-ack" }
@@ -213,15 +233,18 @@ export interface AssignmentMessage {
   readonly remove: ReadonlyArray<string>
   /** What changed in the networks that the node is on. */
   readonly networks?: RecordChanges
-  /** Complete messages: the networks that the node's digests show to be up to date. */
+  /** In a complete message: the IDs of the networks that the node's digests show to be up to date. */
   readonly unchanged?: ReadonlyArray<string>
-  /** Complete messages: the node's digest of its tasks was right, so it keeps them, and `assign` is empty. */
+  /** In a complete message: the node's digest of its tasks was right, so it keeps them, and `assign` is empty. */
   readonly keepsTasks?: true
-  /** Complete messages: the cluster's `RestoredAt`. Leaders before 0.7.0 do not say. */
+  /** In a complete message: the cluster's `RestoredAt`. Leaders before 0.7.0 do not send it. */
   readonly restoredAt?: number
-  /** All of the node's orders for volumes. Absent: as before, or in a complete message none. */
+  /**
+   * All of the node's orders for volumes. If absent, the orders stay as they are, or in a complete message there are
+   * none.
+   */
   readonly volumes?: ReadonlyArray<VolumeOrder>
-  /** Only for a node that has announced "assignment-pages". */
+  /** One page of a message that is sent in pages. Only a node that has announced "assignment-pages" gets pages. */
   readonly page?: AssignmentPage
 }
 
@@ -231,30 +254,39 @@ export interface Assignment {
   readonly spec: TaskSpec
   /** The registry login for `task.Prefetch`. */
   readonly prefetchAuth?: string
-  /** Present if its service keeps unnamed volumes: those that are recorded on this node. */
+  /** The task's unnamed volumes that are recorded on this node. Present only if its service keeps unnamed volumes. */
   readonly volumes?: ReadonlyArray<TaskVolume>
-  /** For the mounts of project files that have replaced others. */
+  /** The file times to set in the task's mounts of project files that have replaced earlier ones. */
   readonly fileTimes?: ReadonlyArray<MountTimes>
-  /** The host name that its replica has had so far. */
+  /** The host name that the task's replica has had so far, and that the new container keeps. */
   readonly hostname?: string
-  /** Shown in container names and labels. */
+  /** The name of the task's service, for the container's name and labels. */
   readonly serviceName: string
-  /** The host folders on which its replica has not run on this node. Another database may be using them. */
+  /** The host folders on which the task's replica has not run on this node. Another database may be using them. */
   readonly newFolders?: ReadonlyArray<string>
-  /** Its service has run on its data before. Leaders before 0.13.0 do not say. */
+  /** The task's service has run on its data before. Leaders before 0.13.0 do not say. */
   readonly hasRunOnData?: true
-  /** For a job, a task with steps, or an uncertain server: its project's databases to whose directories it writes, by service. */
+  /**
+   * The databases of the task's project to whose directories the task writes, by service. They are sent for a job, a
+   * task with hooks, or a task that may or may not be a database server itself.
+   */
   readonly databases?: ReadonlyArray<readonly [string, ProjectDatabase]>
   /** For a job of `compose run`, which is in no stack: the project of the service that it copies. */
   readonly project?: string
-  /** The host folders that must have files. */
+  /** The host folders that must have files before the task's container is created or started. */
   readonly neededFolders?: ReadonlyArray<string>
-  /** Those of them that may be empty, if they are still the folders with these facts. */
+  /** The `neededFolders` that may be empty after all, provided that they are still the folders with these facts. */
   readonly emptiedFolders?: ReadonlyArray<readonly [string, FolderFacts]>
   readonly serviceLabels?: Labels
-  /** From the service's present labels. `serviceLabels` change only when its tasks are replaced. */
+  /**
+   * Whether the container's log is rotated. This comes from the service's present labels, whereas `serviceLabels`
+   * change only when its tasks are replaced.
+   */
   readonly rotatesLog?: true
-  /** It is a project's replica in a version that has worked. This matters only until its container is created. */
+  /**
+   * The task is a project's replica, in a version that has worked before, so its health is checked early. This matters
+   * only until its container is created.
+   */
   readonly hasWorked?: true
   /** The ports that are published in host mode, on the node's own address. */
   readonly ports?: ReadonlyArray<PortConfig>

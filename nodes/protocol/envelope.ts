@@ -16,8 +16,8 @@ export type Envelope =
   /** From a new manager to every node that may lead: it is ready to join the consensus group. Repeated until it has a vote. `addr`: "ip:port". */
   | { readonly kind: "join"; readonly member: MemberId; readonly addr: string }
   /**
-   * From a manager to the others: repeated while its disk has a problem, and sent once without a report when it has
-   * recovered.
+   * A manager's report on its own disk, for the other managers. It is repeated while the disk has a problem, and sent
+   * once with `disk` undefined when the disk has recovered.
    */
   | { readonly kind: "disk"; readonly disk: DiskReport | undefined }
   | { readonly kind: "agent"; readonly message: AgentMessage }
@@ -32,6 +32,6 @@ export type RequestOutcome =
   | { readonly type: "answered"; readonly answer: Answer<unknown> }
   | { readonly type: "undone" }
 
-/** Whether an envelope is for the agent of its receiver; the others are for the manager. */
+/** Whether an envelope carries a dispatcher's message for the agent of its receiver. */
 export const isForAgent = (envelope: Envelope): envelope is Extract<Envelope, { readonly kind: "dispatch" }> =>
   envelope.kind === "dispatch"

@@ -59,7 +59,7 @@ export class ExecFrameReader {
   #data: { readonly type: (typeof dataTypes)[number]; missing: number } | undefined
   #isBroken = false
 
-  /** False in the middle of a frame. */
+  /** Whether the input so far ends between two frames. */
   get isAtBoundary(): boolean {
     return this.#rest.length === 0 && this.#data === undefined
   }

@@ -7,12 +7,12 @@ import type { Problem } from "./problem.ts"
  * zone.
  */
 export interface Statement {
-  /** "web.2 moved to worker3" */
+  /** What happened, such as "web.2 moved to worker3". */
   readonly What: string
   /** The time, in RFC 3339. Absent for a fact about the present. */
   readonly At?: string
   readonly By?: Actor
-  /** "worker1 missed its heartbeats for 15 s" */
+  /** The cause in words, such as "worker1 missed its heartbeats for 15 s". */
   readonly Because?: string
   /** The cause in a form for programs, unless the cause is a revision. */
   readonly Cause?: Incident
@@ -36,7 +36,7 @@ export interface ShownEvent extends Statement {
   readonly At: string
   readonly Kind: HistoryEvent["Kind"]
   readonly Service?: string
-  /** "web.2" */
+  /** The task's name, such as "web.2". */
   readonly Task?: string
   readonly Node?: string
   /** What a deploy has changed, as long as the cluster has the specs from before and after it. */
@@ -49,7 +49,7 @@ export interface History {
   readonly Events: ReadonlyArray<ShownEvent>
   /** How many earlier events were left out because of the limit. */
   readonly Omitted: number
-  /** For one service: the revisions to which it can be rolled back. */
+  /** In the history of a single service: the revisions to which that service can be rolled back. */
   readonly Revisions?: ReadonlyArray<number>
 }
 
@@ -60,7 +60,7 @@ export interface WhyStatement extends Statement {
   readonly State?: ServiceState
   /** The ID of a task that has crashed, whose log may say why. */
   readonly CrashedTask?: string
-  /** The ID of the problem whose cause it states. */
+  /** The ID of the problem whose cause this statement gives. */
   readonly Problem?: string
   /** Whether the statement names something that a simulated cluster cannot judge. */
   readonly IsPlaceholder?: boolean
@@ -71,7 +71,7 @@ export interface WhyStatement extends Statement {
 /** The response to GET /drydock/why/NAME. */
 export interface Why {
   readonly Statements: ReadonlyArray<WhyStatement>
-  /** The problems among those statements. Absent before release 0.7.0. */
+  /** The problems that `Statements` describe. Absent before release 0.7.0. */
   readonly Problems?: ReadonlyArray<Problem>
 }
 
@@ -90,13 +90,16 @@ export function sentence(statement: Statement, formatTime?: (at: string) => stri
     .join(" ")
 }
 
-/** "alice from 10.0.0.7 via manager1", or "a docker user on manager1". */
+/** Describes who made a change, such as "alice from 10.0.0.7 via manager1" or "a docker user on manager1". */
 export function describeActor({ Via, Name, Address, Program }: Actor): string {
   const isLocal = Address === undefined || Address === "::1" || Address.startsWith("127.")
   return `${Name ?? describeClient(Program)} ${isLocal ? "on" : `from ${Address} via`} ${Via}`
 }
 
-/** Describes a client by its User-Agent. That names a tool, and must not read like the name of a person. */
+/**
+ * Describes a client by its User-Agent. A User-Agent names a tool, so the result must not read like the name of a
+ * person.
+ */
 function describeClient(program: string | undefined): string {
   if (program === undefined) return "a client"
   const [tool = ""] = program.split("/", 1)

@@ -18,7 +18,10 @@ import type { LogEntry } from "./log-entry.ts"
  * The leader cannot renew the lease for a task that was removed. The reader's manager does that with acknowledgements, until it has the log's end.
  */
 
-/** A position in a task's log: `skip` entries after the start of the millisecond `at`, which is the latest so far. */
+/**
+ * A position in a task's log. `at` is the latest millisecond that any entry so far has had, and `skip` is the number of
+ * entries since the first one of that millisecond.
+ */
 export interface LogPosition {
   readonly at: Instant
   readonly skip: number
@@ -42,7 +45,7 @@ export interface LogSelector {
   readonly tasks: ReadonlyArray<string>
 }
 
-/** Between a reader's manager and the leader. */
+/** The messages between a reader's manager and the leader. */
 export type LogMessage =
   | {
       readonly type: "subscribe"
@@ -69,7 +72,7 @@ export interface LogMember {
   readonly taskId: string
   readonly serviceId: string
   readonly nodeId: string
-  /** service.slot.taskID */
+  /** The task's name: service.slot.taskID. */
   readonly name: string
   readonly hostname: string
   /** Whether its node has a session with the leader. */
@@ -110,7 +113,7 @@ export interface LogAck {
   readonly removed?: ReadonlyArray<string>
 }
 
-/** From the leader to an agent. */
+/** The leader's messages about a log subscription to an agent. */
 export type LogOrder =
   | {
       readonly type: "logs"
@@ -123,7 +126,7 @@ export type LogOrder =
   | { readonly type: "logs-end"; readonly id: string }
   | { readonly type: "log-ack"; readonly id: string; readonly ack: LogAck }
 
-/** From an agent to the leader. */
+/** A batch of log lines that an agent sends to the leader, for the manager `reader`. */
 export interface LogBatchMessage {
   readonly type: "log-batch"
   readonly id: string

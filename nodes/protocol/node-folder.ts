@@ -5,7 +5,7 @@ import { readFileSync } from "../../core/platform/files.ts"
 export interface NodeFolder {
   readonly State: FolderState
   readonly IsSimulated?: true
-  /** Absent if the folder is missing, unknown or simulated. */
+  /** The folder's `folderId`. Absent if the folder is missing, unknown or simulated. */
   readonly ID?: string
 }
 

@@ -4,7 +4,7 @@ import { stackNameOf } from "../../core/model/stack.ts"
 /** A volume of one node's engine. */
 export interface NodeVolume {
   readonly Name: string
-  /** The stack or compose project that has created it. */
+  /** The stack or compose project that has created the volume. */
   readonly Stack?: string
 }
 

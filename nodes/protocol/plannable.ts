@@ -15,7 +15,7 @@ export interface Plannable {
   readonly name: string
 }
 
-/** What a request of the Engine API does. Undefined if POST /drydock/plan has no dry run for it. */
+/** The operation and the object of an API request. Undefined if POST /drydock/plan has no dry run for that request. */
 export function plannable(method: string, path: string): Plannable | undefined {
   const volume = /^\/drydock\/volumes\/([^/]+)\/move$/.exec(path)?.[1]
   if (method === "POST" && volume !== undefined) return { op: "volume.move", name: volume }

@@ -15,21 +15,20 @@ export const problemKinds = [
 
 /** One thing that is wrong with a cluster. Its texts are for people, and can quote what a container has printed. */
 export interface Problem {
-  /** The same for as long as the problem lasts. */
+  /** An ID that stays the same for as long as the problem lasts. */
   readonly ID: string
   readonly Kind: (typeof problemKinds)[number]
-  /** "warning" means that everything still runs. */
+  /** How serious the problem is. Warnings are listed after all failures. */
   readonly Level: "failure" | "warning"
   readonly Subject: Subject
-  /** A sentence that names the subject. */
+  /** What is wrong, as a sentence that names the subject. */
   readonly Cause: string
-  /** The most telling evidence comes first. */
+  /** The facts that support the cause, the most telling first. */
   readonly Evidence: ReadonlyArray<string>
-  /** The names of the services that suffer from it. */
+  /** The names of the services that are affected by the problem. */
   readonly Services: ReadonlyArray<string>
   /**
-   * The containers of those services were left running by a daemon or an engine that is down, so they may still
-   * respond.
+   * The containers of `Services` were left running by a daemon or an engine that is down, so they may still respond.
    */
   readonly MayStillServe?: true
   /** The IDs of further nodes that are involved. */
@@ -37,17 +36,19 @@ export interface Problem {
   /** The ID of a task whose log may say more, and can be shown. */
   readonly CrashedTask?: string
   /**
-   * The line of that log that says why the task has ended, without passwords. Managers keep no logs, so a client adds
-   * it.
+   * The line of `CrashedTask`'s log that says why the task has ended, without passwords. Managers keep no logs, so a
+   * client adds it.
    */
   readonly LastLine?: string
-  /** The last line of that log, if it is not `LastLine`. */
+  /** The last line of `CrashedTask`'s log, if it is not `LastLine`. */
   readonly FinalLine?: string
   /** The name of a job that a rollback has skipped, and whose output may be the cause. */
   readonly SkippedJob?: string
   /** Running tasks whose logs may say why a check fails, or why something hangs. Those that the others depend on come first. */
   readonly Witnesses?: ReadonlyArray<Witness>
-  /** What is new in those logs, as one sentence for each service. A client adds them too. */
+  /**
+   * What is new in the logs of `Witnesses`, in sentences that name the service. A client adds these, like `LastLine`.
+   */
   readonly LoggedErrors?: ReadonlyArray<string>
   /** The published TCP port that a simulation cannot open on the user's machine. */
   readonly ClosedPort?: number
@@ -73,11 +74,14 @@ export interface Subject {
 export interface Repair {
   /** The command, for a POSIX shell. */
   readonly Command: string
-  /** The same repair in a form for programs. */
+  /** What `Command` does, in a form for programs. */
   readonly Action: RepairAction
 }
 
-/** `Node` is a host name, or an ID if two nodes have that name. Only simulated hosts can be started and reconnected. */
+/**
+ * A repair in a form for programs. `Node` is a host name, or an ID if two nodes have that name. Only simulated hosts
+ * can be started and reconnected.
+ */
 export type RepairAction =
   | { readonly Type: "activate-node" | "remove-node"; readonly Node: string }
   | { readonly Type: "label-node"; readonly Node: string; readonly Labels: Readonly<Record<string, string>> }
@@ -111,7 +115,7 @@ export const remediesOf = ({ Advice, Repair, LastResort }: Problem): ReadonlyArr
   ...(LastResort ? [describeLastResort(LastResort)] : []),
 ]
 
-/** Everything but the cause, as lines. */
+/** A problem's evidence and remedies, as lines. */
 export const detailsOf = (problem: Problem): ReadonlyArray<string> => [...evidenceOf(problem), ...remediesOf(problem)]
 
 export const problemLines = (problem: Problem): ReadonlyArray<string> => [

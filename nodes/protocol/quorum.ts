@@ -15,7 +15,7 @@ export interface Quorum<M extends Member = ManagerView> {
   readonly able: ReadonlyArray<M>
   /** A leader that can commit. One that is cut off from the majority does not count, whatever it believes. */
   readonly leader: M | undefined
-  /** The reachable managers whose disks accept no writes, if too few others are left. */
+  /** The reachable managers whose disks accept no writes. Empty if the other managers still form a majority. */
   readonly unwritable: ReadonlyArray<M>
   /** Why no write can succeed now. */
   readonly problem: string | undefined

@@ -16,7 +16,10 @@ import type { Change } from "../../scheduler/spec-diff.ts"
 
 export type FileKind = "secret" | "config"
 
-/** A secret or config. One that is uploaded apart from its release has the SHA-256 of its `Data` instead. */
+/**
+ * A secret or config. If its content is uploaded apart from the release, it has the SHA-256 of its `Data` as `Digest`,
+ * in place of `Data`.
+ */
 export interface WantedFile extends SecretSpec {
   readonly Digest?: string
 }
@@ -65,16 +68,16 @@ export interface PlanOptions extends Pick<ReleaseOptions, "skipChecks"> {
 }
 
 export interface ReleaseOptions {
-  /** The last release that the client knows of; 0 for none. What a later one has changed is not overwritten. */
+  /** The last release that the client knows of, or 0 for none. What a later release has changed is not overwritten. */
   readonly after?: number
-  /** Changes nothing. "effects" also predicts which tasks would start and stop. */
+  /** Asks for a preview, which changes nothing. "effects" also predicts which tasks would start and stop. */
   readonly preview?: "steps" | "effects"
   /** For the history: the git commit that is deployed, and who deploys it. */
   readonly commit?: string
   readonly user?: string
   /** Milliseconds after which a degraded service fails the release; 0 for never. Default: ten minutes. */
   readonly timeout?: number
-  /** The leader undoes all of a deploy if a service fails, unless that has another `failure_action`. */
+  /** Has the leader undo the whole deploy if a service fails, unless that service has another `failure_action`. */
   readonly undo?: boolean
   /** Stops the running migrations instead of waiting for them. */
   readonly stopMigrations?: boolean
@@ -83,8 +86,8 @@ export interface ReleaseOptions {
 }
 
 /**
- * "replace" removes a service and creates it in another mode. "retry" and "keep" leave its spec alone: the first resumes
- * a paused update or runs a failed job again.
+ * What a step does to its object. "replace" removes a service and creates it in another mode. "retry" and "keep" leave
+ * its spec alone: the first resumes a paused update or runs a failed job again.
  */
 export type Action = "create" | "update" | "replace" | "remove" | "retry" | "keep"
 
@@ -108,7 +111,7 @@ export interface Refusal {
   /** The step that cannot be taken, and the Engine API's error for it. */
   readonly Step?: ShownStep
   readonly Error?: ApiError
-  /** The request can be repeated when this job has finished. */
+  /** The job that is in the way. The request can be repeated when it has finished. */
   readonly WaitsFor?: string
 }
 
@@ -117,7 +120,7 @@ export interface StackPlan<Step extends ShownStep = ShownStep> {
   /** Where the cluster differs from the files, and no step changes that. */
   readonly Unapplied: ReadonlyArray<string>
   readonly Warnings: ReadonlyArray<string>
-  /** If there is any refusal, no step is taken. */
+  /** Why the plan cannot be carried out. If there is any refusal, no step is taken. */
   readonly Refusals: ReadonlyArray<Refusal>
   /** What the steps do to data. A leader with Drydock 0.6.0 does not send this. */
   readonly Findings?: ReadonlyArray<DataFinding>
@@ -134,7 +137,7 @@ export interface ReleasedService {
 export interface RollbackNote {
   readonly Service: string
   readonly Text: string
-  /** Whether the note did not apply before this deploy. */
+  /** Whether the note is new with this deploy. */
   readonly IsNew: boolean
 }
 
@@ -142,7 +145,7 @@ export interface Deployed extends StackPlan {
   /** The release that the stack is at. Absent in a preview, after a refusal, and where the cluster keeps none. */
   readonly Release?: number
   readonly Restores?: number
-  /** A rollback has nothing to do, because the leader has undone this release by itself. */
+  /** The number of the release that the leader has already undone by itself. If set, the rollback had nothing to do. */
   readonly AlreadyUndone?: number
   /** Only in the preview of a rollback: the specs that it would deploy, without logins. */
   readonly Restored?: ReadonlyArray<ServiceSpec>
@@ -150,7 +153,7 @@ export interface Deployed extends StackPlan {
   readonly Effects?: Plan
   /** Only in a preview: the services that belong on one node. Leaders before 0.7.0 do not send this. */
   readonly Groups?: ReadonlyArray<ShownGroup>
-  /** Only in a deploy and its preview. Leaders before 0.8.0 do not send this. */
+  /** What a later rollback will do with the stack's jobs. Only in a deploy and its preview, and from 0.8.0 on. */
   readonly RollbackNotes?: ReadonlyArray<RollbackNote>
 }
 
@@ -158,7 +161,10 @@ export interface Deployed extends StackPlan {
 export interface ReleaseWait {
   readonly Name: string
   readonly Reason: string
-  /** "migration": one that is left to finish. "one-shot": the service runs, but finished last time. Absent before 0.7.0. */
+  /**
+   * What kind of wait this is. "migration": a running migration is left to finish. "one-shot": the service runs, but
+   * finished last time. Absent before 0.7.0.
+   */
   readonly Kind?: "migration" | "one-shot" | "check" | "other"
 }
 
@@ -171,7 +177,7 @@ export function kindOfWait({ Kind, Reason }: ReleaseWait): ReleaseWait["Kind"] {
 
 export interface ServiceVerdict {
   readonly ID: string
-  /** Absent while it is not decided. A later response may revoke it. */
+  /** The verdict on the service, or absent while there is none yet. A later response may revoke it. */
   readonly Verdict?: "converged" | "completed" | ServiceFailure["Verdict"]
   readonly Reason?: string | undefined
 }
@@ -181,15 +187,20 @@ export interface HistoryOptions {
   readonly undone?: number
   /** Asks the leader for its `Verdicts` on this release. */
   readonly verdicts?: number
-  /** Any number that stays the same while a client waits. A repeated deploy thus gives a service its whole time again. */
+  /**
+   * Identifies one wait of a client: any number that stays the same during it. The leader times each wait separately,
+   * so a repeated deploy gives a service its whole time again.
+   */
   readonly waiter?: number
-  /** If the release had ended before the wait, a service that is unlikely to recover fails. */
+  /**
+   * Fails a service at once if it is unlikely to recover. This applies if the release had ended before the wait began.
+   */
   readonly failsFast?: boolean
 }
 
 export interface ShownRelease extends Release {
   readonly At: string
-  /** While it is deploying, or its rollback is pending: the services that it waits for, and why. */
+  /** While the release is deploying, or its rollback is pending: the services that it waits for, and why. */
   readonly WaitsFor?: ReadonlyArray<ReleaseWait>
   /** The images, by the name of their service. */
   readonly Images: Readonly<Record<string, string>>
@@ -200,7 +211,7 @@ export interface StackHistory {
   readonly Releases: ReadonlyArray<ShownRelease>
   /** Services that are no longer as the last release left them. */
   readonly ChangedSince: ReadonlyArray<string>
-  /** Whether the leader decides outcomes. One with Drydock 0.5.0 does not. */
+  /** Whether the leader decides the outcomes of releases. A leader with Drydock 0.5.0 does not. */
   readonly IsSupervised?: boolean
   /** By path: the last answer to `--path`, also if its release was rolled back. Absent before 0.7.0, and beside `Verdicts`. */
   readonly PathAnswers?: Readonly<Record<string, string>>

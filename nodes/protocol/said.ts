@@ -19,7 +19,7 @@ const showing = new Set<Message["type"]>([
   "append-reply",
 ])
 
-/** Whether a message is about an election or replicates the log. Heartbeats and reads would drown those. */
+/** Whether a message is about an election or replicates the log. Heartbeats and reads are left out, being too many. */
 export const matters = (message: Message): boolean =>
   message.type === "append" ? message.entries.length > 0 : showing.has(message.type)
 

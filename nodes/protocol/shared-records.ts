@@ -30,7 +30,10 @@ export function divide(records: Records): ReadonlyArray<Records> {
 
 const origins = new WeakMap<RecordChanges, ReadonlyArray<RecordChanges>>()
 
-/** The changes from which these were joined in this process. Nodes share those, however their messages were cut. */
+/**
+ * The original changes from which this process has joined `changes`. Nodes share the originals, however their messages
+ * were cut.
+ */
 export const originsOf = (changes: RecordChanges): ReadonlyArray<RecordChanges> => origins.get(changes) ?? [changes]
 
 function madeFrom(changes: ReadonlyArray<RecordChanges>, whole: RecordChanges | undefined): RecordChanges | undefined {
@@ -43,8 +46,8 @@ export const combineNetworks = (changes: ReadonlyArray<RecordChanges>): RecordCh
   changes.length < 2 ? changes[0] : madeFrom(changes, concatenate(changes))
 
 /**
- * Concatenates changes, and keeps their parts. A node applies all removals first, and of two records with the same key
- * the later one.
+ * Concatenates changes, and keeps their parts. A node applies all removals first. Of two records with the same key, it
+ * applies the later one.
  */
 function concatenate(changes: ReadonlyArray<RecordChanges>): RecordChanges {
   const put = ([] as Records).concat(...changes.map(({ put }) => put))
@@ -56,8 +59,8 @@ function concatenate(changes: ReadonlyArray<RecordChanges>): RecordChanges {
 }
 
 /**
- * Joins changes, but keeps divided records where the result means the same. Joining creates new records, which have to
- * be encoded again.
+ * Joins changes. Records that were divided into parts are only concatenated if that has the same effect, because
+ * joining creates new records, which have to be encoded again.
  */
 function joinKeepingParts(changes: ReadonlyArray<RecordChanges>): RecordChanges | undefined {
   const last = changes.findLastIndex(({ put }) => parts.has(put))

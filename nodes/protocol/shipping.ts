@@ -8,8 +8,8 @@ export interface Fetch {
   /** The chunk arrived damaged, so the manager is to check its copy. */
   readonly verify?: boolean
   /**
-   * Asks for an ImageReview of these images, and `image` is then only the response's key. Release 0.5.0 finds no such
-   * image.
+   * Asks for an ImageReview of these images. `image` is then only the key of the response. A manager with release 0.5.0
+   * ignores this field, and finds no image of that name.
    */
   readonly review?: ReadonlyArray<string>
 }
@@ -46,7 +46,7 @@ export interface KnownImages {
   readonly Layers: ReadonlyArray<ShippedLayer>
   /** Compressed layers, which clients before 0.8.0 must not see. Absent unless every node can load such layers. */
   readonly Compressed?: ReadonlyArray<ShippedLayer>
-  /** Absent unless the responding manager can rebuild a layer from a patch. */
+  /** The `patchFormat` of the responding manager. Absent unless it can rebuild a layer from a patch. */
   readonly PatchFormat?: number
 }
 
@@ -70,7 +70,9 @@ export interface Replication {
 export interface UploadQuery {
   readonly image: string
   readonly chunks: ReadonlyArray<string>
-  /** If this manager has all the chunks, it waits up to a second for a majority before it responds. */
+  /**
+   * Asks the manager to wait up to a second for a majority to have the image, provided that it has all chunks itself.
+   */
   readonly wait: boolean
 }
 

@@ -35,7 +35,7 @@ export interface ClusterStatus {
   readonly earlierImages?: Readonly<Record<string, string>>
   /** What is wrong, root causes first. Absent before release 0.7.0. */
   readonly problems?: ReadonlyArray<Problem>
-  /** Newest last. */
+  /** The latest events, newest last. */
   readonly events: ReadonlyArray<StatusEvent>
   /** The latest events of the replicated history, with their causes, newest last. Absent before release 0.4.0. */
   readonly history?: ReadonlyArray<ShownEvent>
@@ -65,7 +65,7 @@ export interface SimulationView extends HostOutages {
   readonly event?: number
   /** The simulation is replayed from a recording, so nothing can be done in it. */
   readonly recorded?: true
-  /** What the simulation has assumed or changed for its user. Only its own screen gets these. */
+  /** What the simulation has assumed or changed for its user. Only the simulation's own screen gets these notes. */
   readonly notes?: ReadonlyArray<string>
   /** Hosts that run and belong to no swarm, where there are any. */
   readonly outside?: ReadonlyArray<string>
@@ -76,7 +76,7 @@ export interface HostOutages {
   readonly down?: ReadonlyArray<string>
   /** Hosts that reach no other host. */
   readonly isolated?: ReadonlyArray<string>
-  /** Other hosts that are cut off from a leader that has its quorum. */
+  /** Hosts that are not `isolated`, but are cut off from a leader that has its quorum. */
   readonly cutFromLeader?: ReadonlyArray<string>
 }
 
@@ -85,7 +85,7 @@ export interface ManagerView {
   readonly name: string
   readonly nodeId: string
   readonly running: boolean
-  /** Where its Engine API listens, "tcp://127.0.0.1:2375". */
+  /** Where the manager's Engine API listens, such as "tcp://127.0.0.1:2375". */
   readonly host?: string
   readonly role: "leader" | "candidate" | "follower" | "pre-candidate" | "stopped"
   readonly term: number
@@ -109,13 +109,13 @@ export interface ManagerView {
   /** The last entries of its log, newest last. */
   readonly log?: ReadonlyArray<LogEntryView>
   /**
-   * The time until it stands for election, or as a leader sends its next heartbeat. `of_ms` is the longest that this
-   * can be.
+   * The time until the manager stands for election or, if it leads, sends its next heartbeat. `of_ms` is the longest
+   * that this time can be.
    */
   readonly timer?: { readonly left_ms: Millis; readonly of_ms: Millis }
   /** While it stands for election: how many votes it has, and needs. */
   readonly votes?: { readonly granted: number; readonly needed: number }
-  /** What it has sent since its process began. */
+  /** What the manager has sent since its process began. */
   readonly sent?: SentView
   /** Simulation only: the managers to or from which no message passes at this moment. */
   readonly cutFrom?: ReadonlyArray<string>
@@ -162,19 +162,19 @@ export interface FollowerView {
   readonly id: number
   readonly match: number
   readonly silent_ms: Millis
-  /** Append messages on their way to it. */
+  /** The number of append messages on their way to the member. */
   readonly inflight: number
 }
 
 export interface LogEntryView {
   readonly index: number
   readonly term: number
-  /** "empty" is the entry with which a leader begins its term. */
+  /** The entry's kind. "empty" is the entry with which a leader begins its term. */
   readonly kind: "command" | "configuration" | "empty"
   readonly bytes: number
-  /** What it is about: "network left", "vote.1 running". */
+  /** What the entry is about, in a few words: "network left", "vote.1 running". */
   readonly text?: string
-  /** What it does, at more length: "update service web", "web.1 running on worker2". */
+  /** What the entry does, in more words than `text`: "update service web", "web.1 running on worker2". */
   readonly summary?: string
 }
 
@@ -190,7 +190,7 @@ export interface StatusEvent {
 
 /** The facts of an event. Empty for an event that is only meant to be read. */
 export interface EventFacts {
-  /** The task, node or host that it happened to. */
+  /** The name of the task, node or host that the event happened to. */
   readonly name?: string
   /** The service, if the event is about a task. */
   readonly service?: string

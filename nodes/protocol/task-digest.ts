@@ -1,7 +1,7 @@
 import type { Task, TaskState } from "../../core/model/task.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 
-/** Final states that only the agent reports, so it needs no update about them. */
+/** The final states that only an agent reports. The agent needs no further updates about a task in such a state. */
 const endedByAgent: ReadonlySet<TaskState> = new Set(["complete", "shutdown", "failed"])
 
 export const isEndedByAgent = (state: TaskState): boolean => endedByAgent.has(state)

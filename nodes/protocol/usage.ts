@@ -1,9 +1,9 @@
 /** What a node uses, in the units of its `Description.Resources`. A value that is absent is unknown. */
 export interface NodeUsage {
-  /** 1e9 is one busy CPU. */
+  /** The CPU in use, where 1e9 is one busy CPU. */
   readonly NanoCPUs?: number
   readonly MemoryBytes?: number
-  /** Why both values are unknown. */
+  /** Why neither `NanoCPUs` nor `MemoryBytes` is known. */
   readonly Unknown?: string
 }
 
@@ -16,7 +16,7 @@ export const notMeasuredYet: NodeUsage = { Unknown: "not measured yet" }
 export interface ContainerUsage {
   readonly ID: string
   readonly Name: string
-  /** 100 is one busy CPU. */
+  /** The CPU in use, where 100 is one busy CPU. */
   readonly CPUPercent: number
   readonly MemoryBytes: number
   readonly MemoryLimitBytes: number
@@ -27,10 +27,10 @@ export interface ContainerUsage {
   readonly PIDs: number
 }
 
-/** The tasks to measure. An empty list does not narrow them down. */
+/** Selects the tasks to measure. An empty list of IDs matches every task. */
 export interface MeasuredTasks {
   readonly serviceIds: ReadonlyArray<string>
-  /** Absent before 0.12.0. */
+  /** The IDs of the tasks to measure. Absent before 0.12.0. */
   readonly taskIds?: ReadonlyArray<string>
 }
 

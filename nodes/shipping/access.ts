@@ -6,8 +6,8 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { bindingOf } from "../../scheduler/volumes/binding.ts"
 
 /**
- * Whether a node may fetch a shipped image, which can hold keys. It must have a task that names the image, or have been
- * told to pull it ahead of an update or of a volume's move.
+ * Whether a node may fetch a shipped image. An image can hold secret keys, so the node must have a task that names the
+ * image, or have been told to pull it ahead of an update or of a volume's move.
  */
 export function needsImage(reader: Reader, nodeId: string, image: string): boolean {
   if (reader.get("nodes", nodeId) === undefined) return false

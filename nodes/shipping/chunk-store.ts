@@ -38,12 +38,14 @@ export class ChunkStore {
     return this.#held
   }
 
-  /** Chunks that are not held until a read or a write of them succeeds. Their files stay. */
+  /**
+   * Chunks whose last read has failed. Their files stay, but they do not count as held until a read or write succeeds.
+   */
   get unreadable(): ReadonlySet<string> {
     return this.#unreadable
   }
 
-  /** Reads the index from the disk. Later calls only notice files that somebody has deleted. */
+  /** Builds the index from the files on the disk. Later calls only drop the chunks whose files somebody has deleted. */
   *scan(): Routine<void> {
     const expected = [...this.#held]
     const listed = new Set(yield* call(this.#host.disk.list))

@@ -16,7 +16,7 @@ const pause_ms = 500
 export interface Sources {
   /** The node IDs of the managers, best first. This is called again for each round. */
   readonly managers: () => ReadonlyArray<string>
-  /** How long new rounds of requests are begun. */
+  /** For how long a fetch keeps beginning new rounds of requests to the managers. */
   readonly retry_ms: Millis
 }
 

@@ -20,7 +20,7 @@ export interface ChunkDisk {
 
 /** The archive of a `docker load` that is in progress. */
 export interface ImageLoad {
-  /** Done when the bytes are sent, so that the host may free them. */
+  /** Sends the next bytes of the archive. `done` is called once they are sent, and the host may then free them. */
   readonly write: (bytes: Uint8Array, done: Done<unknown>) => void
   readonly end: (done: Done<unknown>) => void
   readonly abort: () => void
@@ -33,10 +33,11 @@ export interface EngineImages {
   /** The diff IDs of the images that may share layers with this one. */
   readonly layers: (image: string, done: Done<ReadonlyArray<ReadonlyArray<string>>>) => void
   readonly load: (image: string) => ImageLoad
-  /** The names of its shipped images, whichever cluster they are from. */
+  /** The names of the engine's shipped images, whichever cluster they are from. */
   readonly shipped: (done: Done<ReadonlyArray<string>>) => void
   /**
-   * Removes the name, and the image if it has no other. The result is false if it stays, because a container uses it.
+   * Removes the name, and the image if it has no other. The result is false if the image stays because a container uses
+   * it.
    */
   readonly remove: (image: string, done: Done<boolean>) => void
 }
@@ -62,7 +63,7 @@ export interface ShippingHost {
   readonly ownImages: OwnImagesStorage
   /** Writes to the host's log, if it has one. A reason that repeats is written once. */
   readonly warn?: (what: string, reason: string) => void
-  /** Fails if the result would be larger than a chunk. */
+  /** Decompresses a chunk. Fails if the result would be larger than a chunk can be. */
   readonly gunzip: (packed: Uint8Array, done: Done<Uint8Array>) => void
   /** Takes back a result of `gunzip` that nothing uses any more. */
   readonly free?: (content: Uint8Array) => void

@@ -31,11 +31,11 @@ export class ImageLoader {
   readonly #findOwnManager: () => OwnManager | undefined
   /** The callbacks that wait for each pull in progress. */
   readonly #pulls = new Map<string, Array<Done<void>>>()
-  /** The image of each command that was not stopped. */
+  /** The image of each pull command that is still wanted, by the command's number. */
   readonly #wanted = new Map<number, string>()
   /**
-   * The loads that wait for their turn, after the one that has it. Images are loaded one at a time, which bounds memory
-   * and fetches a common base once.
+   * The queue of loads, of which the first is in progress. Images are loaded one at a time, which bounds memory and
+   * fetches a common base once.
    */
   readonly #turns: Array<Done<void>> = []
   /** Images whose last load had every layer. A task that keeps failing for another reason must not reload them. */
@@ -92,7 +92,7 @@ export class ImageLoader {
       const shared = reload ? 0 : yield* this.#sharedLayers(image)
       // The shared layers may have been pruned meanwhile, or belong to an image that was never unpacked.
       const isLoaded = shared > 0 && Result.isSuccess(yield* attempt(this.#loadFrom(image, shared)))
-      // Some engines accept such a load, and then hide the image's user and volumes.
+      // Some engines accept a load without the shared layers, and then hide the image's user and volumes.
       if (isLoaded && (yield* this.#has(name))) return
       yield* this.#loadFrom(image, 0)
       this.#whole.add(name)

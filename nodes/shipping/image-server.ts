@@ -29,7 +29,7 @@ export class ImageServer {
   readonly #clients = new Set<Done<never>>()
   /** Clients that wait for a change of the records. */
   readonly #watchers = new Set<() => void>()
-  /** By node: the size and time of the last chunk. */
+  /** The size and time of the last chunk that each worker has asked for, by node ID. */
   readonly #downloads = new Map<string, { bytes: number; readonly at: Instant }>()
   #reads = 0
 
@@ -137,7 +137,7 @@ export class ImageServer {
     if (!isManager && !needsImage(store, from.id, image)) return "forbidden"
     const record = store.get("images", image)
     if (record === undefined) return "missing"
-    // An image that cannot be loaded must not take a turn from those that can.
+    // An incomplete image is not described, so that it does not hold up the node's queue of loads.
     if (chunk === undefined) return this.replica.holds(record) ? Buffer.from(JSON.stringify(record.Image)) : "missing"
     if (!chunksOf(record.Image).includes(chunk)) return "forbidden"
     if (!isManager && !this.#hasRoomFor(from.id)) return "busy"

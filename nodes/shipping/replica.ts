@@ -16,8 +16,8 @@ export interface LocalManager {
   readonly member: number
   readonly store: () => Reader
   /**
-   * Whether the manager serves its reads itself. If not, the leader does, so they show nothing about the manager's own
-   * store.
+   * Whether the manager serves reads from its own store. If not, the leader serves them, and a finished read does not
+   * show that this manager's store is up to date.
    */
   readonly readsLocally: () => boolean
   readonly isManager: (peer: Peer) => boolean
@@ -198,7 +198,7 @@ export class Replica {
     for (const hash of unused) {
       yield* this.chunks.remove(hash)
       this.#complete.clear()
-      // An upload has begun, and waits for this manager.
+      // The sweep is postponed if an upload has begun, because that upload waits for this manager.
       this.#needsSweep ||= this.#needsScan
       if (this.#needsScan) return
     }

@@ -9,7 +9,8 @@ import type { Routine } from "./routine.ts"
 
 /**
  * Tells a node which of its images it may remove: those whose records the image reaper has deleted. While the managers
- * lack an image that is still needed, there are none, because the engines may have the only copies of its layers.
+ * lack an image that is still needed, no image is removable, because the engines may have the only copies of its
+ * layers.
  */
 export function* reviewImages(
   { warn }: ShippingHost,

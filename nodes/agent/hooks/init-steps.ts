@@ -100,9 +100,9 @@ export class InitSteps {
     else if (reply.op === "remove") this.#advance()
   }
 
-  /** Returns whether the command is to be repeated. */
+  /** Handles a failed engine command. Returns whether the command is to be repeated. */
   failed(op: EngineOp, error: string): boolean {
-    // The engine may have the image already.
+    // A failed pull does not fail the step, because the engine may have the image already.
     if (op === "pull") this.#isPulled = true
     else if (op === "create" || op === "start") this.#fail(`failed: ${error}`)
     else if (isNoSuchContainer(error)) this.#advance()
@@ -137,7 +137,7 @@ export class InitSteps {
 function stepRequest(context: StepContext, step: InitStep, number: number): Result.Result<ContainerRequest, string> {
   const { ports: _, ...assignment } = context.assignment
   const { ContainerSpec, ...rest } = initStepSpec(assignment.spec, step)
-  // The other mounts, including anonymous volumes, come from the task's container.
+  // Only tmpfs mounts are copied. All others, including anonymous volumes, come from the task's container.
   const Mounts = (ContainerSpec?.Mounts ?? []).filter((mount) => useOf(mount).kind === "tmpfs")
   const spec = { ...rest, ContainerSpec: { ...ContainerSpec, Mounts } }
   return Result.map(containerRequest({ ...assignment, spec }, context.node), (request) => {

@@ -64,7 +64,7 @@ export class TaskHooks {
     return this.#busy?.by === this.#preStop ? this.#stopBy : undefined
   }
 
-  /** Why the task must fail. */
+  /** Why a `pre_start` step or a `post_start` hook has failed, which fails the task. */
   get startFailure(): string | undefined {
     return this.#cleaned(this.steps.failure ?? this.#postStart.failure)
   }
@@ -104,7 +104,7 @@ export class TaskHooks {
     else if (reply.op === "hook") by?.exited(reply.exitCode, this.#endOf(reply.output))
   }
 
-  /** Returns whether the command is to be repeated. */
+  /** Handles a failed engine command. Returns whether the command is to be repeated. */
   failed(op: EngineOp, error: string): boolean {
     const by = this.#take(op)
     if (by instanceof InitSteps) return by.failed(op, error)
@@ -125,8 +125,8 @@ export class TaskHooks {
   }
 
   /**
-   * The end of a hook's output, without secrets. They are removed first, because the cut could leave a part of one,
-   * which would not be recognized.
+   * The end of a hook's output, without secrets. Secrets are removed before the cut, which could leave a part of one
+   * that is no longer recognized.
    */
   #endOf(output: string): string {
     return output && withoutSecrets(output, this.#assignment).slice(-quotedOutput_max)

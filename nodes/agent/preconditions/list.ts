@@ -17,7 +17,7 @@ export function preconditionsOfStart(fileTimes: FileTimes, writers: WriterCheck)
   function checkWriters(launch: Launch, isSideWork: boolean): PreconditionState {
     const wasHeld = writers.obstacle !== undefined
     const state = writers.check(launch, isSideWork)
-    // A wait can last for days, during which a disk may go away.
+    // After a wait for another writer, the folders are inspected again: it can last for days, and a disk may go away.
     if (wasHeld && state.type === "met" && folders.forget()) return { type: "wait" }
     return state
   }
@@ -25,7 +25,7 @@ export function preconditionsOfStart(fileTimes: FileTimes, writers: WriterCheck)
   return [
     fileTimes,
     freeNetworkNames,
-    // These check that the task's predecessors have stopped, and that its data is there.
+    // The next three check that the task's predecessors have stopped, and that its data is there.
     fencedPredecessors,
     new MountCheck(),
     folders,

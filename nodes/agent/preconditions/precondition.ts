@@ -14,7 +14,7 @@ import type { VolumeController } from "../volumes/controller.ts"
 export interface Neighbour extends LocalTask {
   readonly ending: MountingTask | undefined
   readonly networks: ReadonlyArray<Network>
-  /** Its container, as the last check for other writers has listed it. */
+  /** The task's container, as the last check for other writers has listed it. */
   readonly listedContainer: ListedContainer | undefined
 }
 
@@ -33,7 +33,7 @@ export interface Launch extends MountingTask {
 
 export type PreconditionState =
   | { readonly type: "met" }
-  /** The engine has to do this first. */
+  /** The engine has to carry out `command` first. */
   | { readonly type: "command"; readonly command: EngineCommand }
   /** Work is under way, and its end wakes the task. */
   | { readonly type: "busy" }

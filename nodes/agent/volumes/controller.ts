@@ -21,7 +21,7 @@ import { startJob } from "./jobs.ts"
 export interface VolumeControllerOptions {
   readonly nodeId: string
   readonly command: (command: VolumeCommand) => void
-  /** Returns the command's number. */
+  /** Sends a command to the engine, and returns its number. */
   readonly engine: (command: EngineCommand) => number
   readonly isActive: (taskId: string) => boolean
   readonly serviceOf: JobContext["serviceOf"]
@@ -29,8 +29,8 @@ export interface VolumeControllerOptions {
 }
 
 /**
- * Reports are repeated this often while their orders stand. A report of progress also waits this long, because each
- * report is a log entry.
+ * The shortest interval at which reports are repeated while their orders stand. It doubles up to `repeatMax_ms` while
+ * no report changes. A report of progress also waits this long, because each report is a log entry.
  */
 const repeat_ms = seconds(1)
 const repeatMax_ms = seconds(8)
@@ -41,7 +41,10 @@ const repeatMax_ms = seconds(8)
  */
 const repeatedWithNews = 5
 
-/** How often a copy that is in use gets a new revision. A disk that is outdated by less than this may go unnoticed. */
+/**
+ * How often the mark of a protected volume that is in use gets a new revision. A disk that is outdated by less than
+ * this may go unnoticed.
+ */
 const revision_ms = minutes(10)
 
 const keyOf = ({ type, name, id }: VolumeOrder): string => `${type} ${name} ${id}`
@@ -56,7 +59,7 @@ export class VolumeController {
   readonly #options: VolumeControllerOptions
   #folderCount = 0
   #jobs = new Map<string, Job>()
-  /** The same jobs, by the name of their volume. */
+  /** The jobs of `#jobs`, by the name of their volume. */
   #byVolume = new Map<string, ReadonlyArray<Job>>()
   /** The jobs that have a timer or a result. A node may watch thousands of volumes, and seldom has any such job. */
   readonly #active = new Set<Job>()
@@ -72,7 +75,7 @@ export class VolumeController {
   readonly #listings = new Map<string, (now: Instant, answer: WritersListed | string) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
-  /** The state that was last sent for each job, in this session. */
+  /** The result that was last sent for each job, in this session. */
   #sent = new WeakMap<Job, Job["result"]>()
   #session: string | undefined
   #repeatAt: Instant | undefined
@@ -108,8 +111,8 @@ export class VolumeController {
   }
 
   /**
-   * Checks the disk's marks again, after the node has registered or its engine is back. Either may have another disk
-   * now.
+   * Checks the disk's marks again, after the node has registered or its engine is back. In both cases the node may have
+   * another disk now.
    */
   checkDisk(now: Instant): void {
     this.#listing = undefined
@@ -229,14 +232,17 @@ export class VolumeController {
     return this.#jobs.has(this.#engineCommands.get(command)?.key ?? "")
   }
 
-  /** Gives the copies that are in use new revisions. A shutdown does too, since a restored snapshot may follow it. */
+  /**
+   * Raises the revision in the mark of each protected volume that is in use. This is also called when the host shuts
+   * down, because it may come back from a disk snapshot.
+   */
   revise(now: Instant): void {
     this.#revisedAt = now
     for (const guard of this.#wakeGuards()) guard.advance(now)
   }
 
   wake(now: Instant): void {
-    // This needs no timer, because every heartbeat wakes the agent.
+    // The periodic revision needs no timer, because every heartbeat wakes the agent.
     this.#revisedAt ??= now
     if (now - this.#revisedAt >= revision_ms) this.revise(now)
 

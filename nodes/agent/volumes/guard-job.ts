@@ -13,7 +13,7 @@ type GuardOrder = Extract<VolumeOrder, { readonly type: "guard" }>
 export interface PendingStart {
   readonly taskId: string
   readonly service: string
-  /** The volumes that it can write to. */
+  /** The volumes that the container can write to. */
   readonly written: ReadonlyArray<string>
 }
 
@@ -29,7 +29,10 @@ export class GuardJob extends Job<GuardOrder> {
   /** The starts for which an inspection is running. */
   #checking: ReadonlyArray<PendingStart> | undefined
   readonly #permitted = new Set<PendingStart>()
-  /** A volume is adopted at most once. One that appears later is another volume, whether or not the leader knows yet. */
+  /**
+   * Whether the job may no longer adopt an unmarked volume. It adopts at most once: a volume that appears later is
+   * another one, whether or not the leader knows yet.
+   */
   #isAdoptionOver = false
   /** The highest revision that the disk has had. The leader may not know it yet. */
   #revision = 0
@@ -37,8 +40,8 @@ export class GuardJob extends Job<GuardOrder> {
   #isWritten = false
   #isRevisionDue = false
   /**
-   * Whether the result reports that the copy is the data. Such a result is withdrawn once the order shows that the
-   * leader has it.
+   * Whether `result` reports news about a copy that is the current one. Such a result is withdrawn once the order shows
+   * that the leader has the news.
    */
   #isReportingNews = false
   #sharers: ReadonlyArray<string> | undefined
@@ -58,7 +61,9 @@ export class GuardJob extends Job<GuardOrder> {
     this.dueAt = now
   }
 
-  /** Whether the container may start. If not, its task is resumed once the volume is shown to be the data. */
+  /**
+   * Whether the container may start. If not, its task is resumed once an inspection shows that this copy has the data.
+   */
   permits(now: Instant, start: PendingStart): boolean {
     if (this.#permitted.has(start)) return true
     if (this.order.expected !== undefined && !this.#checking?.includes(start)) {

@@ -43,7 +43,8 @@ export class SendJob extends Job<SendOrder> {
   }
 
   run(now: Instant): void {
-    // The managers may have given up on a task whose container is still about to start.
+    // The last pass waits for the tasks to end here. The managers may have given up on one that is still about to
+    // start.
     if (this.order.last?.tasks.some((id) => this.context.isActive(id))) {
       this.dueAt = now + poll_ms
       return
@@ -73,7 +74,7 @@ export class SendJob extends Job<SendOrder> {
     else if (mark && own && !leadsTo(own, mark)) this.#fail(`volume ${name} was replaced by another of that name`, true)
     else if (mark && isBehind(own, mark)) this.#fail(`volume ${name} was replaced by an older copy`, true)
     else if (blocking !== undefined) {
-      // The container may belong to a task of a global service, which the same drain is stopping.
+      // The move waits a while for the container, which may be a task of a global service that the same drain stops.
       this.#blockedSince ??= now
       if (now - this.#blockedSince < exit_ms) this.dueAt = now + poll_ms
       else this.#fail(`volume ${name} is in use by the container ${blocking.name}`)

@@ -11,7 +11,9 @@ import { taskIdLabel } from "../container-request.ts"
 import { remedyFor } from "../writers/words.ts"
 import { Job, reportable } from "./job.ts"
 
-/** Tells the leader of the servers on a share that belong to no project (scheduler/folders/standalone-servers.ts). */
+/**
+ * Reports the database servers on a network share that belong to no project (scheduler/folders/standalone-servers.ts).
+ */
 export class ServersJob extends Job<Extract<VolumeOrder, { readonly type: "list-servers" }>> {
   run(): void {
     this.context.command({ op: "list-servers", ...this.key, place: this.order.place })
@@ -24,13 +26,16 @@ export class ServersJob extends Job<Extract<VolumeOrder, { readonly type: "list-
     const servers = containers
       .filter((container) => container.isRunning && this.#counts(container))
       .flatMap((container) => serverBelow(root, container) ?? [])
-      // The report has a limit, and must not lose a server to its neighbours.
+      // The report has a limit, so containers that merely have a database's mount point go last.
       .sort((a, b) => Number(a.HasOnlyMountPoint ?? false) - Number(b.HasOnlyMountPoint ?? false))
     this.setResult({ state: "plain", servers: servers.slice(0, standaloneServers_max) })
     this.dueAt = now + seconds(5)
   }
 
-  /** The leader itself knows where the tasks of projects and of `compose run` serve. */
+  /**
+   * Whether to report a container. Tasks of projects and of `compose run` are left out, because the leader knows where
+   * they serve, and so are tasks whose service has the label drydock.share.
+   */
   #counts({ labels }: ListedContainer): boolean {
     if (labels["com.docker.swarm.node.id"] !== this.context.nodeId) return true
     const service = this.context.serviceOf(labels[taskIdLabel] ?? "")

@@ -26,10 +26,13 @@ import { describeObstacle, remedyFor } from "./words.ts"
 export class WriterCheck {
   /** The task's container in the last listing. Other tasks need it, since it may start after their own listing. */
   container: ListedContainer | undefined
-  /** What held the task at the last listing, for its status. */
+  /** What kept the task from starting at the last listing, as text for its status. */
   obstacle: string | undefined
   #isListing = false
-  /** A container that the engine no longer has. Its start fails, and the controller repairs that. */
+  /**
+   * The ID of the task's container, if the engine no longer has it. Its start then fails, and the controller repairs
+   * that.
+   */
   #lostId: string | undefined
   #listed: { readonly at: Instant; readonly listing: WriterListing } | undefined
 
@@ -45,7 +48,8 @@ export class WriterCheck {
       return met
     }
 
-    // Something else may have held the task since the listing has arrived.
+    // Only a listing from this very moment counts, because something else may have held the task since an older one
+    // came.
     if (listed?.at !== launch.now) {
       this.#list(launch, (at, listing) => {
         this.#listed = listing && { at, listing }
@@ -62,8 +66,8 @@ export class WriterCheck {
   }
 
   /**
-   * Looks for a second server beside a running task. Nothing can hold back a server that somebody starts later, so it
-   * is reported.
+   * Looks for a second server beside a running task. A server that somebody starts later cannot be held back, so it is
+   * only reported.
    */
   findOtherServer(launch: Launch, report: (found: Omit<OtherServer, "Number">) => boolean): void {
     if (!mayBeServer(launch.assignment) || !isConcerned(launch)) return
@@ -156,8 +160,8 @@ function startOf(launch: Launch, container: ListedContainer, isSideWork: boolean
 }
 
 /**
- * Lists the other containers. The agent starts its tasks in one thread, so it can add those that have started since the
- * listing.
+ * The listed containers other than the task's own, plus this node's tasks that have started since the listing. The
+ * agent knows all of the latter, because it starts its tasks in one thread.
  */
 function othersIn(launch: Launch, { others }: WriterListing): ReadonlyArray<Writer> {
   const started = [...launch.controllers.values()].flatMap(({ mayWrite, listedContainer }) =>

@@ -33,7 +33,7 @@ import type { ListedContainer, ListedMount } from "../../engine/writers.ts"
 
 /** A container of this node. */
 export interface Writer extends ListedContainer, Program<ListedMount> {
-  /** Only for a task of this cluster. A task of another swarm counts as standalone. */
+  /** The container's service, if it is a task of this cluster. A task of another swarm counts as standalone. */
   readonly service: string | undefined
   readonly isJob?: boolean
 }
@@ -41,17 +41,20 @@ export interface Writer extends ListedContainer, Program<ListedMount> {
 /** A container that is about to start. */
 export interface Start {
   readonly own: Writer
-  /** The service whose earlier tasks count as its own. That of a `compose run` is the one that it copies. */
+  /**
+   * The service whose earlier tasks count as the container's own. For a `compose run`, it is the service that is
+   * copied.
+   */
   readonly origin: string
-  /** The protected volumes that it writes to, by name. */
+  /** The protected volumes that the container writes to, by name. */
   readonly protectedVolumes: ReadonlyMap<string, Sharing>
-  /** Its data is in a host folder on which its replica has not run yet. */
+  /** Whether the container's data is in a host folder on which its replica has not run yet. */
   readonly isNewOnFolder: boolean
-  /** Its service has run on its data before. */
+  /** Whether the container's service has run on its data before. */
   readonly hasRun: boolean
-  /** It is a job, a step or a copy, and not the container of a replica. */
+  /** Whether a job, a `pre_start` step or a rollback's copy is to start, and not the container of a replica. */
   readonly isSideWork: boolean
-  /** The other databases of its project to whose directories it writes, by service. */
+  /** The other databases of the container's project to whose directories it writes, by service. */
   readonly databases: ReadonlyArray<readonly [string, ProjectDatabase]>
 }
 
@@ -62,7 +65,7 @@ export interface Obstacle {
   readonly isServer: boolean
 }
 
-/** A standalone writer beside which a task has run for this long is taken for a harmless neighbour. */
+/** How long a task must have run beside a standalone writer before that writer is no longer taken for a restore. */
 const harmlessAfter_ms = minutes(1)
 
 export function findObstacle(start: Start, others: ReadonlyArray<Writer>): Obstacle | undefined {
@@ -106,7 +109,9 @@ function hasCertainServer({ own, databases }: Start, server: Server, others: Rea
 const hasSameImage = (a: ImageAndCommand, b: ImageAndCommand): boolean =>
   a.imageId === b.imageId || repositoryOf(a.image) === repositoryOf(b.image)
 
-/** Rule 1. */
+/**
+ * Rule 1: finds another running server of the data directory, if the starting container is a server that cannot share.
+ */
 function otherServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
   const server = serverOf(start.own)
   const other = server && !server.canShare ? findRivalServer(start, server, running) : undefined
@@ -118,8 +123,8 @@ export const asServer = <Mount extends PlacedMount>(program: Program<Mount>): Mo
   serverOf({ ...program, command: [], imageCommand: [] })
 
 /**
- * Finds a database outside the project, such as one that `docker compose` has started and that still runs. A
- * container's label may be meant for its volumes.
+ * Finds a database outside the project, such as one that `docker compose` has started and that still runs. The label
+ * drydock.share on the starting container is ignored here, because it may be meant for its volumes.
  */
 function formerServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
   const { own } = start
@@ -129,7 +134,7 @@ function formerServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | 
   return server && other && { other, mount: server.mount, isServer: true }
 }
 
-/** Rule 2. */
+/** Rule 2: finds a server for which a database of the project would wait, if a job or step writes to its directory. */
 function serverOfOwnDatabase(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
   const { own, databases, isSideWork } = start
   for (const [service, database] of isSideWork ? databases : []) {
@@ -138,7 +143,7 @@ function serverOfOwnDatabase(start: Start, running: ReadonlyArray<Writer>): Obst
       ({ place, isWritable }) => isWritable && place && (isWithin(directory, place) || isWithin(place, directory)),
     )
     const isWaiting = !running.some((other) => other.service === service)
-    // A server's own step is no first start, even if the server is about to be renamed.
+    // A server's own `pre_start` step does not count as a first start on the data, even if the server is being renamed.
     const hasRun = database.hasRun === true || (start.hasRun && serverOf(own)?.isCertain === true)
     const other = isWaiting ? rivalAmong({ ...database, hasRun }, running) : undefined
     if (mount && other) return { other, mount, isServer: true }
@@ -146,7 +151,7 @@ function serverOfOwnDatabase(start: Start, running: ReadonlyArray<Writer>): Obst
   return undefined
 }
 
-/** Rules 3 and 4. */
+/** Rules 3 and 4: finds a rival service, or a standalone container, that writes to one of the protected volumes. */
 function otherWriter(start: Start, running: ReadonlyArray<Writer>, all: ReadonlyArray<Writer>): Obstacle | undefined {
   const { own, origin, protectedVolumes } = start
   const earlierTasks = all.filter(({ service }) => service === own.service || service === origin)
@@ -172,7 +177,7 @@ function otherWriter(start: Start, running: ReadonlyArray<Writer>, all: Readonly
 
 /** Whether a certain server has run on this data before, and nothing shows that `other` is such a server too. */
 function isMereNeighbour({ own, hasRun, isSideWork, databases }: Start, mount: ListedMount, other: Writer): boolean {
-  // A step counts as its database, which it would keep down.
+  // A job or step is judged like the database that it writes to, because its wait would keep that database down.
   const served = isSideWork ? databases.flatMap(([, database]) => (database.hasRun ? database : [])) : []
   const server = [hasRun ? serverOf(own) : undefined, ...served].find((server) => server?.isCertain)
   if (server === undefined) return false

@@ -29,7 +29,7 @@ export function describeObstacle({ own, isSideWork }: Start, { other, mount, isS
   if (isServer && isSideWork && isOwnDatabase) return `${wait}; ${stopAndStartAdvice(project, service)}`
 
   const readOnly = mayBeApplication(own) && serverOf(other)?.isCertain ? `${readOnlyAdvice}. Otherwise ` : ""
-  // A service's new label does not reach a task that is assigned already, except through a volume's guard.
+  // For a server, the advice has --force: a service's new label reaches an assigned task only through a volume's guard.
   const share = isServer
     ? `run 'docker service update --force --label-add ${shareLabel}=true ${own.service}'`
     : `set the label ${shareLabel}=true`

@@ -27,7 +27,7 @@ export interface RestoreRequest {
   readonly listenAddr: string
   readonly advertiseAddr: string
   readonly dataPathAddr?: string
-  /** Default: that of the node which the host replaces, or active. */
+  /** The availability of the restored manager. Default: that of the node which the host replaces, or else active. */
   readonly availability?: Availability
 }
 
@@ -58,7 +58,10 @@ interface RestoredSwarm {
   readonly cluster: Cluster & { readonly RootCA: RootCa }
   readonly admission: Admission
   readonly save: Save
-  /** The backup's other managers, if they would find this host. A restore at another address contacts nobody. */
+  /**
+   * The backup's other managers, if this host has the address of one of its managers. Empty otherwise, so that a
+   * restore at another address contacts nobody.
+   */
   readonly formerPeers: ReadonlyArray<ManagerAddress>
   readonly result: Restored
 }

@@ -22,7 +22,10 @@ const notAccepted = (addr: string): ApiError =>
     `the manager at ${addr} still runs and no longer accepts this node, so a restore would start a second swarm: join this host to it, or stop all its managers first`,
   )
 
-/** Refuses a restore if one of these managers renews the certificate, which takes a quorum, or has removed its node. */
+/**
+ * Checks that the backup's other managers are stopped, by asking each to renew the certificate. The restore is refused
+ * if one does so, which takes a quorum, or answers that it has removed this node.
+ */
 export function checkManagersStopped(
   platform: Platform,
   identity: Identity,
