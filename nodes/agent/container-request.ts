@@ -81,7 +81,9 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
   })
 }
 
-/** Why a task's secrets and configs cannot be written: one is missing, has an invalid owner, or a template that fails. */
+/**
+ * Why a task's secrets and configs cannot be written: one is missing, has an invalid owner, or a template that fails.
+ */
 export function filesError(assignment: Assignment, node: TemplateNode): string | undefined {
   const {
     secrets = [],

@@ -53,7 +53,10 @@ export type AgentInput =
   | { readonly type: "applied" }
   /** The node leaves its swarm: the agent removes its tasks, notifies the managers, and then outputs `left`. */
   | { readonly type: "leave" }
-  /** The host shuts down: the agent starts no further task, has its tasks withdrawn from traffic, and outputs `withdrawn`. */
+  /**
+   * The host shuts down: the agent starts no further task, has its tasks withdrawn from traffic, and outputs
+   * `withdrawn`.
+   */
   | { readonly type: "withdraw" }
   /** The host has a new address. The next registration reports it. */
   | { readonly type: "address"; readonly addr: string; readonly managerAddr: string }

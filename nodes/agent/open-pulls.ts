@@ -12,7 +12,9 @@ export type Demand = "wanted" | "replaced" | "none"
  */
 const successor_ms = seconds(10)
 
-/** Stops the pulls that nothing wants any more: an engine downloads three layers at a time, so they hold up all others. */
+/**
+ * Stops the pulls that nothing wants any more: an engine downloads three layers at a time, so they hold up all others.
+ */
 export class OpenPulls {
   /** The open pulls, by command number. */
   readonly #open = new Map<number, { readonly demand: () => Demand; stopAt?: Instant }>()

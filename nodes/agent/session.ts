@@ -68,8 +68,8 @@ export class Session {
   /** Managers learned only from nodes that are not managers, since the last session. */
   readonly #shown = new Set<string>()
   /**
-   * The attempts that have no reply yet, by manager. They are repeated, not replaced: a leader that needs longer than the
-   * timeout would otherwise only ever start sessions that the agent has given up.
+   * The attempts that have no reply yet, by manager. They are repeated, not replaced: a leader that needs longer than
+   * the timeout would otherwise only ever start sessions that the agent has given up.
    */
   readonly #unanswered = new Map<string, string>()
   #failures = 0

@@ -32,7 +32,9 @@ export class StatusReporter {
   #marked: { readonly tasks: Set<string>; readonly batch: number } | undefined
   /** When the last batch of this session was first sent. */
   #sentAt: Instant | undefined
-  /** The service of each task whose container is being created or started. A health check can make that last minutes. */
+  /**
+   * The service of each task whose container is being created or started. A health check can make that last minutes.
+   */
   readonly #starting = new Map<string, string>()
   /**
    * Whether the next batch may wait for `gatherWhileStarting`: all statuses since the last batch are of services that

@@ -1,7 +1,9 @@
 import type { Instant } from "../../core/instant.ts"
 import type { AgentTiming } from "./timing.ts"
 
-/** The wait before a container on an overlay network is stopped, so that other nodes stop sending it new connections. */
+/**
+ * The wait before a container on an overlay network is stopped, so that other nodes stop sending it new connections.
+ */
 export class StopDelay {
   /** The earliest time for the stop. Set once the container has to stop. */
   #stopAt: Instant | undefined

@@ -2,8 +2,8 @@
  * `docker restart` ends a task, and starts its container again. The managers replace the task all the same. These rules
  * keep the two containers from writing to one protected volume:
  *
- * 1. Before a task starts, the ended tasks of its service on that volume are retired: each container is stopped with its
- *    grace period, and then fenced, so that the engine refuses to start it.
+ * 1. Before a task starts, the ended tasks of its service on that volume are retired: each container is stopped with
+ *    its grace period, and then fenced, so that the engine refuses to start it.
  * 2. An ended task also retires if its slot has a task that runs already, as after an upgrade or a new label. If its
  *    container runs too, it is killed: a database that shuts down writes to its files.
  * 3. An ended task also retires once its data moves to another node, or an import replaces it.

@@ -18,7 +18,10 @@ interface WatchedTask {
   readonly isRunningHook: boolean
 }
 
-/** Decides what a container's health means for its task. A watching check reports it, and any other task is stopped or spared. */
+/**
+ * Decides what a container's health means for its task. A watching check reports it, and any other task is stopped or
+ * spared.
+ */
 export class TaskHealth {
   readonly #task: WatchedTask
   readonly #progress: TaskProgress

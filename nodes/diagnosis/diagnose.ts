@@ -20,8 +20,8 @@ import { skippedJobProblems } from "./skipped-jobs.ts"
 import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 
 /**
- * What is wrong with a cluster, root causes first. Every view of problems shows this list. It is empty while tasks merely
- * start, move or are updated, unless that keeps a service down for long.
+ * What is wrong with a cluster, root causes first. Every view of problems shows this list. It is empty while tasks
+ * merely start, move or are updated, unless that keeps a service down for long.
  */
 export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const room = new Room(facts.reader)

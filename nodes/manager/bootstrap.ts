@@ -6,7 +6,10 @@ import { policies } from "../../core/store/policy.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { BootstrapOptions } from "./initial-members.ts"
 
-/** Creates a new swarm's first objects: the cluster, its first nodes, and the ingress network. Does nothing in a swarm that has them. */
+/**
+ * Creates a new swarm's first objects: the cluster, its first nodes, and the ingress network. Does nothing in a swarm
+ * that has them.
+ */
 export function bootstrap(tx: Transaction, founding: BootstrapOptions, random: Random): void {
   if (tx.count("clusters") > 0) return
   const { spec, root, tokens, unlockKey } = founding

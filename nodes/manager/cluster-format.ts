@@ -51,7 +51,10 @@ function newestFormatOf(node: Node): number {
   return supports(node, "volumes") ? features.volumes.format : features.history.format
 }
 
-/** Gives an upgraded cluster the newest format that all its managers can read. */
+/**
+ * Raises the store's format of an upgraded cluster to the newest that all its managers can read, but not beyond the one
+ * for releases. See `allowCompressedLayers` for the next one.
+ */
 export function raiseFormat(tx: Transaction): void {
   if (keepsReleases(tx) || !policyOf(tx).recordsReleases || olderManagers(tx).length > 0) return
   const StoreFormat = Math.min(features.releases.format, ...managersOf(tx).map(newestFormatOf))
@@ -77,15 +80,15 @@ export function homesError(reader: Reader, needed: "managers" | "all nodes"): Ap
 }
 
 /**
- * The error if some node is too old for kept volumes. It would start a service without the volumes that the service
- * keeps.
+ * The error if some node is too old for kept volumes. Such a node would start a service without the volumes that the
+ * service keeps.
  */
 export function keepError(reader: Reader): ApiError | undefined {
   const older = [...reader.all("nodes")].filter((node) => !supports(node, "keep") && hasRegistered(node))
   return older.length > 0 ? upgradeError("the volumes of compose projects", older.map(nodeName)) : undefined
 }
 
-/** The error if some manager is too old for jobs. As the leader, it would start no run. */
+/** The error if some manager is too old for jobs. As the leader, such a manager would start no run. */
 export function jobsError(reader: Reader): ApiError | undefined {
   const older = managersOf(reader).filter((node) => hasRegistered(node) && !supports(node, "jobs"))
   return older.length > 0
@@ -98,8 +101,8 @@ export function jobsError(reader: Reader): ApiError | undefined {
  * node may get a task, even one that is down now.
  */
 export function compressedLayersError(reader: Reader): ApiError | undefined {
-  // A joining manager may run any release. That matters only for the switch of the format, after which an older one
-  // gets no entries.
+  // A manager that has not registered may run any release. It counts only until the store's format is raised, because
+  // after that an older manager gets no entries.
   const managers = storesCompressedLayers(reader) ? [] : managersOf(reader)
   const nodes = new Set([...managers, ...[...reader.all("nodes")].filter(hasRegistered)])
   const older = [...nodes].filter((node) => !supports(node, "compressed-layers"))
@@ -116,7 +119,9 @@ export function allowCompressedLayers(tx: Transaction): void {
     tx.update("clusters", { ...cluster, StoreFormat: features["compressed-layers"].format })
 }
 
-/** Whether the leader decides the outcomes of releases. That came with the same version as kept volumes. */
+/**
+ * Whether the leader decides the outcomes of releases. This tests the feature "keep", which came in the same version.
+ */
 export function supervisesReleases(reader: Reader): boolean {
   const election = reader.find("history", "group", "election").at(-1)?.Event
   const leader = election?.Kind === "election" ? reader.get("nodes", election.NodeID) : undefined
@@ -138,7 +143,7 @@ function needsHomes(reader: Reader, request: ControlRequest): boolean {
   return asksForHomes(request.spec, reader.find("services", "name", request.spec.Name)[0]?.Spec)
 }
 
-/** Requests that need the history, each with what it is for. */
+/** The requests that need the history, each with the words by which an error names the missing feature. */
 const historyRequests: Partial<Record<ControlRequest["op"], string>> = {
   why: "the history",
   history: "the history",
@@ -189,7 +194,10 @@ const hasJobs = (reader: Reader): boolean => [...reader.all("services")].some(({
  */
 export const mustRegisterFirst = (reader: Reader, node: Node): boolean => !hasRegistered(node) && hasJobs(reader)
 
-/** Why a node's release is too old to become a manager. One that is a manager already may stay, and be downgraded. */
+/**
+ * Why a node's release is too old to become a manager. This does not apply to a node that is a manager already, which
+ * may be downgraded.
+ */
 export function newManagerError(reader: Reader, node: Node): ApiError | undefined {
   const release = releaseOf(node)
   if (release === undefined || !recordsHistory(reader)) return undefined

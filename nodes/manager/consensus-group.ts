@@ -3,7 +3,7 @@ import type { MemberId, RaftStatus } from "../../raft/index.ts"
 /** The consensus group as its leader sees it. */
 export interface ConsensusGroup {
   readonly own: MemberId
-  /** Includes the old configuration's voters during a joint configuration. */
+  /** The voters. During a joint configuration, they include those of the old configuration. */
   readonly voters: ReadonlyArray<MemberId>
   readonly learners: ReadonlyArray<MemberId>
   readonly removed: ReadonlyArray<MemberId>
@@ -14,7 +14,8 @@ export interface ConsensusGroup {
 }
 
 /**
- * The voters that count towards the quorum of a change. A voter whose node is down does not, even if it just responded.
+ * The reachable voters, which count towards the quorum of a configuration change. A voter whose node is down is left
+ * out, even if it has just responded.
  */
 export const alive = ({ reachable }: ConsensusGroup, down: ReadonlySet<MemberId>): ReadonlySet<MemberId> =>
   new Set([...reachable].filter((voter) => !down.has(voter)))
@@ -24,7 +25,7 @@ const reachable_ms = 2_400
 
 export function groupOf(status: RaftStatus): ConsensusGroup {
   const { voters, outgoing, learners, removed } = status.configuration
-  // A user may have set a long interval between heartbeats, which is the timer of a leader.
+  // A leader's timer is its heartbeat interval, which a user may have made long, so voters get at least two of them.
   const silent_ms_max = Math.max(reachable_ms, 2 * status.timer_ms_max)
   // A follower that has never responded to this leader may be down permanently.
   const heard = status.progress.filter((follower) => follower.heard && follower.silent_ms <= silent_ms_max)

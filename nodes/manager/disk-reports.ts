@@ -20,7 +20,8 @@ const valid_ms = 3 * repeat_ms
 const request_flushes = 6
 
 /**
- * The longest extra wait. A request must not be repeated after its record has expired: see `limits.requestRecord_ms`.
+ * The upper limit of `extra_ms`. A request must not be repeated after its record has expired: see
+ * `limits.requestRecord_ms`.
  */
 const extra_ms_max = 30_000
 
@@ -72,7 +73,7 @@ export class DiskReports {
     return this.#repeatAt
   }
 
-  /** Adds the disks' problems to those of a step's error replies that they may have caused. */
+  /** Appends the reported disk problems to each of a step's error replies that a disk may have caused. */
   explain(outputs: ReadonlyArray<ManagerOutput>): ReadonlyArray<ManagerOutput> {
     if (this.#reports.size === 0) return outputs
     return outputs.map((output) => {

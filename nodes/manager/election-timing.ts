@@ -3,27 +3,34 @@ import { type ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.t
 import { defaultTiming, type MemberId, type Message, none, type Term, type Timing } from "../../raft/index.ts"
 import type { SoftState } from "./io.ts"
 
-/** Swarm's tick. */
+/** The length of a tick in Swarm's settings ElectionTick and HeartbeatTick. */
 const tick_ms = seconds(1)
 
-/** Larger values of ElectionTick count as this. The setting can only be corrected while there is a leader. */
+/**
+ * The upper limit of ElectionTick. A larger value counts as this, because a wrong setting can only be corrected once
+ * there is a leader.
+ */
 const ticks_max = 600
 
 /** A leader was short-lived if it was lost within this many of the longest election timeouts. */
 const shortTerm_timeouts = 10
 
-/** Timeouts do not grow beyond Swarm's default. */
+/** The limit up to which election timeouts grow. It is the longest that Swarm has by default. */
 const grown_ms_max = seconds(20)
 
 /** After this long with one leader, a grown timeout is halved. */
 const stable_ms = seconds(60)
 
 /**
- * This many terms in a row without a winner double the timeout of candidates, twice at most. Split votes cause fewer.
+ * The number of terms in a row without a winner after which candidates double their timeout, which they do at most
+ * twice. Ordinary split votes cause fewer such terms.
  */
 const failedTerms = 4
 
-/** A manager that needs this long to load its state starts with twice the timeout, and four times if it needs twice as long. */
+/**
+ * A manager that needs this long to load its state starts with twice the timeout, and four times if it needs twice as
+ * long.
+ */
 const slowStart_ms = seconds(3)
 
 /** The timing that a swarm's settings ask for. Undefined for the defaults, which every swarm stores. */
@@ -56,7 +63,7 @@ interface Leadership {
 /**
  * Chooses a manager's election timeouts. On hosts that are too slow for the usual ones, each leader would be deposed
  * before it gets anything done. So from the second short-lived leader on, the time that a leader may be silent doubles.
- * The longer timeout is not used where the leader is known to be gone.
+ * The longer timeout is not used once the leader is known to be gone.
  */
 export class ElectionTiming {
   readonly #usual: Timing
@@ -96,8 +103,8 @@ export class ElectionTiming {
   }
 
   /**
-   * Notes that the process was blocked, as when it replays its log. A slow start shows a state that is large for this
-   * host, so the first leader would be lost like the short-lived ones.
+   * Notes that the process was blocked, as when it replays its log. A slow start shows that the state is large for this
+   * host, so the timeout is raised in advance, as if leaders had already been short-lived.
    */
   wasBusy(ms: Millis): void {
     if (this.#leadership !== undefined) return
@@ -127,7 +134,10 @@ export class ElectionTiming {
     if (from === leadership.leader) this.#isLeaderGone = message.type === "pre-vote" || message.type === "vote"
   }
 
-  /** See `ClockState.heartbeatSlack_ms`. */
+  /**
+   * Lengthens the heartbeat interval and the election timeouts, or with 0 ends that: see
+   * `ClockState.heartbeatSlack_ms`.
+   */
   setSlack(now: Instant, slack_ms: Millis, isLeader: boolean): void {
     if (slack_ms > 0) {
       this.#slack = { heartbeat_ms: slack_ms, election_ms: 4 * slack_ms, until: Number.POSITIVE_INFINITY }

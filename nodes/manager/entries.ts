@@ -31,7 +31,7 @@ export function* entriesOf(
   if (changes.length === 0) return []
   if (changes.length <= changes_max) {
     const bytes = sizeOf(changes)
-    // The entry is encoded next, in one step.
+    // The work is charged now, because the entry is encoded next, in one step.
     yield* chargeFor(bytes)
     if (bytes <= bytes_max) return [changes]
   }
@@ -58,8 +58,8 @@ export function* entriesOf(
 }
 
 /**
- * Whether the change only sets a node's state to "unknown", as a new leader does with all nodes. Nothing depends on such
- * a change, and the next leader would repeat it.
+ * Whether the change only sets a node's state to "unknown", as a new leader does with all nodes. Nothing depends on
+ * such a change, and the next leader would repeat it.
  */
 function onlyExpectsNode(store: Reader, change: Change): boolean {
   if (change.op !== "put" || change.table !== "nodes" || change.object.Status.State !== "unknown") return false
@@ -91,7 +91,10 @@ function* packed(groups: ReadonlyArray<ChangeSet>, { changes_max, bytes_max }: E
   return entries
 }
 
-/** Groups the changes other than tasks and unused specs: one group if it fits; otherwise the requests' writes, then each other object, deleted ones first. */
+/**
+ * Groups the changes of objects such as services and nodes. They form one group if they fit into an entry. Otherwise
+ * the requests' writes form the first group, and each other change its own, deletions first.
+ */
 function restInOrder(
   rest: ReadonlyArray<Change>,
   requested: ReadonlyArray<Applied>,
@@ -173,8 +176,8 @@ function slotOf(slots: Map<string, SlotChanges>, task: Task | undefined): SlotCh
 }
 
 /**
- * Orders slots so that resources are released before they are reserved. Slots that do both may depend on each other: those with a node in common
- * form one group.
+ * Orders slots so that resources are released before they are reserved. Slots that both release and reserve may depend
+ * on each other, so those with a node in common form one group.
  */
 function orderSlots(slots: Iterable<SlotChanges>): ReadonlyArray<ReadonlyArray<Change>> {
   const leaving: Array<ReadonlyArray<Change>> = []
@@ -188,7 +191,10 @@ function orderSlots(slots: Iterable<SlotChanges>): ReadonlyArray<ReadonlyArray<C
   return [...leaving, ...groupByNode(both), ...taking]
 }
 
-/** Groups the slots of which one reserves resources on a node where another releases some, directly or through others (union-find). */
+/**
+ * Groups the slots of which one reserves resources on a node where another releases some, directly or through others
+ * (union-find).
+ */
 function groupByNode(slots: ReadonlyArray<SlotChanges>): ReadonlyArray<ReadonlyArray<Change>> {
   const released = new Set(slots.flatMap((slot) => [...slot.releases]))
   const parent = new Map<string, string>()
@@ -216,7 +222,7 @@ function groupByNode(slots: ReadonlyArray<SlotChanges>): ReadonlyArray<ReadonlyA
 }
 
 /**
- * Whether a change belongs in the last entry. Tasks may still refer to a deleted spec, and the history must not name a
- * change that was lost with its leader.
+ * Whether a change has to come after all others of its cycle: the deletion of a spec, to which tasks may still refer,
+ * or a write to the history, which must not name a change that was lost with its leader.
  */
 const comesLast = ({ table, op }: Change): boolean => table === "history" || (table === "specs" && op === "delete")

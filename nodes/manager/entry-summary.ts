@@ -12,7 +12,7 @@ export const named_max = 3
 
 /** The changes that describe an entry. */
 export interface NamedChanges {
-  /** The first of `count` changes. */
+  /** The first few of the `count` changes, which the summary names. */
   readonly named: ReadonlyArray<Change>
   readonly count: number
   /** What the entry adds to the history of the named nodes. */

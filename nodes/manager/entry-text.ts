@@ -6,7 +6,7 @@ import type { TableName } from "../../core/store/tables.ts"
 import type { Entry } from "../../raft/index.ts"
 import { type NamedChanges, named_max, summarizeChanges } from "./entry-summary.ts"
 
-/** Larger entries are not decoded, because a status request would stall the manager. */
+/** The largest entry that is decoded for a status. Decoding a larger one would stall the manager. */
 const decodedBytes_max = 100_000
 
 /**
@@ -15,7 +15,7 @@ const decodedBytes_max = 100_000
  */
 const kinds: ReadonlyArray<TableName> = ["secrets", "configs", "networks", "services", "nodes", "tasks"]
 
-/** Descriptions of an entry that has none of those kinds, also in order of importance. */
+/** Descriptions of an entry that changes none of the tables in `kinds`, also in order of importance. */
 const otherTexts: ReadonlyArray<readonly [TableName, EntryTexts]> = [
   ["releases", { text: "release", summary: "update a stack's release history" }],
   ["volumes", { text: "volume", summary: "record the state of a volume" }],
@@ -72,8 +72,9 @@ function nodeEventsIn(changes: ChangeSet, named: ReadonlyArray<Change>): Readonl
 }
 
 /**
- * A cache, so that an entry is decoded only once. Its texts are not kept: they take names from the store, so a status
- * would depend on when somebody first asked, and a replay would differ from its recording.
+ * The digests of entries, cached so that each entry is decoded only once. The finished texts are not cached: they take
+ * names from the store, so a status would depend on when somebody first asked, and a replay would differ from its
+ * recording.
  */
 const digests = new WeakMap<Uint8Array, Digest>()
 

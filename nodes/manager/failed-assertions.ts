@@ -11,14 +11,19 @@ import { clusterOf } from "./controlapi/swarm.ts"
 const kept_max = 10
 const message_chars_max = 500
 
-/** An assertion that keeps failing is stored this often, so that its record does not cause the next cycle. */
+/**
+ * An assertion that keeps failing is stored at most this often. Otherwise each stored record would cause another cycle.
+ */
 const storeAgain_ms = minutes(10)
 
 type Failure = Omit<FailedAssertion, "At">
 
 const keyOf = ({ Subject, Message }: Failure): string => `${Subject.Kind} ${Subject.Name} ${Message}`
 
-/** The failed assertions of a real manager, until it stores them as the leader. Simulated managers have none: they throw. */
+/**
+ * The failed assertions of a real manager, until it stores them as the leader. Simulated managers have none: they
+ * throw.
+ */
 export class FailedAssertions {
   readonly #log: (violation: InvariantViolation) => void
   readonly #unstored = new Map<string, Failure>()
@@ -55,7 +60,9 @@ export class FailedAssertions {
   }
 }
 
-/** Whether a request is one by which users get out of trouble. */
+/**
+ * Whether a request is a rollback or cancels a volume's move. Users need those to recover, so no assertion stops them.
+ */
 const isWayOut = (request: ControlRequest): boolean =>
   request.op === "stack.rollback" ||
   request.op === "service.restore" ||
@@ -67,7 +74,7 @@ const bug = rpcError(
   "an assertion has failed, which is a bug in Drydock. Nothing was changed. For details: drydock why NAME",
 )
 
-/** Executes a request. If an assertion fails, it is refused and leaves no change. */
+/** Executes a request. If an assertion fails, the request is refused and leaves no change, unless it `isWayOut`. */
 export function* guardRequest(
   tx: Transaction,
   request: ControlRequest,

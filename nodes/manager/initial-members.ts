@@ -9,14 +9,14 @@ export interface BootstrapOptions {
   readonly spec: ClusterSpec
   readonly root: RootCa
   readonly tokens: JoinTokens
-  /** "SWMKEY-1-..."; only when managers are to be locked. */
+  /** The unlock key, "SWMKEY-1-...". Present only if the managers are to be locked. */
   readonly unlockKey?: string
   readonly defaultAddrPool: ReadonlyArray<string>
   readonly subnetSize: number
   readonly dataPathPort: number
-  /** Only in simulations. */
+  /** Makes the swarm behave like Docker's. Only simulations set this. */
   readonly imitates?: "swarm"
-  /** Its first nodes. After `swarm init`: one manager. */
+  /** The swarm's first nodes. After `swarm init`, that is one manager. */
   readonly nodes: ReadonlyArray<InitialMember>
 }
 
@@ -24,7 +24,7 @@ export interface InitialMember {
   readonly nodeId: string
   readonly role: Role
   readonly availability: Availability
-  /** An IP address. */
+  /** The node's advertised IP address. */
   readonly addr: string
   /** The member's Raft ID. Only managers have one. */
   readonly raftId?: MemberId

@@ -53,25 +53,30 @@ export type LogInput =
 export type ManagerOutput =
   | SaveOutput
   | PrepareOutput
-  /** `to` is a node's ID. */
+  /** Sends an envelope to the node with the ID `to`. */
   | { readonly type: "send"; readonly to: string; readonly envelope: Envelope }
-  /** Later messages will share this array. Encoding it now keeps the step that sends them short. */
+  /**
+   * Asks for network records to be encoded now, because later messages will share this array. That keeps the step that
+   * sends them short.
+   */
   | { readonly type: "encode-ahead"; readonly records: ReadonlyArray<NetworkRecord> }
   | { readonly type: "reply"; readonly number: number; readonly answer: Answer<unknown> }
   | { readonly type: "logs"; readonly number: number; readonly chunk: LogChunk }
   /** Another manager's address: "ip:port". */
   | { readonly type: "peer-address"; readonly nodeId: string; readonly addr: string }
-  /** Its Raft member has become a voter of the consensus group. */
+  /** This manager's Raft member has become a voter of the consensus group. */
   | { readonly type: "voter" }
-  /** A committed entry removed its Raft member from the group. This manager has stopped. */
+  /** A committed entry removed this manager's Raft member from the group. This manager has stopped. */
   | { readonly type: "removed" }
   /**
    * Another manager claims that this one was removed. That is not trusted: the node renews its certificate to find out.
    */
   | { readonly type: "removal-claimed"; readonly by: string | undefined }
-  /** For observers: an entry of the log was applied to this manager's store. */
+  /**
+   * An entry of the log was applied to this manager's store. If a snapshot has replaced the store, `changes` is empty.
+   */
   | { readonly type: "applied"; readonly index: number; readonly changes: ReadonlyArray<Applied> }
-  /** For observers. `leader` is a member's ID, 0 when none is known. */
+  /** The Raft member's role, term or leader has changed. `leader` is a member's ID, or 0 when none is known. */
   | { readonly type: "role"; readonly role: Role; readonly term: Term; readonly leader: MemberId }
 
 /** Role, term and leader of a manager's member of the consensus group. */

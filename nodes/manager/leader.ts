@@ -75,10 +75,10 @@ export interface LeaderOptions {
   readonly isLostLeader: IsLostLeader
   /** No control cycle runs before this instant. */
   readonly notBefore: Instant
-  /** The options of a new cluster; used while the store is empty. */
+  /** The contents of a new swarm, which the first cycle creates if the store has no cluster yet. */
   readonly founding: BootstrapOptions | undefined
   readonly recoveredAt: number | undefined
-  /** Default: `limits.storeBytes`. */
+  /** How large the store may get. Default: `limits.storeBytes`. */
   readonly storeBytes_max?: number | undefined
 }
 
@@ -163,7 +163,10 @@ export class Leader {
     this.#releases = new ReleaseSupervisor(this.dispatcher.rollCall)
   }
 
-  /** Whether a cycle could not be proposed. Its control loops have seen changes that never happened: a new leader has to replace this one. */
+  /**
+   * Whether a cycle could not be proposed, or was discarded after a failed assertion. The control loops have then seen
+   * changes that never happened, so a new `Leader` has to replace this one.
+   */
   get hasFailed(): boolean {
     return this.#hasFailed
   }
@@ -350,7 +353,10 @@ export class Leader {
     return yield* entriesOf(raft.store, yield* tx.collectChanges(), tx.steps.slice(0, requested))
   }
 
-  /** Executes the queued requests, as far as their writes fit into one entry: they are committed whole. The others wait for the next cycle. */
+  /**
+   * Executes the queued requests until their writes fill one entry, in which they are committed together. The others
+   * wait for the next cycle.
+   */
   *#executeRequests(context: ControlContext): Work<void> {
     const { steps } = context.tx
     const quota = new StoreQuota(context.tx, this.#options.raft.store.bytes, this.#options.storeBytes_max)
@@ -362,7 +368,8 @@ export class Leader {
       if (pending === undefined) break
       const before = context.tx.savepoint()
       this.#executing = [pending]
-      // If the refusal never arrived, another leader may have committed the request since.
+      // A stored record takes precedence over an earlier refusal: if that refusal never arrived, another leader may
+      // have committed the request since.
       const earlier = context.tx.get("requests", pending.id) ? undefined : this.#options.refusals.get(pending)
       const answer = earlier ?? (yield* executeOnce(context, pending))
       this.#executing = []
@@ -389,7 +396,8 @@ export class Leader {
       return []
     }
     this.#hasFailed = true
-    // Other refusals are temporary. The next leader gets the requests, perhaps this manager again.
+    // Only an entry that is too large fails its requests. After any other refusal, the next `Leader` gets them, which
+    // may be on this manager again.
     if (proposed.failure !== "entry too large") return []
     const failure = Result.fail(rpcError("Unknown", `raft: ${proposed.failure}`))
     return this.#results.splice(0).map(({ pending }) => replyTo(pending, failure))

@@ -25,7 +25,7 @@ export class Leadership {
   readonly #refusals = new Refusals()
   readonly #state: ManagerState
   readonly #requests: RequestRouter
-  /** Redirects for the agents of its last leadership, not sent yet. */
+  /** The redirects that have yet to be sent to the agents that had a session with this manager while it led. */
   #redirects: Array<ManagerOutput> = []
 
   constructor(state: ManagerState, requests: RequestRouter) {

@@ -22,7 +22,7 @@ export class ManagerState {
   now: Instant
   /** Wall clock minus `now`. */
   wallOffset: Millis = 0
-  /** See `ClockState`. */
+  /** Extra time between heartbeats, which only a simulation sets: see `ClockState`. */
   heartbeatSlack_ms: Millis = 0
   #outputs: Array<ManagerOutput> = []
 

@@ -21,7 +21,9 @@ import { outcomeUnknown, replyTo } from "./requests.ts"
 
 type Ready = RaftStoreOutput<CycleContext, ReadContext>
 
-/** A manager: a Raft member with the cluster's store. It routes each input to a component, and executes Raft's outputs. */
+/**
+ * A manager: a Raft member with the cluster's store. It routes each input to a component, and executes Raft's outputs.
+ */
 export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   readonly nodeId: string
   readonly raftId: MemberId
@@ -57,7 +59,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
 
   step(now: Instant, input: ManagerInput | Wake): ReadonlyArray<ManagerOutput> {
     const state = this.#state
-    // Both count only the time without a leader.
+    // The time for which the process was blocked matters only while there is no leader, or none that is ready.
     if (state.softState.leader === none || (state.softState.role === "leader" && !state.leader)) {
       const late_ms = this.#lateness(now)
       this.#requests.forwarder.wasBusy(late_ms)
@@ -67,7 +69,8 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     const workBefore = state.raft.meter.units
     this.#route(now, input)
     this.#executeReady()
-    // This happens only now, because a leader that hands over starts the election with this very message.
+    // The sender counts as heard only after its message is handled. A leader that hands over starts the election with
+    // this very message, which marks it as silent.
     if (input.type === "message") this.#leadership.setSilent(input.from.id, false)
     this.#leadership.runCycles(this.#executeReady)
     state.leader?.changeGroup(now)
@@ -104,7 +107,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     return this.#requests.disks.extra_ms
   }
 
-  /** The state of its Raft member. */
+  /** The state of this manager's Raft member. */
   status(): RaftStatus {
     return this.#state.raft.status()
   }
@@ -134,7 +137,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     return this.#state.leaderId
   }
 
-  /** Whether it is a voter of the consensus group. */
+  /** Whether this manager is a voter of the consensus group. */
   get isMember(): boolean {
     return this.#state.membership.isVoter
   }
@@ -144,7 +147,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     return this.#state.membership.isManager(this.store, peer)
   }
 
-  /** Whether this manager leads, and places tasks on that node last. For observers. */
+  /** Whether this manager leads and finds the node overdue, so that it prefers other nodes for tasks. For observers. */
   isOverdue(nodeId: string): boolean {
     return this.#state.leader?.dispatcher.isOverdue(this.#state.now, nodeId) ?? false
   }
@@ -251,7 +254,8 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         this.#applied(output)
         break
       case "committed-elsewhere":
-        // This disk may hang for longer than clients wait. `RequestDeadlines` drops the second reply.
+        // Clients get their replies before the entry is applied here, because this manager's disk may hang for longer
+        // than they wait. `RequestDeadlines` drops the second reply.
         requests.reply(output.context.results.filter(({ pending }) => pending.origin.type === "client"))
         break
       case "reconfigured":

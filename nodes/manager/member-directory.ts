@@ -58,7 +58,7 @@ export class MemberDirectory {
     return true
   }
 
-  /** Every node that may lead. */
+  /** The managers that may lead: those in the store, or while it has none, the remotes. */
   managers(reader: Reader): ReadonlyArray<ManagerAddress> {
     const managers = managersIn(reader)
     return managers.length > 0 ? managers : this.#remotes

@@ -52,7 +52,10 @@ export function memberView(manager: Manager, now: Instant, withTexts = true): Me
   }
 }
 
-/** The node IDs of a manager's voters. Empty while the manager has yet to learn which nodes they are. */
+/**
+ * The node IDs of the voters that a manager knows of, as a field of its view. It is absent while the manager has yet to
+ * learn which nodes they are.
+ */
 export function votersIn(manager: Manager): Pick<ManagerView, "voters"> {
   const { voters } = manager.status()
   const nodes = manager.store.find("nodes", "group", "member").filter(({ RaftID = 0 }) => voters.includes(RaftID))

@@ -38,7 +38,7 @@ export class Membership {
     this.#joinAt = now
   }
 
-  /** Whether it is a voter of the consensus group. */
+  /** Whether this manager is a voter of the consensus group. */
   get isVoter(): boolean {
     return this.#isVoter
   }
@@ -51,12 +51,15 @@ export class Membership {
     return this.#members.nodeIdOf(member)
   }
 
-  /** Every node that may lead. */
+  /** The managers that may lead: those in the store, or while it has none, the remotes. */
   managers(store: Reader): ReadonlyArray<ManagerAddress> {
     return this.#members.managers(store)
   }
 
-  /** The managers known at the start: from the cluster's objects, the new swarm's first nodes, and the admission. */
+  /**
+   * Records the managers that are known at the start: from the cluster's objects, the new swarm's first nodes, and the
+   * admission.
+   */
   addInitialPeers(store: Reader, { founding, remotes = [] }: ManagerOptions): Outputs {
     const founders = (founding?.nodes ?? []).flatMap(({ nodeId, raftId, managerAddr }): Outputs => {
       if (raftId === undefined) return []
@@ -66,7 +69,7 @@ export class Membership {
     return [...founders, ...remotes.flatMap(({ nodeId, addr }) => this.addPeer(nodeId, addr)), ...this.readNodes(store)]
   }
 
-  /** A follower's answer to an agent: the leader's address. */
+  /** A follower's answer to an agent: the managers' addresses, and which of them leads, if that is known. */
   redirect(store: Reader, agent: Peer, leader: string | undefined): Dispatch {
     const known = leader === undefined || leader === this.#nodeId ? {} : { leader }
     return { to: agent.id, message: { type: "redirect", managers: this.managers(store), ...known } }
@@ -84,8 +87,9 @@ export class Membership {
   }
 
   /**
-   * Whether a node is a manager now. The certificate of a demoted or removed manager is valid until it expires, so the store decides. A manager that
-   * was added after the last entry applied here is not in the store yet: it has a higher Raft ID than all that are.
+   * Whether a node is a manager now. The certificate of a demoted or removed manager is valid until it expires, so the
+   * store decides. A manager that was added after the last entry applied here is not in the store yet: it has a higher
+   * Raft ID than all that are.
    */
   isManager(store: Reader, from: Peer): boolean {
     if (from.role !== "manager") return false
@@ -113,12 +117,15 @@ export class Membership {
     return removed.length >= limits.removedNodes && certified !== undefined && !this.isManager(store, certified)
   }
 
-  /** Whether it is a node of the cluster. True while the cluster has no objects yet. */
+  /** Whether a peer is a node of the cluster. True while the cluster has no objects yet. */
   isNode(store: Reader, { id }: Peer): boolean {
     return store.get("nodes", id) !== undefined || clusterOf(store) === undefined
   }
 
-  /** Whether messages of this Raft member may come from this node: its certificate names no other member, and the member runs on no other node. */
+  /**
+   * Whether messages of this Raft member may come from this node: its certificate names no other member, and the member
+   * runs on no other node.
+   */
   speaksFor(from: Peer, member: MemberId): boolean {
     return (from.member ?? member) === member && this.#members.bind(member, from.id)
   }

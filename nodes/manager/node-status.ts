@@ -5,7 +5,8 @@ import type { Manager } from "./manager.ts"
 
 /**
  * The nodes in a manager's store, with `ManagerStatus` as the Engine API has it. The store does not say who leads or
- * who is reachable. Only a leader knows that of every manager, so other managers report "unknown" where they cannot tell.
+ * who is reachable. Only a leader knows that of every manager, so other managers report "unknown" where they cannot
+ * tell.
  */
 export function withManagerStatus(manager: Manager, nodes: Iterable<Node>): ReadonlyArray<Node> {
   const status = manager.status()
@@ -15,7 +16,8 @@ export function withManagerStatus(manager: Manager, nodes: Iterable<Node>): Read
     if (node.ID === leaderId || reachable.has(raftId)) return "reachable"
     const isSilent = node.Status.State === "down" && !hasOnlyLostEngine(node.Status)
     if (status.role === "leader" || isSilent) return "unreachable"
-    // A follower relies on its leader, which gets this node's heartbeats.
+    // A follower takes a ready node for reachable while it has a leader, because that leader gets the node's
+    // heartbeats.
     return leaderId !== undefined && node.Status.State === "ready" ? "reachable" : "unknown"
   }
   return Array.from(nodes, (node) => {

@@ -19,11 +19,11 @@ export interface ManagerOptions {
   readonly founding?: BootstrapOptions | undefined
   /** The index of the entry with which `--force-new-cluster` made this manager the only one. */
   readonly recoveredAt?: number | undefined
-  /** Other managers, until the log says who they are. */
+  /** The other managers to contact until the store names them. */
   readonly remotes?: ReadonlyArray<ManagerAddress>
   readonly random: Random
   readonly now: Instant
-  /** The state in its storage. */
+  /** The Raft state that the manager's storage had at the start. */
   readonly stored: PersistentState
   readonly observeRaft?: RaftObserver | undefined
   /** Logs a failed assertion, which the manager then survives. Without it, the step throws. */
@@ -33,7 +33,7 @@ export interface ManagerOptions {
   readonly storeBytes_max?: number | undefined
   /** Overrides Raft's default timeouts. */
   readonly timing?: Partial<Timing> | undefined
-  /** Default: true. */
+  /** Whether the member asks for pre-votes before it starts an election. Default: true. */
   readonly preVote?: boolean | undefined
   /** The shortest election timeout, in place of the swarm's setting, which only a leader can change. */
   readonly electionTimeout_ms?: Millis | undefined
@@ -44,11 +44,13 @@ export interface ManagerOptions {
    * `store.encode()`.
    */
   readonly encode?: ((store: ClusterStore, last: Uint8Array | undefined) => Uint8Array) | undefined
-  /** The storage writes snapshots ahead of their saves: the manager's output `prepare`. */
+  /** Whether the storage writes large snapshots ahead of their saves, when the manager outputs `prepare`. */
   readonly prepares?: boolean | undefined
 }
 
-/** The swarm's settings for log compaction: entries between two snapshots, and older entries kept for slow followers. */
+/**
+ * The swarm's settings for log compaction: entries between two snapshots, and older entries kept for slow followers.
+ */
 export interface Compaction {
   readonly interval_entries: number
   readonly tail_entries: number

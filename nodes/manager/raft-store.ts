@@ -78,23 +78,28 @@ export type RaftStoreOutput<Context, Read = Context> =
   /** The store was replaced by another member's snapshot. */
   | { readonly type: "restored"; readonly index: number }
   /**
-   * A proposal of this member will never be applied. With `unknown`, a snapshot covers its index, so its outcome is
-   * unknown.
+   * A proposal of this member will not be applied as an entry here. "lost" means that it was not committed. "unknown"
+   * means that a snapshot covers its index, so it may have been.
    */
   | { readonly type: "lost" | "unknown"; readonly context: Context }
-  /** The store has all that was committed when readIndex() was called. A leader still led then. */
+  /**
+   * A read may go ahead: the store has all that was committed when readIndex() was called, as a quorum has confirmed.
+   */
   | { readonly type: "confirmed"; readonly context: Read }
-  /** The leader has changed: read again. */
+  /** A read could not be confirmed, because the leader has changed. It has to be started again. */
   | { readonly type: "unconfirmed"; readonly context: Read }
   | { readonly type: "role"; readonly role: Role; readonly term: Term; readonly leader: MemberId }
 
-/** The log is compacted at this size, or at the size of the last snapshot if that is larger. All of it is in memory. */
+/**
+ * The log is compacted at this size, or at the size of the last snapshot if that is larger. The limit is low because
+ * the whole log is kept in memory.
+ */
 const snapshotInterval_bytes = 2 * 1024 * 1024
 
 /** Bytes of a snapshot to encode or decode in one step, which takes about 10 ms. */
 const portion_bytes = 256 * 1024
 
-/** A larger snapshot is written ahead of its save. */
+/** The largest snapshot that is saved directly. A larger one is first written ahead, with the output `prepare`. */
 const unprepared_bytes_max = 1024 * 1024
 
 /** Committed entries are applied until they have this many bytes together; the others wait for the next `wake`. */
@@ -225,7 +230,9 @@ export class RaftStore<Context, Read = Context> {
     return Result.void
   }
 
-  /** Hands leadership over, to any member that can take it unless `to` names one. Does nothing where that is impossible. */
+  /**
+   * Hands leadership over, to any member that can take it unless `to` names one. Does nothing where that is impossible.
+   */
   transferLeadership(now: Instant, to?: MemberId): void {
     const transferred = this.#raft.transfer(now, to)
     if (transferred.accepted) this.#take(now, transferred.outputs)

@@ -10,7 +10,9 @@ import type { ControlRequest } from "./controlapi/request.ts"
 import { guardRequest } from "./failed-assertions.ts"
 import type { PendingRequest } from "./requests.ts"
 
-/** Who can answer a request that changes nothing. Only the leader knows which managers are reachable. */
+/**
+ * Who can answer each kind of read. Nodes are read from the leader, because only it knows which managers are reachable.
+ */
 const readers: Partial<Record<ControlRequest["op"], "any manager" | "leader">> = {
   "node.list": "leader",
   "node.inspect": "leader",

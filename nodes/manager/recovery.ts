@@ -11,8 +11,9 @@ import { demote } from "./role-manager.ts"
 /* A restore and `--force-new-cluster` continue from a state that may lack nodes, managers and volumes. */
 
 /**
- * Demotes all managers but the survivor, and returns a Raft ID that no member ever had. Managers trust IDs above the
- * last one that they know. Nothing shows how many were given out since this state, so the count skips to the clock.
+ * Demotes all managers but the survivor, and returns a Raft ID that no member ever had. Managers trust any ID above the
+ * last one that they know, and it is unknown how many were given out after this state. So the last ID jumps to the wall
+ * clock's milliseconds.
  */
 export function retireManagers(tx: Transaction, survivorId?: string): MemberId {
   const managers = new Set([...tx.find("nodes", "group", "member"), ...tx.find("nodes", "role", "manager")])
@@ -46,13 +47,13 @@ export function continueAlone(tx: Transaction, nodeId: string, RaftID: MemberId)
 /** Whether a node that has a certificate of this cluster, but is not in the store, may have been lost in a recovery. */
 export function mayBeForgotten(reader: Reader, nodeId: string): boolean {
   const { MayLackNodes = false, RemovedNodes = [] } = clusterOf(reader) ?? {}
-  // Any node may have dropped off a full list.
+  // Once the list of removed nodes is full, no node is readmitted, because any may have dropped off that list.
   return MayLackNodes && RemovedNodes.length < limits.removedNodes && !RemovedNodes.includes(nodeId)
 }
 
 /**
- * The node that a certificate names. A forgotten one is admitted again, because it may have volumes. It becomes a
- * paused worker: its labels are lost, and so is its removal if there was one.
+ * The node that a certificate names. A node that a recovery has lost is admitted again, because it may have volumes. It
+ * becomes a paused worker, because its labels are lost, and it may have been removed on purpose.
  */
 export function findOrReadmit(tx: Transaction, nodeId: string): Node | undefined {
   const known = tx.get("nodes", nodeId)

@@ -27,7 +27,9 @@ export class RequestDeadlines {
     this.#canSave = isDurable
   }
 
-  /** Whether requests fail at once. */
+  /**
+   * Whether requests fail at once, because this manager's disk has refused writes for a while and there is no leader.
+   */
   isStalled(now: Instant): boolean {
     return this.#stalledAt !== undefined && now >= this.#stalledAt
   }

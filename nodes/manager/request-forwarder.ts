@@ -14,7 +14,10 @@ import { type PendingRequest, tooBusy } from "./requests.ts"
 /** How long a forwarded request waits for an answer before it is sent again. */
 const resend_ms = 2_000
 
-/** How long to wait after a leader could not take a request. Large ones wait longer, or they would flood a leader whose queue is full. */
+/**
+ * How long to wait after a leader could not take a request. Large ones wait longer, or they would flood a leader whose
+ * queue is full.
+ */
 const busy_ms = (bytes: number): Millis => Math.min(resend_ms, Math.max(100, Math.floor(bytes / 1_000)))
 
 /** The share by which reads may exceed the limits of the queue. */
@@ -93,7 +96,8 @@ export class RequestForwarder {
     bytes_max = limits.queuedRequestBytes,
   ): ReadonlyArray<ManagerOutput> {
     const bytes = sizeOf(pending.request)
-    // The writes before a read may wait for a disk that hangs, which is when operators need their reads.
+    // Reads get a reserve and bypass the queue. The writes before them may wait for a disk that hangs, which is just
+    // when operators need their reads.
     const isRead = readerOf(pending.request) !== undefined
     const share = isRead ? 1 + readReserve : 1
     const isFull = this.#waiting.size >= share * limits.queuedRequests || this.#waitingBytes + bytes > share * bytes_max

@@ -77,7 +77,7 @@ export class RequestRouter {
   /** Sets the report on this manager's own disk. Undefined means that it is healthy again. */
   setOwnDisk(disk: DiskReport | undefined): void {
     this.disks.setOwn(disk)
-    // A follower's reads may be waiting for this very disk.
+    // A follower's pending reads are passed to the leader, because they may be waiting for this very disk.
     if (disk && !this.#state.leader) this.reads.retryUnconfirmed()
   }
 
@@ -100,7 +100,7 @@ export class RequestRouter {
     const reader = readerOf(request)
     if (reader === undefined || store.count("clusters") === 0) return false
     if (leader) return reader === "any manager" || leader.hasBegun
-    // A follower applies only what is on its own disk.
+    // A follower with a bad disk serves no reads, because it applies only the entries that it has saved.
     const isDiskWell = !raft.status().diskRefuses && !this.disks.at(now).has(options.nodeId)
     return reader === "any manager" && origin.type === "client" && membership.isVoter && isDiskWell
   }

@@ -21,7 +21,7 @@ export type RequestOrigin =
 
 /** A request that has no answer yet. */
 export interface PendingRequest {
-  /** Unique for ever: the ID of the process that received it, and a number. */
+  /** An ID that is unique for ever: the ID of the process that received it, and a number. */
   readonly id: string
   readonly origin: RequestOrigin
   readonly request: ControlRequest
@@ -124,8 +124,8 @@ export class RequestQueue {
 }
 
 /*
- * Request deduplication: a manager that forwards a request sends it again until it is answered, perhaps to the next leader. So the answer to a
- * forwarded request is committed with its changes, under the request's ID.
+ * Request deduplication: a manager that forwards a request sends it again until it is answered, perhaps to the next
+ * leader. So the answer to a forwarded request is committed with its changes, under the request's ID.
  */
 
 /**
@@ -152,8 +152,8 @@ export function* executeOnce(context: ControlContext, { id, origin, request }: P
 const refusals_max = 1_000
 
 /**
- * A leader's latest refusals of forwarded requests. A refusal writes no record. Without this, a late copy of the request
- * could succeed after its client was told that it had failed.
+ * A leader's latest refusals of forwarded requests. A refusal writes no record. Without this, a late copy of the
+ * request could succeed after its client was told that it had failed.
  */
 export class Refusals {
   readonly #answers = new Map<string, Answer<unknown>>()

@@ -85,7 +85,7 @@ export class RoleManager {
     if (!group.settled || !group.voters.includes(RaftID)) return
     const candidate = this.#candidates.get(node.ID)
     const addr = candidate?.member === RaftID ? candidate.addr : undefined
-    // From now on its registrations report its address, which may change.
+    // A voter is no candidate any more. From now on its registrations report its address, which may change.
     this.#candidates.delete(node.ID)
     const Addr = addr ?? ManagerStatus?.Addr ?? `${node.Status.Addr ?? ""}:2377`
     if (ManagerStatus?.Addr === Addr) return
@@ -152,7 +152,7 @@ function removal(
   return undefined
 }
 
-/** Allows the node a manager's certificate, and gives its future member a new Raft ID. */
+/** Entitles a node to a manager's certificate, and gives its future member a new Raft ID. */
 function promote(tx: Transaction, node: Node): void {
   for (const cluster of tx.all("clusters")) {
     tx.update("nodes", { ...node, Role: "manager", RaftID: takeRaftId(tx, cluster) })

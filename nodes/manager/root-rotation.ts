@@ -1,8 +1,9 @@
 import type { Transaction } from "../../core/store/transaction.ts"
 
 /**
- * Finishes the rotation of the root certificate once every node reports a certificate signed by the new one. As in Swarm, a node that is down delays
- * this until it is back or removed: it would be locked out (swarmkit ca/reconciler.go).
+ * Finishes the rotation of the root certificate once every node reports a certificate signed by the new one. As in
+ * Swarm, a node that is down delays this until it is back or removed: it would be locked out (swarmkit
+ * ca/reconciler.go).
  */
 export function finishRootRotation(tx: Transaction): void {
   for (const cluster of tx.all("clusters")) {

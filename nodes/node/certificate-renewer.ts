@@ -37,9 +37,9 @@ export interface CertificateRenewerOptions {
 }
 
 /**
- * Renews a node's certificate after half to four fifths of its lifetime (swarmkit ca/renewer.go), and at once when its role or its root certificate has
- * changed. Other nodes refuse an expired certificate, even for a renewal: a manager then signs a new one itself, and a
- * worker has to join again.
+ * Renews a node's certificate after half to four fifths of its lifetime (swarmkit ca/renewer.go), and at once when its
+ * role or its root certificate has changed. Other nodes refuse an expired certificate, even for a renewal: a manager
+ * then signs a new one itself, and a worker has to join again.
  */
 export class CertificateRenewer {
   readonly #platform: Platform

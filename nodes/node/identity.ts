@@ -33,7 +33,9 @@ export interface Identity extends Admission {
   readonly natAddr?: string
   /** Where its manager listens: "ip:port". */
   readonly listenAddr: string
-  /** The interface on which the advertised address was seen. An address behind NAT is never seen, and never replaced. */
+  /**
+   * The interface on which the advertised address was seen. An address behind NAT is never seen, and never replaced.
+   */
   readonly seenOn?: { readonly device: string; readonly addr: string }
   /** The contents of a new swarm, stored by its first managers until they are in the log. */
   readonly founding?: BootstrapOptions

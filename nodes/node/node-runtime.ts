@@ -34,8 +34,8 @@ export interface NodeRuntimeCallbacks {
 }
 
 /**
- * The agent and the manager of a node, for as long as it belongs to a swarm. Starts and stops them as the node's identity says, and stores every
- * change of the identity first.
+ * The agent and the manager of a node, for as long as it belongs to a swarm. Starts and stops them as the node's
+ * identity says, and stores every change of the identity first.
  */
 export class NodeRuntime {
   readonly shipping: NodeShipping
@@ -220,8 +220,8 @@ export class NodeRuntime {
   }
 
   /**
-   * Redirects an agent that does not know that this node was demoted. All managers may have been replaced while that agent was cut
-   * off, so this may be the only node it can ask.
+   * Redirects an agent that does not know that this node was demoted. All managers may have been replaced while that
+   * agent was cut off, so this may be the only node it can ask.
    */
   #redirect(from: Peer): void {
     const { agent } = this

@@ -100,7 +100,10 @@ export interface Links {
   shutDown?(): void
   /** Connects as this identity, and listens if it is or was a manager. Called again after a renewal. */
   readonly open: (identity: Identity) => void
-  /** Checks, before a host becomes a manager, that it can listen at "ip:port". `done` gets the system's reason why not. Absent where it always can. */
+  /**
+   * Checks, before a host becomes a manager, that it can listen at "ip:port". `done` gets the system's reason why not.
+   * Absent where it always can.
+   */
   readonly tryListen?: (listenAddr: string, done: (why: string | undefined) => void) => void
   /** Closes all links, because the node has left its swarm. */
   readonly close: () => void
@@ -161,12 +164,17 @@ export type StoredIdentity =
 
 export interface IdentityStorage {
   readonly load: () => StoredIdentity
-  /** Replaces the stored identity. With an unlock key its secrets are encrypted, and the next process finds it "locked". */
+  /**
+   * Replaces the stored identity. With an unlock key its secrets are encrypted, and the next process finds it "locked".
+   */
   readonly save: (identity: Identity, unlockKey: string | undefined, durable: () => void) => void
   /** Decrypts a locked identity for this process. Returns undefined for a wrong key. */
   readonly unlock: (key: string) => Identity | undefined
   readonly wipe: () => void
-  /** Calls back once all earlier saves and wipes are durable, or the disk has refused them. Absent where a wipe takes no time. */
+  /**
+   * Calls back once all earlier saves and wipes are durable, or the disk has refused them. Absent where a wipe takes no
+   * time.
+   */
   readonly whenIdle?: (done: (isDurable: boolean) => void) => void
 }
 

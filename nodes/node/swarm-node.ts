@@ -63,8 +63,9 @@ interface Waiting {
 }
 
 /**
- * A host's membership in a swarm: inactive, joining, worker, manager, locked, leaving. Executes the Engine API's /swarm/* requests; what runs on the host
- * is in its NodeRuntime. All I/O, time and randomness come from the platform, real or simulated.
+ * A host's membership in a swarm: inactive, joining, worker, manager, locked, leaving. Executes the Engine API's
+ * /swarm/* requests; what runs on the host is in its NodeRuntime. All I/O, time and randomness come from the platform,
+ * real or simulated.
  */
 export class SwarmNode {
   readonly #platform: Platform

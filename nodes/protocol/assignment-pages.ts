@@ -8,7 +8,9 @@ import type { NetworkRecord } from "../network/record.ts"
 
 export interface AssignmentPage {
   readonly index: number
-  /** Whether this is the message's last page. Only the message around the last page counts for the other fields. */
+  /**
+   * Whether this is the last page. That page is sent with the message's other fields, and earlier ones without them.
+   */
   readonly isLast: boolean
   readonly items: ReadonlyArray<PageItem>
 }

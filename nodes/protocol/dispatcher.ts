@@ -16,8 +16,8 @@ import type { AssignmentPage } from "./assignment-pages.ts"
 import type { LogBatchMessage, LogOrder } from "./log-broker.ts"
 
 /*
- * The protocol between agents and the dispatcher. Links may lose, repeat or delay messages, so both ends number what must arrive and repeat it
- * until it is confirmed.
+ * The protocol between agents and the dispatcher. Links may lose, repeat or delay messages, so both ends number what
+ * must arrive and repeat it until it is confirmed.
  */
 
 /** The longest engine error that a node reports, in characters. */

@@ -13,7 +13,10 @@ export type Envelope =
   | { readonly kind: "forward"; readonly id: string; readonly request: ControlRequest }
   | { readonly kind: "forwarded"; readonly id: string; readonly outcome: RequestOutcome }
   | { readonly kind: "logs"; readonly message: LogMessage }
-  /** From a new manager to every node that may lead: it is ready to join the consensus group. Repeated until it has a vote. `addr`: "ip:port". */
+  /**
+   * From a new manager to every node that may lead: it is ready to join the consensus group. Repeated until it has a
+   * vote. `addr`: "ip:port".
+   */
   | { readonly kind: "join"; readonly member: MemberId; readonly addr: string }
   /**
    * A manager's report on its own disk, for the other managers. It is repeated while the disk has a problem, and sent

@@ -3,9 +3,9 @@ import { jsonOr } from "../../core/unexpected.ts"
 /*
  * The protocol of `drydock exec` in a task, between the client and the task's node. Managers only pass the bytes on.
  *
- * Frames have the header of Docker's multiplexed streams: a kind, three zeros, and the length in four bytes. Kinds 0 to 3
- * are Docker's; kind 4 is a control message in JSON. A session always ends with "exit" or "error", so a client can tell a
- * finished command from a lost connection.
+ * Frames have the header of Docker's multiplexed streams: a kind, three zeros, and the length in four bytes. Kinds 0 to
+ * 3 are Docker's; kind 4 is a control message in JSON. A session always ends with "exit" or "error", so a client can
+ * tell a finished command from a lost connection.
  */
 
 /**

@@ -2,20 +2,22 @@ import type { Instant } from "../../core/instant.ts"
 import type { LogEntry } from "./log-entry.ts"
 
 /*
- * The protocol for task logs, between the manager where a client reads, the leader, and the agents. It goes through the leader because only that is
- * sure to have a link to every agent.
+ * The protocol for task logs, between the manager where a client reads, the leader, and the agents. It goes through the
+ * leader because only that is sure to have a link to every agent.
  *
  *   reader's manager --subscribe--> leader --logs (an order)--> agents of the nodes
  *   reader's manager <--batch------ leader <--log-batch-------- agent
  *   reader's manager --ack--------> leader --log-ack----------> agent
  *
- * The leader keeps no state: orders and batches name the reader's manager. A subscription is a lease: it is repeated while the client reads, with the
- * position in each task's log, and agents drop it when it is not. So lost messages, restarted agents and new leaders neither lose nor repeat lines.
+ * The leader keeps no state: orders and batches name the reader's manager. A subscription is a lease: it is repeated
+ * while the client reads, with the position in each task's log, and agents drop it when it is not. So lost messages,
+ * restarted agents and new leaders neither lose nor repeat lines.
  *
- * An agent has one batch of a subscription in flight and sends the next when the client has taken it, so a slow client slows down the engine's stream
- * and nothing piles up.
+ * An agent has one batch of a subscription in flight and sends the next when the client has taken it, so a slow client
+ * slows down the engine's stream and nothing piles up.
  *
- * The leader cannot renew the lease for a task that was removed. The reader's manager does that with acknowledgements, until it has the log's end.
+ * The leader cannot renew the lease for a task that was removed. The reader's manager does that with acknowledgements,
+ * until it has the log's end.
  */
 
 /**

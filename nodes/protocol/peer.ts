@@ -1,6 +1,9 @@
 import type { Role } from "../../core/model/node.ts"
 
-/** The node at the other end of a link, as its certificate says; state machines may trust it. Messages are addressed by node ID. */
+/**
+ * The node at the other end of a link, as its certificate says; state machines may trust it. Messages are addressed by
+ * node ID.
+ */
 export interface Peer {
   readonly id: string
   readonly role: Role

@@ -44,7 +44,10 @@ export interface Problem {
   readonly FinalLine?: string
   /** The name of a job that a rollback has skipped, and whose output may be the cause. */
   readonly SkippedJob?: string
-  /** Running tasks whose logs may say why a check fails, or why something hangs. Those that the others depend on come first. */
+  /**
+   * Running tasks whose logs may say why a check fails, or why something hangs. Those that the others depend on come
+   * first.
+   */
   readonly Witnesses?: ReadonlyArray<Witness>
   /**
    * What is new in the logs of `Witnesses`, in sentences that name the service. A client adds these, like `LastLine`.

@@ -133,7 +133,9 @@ export interface ReleasedService {
   readonly Digest: string
 }
 
-/** What a later rollback will do with a job that fills a volume for others, or that has the label `drydock.rollback`. */
+/**
+ * What a later rollback will do with a job that fills a volume for others, or that has the label `drydock.rollback`.
+ */
 export interface RollbackNote {
   readonly Service: string
   readonly Text: string
@@ -213,7 +215,10 @@ export interface StackHistory {
   readonly ChangedSince: ReadonlyArray<string>
   /** Whether the leader decides the outcomes of releases. A leader with Drydock 0.5.0 does not. */
   readonly IsSupervised?: boolean
-  /** By path: the last answer to `--path`, also if its release was rolled back. Absent before 0.7.0, and beside `Verdicts`. */
+  /**
+   * By path: the last answer to `--path`, also if its release was rolled back. Absent before 0.7.0, and beside
+   * `Verdicts`.
+   */
   readonly PathAnswers?: Readonly<Record<string, string>>
   /** Where the project runs in place, also if its stack was removed. */
   readonly Checkout?: Checkout

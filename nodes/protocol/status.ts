@@ -184,7 +184,10 @@ export interface StatusEvent {
   readonly index?: number
   readonly kind: "raft" | "node" | "service" | "task" | "network" | "machine"
   readonly text: string
-  /** What the text says, for code that decides by it. Absent before release 0.5.0, and in the library's `cluster.events`. */
+  /**
+   * What the text says, for code that decides by it. Absent before release 0.5.0, and in the library's
+   * `cluster.events`.
+   */
   readonly facts?: EventFacts
 }
 

@@ -8,8 +8,9 @@ import { attempt, call, type Routine, Routines } from "./routine.ts"
 const interval_ms = 60_000
 
 /**
- * Removes shipped images from a node's engine once the managers have stopped keeping them. Another cluster may share the
- * engine, so it removes only its own: those that the node has pulled, or that it has found while its managers kept them.
+ * Removes shipped images from a node's engine once the managers have stopped keeping them. Another cluster may share
+ * the engine, so it removes only its own: those that the node has pulled, or that it has found while its managers kept
+ * them.
  */
 export class ImageSweeper {
   readonly fetcher: Fetcher

@@ -17,8 +17,8 @@ const descriptor = (type: string, { Digest, Size }: Blob) => ({
 
 /**
  * What follows the config and the layers in an archive for `docker load`. The classic image store reads manifest.json.
- * Containerd's accepts omitted layers only with an OCI index. Both check what they unpack against the config's diff IDs,
- * and ignore the archive of a layer that they have.
+ * Containerd's accepts omitted layers only with an OCI index. Both check what they unpack against the config's diff
+ * IDs, and ignore the archive of a layer that they have.
  */
 export function archiveEnd({ Name, Config, Layers }: ShippedImage): Uint8Array {
   const manifest = JSON.stringify({

@@ -71,7 +71,9 @@ export class VolumeController {
   readonly #copies = new Map<string, (error: string | undefined) => void>()
   /** The callbacks of the tasks' inspections of host folders, by the ID of the inspection. */
   readonly #searches = new Map<string, (found: Inspected | undefined) => void>()
-  /** The callbacks of the listings that the tasks' checks for other writers have asked for, by the ID of the listing. */
+  /**
+   * The callbacks of the listings that the tasks' checks for other writers have asked for, by the ID of the listing.
+   */
   readonly #listings = new Map<string, (now: Instant, answer: WritersListed | string) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
@@ -145,7 +147,9 @@ export class VolumeController {
     return guard?.sharing && { services: guard.order.services, sharing: guard.sharing }
   }
 
-  /** Whether all volumes of a service's container have been shown to be its data. Begins the checks that are missing. */
+  /**
+   * Whether all volumes of a service's container have been shown to be its data. Begins the checks that are missing.
+   */
   permits(now: Instant, start: PendingStart, volumes: ReadonlyArray<string>): boolean {
     const open = volumes
       .flatMap((name) => this.#byVolume.get(name) ?? [])
@@ -180,7 +184,10 @@ export class VolumeController {
     this.#options.command({ op: "inspect", name, id })
   }
 
-  /** Lists a task's container, and those that may write where it does. `done` gets those or an error, and returns whether to resume the task. */
+  /**
+   * Lists a task's container, and those that may write where it does. `done` gets those or an error, and returns
+   * whether to resume the task.
+   */
   listWriters(
     taskId: string,
     containerId: string,

@@ -29,7 +29,7 @@ export interface DesiredCertificate {
 }
 
 /**
- * Admits a host with a join token. It always gets a new node ID (swarmkit ca/server.go IssueNodeCertificate). A
+ * Admits a host with a join token, and gives it a new node ID (swarmkit ca/server.go IssueNodeCertificate). Only a
  * repeated request, whose answer was lost, gets the same node again.
  */
 export function admitNode(

@@ -15,7 +15,7 @@ export interface Managers {
   readonly reachable: ReadonlySet<string>
 }
 
-/** What the leader has seen of releases over time, which is not in the store either. */
+/** What the leader has seen of releases over time. It keeps this in memory, not in the store. */
 export interface Judging {
   /** The time by the leader's monotonic clock. */
   readonly now: Instant
@@ -23,8 +23,8 @@ export interface Judging {
   readonly index: number
   readonly examinerFor: (record: ReleaseRecord, waiter: number) => Examiner
   /**
-   * For a verdict that cannot wait for a node's answer: whether the node seems to have confirmed. It is false only if
-   * the node is known to be silent.
+   * Whether a node seems to have confirmed its tasks, for a verdict that cannot wait for the node's answer. It is false
+   * only if the node is known to be silent.
    */
   readonly seemsConfirmed: HasConfirmed
 }
@@ -32,13 +32,16 @@ export interface Judging {
 /** Context of a request: the transaction of the leader's control cycle, shared with the cycle's other requests. */
 export interface ControlContext {
   readonly tx: Transaction
-  /** Wall-clock time, for timestamps. Requests set no deadlines. */
+  /** The wall-clock time, which is meant for timestamps and not for deadlines. */
   readonly now: Instant
   readonly random: Random
   readonly managers: Managers
   readonly silences?: Silences
   readonly judging?: Judging | undefined
-  /** The write is one step of a release, which checks published ports and keeps its records as a whole. */
+  /**
+   * The write is one step of a release. The release checks the published ports and maintains its records for all steps
+   * together, so the step does not.
+   */
   readonly isRelease?: boolean
   /** The write is one step of a stack's rollback. */
   readonly isRollback?: boolean

@@ -20,8 +20,8 @@ const label = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])"
 const domainPattern = new RegExp(`^(?:${label}(?:\\.${label})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?$`)
 
 /**
- * Splits off the registry's host. That is what comes before the first slash, if it looks like a host: it has a dot or a
- * port, or is localhost.
+ * Splits off the registry's host. That is the part before the first slash, if it has a dot, a port or a capital letter,
+ * or is localhost.
  */
 function splitDomain(image: string): { readonly domain: string | undefined; readonly rest: string } {
   const slash = image.indexOf("/")

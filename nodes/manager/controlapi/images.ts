@@ -27,7 +27,8 @@ export function* findImages(reader: Reader, request: Request<"image.find">): Wor
   const layers = new Map<string, ShippedLayer>()
   const records: Array<ImageRecord> = []
   yield* each([...reader.all("images")], (record) => {
-    // If an older node has joined since, the next deploy ships an image that it can load.
+    // Images with compressed layers are hidden while some node is too old for them, so that the next deploy ships an
+    // image that every node can load.
     const isUsable = takesCompressed || !record.Image.Layers.some(isCompressed)
     if (isUsable && record.ID.startsWith(`${request.repository}:`)) records.push(record)
     for (const layer of record.Image.Layers) if (wanted.has(diffIdOf(layer))) layers.set(layer.Digest, layer)
@@ -64,7 +65,7 @@ export function announceImage({ tx }: ControlContext, Image: ShippedImage): Answ
 export function reportImage({ tx }: ControlContext, report: Request<"image.report">): Answer<null> {
   const { name, createdAt, member, holds, problem } = report
   const record = tx.get("images", name)
-  // The manager may have deleted the chunks of an earlier record with this name since it sent the report.
+  // A report on an earlier record with this name is ignored, because the manager may have deleted those chunks since.
   if (record?.CreatedAt !== createdAt) return Result.succeed(null)
   const others = new Set(tx.find("nodes", "group", "member").map(({ RaftID }) => RaftID))
   others.delete(member)
@@ -113,7 +114,10 @@ export function unheldImageError(
   return undefined
 }
 
-/** Refuses a demotion that would delete a copy of an image that is still needed. An unreachable manager can always be demoted. */
+/**
+ * Refuses a demotion that would delete a copy of an image that is still needed. An unreachable manager can always be
+ * demoted.
+ */
 export function lastHolderError({ tx, managers }: ControlContext, node: Node, spec: NodeSpec): ApiError | undefined {
   if (node.Spec.Role !== "manager" || spec.Role === "manager" || !managers.reachable.has(node.ID)) return undefined
   return onlyCopyError(tx, node.ID, managers.reachable)

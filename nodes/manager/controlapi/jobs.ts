@@ -38,8 +38,8 @@ function act(context: ControlContext, job: Service, action: JobAction): Service 
 }
 
 /**
- * The error for an update that would force a run. The job has no completions to wait for, so Docker's client would
- * report "job complete" before the run began.
+ * The error for `service update --force` on a job with triggers. The job has no completions to wait for, so Docker's
+ * client would report "job complete" before the run began.
  */
 export const forcedRunError = (job: Service): ApiError =>
   manualRunError(job) ?? apiError(400, `no update runs the job ${job.Spec.Name}: use 'drydock compose run'`)

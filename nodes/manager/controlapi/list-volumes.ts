@@ -21,7 +21,7 @@ export function* listVolumes(
   { name, stack }: Extract<ControlRequest, { readonly op: "volume.homes" }>,
 ): Work<Answer<ClusterVolumes>> {
   const Volumes: Array<ShownVolume> = []
-  // The store may change between two portions of a read.
+  // The records are copied first, because the store may change between two portions of a read.
   const records = name === undefined ? [...tx.all("volumes")] : [tx.get("volumes", name) ?? []].flat()
   yield* each(records, (record) => isKnownSomewhere(record) && Volumes.push(showVolume(tx, record)))
   const services = stack ? tx.find("services", "stack", stack) : []

@@ -53,7 +53,8 @@ function* renderLazily<Stored extends { readonly ID: string }, Item>({
   matches,
   render,
 }: ListOptions<Stored, Item>): Listing<Item> {
-  // One sort of everything could not pause. IDs are random, so their first characters make small buckets.
+  // The objects are sorted in buckets, because one large sort could not pause. IDs are random, so their first two
+  // characters make small buckets.
   const buckets = new Map<string, Array<Stored>>()
   for (const object of objects) {
     yield undefined

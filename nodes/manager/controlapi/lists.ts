@@ -12,7 +12,7 @@ export type ListRequest = Extract<ControlRequest, { readonly op: `${string}.list
 
 export const isListRequest = (request: ControlRequest): request is ListRequest => request.op.endsWith(".list")
 
-/** Checks a request for a list and fixes its contents. The items are rendered as they are read. */
+/** Validates a list request, and takes a snapshot of the objects to list. A long list is rendered as it is read. */
 export function openList(context: ControlContext, request: ListRequest): Answer<Listing<object>> {
   switch (request.op) {
     case "node.list":

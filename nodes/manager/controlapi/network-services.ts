@@ -46,7 +46,10 @@ export function networkDetails(view: NetworkView, { ID, Spec }: Network, verbose
   }
 }
 
-/** Renders a network from the node's own records. Undefined if the node is not on a network with that name, ID or unique ID prefix. */
+/**
+ * Renders a network from the node's own records. Undefined if the node is not on a network with that name, ID or unique
+ * ID prefix.
+ */
 export function joinedNetwork(view: NetworkView, nodeId: string, name: string, verbose: boolean): object | undefined {
   const networks = view.networks.flatMap((id) => view.network(id) ?? [])
   const exact = networks.find(({ ID }) => ID === name) ?? networks.find(({ Spec }) => Spec.Name === name)

@@ -85,7 +85,7 @@ export function createNetwork(context: ControlContext, asked: NetworkCreate): An
   return Result.succeed({ Id: network.ID, Warning: subnetWarning(context.tx, spec) })
 }
 
-/** The spec to store: CheckDuplicate and an empty scope are about the request, not the network. */
+/** The spec to store, without CheckDuplicate and Scope, which are about the request and not the network. */
 function storedSpec({ CheckDuplicate: _, Scope: __, ...spec }: NetworkCreate): NetworkCreate {
   return { ...spec, Labels: spec.Labels ?? {} }
 }

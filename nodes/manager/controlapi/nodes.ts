@@ -75,8 +75,8 @@ const lastManager = rpcError("FailedPrecondition", "attempting to demote the las
 const quorumLoss = "can't remove member from the raft: this would result in a loss of quorum"
 
 /**
- * Whether the managers that will stay have a quorum without this one. `RoleManager` removes the others in an order that
- * keeps the quorum.
+ * Whether the managers that will stay have a quorum without this one. Managers that are being demoted do not count:
+ * `RoleManager` removes them in an order that keeps the quorum.
  */
 function keepsQuorumWithout({ tx, managers }: ControlContext, id: string): boolean {
   const staying = tx.find("nodes", "role", "manager").filter((node) => node.ManagerStatus && node.ID !== id)

@@ -11,7 +11,7 @@ import type { ControlContext } from "./context.ts"
 import type { ControlRequest, Planned } from "./request.ts"
 import { resolve } from "./resolve.ts"
 
-/** Explains the placement of one task, or of a service's pending tasks and one of its running ones. */
+/** Explains the placement of one task. For a service, it explains one pending task and the newest placed one. */
 export function* explain(
   context: ControlContext,
   name: string,
@@ -83,8 +83,8 @@ export function* rebalance(context: ControlContext, moves: number, dryRun: boole
 type Execute = (context: ControlContext, request: ControlRequest) => Answer<unknown>
 
 /**
- * Predicts the effects of a sequence of requests on a copy of the cluster. The first request that fails, fails the
- * plan. Later requests can refer to objects created by earlier ones as planned-0, planned-1, and so on.
+ * Predicts the effects of a sequence of requests on a copy of the cluster. If a request fails, the plan fails with its
+ * error. Later requests can refer to objects created by earlier ones as planned-0, planned-1, and so on.
  */
 export function* plan(context: ControlContext, requests: ReadonlyArray<Planned>, execute: Execute): Work<Answer<Plan>> {
   let refusal: ApiError | undefined

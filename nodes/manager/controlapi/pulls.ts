@@ -14,7 +14,10 @@ import type { ControlContext } from "./context.ts"
 import type { ControlRequest } from "./request.ts"
 import { resolve } from "./resolve.ts"
 
-/** The IDs of the nodes that could take another task, the best first. If none has room now, those that may have it later. */
+/**
+ * The IDs of the nodes that could take another task of a service, the best first. If none has room now, it returns the
+ * eligible nodes, which may have room later.
+ */
 export function* pullTargets({ tx }: ControlContext, name: string): Work<Answer<ReadonlyArray<string>>> {
   const placer = new Placer()
   yield* placer.scanAll(tx)
@@ -40,7 +43,7 @@ export function notePull({ tx }: ControlContext, { name, node, image, slots }: P
       if (isToRun(task.DesiredState) && task.Slot && slots.includes(task.Slot))
         tx.update("tasks", { ...task, Pulled: pulled })
 
-    // Earlier images stay for a rollback.
+    // A job with triggers also records the pull in its service. Earlier entries stay, because a rollback may need them.
     const { Pulled = [] } = service
     if (hasTriggers(service.Spec) && !Pulled.some(({ NodeID, Image }) => NodeID === node && Image === image))
       tx.update("services", { ...service, Pulled: [...Pulled.slice(-limits.revisions), pulled] })

@@ -93,7 +93,10 @@ function attachedIpam(ipam: Ipam | undefined, fallback: string): object {
   return { Driver: driverOf(driver, ipam?.Options), ...(Configs.length > 0 && { Configs }) }
 }
 
-/** `Status` of an inspected network, from API 1.52 on. A subnet's own address, its gateway and IPv4's broadcast address count as used. */
+/**
+ * `Status` of an inspected network, from API 1.52 on. A subnet's own address, its gateway and IPv4's broadcast address
+ * count as used.
+ */
 export function renderNetworkStatus(ipam: Ipam | undefined, addresses: ReadonlyArray<string>): object {
   const used = [...new Set(addresses)].flatMap((one) => parseAddress(withoutPrefix(one)) ?? [])
   const subnets = (ipam?.Config ?? []).flatMap(({ Subnet = "", IPRange, Gateway = "" }) => {

@@ -35,8 +35,8 @@ export function renderService(
 export const renderIteration = (iteration: Version): Version => (iteration.Index === 0 ? ({} as Version) : iteration)
 
 /**
- * A service spec in the form of the Engine API: privileges always have their first two members, and credentials are
- * hidden.
+ * A service spec in the form of the Engine API: registry logins are hidden, and `Privileges`, if present, always has
+ * CredentialSpec, SELinuxContext and NoNewPrivileges.
  */
 export const renderServiceSpec = (spec: ServiceSpec): ServiceSpec => ({
   ...spec,
@@ -69,8 +69,8 @@ export interface ServiceStatus {
 }
 
 /**
- * Counts tasks as Swarm does (swarmkit ListServiceStatuses). The desired number is the replicas, or for a global
- * service its tasks.
+ * Counts tasks as Swarm does (swarmkit ListServiceStatuses). The desired number is the replicas, a replicated job's
+ * MaxConcurrent, or for a global service or job the tasks that are to run.
  */
 export function serviceStatus(reader: Reader, service: Service): ServiceStatus {
   const mode = service.Spec.Mode

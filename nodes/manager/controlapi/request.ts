@@ -84,8 +84,8 @@ export type ControlRequest =
   | { readonly op: "task.inspect"; readonly name: string }
   | { readonly op: "network.list"; readonly filters: Filters }
   /**
-   * With `node`, the answer includes what that node has on the network. With `verbose`, it includes the network's
-   * services.
+   * Inspects a network. With `node`, the answer includes what that node has on the network. With `verbose`, it includes
+   * the network's services.
    */
   | {
       readonly op: "network.inspect"
@@ -106,7 +106,7 @@ export type ControlRequest =
   | { readonly op: "config.create"; readonly spec: ConfigSpec }
   | { readonly op: "config.update"; readonly name: string; readonly version: number; readonly spec: ConfigSpec }
   | { readonly op: "config.remove"; readonly name: string }
-  /** The homes of volumes. Here `name` is a volume's whole name. */
+  /** Lists the homes of volumes. Unlike in other requests, `name` is a volume's whole name. */
   | { readonly op: "volume.homes"; readonly stack?: string; readonly name?: string }
   | { readonly op: "volume.default"; readonly policy: VolumePolicy }
   | { readonly op: "volume.use"; readonly name: string; readonly node: string; readonly empty: boolean }
@@ -156,9 +156,9 @@ export interface SwarmUpdate {
  * randomness.
  */
 export interface Secrets {
-  /** For the present root certificate. */
+  /** New join tokens for the present root certificate. */
   readonly tokens: JoinTokens
-  /** "SWMKEY-1-<base 64 of 32 bytes>". */
+  /** A new unlock key: "SWMKEY-1-<base 64 of 32 bytes>". */
   readonly unlockKey: string
   /** A new root to replace the present one, which has cross-signed it. */
   readonly rotation?: RootRotation

@@ -13,8 +13,8 @@ import type { Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
 
 /*
- * Secrets and configs: a name, labels, and data in base 64 that never changes. Two things are special about secrets: their data is never shown, only
- * given to the tasks that use them, and their spec may name a driver.
+ * Secrets and configs: a name, labels, and data in base 64 that never changes. Two things are special about secrets:
+ * their data is never shown, only given to the tasks that use them, and their spec may name a driver.
  */
 
 type DataTable = "secrets" | "configs"

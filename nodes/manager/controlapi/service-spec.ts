@@ -84,6 +84,6 @@ function withoutEmptyLists<T>(value: T): T {
   if (typeof value !== "object" || value === null) return value
   if (Object.values(value).every((member) => typeof member !== "object")) return { ...value }
   const kept = Object.entries(value).filter(([, member]) => !(Array.isArray(member) && member.length === 0))
-  // Only optional members are left out, because no list of a spec is required.
+  // The cast is safe: only lists are left out, and no list of a spec is required.
   return Object.fromEntries(kept.map(([key, member]) => [key, withoutEmptyLists(member)])) as T
 }

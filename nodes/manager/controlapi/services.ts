@@ -122,7 +122,10 @@ function checkedSpec(reader: Reader, asked: ServiceSpec, name: string): Answer<S
   return error ? Result.fail(error) : Result.succeed(spec)
 }
 
-/** The error for a port that is unsupported or another service's, or for a missing ingress network, secret or config. */
+/**
+ * The error for a spec that the cluster cannot accept as it is now, for example because of a port that is taken, a
+ * wrong Drydock label, an image that is not uploaded, or a missing ingress network, secret or config.
+ */
 function needsError(
   { tx: reader, isRelease, isRollback, isBeforeUpload }: ControlContext,
   spec: ServiceSpec,
@@ -227,7 +230,9 @@ export function retryService(context: ControlContext, id: string, by: Actor | un
   context.tx.update("services", withRevision(context.tx, service, { ...resumed, ...nextRun }, how))
 }
 
-/** Rolls a service back to a kept spec. That is checked like a new one: its secrets or networks may be gone. */
+/**
+ * Rolls a service back to a kept spec. The spec is checked like a new one, because its secrets or networks may be gone.
+ */
 export function restoreService(
   context: ControlContext,
   { name, revision, by }: { readonly name: string; readonly revision: number; readonly by?: Actor },
@@ -266,8 +271,8 @@ export function renewLogin({ tx }: ControlContext, id: string, sent: ServiceSpec
 }
 
 /**
- * The logins to store with a service. None while there is a manager before 0.5.0, which would not renew the field and
- * would show it in its status.
+ * The registry logins to store with a service. There are none while a manager runs a release before 0.5.0, which would
+ * not renew the field and would show it in its status.
  */
 function loginsToStore(reader: Reader, before: Service, sent?: ServiceSpec): Pick<Service, "Logins"> {
   const Logins = renewedLogins(before, sent?.TaskTemplate)

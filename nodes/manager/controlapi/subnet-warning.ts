@@ -10,7 +10,7 @@ const advice = "Hosts will not reach a machine that has the same address as a co
 export function subnetWarning(reader: Reader, spec: NetworkCreate): string {
   const subnets = (spec.IPAM?.Config ?? []).flatMap(({ Subnet = "" }) => parseCidr(Subnet) ?? [])
   if (spec.Driver !== "overlay" || subnets.length === 0) return ""
-  // Most nodes have the same routes.
+  // Each route is checked only once, because most nodes have the same ones.
   const checked = new Set<string>()
   const overlapping = (text: string): Cidr | undefined => {
     if (checked.has(text)) return undefined

@@ -66,7 +66,10 @@ export function stored(spec: ClusterSpec): ClusterSpec {
 /** The spec of a new swarm, with Swarm's defaults. */
 export const initialSpec = (spec: ClusterSpec): ClusterSpec => stored(withGivenSettings(defaultClusterSpec, spec))
 
-/** Applies the settings that `swarm init` was given. Clients send zero or false for the others, so autolock stays on. */
+/**
+ * Applies the settings that `swarm init` was given to `base`. Clients send zero or false for settings that were not
+ * given, so such values are mostly ignored, and autolock cannot be turned off here.
+ */
 export function withGivenSettings(base: ClusterSpec, given: ClusterSpec): ClusterSpec {
   const { KeepOldSnapshots } = given.Raft
   return {
@@ -84,7 +87,7 @@ export function withGivenSettings(base: ClusterSpec, given: ClusterSpec): Cluste
 const withoutZeros = <T extends object>(part: T): Partial<T> =>
   Object.fromEntries(Object.entries(part).filter(([, value]) => value !== 0)) as Partial<T>
 
-/** Whether an update requires a new root certificate, either a given one or any. */
+/** Whether an update asks for a new root certificate: by giving another one, or by changing ForceRotate. */
 export function needsRootRotation({ RootCA, RootRotation, Spec }: Cluster, { CAConfig }: ClusterSpec): boolean {
   const [own] = splitCertificates(CAConfig.SigningCACert ?? "")
   if (own !== undefined) return own !== (RootRotation?.Root ?? RootCA)?.CACert

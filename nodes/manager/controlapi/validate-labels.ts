@@ -17,7 +17,9 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { isIngressPort } from "../../../scheduler/allocator/ports.ts"
 import { triggersError } from "./jobs.ts"
 
-/** Checks the labels that carry keys of a compose file. One that could not take effect is refused, never ignored. */
+/**
+ * Checks the labels that carry keys of a compose file. A label that could not take effect is refused, never ignored.
+ */
 export function carriedLabelsError(reader: Reader, spec: ServiceSpec): ApiError | undefined {
   if (!policyOf(reader).honoursComposeKeys) return undefined
   const error =
@@ -69,7 +71,8 @@ function conflictError(spec: ServiceSpec): string | undefined {
 
 /** The error for a dependency cycle, whose services would wait for each other for ever. */
 function cycleError(reader: Reader, spec: ServiceSpec): string | undefined {
-  // Each name with the direct dependency through which it was reached. A Map iterates over entries that are added.
+  // `reached` maps each service that is needed to the direct dependency that leads to it. The loop also visits the
+  // entries that it adds.
   const reached = new Map(dependenciesOf(spec).map(({ Service }) => [Service, Service]))
   for (const [name, through] of reached) {
     if (name === spec.Name)

@@ -38,7 +38,7 @@ export function serviceSpecError(spec: ServiceSpec): ApiError | undefined {
   )
 }
 
-/** Letters, digits, and hyphens or underscores between them. */
+/** Matches a name of letters and digits, which may have hyphens or underscores between them. */
 const dnsName = /^[a-zA-Z0-9](?:[-_a-zA-Z0-9]*[a-zA-Z0-9])?$/
 
 /** The error for an invalid service or network name. Names must be usable as DNS labels. */

@@ -108,8 +108,8 @@ function constraintError(constraints: ReadonlyArray<string>): ApiError | undefin
 }
 
 /**
- * A made-up task to try templates on (swarmkit manager/controlapi/service.go validateContainerSpec). Swarm gives it no
- * labels, and so refuses `.Service.Labels.name` even if the service has that label.
+ * A made-up task to try templates on (swarmkit manager/controlapi/service.go validateContainerSpec). It has the
+ * service's labels. Swarm's has none, so Swarm refuses `.Service.Labels.name` even if the service has that label.
  */
 const sampleTask = (Labels: Labels): TemplateContext => ({
   Service: { ID: "serviceid", Name: "servicename", Labels },

@@ -42,7 +42,8 @@ export function useVolume(context: ControlContext, { name, node, empty }: Reques
   return Result.flatMap(findVolume(tx, name), (record) =>
     Result.flatMap(resolve(tx, "nodes", node), (found) => {
       const answer = useCopy(context, record, found, empty)
-      // Whoever chooses an anchor's node has chosen its folder too.
+      // An anchor volume pins a service to the node with its host folder, so choosing its node also accepts the folder
+      // there.
       if (Result.isSuccess(answer) && record.HostFolder) {
         releaseData(tx, cleanPath(record.HostFolder))
         acceptFolder(tx, cleanPath(record.HostFolder), found.ID)
@@ -72,7 +73,7 @@ function useShare({ tx }: ControlContext, name: string, node: Node, empty: boole
     .find((service) => !acceptsNode(service, node))
   if (excluding) return refuse(409, `the constraints of ${excluding.Spec.Name} exclude ${nodeName(node)}`)
   if (!releaseData(tx, name)) return refuse(409, `the database of volume ${name} is on a node that is not down`)
-  // A task with other volumes goes to their home.
+  // The waiting tasks go to the chosen node, except those whose other volumes already give them a home.
   for (const task of waiting)
     if (!task.NodeID && !volumeHomeOf(tx, task)) tx.update("tasks", { ...task, NodeID: node.ID })
   return Result.succeed(null)

@@ -42,7 +42,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   const { ports } = shared
   const spec = withInherited(isEnding(task) ? shared.spec : shared.specWithLogin, task)
   const next = task.Prefetch && service && withNewestLogin(service.Spec.TaskTemplate, service).ContainerSpec
-  // The service may have moved on to an image of another registry.
+  // The login is sent only if the service still has the prefetched image: a newer one may be from another registry.
   const prefetchAuth = !isEnding(task) && next?.Image === task.Prefetch?.Image && next?.PullOptions?.RegistryAuth
   const volumes = volumesToMount(store, task)
   const fileTimes = isEnding(task) ? [] : fileTimesOf(store, spec)
@@ -83,7 +83,10 @@ interface SharedParts {
 
 const sharedParts = new WeakMap<SpecRecord, SharedParts>()
 
-/** Returns the same objects for all tasks of a version, so that a node gets them only once. */
+/**
+ * The parts of an assignment that all tasks of a version share. They are the same objects for each task, so that a node
+ * gets them only once.
+ */
 function sharedPartsOf(record: SpecRecord, service: Service | undefined): SharedParts {
   const known = sharedParts.get(record)
   if (known !== undefined && known.service === service) return known

@@ -73,13 +73,15 @@ function mayAttach(store: Reader, nodeId: string, { ID, Spec }: Network): boolea
   )
 }
 
-/** Deletes attachments without an address when their node registers. It resends those whose clients still wait. */
+/** Deletes attachments without an address when their node registers. The node resends those that are still wanted. */
 export function deleteWaitingAttachments(tx: Transaction, nodeId: string): void {
   for (const { ID, NetworksAttachments } of tx.find("attachments", "node", nodeId))
     if (NetworksAttachments.every(({ Addresses }) => Addresses.length === 0)) tx.delete("attachments", ID)
 }
 
-/** Frees the addresses of a node that was removed or has been down for long. It requests them again if it returns. */
+/**
+ * Frees the addresses of a node that was removed or has been down for long. The node requests them again if it returns.
+ */
 export function deleteAttachments(tx: Transaction, nodeId: string): void {
   for (const { ID } of tx.find("attachments", "node", nodeId)) tx.delete("attachments", ID)
 }

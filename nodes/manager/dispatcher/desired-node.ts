@@ -29,7 +29,7 @@ export function heartbeatPeriodOf(store: Reader): Millis {
   return defaultPeriod
 }
 
-/** The period of a cluster whose spec has none. */
+/** The heartbeat period of a cluster whose spec has none. */
 export const defaultPeriod: Millis = nanosToMillis(defaultClusterSpec.Dispatcher.HeartbeatPeriod ?? 0)
 
 function desiredRoot(cluster: Cluster | undefined): DesiredRoot {

@@ -66,11 +66,14 @@ export class Dispatcher {
   readonly #engines: EngineWatch
   readonly #problems = new ProblemReports()
   readonly #volumes: VolumeReports
-  /** The most recently removed nodes. Registrations of other nodes that the store lacks fail too, but cost a cycle. */
+  /**
+   * The most recently removed nodes, whose registrations are dropped at once. Those of other nodes that the store lacks
+   * cost a control cycle before they are rejected.
+   */
   readonly #removed = new Set<string>()
   /** The last registration attempt of each node that has left, because that message may arrive again. */
   readonly #left = new Map<string, string>()
-  /** The sessions that ended because their nodes fell silent, until these make a new attempt. */
+  /** By node ID: the session that ended because the node fell silent. It is kept until the node makes a new attempt. */
   readonly #expired = new Map<string, Session>()
   readonly #incoming = new PendingUpdates()
   /** The time of the last input. It advances between the portions of `committed`. */
@@ -123,7 +126,7 @@ export class Dispatcher {
     return this.#sessions.all.has(nodeId)
   }
 
-  /** Whether the node has missed a heartbeat, or cannot be sent its tasks. */
+  /** Whether the node has missed a heartbeat or lost its link, or its tasks are too large to be sent to it. */
   isOverdue(now: Instant, nodeId: string): boolean {
     return this.#liveness.isOverdue(now, nodeId) || this.#sessions.get(nodeId)?.isOverfilled === true
   }
@@ -135,9 +138,9 @@ export class Dispatcher {
     return session.engineError === undefined && !this.isOverdue(now, nodeId)
   }
 
-  /** Whether the node has fallen silent, and may have done so before `since`. */
+  /** Whether the node does not respond now, and has not confirmed its tasks up to `since`. */
   isSilent(now: Instant, nodeId: string, since: Instant): boolean {
-    // A node that was silent for longer would be down.
+    // An older `since` needs no confirmation, because a node that had been silent for that long would be down by now.
     const isRecent = now - since < gracePeriodsStopped * this.#liveness.period
     return isRecent && this.rollCall.isSilent(now, nodeId, since, this.#liveness.isOverdue(now, nodeId))
   }
@@ -154,7 +157,9 @@ export class Dispatcher {
     return this.takeMessages()
   }
 
-  /** The link to a node broke. The node has one heartbeat period to come back, not three, unless it announced its stop. */
+  /**
+   * The link to a node broke. The node has one heartbeat period to come back, not three, unless it announced its stop.
+   */
   linkDown(now: Instant, nodeId: string): void {
     this.#liveness.shorten(now, nodeId)
   }
@@ -188,9 +193,9 @@ export class Dispatcher {
     const updates = this.#incoming.takeForCycle()
     const { registrations } = updates
     for (const nodeId of updates.leaving) registrations.delete(nodeId)
-    // This comes first, because nodes may repeat their registrations between two portions.
+    // The updates are noted as written before anything yields, because nodes may repeat their registrations meanwhile.
     this.#distributor.written.merge(updates)
-    // This comes before the registrations, which end a withdrawal of an earlier session.
+    // Withdrawals are written before registrations, because a registration ends the withdrawal of an earlier session.
     for (const [nodeId, taskIds] of updates.withdrawals) yield* withdrawTasks(tx, nodeId, taskIds)
     for (const registration of registrations.values()) {
       registerNode(tx, registration)
@@ -284,8 +289,8 @@ export class Dispatcher {
     }
     const expired = this.#expired.get(peer.id)
     if (expired?.attempt === attempt) {
-      // This node may be unable to receive the leader's messages, so it stays down. If it does get the reply, its first
-      // heartbeat finds the session lost, and it makes a new attempt.
+      // A node that repeats the attempt of an expired session may be unable to receive the leader's messages, so it
+      // stays down. If it does get the reply, its first heartbeat finds the session lost, and it makes a new attempt.
       this.#sessions.sendSession(expired)
       return
     }

@@ -67,7 +67,7 @@ export class Distributor {
       if (pause > 0) this.pace.add(nodeId, pause)
       else sessions.unsent.add(nodeId)
     })
-    // A container that is being attached waits for its own record.
+    // Nodes with new attachments get their network changes at once, because a container there waits for its own record.
     for (const nodeId of [...this.pace.take(now()), ...this.written.attachments.keys()]) {
       sessions.get(nodeId)?.hurryNetworks()
       sessions.unsent.add(nodeId)
@@ -167,7 +167,7 @@ export class Distributor {
     leaving.clear()
     for (const nodeId of stopping) sessions.acknowledgeHeartbeat(nodeId)
     stopping.clear()
-    // Only now do the other sessions hold the changes that a drain has to wait for.
+    // The drains begin only now, when the other sessions have the network changes that they have to wait for.
     for (const [nodeId, taskIds] of withdrawals) {
       const session = sessions.get(nodeId)
       if (session !== undefined) sessions.drain(session, taskIds)

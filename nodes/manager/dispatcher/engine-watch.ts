@@ -29,10 +29,11 @@ export class EngineWatch {
 
   /** Notes that a session begins. The node's status is the one that its registration committed. */
   registered(now: Instant, { ID, Status }: Node, error: string | undefined): void {
-    // Without its engine the node stays down, and the time until its tasks are orphaned keeps running.
+    // A node that is still down has registered without its engine, so the time until its tasks are orphaned keeps
+    // running.
     if (Status.State === "down") return
     this.#liveness.up(ID)
-    // An earlier registration without an engine may have been committed just before this one.
+    // The deadline is cleared because an earlier registration without an engine may have been committed just before.
     if (error === undefined) this.#deadlines.clear(ID)
     else this.#deadlines.set(ID, now + this.#liveness.heartbeatTimeout())
   }

@@ -6,14 +6,15 @@ import { Timers } from "../../../core/timers.ts"
 /** Heartbeat periods without a heartbeat after which a node is down. */
 const gracePeriods = 3
 /**
- * Grace periods for nodes that have not registered with this leader yet. A node that misses the new leader's
- * announcement notices within one period and two heartbeat timeouts. The old leader's host is among these nodes, and
- * has already been silent for a whole election.
+ * Heartbeat periods after which a node that has not registered with this leader is down. A node that misses the new
+ * leader's announcement notices within one period and two heartbeat timeouts. The old leader's host is among these
+ * nodes, and has already been silent for a whole election.
  */
 const gracePeriodsUnknown = 2.5
 
 /**
- * Grace periods for a daemon that has announced its stop. They are enough for a backup or an upgrade: 30 s by default.
+ * Heartbeat periods after which a node whose daemon has announced its stop is down. They are 30 s by default, which is
+ * enough for a backup or an upgrade.
  */
 export const gracePeriodsStopped = 6
 
@@ -28,7 +29,10 @@ const orphanedAtOnce = 10
 /** The most nodes that one cycle declares down. It also replaces their tasks, and requests wait for it. */
 const downAtOnce = 50
 
-/** Heartbeat periods after which a heartbeat is overdue. Agents vary theirs by a tenth, and it may have to queue. */
+/**
+ * Heartbeat periods after which a heartbeat is overdue. Agents vary the period by a tenth, and a heartbeat may have to
+ * queue.
+ */
 const overduePeriods = 1.5
 
 /** Why a node is down: Docker's message for its status, and a detail for `drydock why`. */
@@ -60,13 +64,16 @@ export class Liveness {
   readonly #orphaned = new Set<string>()
   /** No node is declared silent before this time. */
   #heldUntil: Instant = Number.NEGATIVE_INFINITY
-  /** When the pause began that led to the hold. */
+  /** When the leader's pause began that led to `#heldUntil`. */
   #pausedAt: Instant = Number.NEGATIVE_INFINITY
   /** Added to every heartbeat deadline. */
   #slack_ms: Millis = 0
   /** The heartbeat period. */
   period: Millis
-  /** If false, only missed heartbeats count, as in swarmkit, and a new leader waits twice as long for the first. */
+  /**
+   * Whether a broken link shortens a node's deadline. If false, only missed heartbeats count, as in swarmkit, and a new
+   * leader waits twice the usual timeout for a node's registration.
+   */
   judgesByCause = true
 
   constructor(random: Random, period: Millis) {
@@ -119,7 +126,9 @@ export class Liveness {
     return gracePeriods * this.#vary(this.period)
   }
 
-  /** Moves a node's deadline to one heartbeat period from now, unless it is earlier or the node has announced its stop. */
+  /**
+   * Moves a node's deadline to one heartbeat period from now, unless it is earlier or the node has announced its stop.
+   */
   shorten(now: Instant, nodeId: string): void {
     if (this.#stopped.has(nodeId) || !this.judgesByCause) return
     const due = this.#silence.at(nodeId)
@@ -139,13 +148,16 @@ export class Liveness {
     this.#heldUntil = Math.max(this.#heldUntil, now + hold)
   }
 
-  /** See `ClockState.heartbeatSlack_ms`. When it ends, all heartbeats are overdue, as after a pause. */
+  /**
+   * Sets the extra time between heartbeats (see `ClockState.heartbeatSlack_ms`). When it shrinks, all heartbeats look
+   * overdue, so the deadlines are suspended as after a pause.
+   */
   setSlack(now: Instant, slack_ms: Millis): void {
     if (slack_ms < this.#slack_ms) this.resumed(now, this.#slack_ms)
     this.#slack_ms = slack_ms
   }
 
-  /** When a deadline takes effect: later than `due` after a pause. */
+  /** When the deadline `due` takes effect, which is later while deadlines are suspended. */
   held(due: Instant | undefined): Instant | undefined {
     return due === undefined ? undefined : Math.max(due, this.#heldUntil)
   }
@@ -208,14 +220,17 @@ export class Liveness {
     return this.#silent.size > 0 || this.#orphaned.size > 0
   }
 
-  /** Some of the nodes that are down now. */
+  /** Removes and returns up to `downAtOnce` of the nodes whose deadlines have passed. */
   takeSilent(): ReadonlyArray<readonly [nodeId: string, silence: Silence]> {
     const silent = [...this.#silent].slice(0, downAtOnce)
     for (const [nodeId] of silent) this.#silent.delete(nodeId)
     return silent
   }
 
-  /** Some of the nodes whose tasks are orphaned now. After the loss of a site there may be too many for one step. */
+  /**
+   * Removes and returns up to `orphanedAtOnce` of the nodes whose tasks are to be orphaned. After the loss of a site
+   * there may be too many for one step.
+   */
   takeOrphaned(): ReadonlyArray<string> {
     const orphaned = [...this.#orphaned].slice(0, orphanedAtOnce)
     for (const nodeId of orphaned) this.#orphaned.delete(nodeId)

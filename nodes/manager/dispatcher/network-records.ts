@@ -55,7 +55,8 @@ export function* changedRecords(
     }
     for (const [key, record] of before) of(record).drop.push(key)
   })
-  // An endpoint names its ports only while they differ from its service's.
+  // When a service's ports change, its tasks' ingress endpoints are sent again, because an endpoint names its ports
+  // only while they differ from its service's.
   for (const change of changes) {
     if (change.table !== "services" || !change.before) continue
     if (hasSamePorts(change.before.Endpoint.Spec, change.after?.Endpoint.Spec)) continue
@@ -78,7 +79,9 @@ export function networksOf(store: Reader, node: Node | undefined): ReadonlyArray
 export const isIdleIngress = (store: Reader, networkId: string): boolean =>
   store.get("networks", networkId)?.Spec.Ingress === true && store.find("services", "attached", networkId).length === 0
 
-/** The records of the network and of one node's attachment. A node needs no others of an idle ingress network. */
+/**
+ * The records of the network and of one node's attachment. They are all that a node needs of an idle ingress network.
+ */
 export function ownRecords(store: Reader, networkId: string, nodeId: string): ReadonlyArray<NetworkRecord> {
   const network = store.get("networks", networkId)
   const node = store.get("nodes", nodeId)
@@ -90,7 +93,7 @@ export function ownRecords(store: Reader, networkId: string, nodeId: string): Re
 export const networkRecords = (store: Reader, networkId: string): ReadonlyArray<NetworkRecord> =>
   complete(collectRecords(store, networkId))
 
-/** The same in portions. */
+/** Collects all records of a network like `networkRecords`, but in portions. */
 export function* collectRecords(store: Reader, networkId: string): Work<ReadonlyArray<NetworkRecord>> {
   const records: Array<NetworkRecord> = []
   const add = (found: ReadonlyArray<NetworkRecord>) => {
@@ -134,7 +137,7 @@ function ofNode(store: Reader, { ID, Attachments = [], Status, Description }: No
     dataPathAddr,
     ...(port !== vxlanPort && { dataPathPort: port }),
     ...(labels[dataPathLabel] === "tunnel" && { isTunnelled: true }),
-    // A node that has not registered yet has no tasks.
+    // A node that has not registered yet counts as accepting any source port. That is safe, because it has no tasks.
     ...((labels[sourcePortsLabel] === "any" || Description?.Hostname === "") && { takesAnySourcePort: true }),
   }
   return Attachments.flatMap(({ NetworkID, Addresses: [address, address6] }) =>
@@ -227,8 +230,8 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
 }
 
 /**
- * The short ID and the hostname of a task's container. Only active tasks have them: a slot's next task may have the same
- * hostname, and gets its address long before it runs.
+ * The short ID and the hostname of a task's container. Only active tasks have them: a slot's next task may have the
+ * same hostname, and gets its address long before it runs.
  */
 function containerNames(store: Reader, task: Task, name: string): ReadonlyArray<string> {
   const shortId = task.Status.ContainerStatus?.ContainerID?.slice(0, 12) ?? ""

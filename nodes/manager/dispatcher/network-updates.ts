@@ -18,7 +18,7 @@ export interface InitialRecords {
   readonly unchanged: ReadonlyArray<string>
 }
 
-/** Passes on a change of a network to a node. With a `pause`, it may be gathered with others. */
+/** Passes on a change of a network to a node. With a `pause`, the change may wait that long for further ones. */
 type Notify = (nodeId: string, networkId: string, changes: RecordChanges, pause?: Millis) => void
 
 const putting = (put: ReadonlyArray<NetworkRecord>): RecordChanges => ({ leave: [], drop: [], put })

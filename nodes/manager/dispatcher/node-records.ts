@@ -50,7 +50,7 @@ export function registerNode(tx: Transaction, registration: Registration): void 
   if (node.Status.State === "down") adoptTasks(tx, peer.id, running)
   confirmHomes(tx, peer.id, running)
   endWithdrawal(tx, peer.id, running)
-  // A node lists no more tasks than this, so those of a full list may be incomplete.
+  // A list of running tasks that has reached the limit may be incomplete, so it cannot show that a task is missing.
   if (running.length < limits.statusesPerBatch) markMissingTasks(tx, peer.id, running)
 }
 
@@ -109,7 +109,10 @@ export function setStopped(tx: Transaction, nodeId: string): boolean {
   return true
 }
 
-/** Whether the node's daemon has announced that it stops, and is neither back nor down yet. 0.4.0 wrote only the message. */
+/**
+ * Whether the node's daemon has announced that it stops, and is neither back nor down yet. 0.4.0 wrote only the
+ * message.
+ */
 export const isStopped = ({ State, Message, IsStopped }: NodeStatus): boolean =>
   State === "unknown" && (IsStopped ?? Message === stoppedMessage)
 
@@ -146,12 +149,15 @@ export function setEngineError(tx: Transaction, nodeId: string, error: string | 
 
 const noEnginePrefix = "the engine does not answer: "
 
-/** Whether the node's daemon was still sending heartbeats when the leader last wrote its status. */
+/**
+ * Whether a node is out only because its engine is unreachable: its daemon was still sending heartbeats when the leader
+ * last wrote its status.
+ */
 export const hasOnlyLostEngine = ({ State, Message }: NodeStatus): boolean =>
   State === "disconnected" || (State === "down" && Message?.startsWith(noEnginePrefix) === true)
 
 /**
- * Records that a node has missed its heartbeats. Returns false if it was down already, because it had lost its engine.
+ * Records that a node has missed its heartbeats. Returns false if the node was down already, such as for a lost engine.
  */
 export function setSilent(tx: Transaction, nodeId: string, Message: string, Detail: string): boolean {
   const node = tx.get("nodes", nodeId)
@@ -161,7 +167,7 @@ export function setSilent(tx: Transaction, nodeId: string, Message: string, Deta
 }
 
 /**
- * The status of a connected node. One with an unreachable engine gets no new tasks, but keeps its tasks until it is
+ * The status of a connected node. A node with an unreachable engine gets no new tasks, but keeps its tasks until it is
  * marked down.
  */
 function standing(node: Node, error: string | undefined): NodeStatus {
@@ -192,7 +198,10 @@ const unseenFlag = ({ Status: { IsUnseen } }: Node): { readonly IsUnseen?: boole
 const addressOf = (node: Node): { readonly Addr?: string } =>
   node.Status.Addr === undefined ? {} : { Addr: node.Status.Addr }
 
-/** Marks a node's unfinished tasks as orphaned, except a server on network storage: a second one would then start. */
+/**
+ * Marks a node's unfinished tasks as orphaned. A database server on network storage is left alone, because orphaning it
+ * would let a second one start.
+ */
 export function orphanTasks(tx: Transaction, nodeId: string): void {
   for (const task of tx.find("tasks", "node", nodeId)) {
     if (!isOnNode(task.Status.State) || task.Serves) continue

@@ -5,20 +5,24 @@ import { type PageItem, replaceShared } from "../../protocol/assignment-pages.ts
 import type { Assignment, AssignmentMessage } from "../../protocol/dispatcher.ts"
 import { sizeOfRecords } from "../../protocol/shared-records.ts"
 
-/** The smallest value that is shared. One that is smaller than the task itself is simply repeated. */
+/** The size from which a value is sent only once. A smaller value costs less than the task itself, and is repeated. */
 const shared_bytes_min = 512
 
-/** The leader's end of nodes/protocol/assignment-pages.ts, for one session. Stored values never change, so it knows them by identity. */
+/**
+ * The leader's end of nodes/protocol/assignment-pages.ts, for one session. Stored values never change, so it knows them
+ * by identity.
+ */
 export class PageWriter {
   readonly #known = new Map<unknown, { readonly number: number; users: number }>()
   readonly #byTask = new Map<string, ReadonlyArray<unknown>>()
   #lastNumber = 0
 
-  /** What to send in place of the session's next message. A small one without shared values stays as it is. */
+  /** Splits the session's next message into pages. A small message without shared values is returned as it is. */
   pagesOf(message: AssignmentMessage): ReadonlyArray<AssignmentMessage> {
     const { session, sequence, assign, remove, networks } = message
     const released = [...remove, ...assign.map(({ task }) => task.ID)].flatMap((taskId) => this.#takeValues(taskId))
-    // Fewer records stay in their arrays, which are encoded once for all nodes.
+    // Only a large list of records is split into pages. A smaller one stays in its arrays, which are encoded once for
+    // all nodes.
     const records = networks && sizeOfRecords(networks.put) > limits.unpagedBytes ? networks.put : []
     const items = [
       ...assign.flatMap((assignment) => this.#itemsOf(assignment)),
@@ -74,7 +78,10 @@ export class PageWriter {
 
 export const sizeOfItem = (item: PageItem): number => (item.type === "value" ? sizeOfShared(item.value) : sizeOf(item))
 
-/** As sizeOf(), without counting a shared value again for each replica. */
+/**
+ * The size of an assignment. Unlike sizeOf(), this caches the size of each shared value, and does not measure it again
+ * for each replica.
+ */
 export function sizeOfAssignment(assignment: Assignment): number {
   let shared = 0
   const own = replaceShared(assignment, (value) => {

@@ -7,7 +7,7 @@ import type { AgentMessage } from "../../protocol/dispatcher.ts"
 type Heartbeat = Extract<AgentMessage, { readonly type: "heartbeat" }>
 type Report = Pick<NodeStatus, "Problems" | "Answering" | "Disk" | "Unsent" | "IsOverfilled">
 
-/** How long a refused clone is reported. It soon stops trying, so nothing shows when it is gone. */
+/** How long a refused clone is reported. A clone soon stops trying to connect, so nothing shows when it is gone. */
 const cloneReport_ms = minutes(10)
 
 /**

@@ -39,7 +39,8 @@ export class RollCall implements Confirmations {
   }
 
   /**
-   * Whether the node has not confirmed that time, and has left a call unanswered or `isOverdue`. This sends no call.
+   * Whether the node has yet to confirm `since`, and is late with an answer or overdue. Unlike `hasConfirmed`, this
+   * sends no call.
    */
   isSilent(now: Instant, nodeId: string, since: Instant, isOverdue: boolean): boolean {
     const isLate = this.#takesCalls(nodeId) && now - (this.#open.get(nodeId)?.calledAt ?? now) > answer_ms_max
@@ -47,8 +48,8 @@ export class RollCall implements Confirmations {
   }
 
   /**
-   * Takes a heartbeat. That of an older node counts as its answer, if nothing else of the node is known to be
-   * outstanding.
+   * Handles a heartbeat, in which `answer` is the time of the call that it answers. A node that is too old for roll
+   * calls confirms with any heartbeat, provided that `isQuiet`: none of its reports is outstanding.
    */
   heard(now: Instant, nodeId: string, answer: Instant | undefined, isQuiet: boolean): void {
     const at = answer ?? (isQuiet && !this.#takesCalls(nodeId) ? now : undefined)

@@ -53,7 +53,7 @@ export class Session {
   readonly #changes = new Map<string, Assignment | undefined>()
   /** The unsent changes of the node's networks, by network ID. */
   readonly #networks = new Map<string, Array<RecordChanges>>()
-  /** Whether those changes are worth a message of their own. */
+  /** Whether the changes in `#networks` are worth a message of their own. */
   #areNetworksDue = false
   #volumes: ReadonlyArray<VolumeOrder> = []
   /** Whether the node lacks the latest orders, and whether that is worth a message of its own. */
@@ -66,7 +66,7 @@ export class Session {
   #unconfirmed: ReadonlyArray<AssignmentMessage> = []
   /** Whether the next message is too large for a node without pages. It stays so until something changes. */
   #isStuck = false
-  /** The tasks that are too large for such a node even alone. */
+  /** The tasks that are too large for a node without pages, even in a message of their own. */
   readonly #withheld = new Set<string>()
   /** The sequence of the last message whose network changes the node's host has applied. */
   applied = 0
@@ -145,8 +145,9 @@ export class Session {
   }
 
   /**
-   * Replaces the node's orders for volumes. Returns whether they have to be sent now. An order only to watch waits
-   * for the next message: a volume cannot be removed before its task's container is, which takes a message.
+   * Replaces the node's orders for volumes. Returns whether they have to be sent now. A plain order to watch a volume
+   * can wait for the next message: the volume cannot be removed before its task's container is, and that takes a
+   * message anyway.
    */
   putVolumes(orders: ReadonlyArray<VolumeOrder>): boolean {
     const work = (all: ReadonlyArray<VolumeOrder>) =>

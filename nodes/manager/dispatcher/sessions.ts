@@ -34,7 +34,10 @@ export class Sessions {
   #unencoded: Array<ReadonlyArray<NetworkRecord>> = []
   /** Nodes whose sessions may have something to send. */
   readonly unsent = new Set<string>()
-  /** While a cycle's changes are given to the sessions, none of them sends: a task must not arrive before its networks. */
+  /**
+   * Set while a cycle's changes are given to the sessions. No session sends assignments meanwhile, because a task must
+   * not arrive before its networks.
+   */
   isCollecting = false
 
   constructor(options: SessionsOptions) {

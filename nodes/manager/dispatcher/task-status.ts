@@ -8,7 +8,10 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { releasesOf } from "../stacks/records.ts"
 import { hasVersionWorked, isOnTrial } from "../stacks/task-versions.ts"
 
-/** Writes a node's report on a task. Late and repeated reports, and those on deleted tasks or other nodes' tasks, are ignored. */
+/**
+ * Writes a node's report on a task. Late and repeated reports, and those on deleted tasks or other nodes' tasks, are
+ * ignored.
+ */
 export function applyReport(tx: Transaction, nodeId: string, taskId: string, status: TaskStatus): void {
   const task = tx.get("tasks", taskId)
   if (task === undefined || task.NodeID !== nodeId) return
@@ -31,8 +34,8 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
 }
 
 /**
- * Whether a task ends without ever having been ready. A quick script may complete before its start was reported. A
- * server exits with 0 too, when its engine stops it.
+ * Whether a task ends without ever having been ready. A quick script may complete before its start was reported. That
+ * counts as ready, but a server that exits with 0 because its engine stops it does not.
  */
 function endsUnready(before: TaskStatus, { State, Failure, WasStopped }: TaskStatus): boolean {
   const hasFinished = State === "complete" && !Failure && !WasStopped
@@ -45,8 +48,8 @@ function write(tx: Transaction, task: Task): void {
 }
 
 /**
- * Whether a task's version is still being judged. Being on trial is not enough, because a restart is an update too, and
- * a restore often follows it at once.
+ * Whether a task's version is still being judged. A version that has worked does not count outside a deploy, even if it
+ * is on trial: a restart is an update too, and a restore of its data often follows at once.
  */
 function isBeingJudged(tx: Transaction, service: Service, task: Task): boolean {
   const isDeploying = releasesOf(tx, stackNameOf(service.Spec) ?? "").at(-1)?.Release.Outcome?.State === "deploying"

@@ -105,13 +105,15 @@ export class VolumeReports {
         (isRemovedOrDown(before) !== isRemovedOrDown(after) || hasClone(before) !== hasClone(after))
       )
         for (const nodeId of this.#store.find("volumes", "node", id).flatMap(nodesOfVolume)) nodes.add(nodeId)
-      // A home's orders name the services that mount its volume.
+      // A changed service affects the orders of its volumes' homes, because those name the services that mount a
+      // volume.
       if (table === "services" && before?.Spec !== after?.Spec) {
         const records = this.#store.find("volumes", "service", (after ?? before)?.Spec.Name ?? "")
         for (const nodeId of records.filter(({ Fixed, Surveyed }) => Fixed ?? Surveyed).flatMap(nodesOfVolume))
           nodes.add(nodeId)
       }
-      // A stray copy of a path is merged once its last writer has ended.
+      // A task's change may affect its node's orders: a second written copy of a project path is merged once its last
+      // writer has ended.
       if (table === "tasks" && before?.NodeID && before.Status.Volumes?.some(({ Written }) => Written))
         nodes.add(before.NodeID)
       concernsAll ||= changesFolderOrders(this.#store, change)

@@ -8,7 +8,9 @@ const hidden = "(hidden)"
 /** Matches the paths below which users choose the names and values, and put passwords. */
 const freeText = /(^|\.)(Env|Args|Command|Test|Labels|Options|DriverOpts|Sysctls|PullOptions|CredentialSpec)(\.|$)/
 
-/** The texts that are shown. A field that is added to specs is hidden until it is listed here. */
+/**
+ * Matches the paths of the strings that are shown. A field that is added to specs is hidden until it is listed here.
+ */
 const shownText =
   /\.(Image|User|Groups|Dir|Hostname|Hosts|Nameservers|Search|StopSignal|Isolation|Capability(Add|Drop)|Constraints|SpreadDescriptor|Condition|FailureAction|Order|Protocol|PublishMode|Mode|Type|Source|Target|Aliases|SecretName|ConfigName|Name|UID|GID|Kind)$/
 

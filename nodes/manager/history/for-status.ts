@@ -7,7 +7,9 @@ const events_max = 60
 
 const cached = new WeakMap<ClusterStore, { readonly index: number; readonly events: ReadonlyArray<ShownEvent> }>()
 
-/** The latest events with their causes, for a status. Screens poll often, so the history is read once for each index. */
+/**
+ * The latest events with their causes, for a status. Screens poll often, so the history is read once for each index.
+ */
 export function historyForStatus(store: ClusterStore): ReadonlyArray<ShownEvent> {
   const known = cached.get(store)
   if (known?.index === store.index) return known.events

@@ -47,7 +47,9 @@ export const recentEvents = (reader: Reader, limit: number): ReadonlyArray<Shown
 const notableRecords = (reader: Reader): ReadonlyArray<HistoryRecord> =>
   [...reader.all("history")].filter(({ Event }) => Event.Kind !== "task" || !isRoutine(Event.Cause))
 
-/** A service's records. Its kept specs are always listed, even if the history has dropped their deploys. */
+/**
+ * A service's deploys and incidents. The deploy of each kept spec is always listed, even if the history has dropped it.
+ */
 function withKeptDeploys(reader: Reader, service: Service): ReadonlyArray<HistoryRecord> {
   const records = recordsOfService(reader, service.Spec.Name, ["deploys", "incidents"])
   const isListed = ({ Revision }: Deploy): boolean =>
@@ -59,7 +61,7 @@ function withKeptDeploys(reader: Reader, service: Service): ReadonlyArray<Histor
     .filter((deploy) => !isListed(deploy))
     .map(
       (deploy): HistoryRecord => ({
-        // Their numbers are not known any more.
+        // The event numbers of dropped deploys are not known any more, so they get negative ones.
         ID: String(-deploy.Revision),
         Version: service.Version,
         CreatedAt: deploy.At,

@@ -50,7 +50,7 @@ export class HistoryRecorder {
   /** The events of a cycle, with causes before their effects. */
   *#eventsOf(tx: Transaction): Work<ReadonlyArray<HistoryEvent>> {
     const events = [...this.#elected(tx), ...this.#requested]
-    // What became of an update follows from what happened to its tasks.
+    // The outcomes of updates are listed after the incidents of tasks, which are their causes.
     const outcomes: Array<HistoryEvent> = []
     yield* scan(tx.steps, (step) => {
       if (step.table === "nodes") events.push(...nodeEvents(step, this.#actors.get(step)))
@@ -72,7 +72,8 @@ export class HistoryRecorder {
     const { nodeId, term } = this.#election
     const last = tx.find("history", "group", "election").at(-1)?.Event
     const before = last?.Kind === "election" ? last : undefined
-    // A manager starts its leader's work again within one term if a cycle could not be proposed.
+    // An election is recorded once per term, although a manager creates a new `Leader` if a cycle could not be
+    // proposed.
     if (before?.Term === term && before.NodeID === nodeId) return []
     const previous = before && before.NodeID !== nodeId ? (hostnameOf(tx, before.NodeID) ?? before.Node) : undefined
     const event: ElectionEvent = {

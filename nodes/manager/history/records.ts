@@ -85,7 +85,7 @@ export function joinedNodeOf(reader: Reader, cause: Cause): (Incident & { readon
 
 const shortId_length = 12
 
-/** A record, and the earlier ones that say the same. */
+/** A series of records that say the same: the last one, their number, and the time of the first. */
 export interface Run {
   readonly last: HistoryRecord
   readonly count: number
@@ -101,7 +101,7 @@ export function foldRepeats(records: Iterable<HistoryRecord>): ReadonlyArray<Run
     if (Event.Kind === "deploy") deploys.set(Event.Service, ID)
     const key = failureKey(Event, deploys) ?? ID
     const before = runs.get(key)
-    // Deleting it first moves the run to the end.
+    // Deleting the key first moves the run to the end of the map.
     runs.delete(key)
     runs.set(key, { last: record, count: (before?.count ?? 0) + 1, since: before?.since ?? CreatedAt })
   }

@@ -82,7 +82,7 @@ function eventOf(reader: Reader, news: SlotNews, removed: ReadonlyMap<string, st
     ...(isStopped && { Stopped: reference(reader, task) }),
     ...(isStopped && typeof cause === "object" && task.Status.WasStopped && { WasStopped: true }),
     ...(isStopped && !wasReady(task) && { UnreadySince: Math.floor(startDueAt(reader, task)) }),
-    // The scheduler has given it a node since it was created.
+    // The new task is read again, because the scheduler may have given it a node since it was created.
     ...(created && { Created: reference(reader, reader.get("tasks", created.ID) ?? created) }),
     Cause: cause,
   }

@@ -37,18 +37,20 @@ import { becauseFailed, describeDeploy } from "./words.ts"
 /** The number of groups of tasks that are described. The rest are only counted. */
 const groups_max = 6
 
-/** The task that stands for a slot: the newest that should run, or else the newest. */
+/** The task that represents a slot: the newest that should run, or else the newest of all. */
 export const currentTask = (slot: ReadonlyArray<Task>): Task | undefined =>
   newestOf(slot.filter(isDesiredRunning)) ?? newestOf(slot)
 
-/** A service's state and its problems, then its tasks by cause: those with problems first, then the latest incidents. */
+/**
+ * A service's state and its problems, then its tasks by cause: those with problems first, then the latest incidents.
+ */
 export function* whyService(
   reader: Reader,
   service: Service,
   now: Instant,
   problems: ReadonlyArray<Problem>,
 ): Work<ReadonlyArray<WhyStatement>> {
-  // No deploy and no incident has caused a job's run.
+  // The tasks of a job with triggers are not explained, because no deploy and no incident has caused them.
   const tasks = hasTriggers(service.Spec) ? [] : yield* slotsIn(reader, service)
   const groups = yield* groupByCause(reader, tasks)
   const statements = [
@@ -105,7 +107,7 @@ function* slotsIn(reader: Reader, service: Service): Work<ReadonlyArray<Task>> {
   return tasks.sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
 }
 
-/** A service's condition, and what concerns it as a whole. */
+/** The statements about a service as a whole: its condition, and an update that is under way, held or paused. */
 export function* summaryOf(reader: Reader, service: Service, now: Instant): Work<ReadonlyArray<WhyStatement>> {
   if (hasTriggers(service.Spec)) return [summaryOfJob(service)]
   const left = leftVolumesOf(reader, service)
@@ -188,7 +190,7 @@ function groupKey(reader: Reader, task: Task): string {
   return JSON.stringify([cause, Status.State, Status.Err, StopCause])
 }
 
-/** "web.1", "web.1 and web.3", or "web.1, web.3 and 5 more". */
+/** Lists the names of tasks, as in "web.1", "web.1 and web.3", or "web.1, web.3 and 5 more". */
 function namesOf(reader: Reader, tasks: ReadonlyArray<Task>): string {
   const named = tasks.slice(0, tasks.length > 3 ? 2 : 3).map((task) => taskName(reader, task))
   const parts = tasks.length > 3 ? [...named, `${tasks.length - 2} more`] : named

@@ -53,14 +53,17 @@ function repeatsOf(reader: Reader, task: Task): Pick<Statement, "Repeated"> {
   return run && run.count > 1 ? { Repeated: { Count: run.count, Since: run.since } } : {}
 }
 
-/** The node events that explain an incident further. */
+/** For each type of incident that a change of a node causes: the action of the node's event in the history. */
 const nodeActions: Readonly<Record<string, NodeEvent["Action"]>> = {
   "node-drained": "drain",
   "node-removed": "removed",
   constraint: "labelled",
 }
 
-/** The request behind a cause, which is the next link of the chain. `at` is when the cause took effect. */
+/**
+ * The deploy or other request that led to a task's cause, if the cluster still knows it. `at` is when the cause took
+ * effect.
+ */
 export function originOf(reader: Reader, task: Task, cause: Cause | undefined, at: string): ReadonlyArray<Statement> {
   if (cause === undefined) return []
   const service = serviceNameOf(reader, task)
@@ -144,7 +147,10 @@ export function abandonmentOf(reader: Reader, task: Task): ReadonlyArray<Stateme
   return [{ What, Because: "its restart policy allows no further attempt", Level: "warning" }]
 }
 
-/** Warns of a backup by `docker stop`, if that is how the last container of this task's replica has exited. */
+/**
+ * The statements that the replica's previous container was stopped by hand, as for a backup, with advice. Empty unless
+ * that is so and the container had data.
+ */
 export function stopByHandOf(reader: Reader, task: Task): ReadonlyArray<Statement> {
   if (typeof task.Cause !== "object" || !isDesiredRunning(task)) return []
   const last = newestOf(reader.find("tasks", "slot", slotKey(task)).filter(({ ID }) => ID !== task.ID))

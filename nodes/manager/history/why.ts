@@ -26,12 +26,12 @@ type Problems = ReadonlyArray<Problem>
 type Statements = ReadonlyArray<WhyStatement>
 
 /**
- * GET /drydock/why/NAME. A name is that of a service, a stack or a node, a task as `docker service ps` or `docker ps` shows it,
- * or an ID or its beginning. What was removed is looked up in the history.
+ * GET /drydock/why/NAME. A name is that of a service, a stack or a node, a task as `docker service ps` or `docker ps`
+ * shows it, or an ID or its beginning. What was removed is looked up in the history.
  */
 export function* why(facts: ClusterFacts, name: string): Work<Answer<Why>> {
   const problems = yield* diagnose(facts)
-  // Nobody knows what a failed assertion of the whole cluster has affected.
+  // A failed assertion of the whole cluster is listed in every answer, because it may have affected anything.
   const bugs = problems.filter(({ Kind, Subject }) => Kind === "assertion" && Subject.Kind === "cluster")
   return Result.map(yield* statementsAbout(facts, name, problems), (own) => {
     const Statements = [...own, ...problemStatements(bugs)]
@@ -104,9 +104,9 @@ const latest = (reader: Reader, records: ReadonlyArray<HistoryRecord>): Readonly
     .toReversed()
     .map((run) => showRun(reader, run))
 
-/** "web.2", or "agent.worker1": the slot's present task, and what happened there before. */
+/** Explains a slot such as "web.2" or "agent.worker1": its present task, and what happened there before. */
 function whySlot(reader: Reader, name: string, problems: Problems): Statements {
-  // Names of services have no dot.
+  // The name is split at its first dot, because the name of a service has none.
   const [, serviceName = "", place = ""] = /^([^.]+)\.(.+)$/.exec(name) ?? []
   const [service] = byName(reader, "services", serviceName)
   if (service === undefined) return []
@@ -127,7 +127,7 @@ function whySlot(reader: Reader, name: string, problems: Problems): Statements {
     .toReversed()
     .map((run) => detail(showRun(reader, run)))
 
-  // A replica that runs does not share the problems of the others.
+  // A healthy replica gets its service's problems only if its slot has a revived container, or has left data behind.
   const left = leftVolumesOf(reader, service, task.Slot).map(({ ID }) => ID)
   const hasRevived = reader.find("tasks", "slot", slotKey(task)).some(({ Status }) => Status.Revived?.IsRunning)
   const own = problems.filter(

@@ -108,7 +108,7 @@ export function describeDeploy(service: string, deploy: Deploy): Statement {
   const { Revision, Action, At, By, Image, Replicas, Restores, Failed } = deploy
   if (Action === "unknown")
     return { What: `revision ${Revision} of ${service} is older than the history`, Revision, Level: "info" }
-  // The digest is in the diff.
+  // The image's digest is left out here, because the deploy's list of changes shows it.
   const image = Image?.replace(/(?<=:[^/@]+)@sha256:\w+$/, "")
   const replicas = Replicas === undefined ? undefined : `${Replicas} ${Replicas === 1 ? "replica" : "replicas"}`
   const news = Restores === undefined ? [image, replicas].filter(Boolean).join(" and ") : `revision ${Restores}`
@@ -131,7 +131,7 @@ export function describeReplacement(
   to: string | undefined,
 ): string {
   if (typeof cause === "number" || to === undefined) return `${task} was replaced${to ? ` on ${to}` : ""}`
-  // The cause names the node.
+  // "Restarted" needs no node, because the cause that follows it names the node.
   return to === from ? `${task} was restarted` : `${task} moved to ${to}`
 }
 

@@ -11,13 +11,16 @@ import {
 } from "../../protocol/log-broker.ts"
 import type { LogChunk, LogLines } from "./chunk.ts"
 
-/** How often a subscription is repeated; an agent forgets it after five times this. */
+/** The interval at which a subscription is renewed. An agent forgets it after five such intervals without a renewal. */
 const renew_ms: Millis = 2_000
 /** How often a subscription is repeated until the leader answers. */
 const retry_ms: Millis = 500
 /** How long a node may be without a session before the client is warned that its logs are missing. */
 const gap_ms: Millis = 3_000
-/** Without `follow`, or for a removed task: how long a node that is not awaited may be silent before its logs are reported as missing. */
+/**
+ * Without `follow`, or for a removed task: how long a node that is not awaited may be silent before its logs are
+ * reported as missing.
+ */
 const silence_ms: Millis = 10_000
 /** How long to look for a leader that knows where the tasks are. */
 const leaderless_ms: Millis = 10_000
@@ -46,7 +49,7 @@ export class LogSubscription {
   /** When a leader last reported where the tasks are. Until then, when the read began. */
   #answeredAt: Instant
   #members: ReadonlyMap<string, LogMember> | undefined
-  /** Members that the leader no longer knows. They stay until their logs have ended. */
+  /** The subscription's tasks that the leader no longer knows. They stay until their logs have ended. */
   #removed: ReadonlySet<LogMember> = new Set()
   #hasGap = false
   #gone = false
@@ -135,7 +138,7 @@ export class LogSubscription {
     )
     for (const member of removed) {
       current.set(member.taskId, member)
-      // Until now, a node without new lines had no reason to send anything.
+      // A node's silence counts only from the task's removal, because until then it had to send nothing but new lines.
       if (!this.#removed.has(member) || !this.#heard.has(member.nodeId)) this.#heard.set(member.nodeId, now)
     }
     this.#members = current

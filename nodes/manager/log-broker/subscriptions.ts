@@ -6,7 +6,8 @@ import type { LogInput, ManagerOutput } from "../io.ts"
 import { LogSubscription } from "./subscription.ts"
 
 /**
- * The log streams that clients of this manager read. The protocol between this manager, the leader and the agents: nodes/protocol/log-broker.ts.
+ * The log streams that clients of this manager read. The protocol between this manager, the leader and the agents:
+ * nodes/protocol/log-broker.ts.
  */
 export class LogSubscriptions {
   /** The ID of this process, which is unique among all processes that ever ran. */

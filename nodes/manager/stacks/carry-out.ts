@@ -28,7 +28,7 @@ import { type ReleaseContext, takeStep } from "./take-step.ts"
 
 export type ReleaseRequest = Extract<ControlRequest, { readonly op: "stack.deploy" | "stack.rollback" }>
 
-/** What a release's record says besides its changes. */
+/** The fields of a release's record that say where it comes from, as opposed to what it changes. */
 export interface Origin
   extends Pick<Release, "Restores" | "Undoes" | "Commit">,
     Pick<ReleaseRecord, "Request" | "Checkout"> {
@@ -38,7 +38,10 @@ export interface Origin
 
 type Remarks = Pick<StackPlan, "Warnings" | "Refusals">
 
-/** The running jobs that a release has to wait for. `stack deploy` stops an ordinary job, as Swarm does. */
+/**
+ * The running jobs that a release has to wait for. A rollback, or a deploy with `undo`, waits for ordinary jobs too.
+ * Any other deploy waits only for jobs that run once, and stops the others as Swarm does.
+ */
 export const migrationsBefore = ({ tx, stack }: ReleaseContext, request: ReleaseRequest): ReadonlyArray<Migration> =>
   runningMigrations(tx, stack, request.op === "stack.rollback" || request.undo === true)
 
@@ -53,7 +56,8 @@ export function* carryOut(
   // Without a step, the stack may still differ from its last release: a service may have been rolled back.
   const last = releasesOf(tx, stack).at(-1)
   const drifted = yield* differingServices(last?.Services ?? [], specsOf(tx, stack))
-  // To accept a release without the checks that it has not passed is a decision, which the history records.
+  // Skipping the checks that the last release has not passed makes a new release, so that the history records the
+  // decision.
   const waivesChecks = request.skipChecks === true && last?.Trial?.Checks !== undefined && !hasWorked(last)
   const isSwitch = setCheckout(tx, stack, Checkout)
   const isNew =
@@ -149,11 +153,11 @@ export function* takeSteps(
     if (Result.isFailure(taken)) return { Warnings: [], Refusals: [refusalOf(step, taken.failure)] }
     Warnings.push(...taken.success)
 
-    // A run that was stopped would never complete.
+    // A job whose run was just stopped is run again, because that run would never complete.
     const written = serviceOf(step)
     const isItsRun = ({ job, task }: Migration): boolean => job.ID === written?.ID && isOfIteration(task, written)
     const isStopped = request.stopMigrations && running.some(isItsRun)
-    // An update of a job's labels may have kept its run.
+    // With `rerunJobs`, an updated job may still need a new run, because an update of its labels may keep the old one.
     const needsRun = request.rerunJobs && step.Action === "update" && written?.JobStatus && !hasNewRun(tx, written)
     if (written && !hasTriggers(written.Spec) && (isStopped || needsRun)) retryService(context, written.ID, by)
 

@@ -27,7 +27,10 @@ export const checksOf = (reader: Reader, stack: string): ReadonlyArray<Service> 
 export const failureActionOf = ({ Labels, UpdateConfig }: ServiceSpec): string =>
   UpdateConfig?.FailureAction ?? Labels?.[checkActionLabel] ?? "rollback"
 
-/** Has the dependency waiter hold back the new tasks of a check that a step has written. */
+/**
+ * Marks a check that a step has written, so that the dependency waiter holds back its new tasks until the release
+ * starts it.
+ */
 export function holdCheck(tx: Transaction, check: Service, before: Service | undefined): void {
   if (isRunnableCheck(check.Spec) && getsNewTasks(check, before))
     tx.update("services", { ...check, AwaitsRelease: true })
@@ -55,8 +58,8 @@ export function takeCheckSteps(
 }
 
 /**
- * Starts a new run of a check. Its spec stays the same, so that a run does not change the stack. Only its `depends_on`
- * can still hold it.
+ * Starts a new run of a check. Its spec stays the same, so that a run does not change the stack. From now on, only its
+ * `depends_on` can hold it back.
  */
 function startAnew(tx: Transaction, held: Service): Service {
   const { AwaitsRelease: _awaits, UpdateStatus: _status, Hold, ...rest } = held
@@ -78,7 +81,7 @@ export function skipCheck(context: NewTaskContext, check: Service): void {
   else if (check.AwaitsRelease) startAnew(context.tx, check)
 }
 
-/** Releases the checks of a release that has ended without them, which must not hold them for ever. */
+/** Skips the checks that still wait for a release that has ended, so that they are not held back for ever. */
 export function freeChecks(context: NewTaskContext, { Stack, Release: { Outcome } }: ReleaseRecord): void {
   if (Outcome?.State === "deploying" || Outcome?.Undo?.State === "pending") return
   for (const service of context.tx.find("services", "stack", Stack))

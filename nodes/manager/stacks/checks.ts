@@ -1,10 +1,11 @@
 /*
- * Judges the checks of a release. It only reads: check-runs.ts does what follows.
+ * Judges the checks of a release. It only reads: check-runs.ts makes the writes.
  *
- * - The rules for when a check starts are above `Examiner.examine`.
- * - Only a run that began then counts.
+ * - The comment of `Examiner.examine` says when a check starts.
+ * - Only a run that the release has started in this way counts.
  * - A run that goes badly while a node fails or is drained counts for nothing, and is repeated.
- * - The leader learns of a lost node late. So a failure counts only once the stack's nodes have confirmed their tasks since.
+ * - The leader learns of a lost node late. So a failure counts only once the stack's nodes have confirmed their
+ *   tasks since.
  */
 
 import { formatDuration } from "../../../core/go/duration.ts"
@@ -46,7 +47,7 @@ export type CheckFinding =
 /** The state of a release's services that are not checks. */
 export interface OtherServices {
   readonly failures: ReadonlyArray<ServiceFailure>
-  /** Whether the checks have to wait for one of them. */
+  /** Whether the checks have to wait for one of those services before they start. */
   readonly isAwaited: boolean
 }
 
@@ -211,7 +212,7 @@ const ownCauses: ReadonlyArray<string> = ["exit", "error", "out-of-memory", "unh
 const isFromOutside = (cause: Cause | undefined): boolean =>
   typeof cause === "object" && !ownCauses.includes(cause.Type)
 
-/** Whether a task of the stack was lost or moved since a steady time. */
+/** Whether a task of the stack was lost or moved after `since`, which is in steady time. */
 function* wasDisturbed(reader: Reader, stack: string, since: number): Work<boolean> {
   for (const task of tasksOf(reader, stack)) {
     yield

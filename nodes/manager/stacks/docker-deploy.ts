@@ -11,8 +11,8 @@ import { refusalOf, type Step } from "./steps.ts"
 import { type ReleaseContext, takeStep } from "./take-step.ts"
 
 /**
- * Takes a plan's steps as Docker does. Those before a refused one stay. `engineNetworks` are the networks of the
- * manager's engine. Docker finds a removed network among them, and so does not create it again.
+ * Takes a plan's steps as Docker does. The steps before a refused one stay in effect. `engineNetworks` are the networks
+ * of the manager's engine. Docker finds a removed network among them, and so does not create it again.
  */
 export function* deployAsDocker(
   context: ReleaseContext,

@@ -45,20 +45,21 @@ export const mustBeUndone = (record: ReleaseRecord, { failures }: Pick<Findings,
   failures.some((failure) => isBroken(failure) && trialOf(record).UndoFor?.includes(failure.Name))
 
 /**
- * Judges the services of one release. A new examiner needs no history: it only takes longer to give up on a service.
+ * Judges the services of one release. A new examiner can take over without knowing earlier looks: it only takes longer
+ * to give up on a service.
  */
 export class Examiner {
   readonly #judges = new Map<string, Judge<Task>>()
   /**
-   * The IDs of the services that had converged at the last look. Whoever sets this has to remove a service when it, its
-   * tasks or their nodes change. Until then, its tasks are not read again.
+   * The IDs of the services that had converged at the last look, and whose tasks are therefore not read again. Whoever
+   * sets this cache has to remove a service from it when the service, its tasks or their nodes change.
    */
   settled: Set<string> | undefined
   readonly #hasConfirmed: HasConfirmed
   readonly #slack_ms: number
   readonly #checks: CheckExaminer
 
-  /** `slack_ms` is how much of a monitor period may be missing. */
+  /** `slack_ms` is how much too early a task may count as having lasted its monitor period. */
   constructor(hasConfirmed = allConfirmed.hasConfirmed, slack_ms = 0, checks = new CheckExaminer(hasConfirmed)) {
     this.#hasConfirmed = hasConfirmed
     this.#slack_ms = slack_ms
@@ -166,7 +167,7 @@ export class Examiner {
       } else if (standing.failure) failures.push(standing.failure)
 
       if (!this.settled?.has(service.ID)) until = earliest(until, judge.nextChange(service, look))
-      // When the node is back, the service is monitored again from the start.
+      // The judge is dropped, so that the service is monitored again from the start when its node is back.
       if (standing.type === "lacks a node") this.#judges.delete(service.ID)
     }
 
@@ -174,7 +175,10 @@ export class Examiner {
     return { failures, undecided: waiting.map(({ wait }) => wait), until, isAwaited }
   }
 
-  /** Shows each service to its judge, unless it is exempt or has departed. */
+  /**
+   * Has each service's judge look at it. Exempt services are skipped, and those that were removed, stopped or rolled
+   * back are returned as `departures`.
+   */
   *#seeAll(
     tx: Transaction,
     record: ReleaseRecord,

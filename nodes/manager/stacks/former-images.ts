@@ -1,4 +1,5 @@
-// Data outlasts `down`, and releases do not. So the cluster notes which version of an image has last had the data.
+// Remembers which version of an image last used a removed service's data. The releases cannot show that, because `down`
+// deletes them and keeps the data.
 
 import type { FormerImage } from "../../../core/model/cluster.ts"
 import { isKnownDatabase } from "../../../core/model/data/databases.ts"
@@ -13,8 +14,8 @@ import { writesData } from "../../../scheduler/data/holdings.ts"
 import { clusterOf } from "../controlapi/swarm.ts"
 
 /**
- * How many former images are remembered for databases, and again for other services. Nothing reports that a bind
- * mount's data was deleted, so the oldest are dropped.
+ * How many former images are remembered for databases. As many again are remembered for other services. Nothing reports
+ * that a bind mount's data was deleted, so the oldest are dropped.
  */
 const remembered_max = 100
 

@@ -25,7 +25,7 @@ export interface Judgement {
 export interface Look {
   /** The time by the clock of whoever looks. */
   readonly now: Instant
-  /** The cluster's clock shows at least this. */
+  /** A lower bound of the time on the cluster's clock. */
   readonly clusterNow: Instant
   /**
    * The time by the clock of the manager that answers. It may be ahead of the leader's, so it shortens no monitoring
@@ -45,21 +45,27 @@ export interface Look {
 const down_ms_min = 2_000
 
 /**
- * How long a service may be degraded. It is the time for a database to start, while the application that needs it
- * crashes.
+ * How long a service may stay degraded before it fails fast, or times out if it became degraded after the deadline. It
+ * is the time for a database to start, while the application that needs it crashes.
  */
 const degraded_ms_max = 120_000
 
-/** How the engine refuses a bind mount. */
+/** The part of the engine's error that says that the source of a bind mount is missing. */
 const missingPath = "bind source path does not exist"
 
-/** When the running tasks will have outlived the crashes before them, by the cluster's clock. */
+/**
+ * For each running task that follows crashes: when it will have run long enough to show that they are over, by the
+ * cluster's clock.
+ */
 export const probationEnds = ({ slots }: ServiceCondition<SeenTask>): ReadonlyArray<Instant> =>
   slots
     .filter((slot) => slot.state === "running" && probationOf(slot) > 0)
     .map((slot) => Date.parse(slot.task.Status.Timestamp) + probationOf(slot))
 
-/** Whether the nodes confirm that the running replicas have lived until `endOf`, or until now if that is earlier. All are asked at once. */
+/**
+ * Whether the nodes confirm that the running replicas have lived until `endOf`, or until now if that is earlier. All
+ * are asked at once.
+ */
 export function areConfirmed<Task extends SeenTask>(
   { slots }: ServiceCondition<Task>,
   { now, hasConfirmed }: Pick<Look, "now" | "hasConfirmed">,
@@ -72,8 +78,8 @@ export function areConfirmed<Task extends SeenTask>(
 export type JudgedTask = SeenTask & { readonly UpdatedAt: string }
 
 /**
- * Leaves out a completed rollback, for a service with the spec of its release. A rollback that has led to this very
- * spec was that of another change.
+ * A service without the update status of a completed rollback. Use it for a service that has its release's spec: a
+ * rollback that has led to this very spec undid another change, and says nothing against the release.
  */
 export function withoutEarlierRollback<Service extends SeenService>(
   service: Service,
@@ -89,9 +95,9 @@ export function conditionInDeploy<Task extends SeenTask>(
   look: Look,
 ): Work<ServiceCondition<Task>> {
   const { State, StartedAt = "" } = service.UpdateStatus ?? {}
-  // An older release may have had the same spec.
+  // The tasks of this update are told by their creation time, because an older release may have had the same spec.
   const isOfThisUpdate = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
-  // The older release's stopped tasks would pass for replicas that were given up, until the update reaches their slots.
+  // During the update, the older release's stopped tasks are left out. They would pass for replicas that were given up.
   const counted =
     State === "updating" ? tasks.filter((task) => isOfThisUpdate(task) || isToRun(task.DesiredState)) : tasks
   return conditionOf(service, counted, {
@@ -102,8 +108,8 @@ export function conditionInDeploy<Task extends SeenTask>(
 }
 
 /**
- * Turns the conditions of one service, over time, into a deploy's verdict on it. No verdict is kept: each look may revoke
- * it. The leader judges releases with it, and a client the services that no leader judges.
+ * Turns the conditions of one service, over time, into a deploy's verdict on it. No verdict is kept: each look may
+ * revoke it. The leader judges releases with it, and a client the services that no leader judges.
  */
 export class Judge<Task extends JudgedTask> {
   condition: ServiceCondition<Task> | undefined
@@ -111,11 +117,14 @@ export class Judge<Task extends JudgedTask> {
   #replicas: string | undefined
   #since: Instant = 0
   #hasConverged = false
-  /** When the rest of the stack had its verdicts, by the cluster's clock. */
+  /** Since when no other service of the stack has been starting, by the cluster's clock: see `leaveAlone`. */
   #aloneSince: Instant | undefined
   readonly #failsFast: boolean
   #degradedSince: Instant | undefined
-  /** By slot and node: the first task that found no image there. The cluster keeps only the last few. */
+  /**
+   * By slot and node: the first task that found no image there. It is remembered here because the cluster keeps only a
+   * slot's last few tasks.
+   */
   #withoutImage = new Map<string, string>()
   /** Whether, as of the last look, the service has failed although the managers keep trying. */
   hasGivenUp = false
@@ -124,7 +133,7 @@ export class Judge<Task extends JudgedTask> {
     this.#failsFast = failsFast
   }
 
-  /** The judge of a service, which is added at its first look. */
+  /** Returns a service's judge from `judges`, and adds a new one if there is none. */
   static of<Task extends JudgedTask>(judges: Map<string, Judge<Task>>, id: string, failsFast = false): Judge<Task> {
     const judge = judges.get(id) ?? new Judge<Task>(failsFast)
     judges.set(id, judge)
@@ -199,7 +208,7 @@ export class Judge<Task extends JudgedTask> {
     return { verdict: "timed out", reason: this.reason }
   }
 
-  /** Whether the tasks of the last look are known to have been running at that time. */
+  /** Whether the tasks of the last look are known to have been running at the time `end`. */
   hasRunUntil(end: Instant, look: Look): boolean {
     return look.now >= end && this.condition !== undefined && areConfirmed(this.condition, look, () => end)
   }
@@ -250,7 +259,10 @@ export class Judge<Task extends JudgedTask> {
     return this.hasRelapsed && this.#aloneSince !== undefined && createdAt > this.#aloneSince
   }
 
-  /** Whether its tasks have run for their monitoring period, and have outlived the crashes before them. */
+  /**
+   * Whether the service's tasks have run for their monitor period, and long enough to show that earlier crashes are
+   * over.
+   */
   #isVerified({ Spec }: SeenService, condition: ServiceCondition<Task>, look: Look): boolean {
     const after = (timestamp: string, span: Millis): Instant =>
       look.now + (Date.parse(timestamp) + span - look.clusterNow)

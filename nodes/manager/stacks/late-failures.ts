@@ -84,8 +84,8 @@ function hasSpecOf(record: ReleaseRecord, service: Service): boolean {
 }
 
 /**
- * Marks the releases that are at fault for a service's crashes: the one under which they began, if it has changed the
- * service, and its copies.
+ * Marks the releases that are at fault for a service's crashes: the one under which they began, if it had to prove the
+ * service, and those that share that version of it.
  */
 function blame(tx: Transaction, stack: string, service: Service, crashes: ReadonlyArray<Task>, isDown: boolean): void {
   const { Name } = service.Spec
@@ -95,13 +95,15 @@ function blame(tx: Transaction, stack: string, service: Service, crashes: Readon
   // A service that is rolled back or changed by hand runs its spec before a release records it.
   const origin = records.slice(Math.max(current, 0)).find((record) => hasSpecOf(record, service))
   if (!origin || !trialOf(origin).Unproven.includes(Name)) return
-  // The release on trial may be the cause, and its check needs a good one to return to.
+  // No earlier release is marked while a check may still undo the last one. That release may be the cause, and its
+  // rollback needs a good one to return to.
   const guarded = guardedServices(tx, stack)
   if (records.at(-1)?.Trial?.Checks?.some((check) => guarded.includes(check.Name))) return
 
   const Reason = describeReason({ type: isDown ? "given-up" : "crash-loop", tasks: crashes })
   for (const record of records) {
-    // A rollback has its spec from earlier releases.
+    // If the crashes began under a rollback, earlier releases with the same spec are at fault too, since it came from
+    // them.
     const isAffected = record.Release.Number >= origin.Release.Number || origin.Release.Action === "rollback"
     if (isAffected && hasSpecOf(record, service)) addFailure(tx, record, { Name, Verdict: "failed", Reason })
   }

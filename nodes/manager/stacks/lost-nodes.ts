@@ -35,7 +35,10 @@ interface MissingService {
   readonly isStranded: boolean
 }
 
-/** The services without a task that should come back. One that is broken by itself may never return, and is not among them. */
+/**
+ * The services of a stack that have no running task, but should get one again. A service that is broken by itself may
+ * never do so, and is left out.
+ */
 export function* missingServices(tx: Transaction, stack: string): Work<ReadonlyArray<MissingService>> {
   const missing: Array<MissingService> = []
   for (const service of tx.find("services", "stack", stack)) {
@@ -57,7 +60,10 @@ export function* missingServices(tx: Transaction, stack: string): Work<ReadonlyA
   return missing
 }
 
-/** The services for `Trial.Stranded`. `unproven` also has what the unfinished releases before this one have changed. */
+/**
+ * The services for `Trial.Stranded`: those that wait for a lost or drained node, that the release has not changed, and
+ * that no unproven service needs. Unlike `changed`, `unproven` includes what earlier unfinished releases have changed.
+ */
 export function* strandedServices(
   tx: Transaction,
   stack: string,

@@ -21,8 +21,9 @@ import {
 } from "./records.ts"
 
 /**
- * Records what other clients have made of a stack, so that a rollback returns to what really ran. A service that was
- * rolled back only shows that the last release has failed.
+ * Records the changes that other commands have made to a stack as a release of their own, so that a rollback returns to
+ * what really ran. If services were merely rolled back, nothing is recorded: that only shows that the last release has
+ * failed.
  */
 export function* recordOutsideChanges(
   tx: Transaction,
@@ -39,7 +40,7 @@ export function* recordOutsideChanges(
   if (recorded.length === 0 ? differing.length === 0 : differing.every(isRolledBack)) return
 
   yield* closeLastRelease(tx, stack, judging)
-  // What is left of a failed release may run, but it is a mix of two versions.
+  // The found release inherits the failures of services that are still rolled back, because it mixes two versions.
   const remains = releasesOf(tx, stack)
     .at(-1)
     ?.Release.Outcome?.Failures?.filter(({ Name, Verdict }) => Verdict === "rolled back" && isStillRolledBack(tx, Name))
@@ -82,7 +83,7 @@ function* brokenChecks(
     const check = checkStateOf(service, yield* conditionIn(tx, service, tx.wallTime))
     if (check.state !== "failing") continue
 
-    // The task that has passed may have been replaced since.
+    // The release's record also counts as proof of a pass, because the task that passed may have been replaced since.
     const hasPassed =
       check.result.Number > 1 || (hasWorked(last) && last.Trial?.Checks?.some((run) => run.Name === Name))
     const failedAt = Date.parse(check.task.UpdatedAt)
@@ -92,7 +93,9 @@ function* brokenChecks(
   return failures
 }
 
-/** When a service was first changed after a release. If that is not kept, as for a removal, it is the release's time. */
+/**
+ * When a service was first changed after a release. If that is not kept, as for a removal, it is the release's time.
+ */
 function firstChangeOf(tx: Transaction, name: string, { CreatedAt }: ReleaseRecord): number {
   const releasedAt = Date.parse(CreatedAt)
   const times = tx

@@ -1,4 +1,4 @@
-// A release lets a running migration finish, and a rollback runs none again.
+// Lets a release wait for the migrations that are running, and lets a rollback skip the new run of a job.
 
 import { jobSizeOf, modeOf } from "../../../core/model/defaults.ts"
 import { isRunOnce, stopMigrationHint } from "../../../core/model/labels/values/dependencies.ts"
@@ -52,7 +52,7 @@ const delays = ({ job }: Migration, name: string): boolean => isRunOnce(job.Spec
 
 /**
  * Refuses to remove a service while a migration runs. A new spec can be held back, but a removal cannot, so a release
- * that has one is not committed yet.
+ * with a removal is refused until the migration has ended.
  */
 export function removalRefusals(steps: ReadonlyArray<Step>, running: ReadonlyArray<Migration>): ReadonlyArray<Refusal> {
   const removals = steps.filter(({ Kind, Action }) => Kind === "service" && ["remove", "replace"].includes(Action))
@@ -67,7 +67,10 @@ export const getsNewTasks = (service: Service, before: Service | undefined): boo
     ? service.JobStatus.JobIteration.Index !== before?.JobStatus?.JobIteration.Index
     : service.SpecVersion.Index !== before?.SpecVersion.Index
 
-/** Has the dependency waiter hold back the new tasks of a service that a step has written. */
+/**
+ * Marks a service that a step has written, so that the dependency waiter holds back its new tasks until the running
+ * migrations have ended.
+ */
 export function awaitMigrations(
   tx: Transaction,
   service: Service,

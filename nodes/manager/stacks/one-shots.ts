@@ -1,4 +1,5 @@
-// No spec distinguishes a slow script from a server that is never restarted. What the service did last time does.
+// Recognizes one-shots, which are services that finish. No spec distinguishes a slow script from a server that is never
+// restarted, so this goes by what the service did last time.
 
 import { type Millis, minutes } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
@@ -29,7 +30,7 @@ function hasServed(tasks: ReadonlyArray<Task>, timeout_ms: Millis): boolean {
   return tasks.some((task) => task.Status.State === "shutdown" && lifeOf(task) > oneShot_ms_max)
 }
 
-/** Names of the services that should finish in the next release. Call it before that changes them. */
+/** Names of the services that should finish in the next release. Call it before that release changes them. */
 export function* knownOneShots(
   tx: Transaction,
   stack: string,
@@ -37,10 +38,11 @@ export function* knownOneShots(
   timeout_ms: Millis = 0,
 ): Work<ReadonlyArray<string>> {
   const records = releasesOf(tx, stack)
-  // The reason for a rollback may be that a server has begun to exit at once.
+  // A rollback takes the list of the release that it restores: its reason may be that a server has begun to exit at
+  // once.
   if (restores !== undefined) return records.find(({ Release }) => Release.Number === restores)?.Trial?.OneShots ?? []
 
-  // A run that has failed, or is not over, says nothing new.
+  // The lists of deploys since the last working one are inherited, because a failed or unfinished run says nothing new.
   const settled = records.findLastIndex((record) => record.Release.Action === "deploy" && hasWorked(record))
   const deploys = records.slice(settled + 1).filter(({ Release }) => Release.Action === "deploy")
   const names = new Set(deploys.flatMap(({ Trial }) => Trial?.OneShots ?? []))

@@ -18,7 +18,7 @@ import { strandedServices } from "./lost-nodes.ts"
 import { outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
 import type { Undecided } from "./standings.ts"
 
-/** Stores what follows from the findings for a release that has not been seen working. */
+/** Stores the outcome that follows from the findings, for a release that has not been seen working. */
 export function advance(tx: Transaction, record: ReleaseRecord, { failures, undecided }: Findings): ReleaseRecord {
   const { Outcome } = record.Release
   if (failures.length + undecided.length === 0) return setOutcome(tx, record, { State: "good" })
@@ -32,7 +32,8 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
   // The services behind a rollback's job continue if it fails, so the rollback is not over yet.
   if (undecided.length > 0 && broken.length > 0 && broken.every(({ Name }) => isRunByRollback(tx, Name))) return record
 
-  // A service that waits for a broken one will never get its turn. A check does, or fails.
+  // The release need not wait for a held service, which never starts behind a broken one. A check starts anyway, or
+  // fails.
   const mayStillFail = undecided.filter(({ Name }) => UndoFor.includes(Name))
   const isHeld = ({ Name, Kind }: Undecided): boolean =>
     Kind !== "check" && Boolean(tx.find("services", "name", Name)[0]?.Hold)
@@ -44,7 +45,7 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
   return isPastUndoing ? tx.update("releases", { ...record, Trial: unguarded }) : record
 }
 
-/** Whoever watches the containers sees their monitor period end this much earlier than the leader does. */
+/** How much earlier a user who watches the containers sees their monitor period end than the leader does. */
 const reportDelay_ms = 500
 
 /** Gives the last release its final outcome. Call it before the next one changes a service. */
@@ -76,8 +77,8 @@ const unfinishedService = (Name: string): ServiceFailure => ({
 })
 
 /**
- * The services that the next release has to prove. A release is no better than the one before it in the services that
- * both have alike.
+ * The services that the next release has to prove. Besides those that it changes, it inherits those that have failed in
+ * the last release or are still unproven there.
  */
 function unprovenAfter(last: ReleaseRecord | undefined, changed: ReadonlyArray<string>): ReadonlyArray<string> {
   const inherited = last === undefined || isGood(last) ? [] : trialOf(last).Unproven
@@ -85,7 +86,7 @@ function unprovenAfter(last: ReleaseRecord | undefined, changed: ReadonlyArray<s
   return [...new Set([...changed, ...inherited, ...failed])]
 }
 
-/** The services for whose failure the last release is yet to be undone. */
+/** The services whose failure would still undo the last release, or has already made its rollback pending. */
 export function guardedServices(reader: Reader, stack: string): ReadonlyArray<string> {
   const last = releasesOf(reader, stack).at(-1)
   const { State, Undo } = last?.Release.Outcome ?? {}

@@ -135,7 +135,7 @@ function asVersion(kind: FileKind, file: WantedFile, versions: ReadonlyArray<Sec
   return { ...file, Name: `${prefix}.${suffix.slice(0, 12)}`, Labels }
 }
 
-/** Release 0.5.0 labelled secrets with their hash. These steps clear those that the plan does not touch otherwise. */
+/** The steps that remove the hash labels which release 0.5.0 put on secrets, where no other step touches the secret. */
 const hashRemovals = (stack: string, { files }: ClusterState, planned: ReadonlyArray<Step>): ReadonlyArray<Step> =>
   files.secret.flatMap(({ ID, Spec: { Data: _, ...spec } }): ReadonlyArray<Step> => {
     const { [contentLabel]: hash, ...Labels } = spec.Labels ?? {}

@@ -10,7 +10,7 @@ import { haveSameEntries } from "./plan-files.ts"
 import type { ClusterState } from "./state.ts"
 import { type Remarks, refusalOf, type Step } from "./steps.ts"
 
-/** Creates the networks that are missing. No engine can change one that exists. */
+/** Plans the creation of the missing networks. An existing network gets no step, because no engine can change it. */
 export function planNetworks(wanted: WantedStack, state: ClusterState, remarks: Remarks): ReadonlyArray<Step> {
   for (const name of wanted.ExternalNetworks) {
     if (state.networks.some(({ Name, Id }) => Name === name || Id === name)) continue
@@ -83,7 +83,7 @@ function noteDifferences(wanted: NetworkCreate, present: ApiNetwork, remarks: Re
     ...(isEncrypted(wanted) && present.Options?.encrypted === undefined ? ["encrypted"] : []),
   ]
   const keys = differingKeys(wanted, present)
-  // To continue without a restriction would leave open what the file says is closed.
+  // A network that lacks `internal` or `encrypted` is refused, because continuing would expose what the file protects.
   if (lacking.length > 0)
     remarks.Refusals.push({ Message: `network ${wanted.Name} exists, and is not ${lacking.join(" or ")}. ${advice}` })
   else if (keys.length > 0)

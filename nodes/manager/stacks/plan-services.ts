@@ -85,8 +85,8 @@ export function retirement({ ID, Spec: present }: PresentService): ServiceStep {
 export const specWork = 50
 
 /**
- * Whether a service changes between being a job and not being one. It becomes a job when others begin to wait for it to
- * complete, or when it becomes a script check.
+ * Whether a service gains or loses its triggers, or changes its mode to become a job or stop being one, so that it has
+ * to be replaced. It becomes a job when others begin to wait for it to complete, or when it becomes a script check.
  */
 const changesRole = (present: ServiceSpec, wanted: ServiceSpec): boolean =>
   hasTriggers(present) !== hasTriggers(wanted) ||
@@ -104,7 +104,7 @@ function keptVolumeOptions(present: ServiceSpec, wanted: ServiceSpec): ReadonlyA
   })
 }
 
-/** The errors that Docker's managers would return for a step, as well as ours. */
+/** The error that a manager would return for a step, whether it is Docker's or Drydock's. */
 function stepError(step: ServiceStep, stored: ServiceSpec, named: PresentService | undefined): ApiError | undefined {
   const invalid = conversionError(step.Spec) ?? serviceSpecError(stored)
   if (invalid || named === undefined) return invalid

@@ -62,8 +62,8 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
 }
 
 /**
- * Adds every external object that is missing, with its command, to Docker's refusals. Those name only the first missing
- * object of a service.
+ * Adds every external object that is missing, with its command, to Docker's refusals. Docker's own refusals name only
+ * the first missing object of a service.
  */
 function listMissingExternals(wanted: WantedStack, state: ClusterState, remarks: Remarks): void {
   const { Services: services, ExternalNetworks: externalNetworks, Secrets: secrets, Configs: configs } = wanted
@@ -119,7 +119,7 @@ function checkServers(
   remarks: Remarks,
   { disks, policy = policies.drydock }: ClusterState,
 ): void {
-  // The refusal of a renamed service says the same.
+  // Nothing is added after an earlier refusal, because that of a renamed service would say the same.
   if (disks === undefined || !policy.knowsVolumes || remarks.Refusals.length > 0) return
   const present = staying.map(({ Spec }) => Spec)
   for (const { services, data, canShare } of secondServers(Services, present, disks)) {

@@ -20,8 +20,8 @@ export function releasesOf(reader: Reader, stack: string): ReadonlyArray<Release
 }
 
 /**
- * Drops an outcome that is out of date. A leader with Drydock 0.5.0 replaces a release without closing it, and only
- * records whether it has failed.
+ * Drops an earlier release's outcome if it is out of date. A leader with Drydock 0.5.0 replaces a release without
+ * closing it, and only records whether it has failed.
  */
 function withoutStaleOutcome(record: ReleaseRecord): ReleaseRecord {
   const { Outcome, ...Release } = record.Release
@@ -94,8 +94,8 @@ export function recordRelease(
 }
 
 /**
- * The releases that stay however often a broken one is tried: the one that may still run, and two good ones, since one
- * may fail later.
+ * The releases that are kept however many broken ones follow: the last one that has worked, which may still run, and
+ * two good ones, since one may fail later.
  */
 function neededReleases(records: ReadonlyArray<ReleaseRecord>): ReadonlyArray<ReleaseRecord | undefined> {
   const good = records.findLast(isGood)

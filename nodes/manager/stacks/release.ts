@@ -64,7 +64,7 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   const context: ReleaseContext = { ...control, isRelease: true, isRollback, stack, by, isPreview, isBeforeUpload }
   const unseen = releasesOf(tx, stack).filter(({ Release }) => after !== undefined && Release.Number > after)
   const digest = after === undefined ? undefined : digestOf(request)
-  // A client that got no answer asks again, perhaps through another manager.
+  // The release may exist already, because a client that got no answer asks again, perhaps through another manager.
   const committed = unseen.find(({ Request }) => Request === digest)
   if (committed) return Result.succeed(yield* repeated(tx, request, committed))
 
@@ -117,7 +117,9 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   return Result.succeed({ ...previewed, Effects })
 }
 
-/** Rolls a stack back from its last release, which has failed, or records why not. It may have to wait for a migration. */
+/**
+ * Rolls a stack back from its last release, which has failed, or records why not. It may have to wait for a migration.
+ */
 export function* undoRelease(control: ControlContext, failed: ReleaseRecord): Work<void> {
   const { tx } = control
   const { Stack: stack, Release, Checkout } = failed
@@ -172,7 +174,7 @@ const digestOf = ({ by: _by, localNetworks: _local, timeout: _timeout, ...reques
 function* repeated(reader: Transaction, request: ReleaseRequest, record: ReleaseRecord): Work<Deployed> {
   const { Number: Release, Restores } = record.Release
   const Services = yield* releasedServices(reader, request, record.Services)
-  // The first answer was lost with its warnings.
+  // The deploy is planned again for its warnings, which were lost with the first answer.
   const { Unapplied, Warnings } =
     request.op === "stack.deploy"
       ? yield* planStack(request.stack, yield* stateOf(reader, record.Stack, []), request)
@@ -189,7 +191,7 @@ function* planFor(
     const Refusals = checkoutRefusals(tx, request.stack)
     if (Refusals.length > 0) return { ...emptyPlan, Refusals }
 
-    // A client with Drydock 0.5.0 knows nothing of written files.
+    // The mounts of written project paths are added for a client with Drydock 0.5.0, which knows nothing of them.
     const Services = request.stack.Services.map((spec) =>
       hasKeepLabel(spec.Labels) ? spec : withWrittenPaths(tx, spec),
     )
@@ -205,7 +207,7 @@ function* planFor(
   const to = request.to ?? (request.stopMigrations && last?.Outcome?.State !== "good" ? last?.Restores : undefined)
   // A named release is looked up first, because one more record may push it out.
   if (to === undefined) yield* recordOutsideChanges(tx, stack, "rollback", judging)
-  // A script that rolls back after a failed deploy already has what it wants.
+  // If the leader has just undone the deploy by itself, a script that rolls back after the failure has nothing to do.
   const { Undoes, Restores: restored } = releasesOf(tx, stack).at(-1)?.Release ?? {}
   if (to === undefined && Undoes && restored) return { ...emptyPlan, Restores: restored, AlreadyUndone: Undoes }
 
@@ -252,7 +254,7 @@ function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArr
 
 /**
  * The refusal of a request that conflicts with a release that its client has not seen. Two files may deploy different
- * services of one stack at the same time. A rollback concerns them all.
+ * services of one stack at the same time. A rollback conflicts with any such release, because it concerns all services.
  */
 function conflicts(
   { op }: ReleaseRequest,
@@ -261,7 +263,8 @@ function conflicts(
 ): ReadonlyArray<Refusal> {
   const changed = new Set(servicesWith(plan.Steps, "create", "update", "replace", "remove"))
   const other = unseen.findLast(({ Release: { Created, Updated, Removed, Undoes, Restores } }) => {
-    // A script's rollback may meet the leader's, and the fix for a release is often being built while that is undone.
+    // An automatic rollback conflicts only with a rollback to another release. A script's rollback may coincide with
+    // it, and the deploy of a fix has often begun before it.
     if (Undoes !== undefined) return op === "stack.rollback" && Restores !== plan.Restores
     return op === "stack.rollback" || [...Created, ...Updated, ...Removed].some((name) => changed.has(name))
   })
@@ -270,7 +273,9 @@ function conflicts(
   return [{ Message: `${what}. To replace it, run the command again` }]
 }
 
-/** The services that the request is about, among the stack's `specs`. They include its checks, unless it skips those. */
+/**
+ * The services that the request is about, among the stack's `specs`. They include its checks, unless it skips those.
+ */
 function* releasedServices(
   reader: Reader,
   request: ReleaseRequest,

@@ -49,7 +49,8 @@ export const hasInitJobs = (spec: ServiceSpec): boolean =>
 /** Decides whether a job that a rollback changes runs again. `job` is its restored spec. */
 export function runInRollback(job: ServiceSpec, { services, isWritten, left, released }: RollbackFacts): JobRun {
   const present = left.find(({ Name }) => Name === job.Name)
-  // A rollback does not bring back the files of a checkout.
+  // A job that differs only in the label of its sources is skipped, because a rollback does not restore a checkout's
+  // files.
   if (present && changesOnlyLabels(present, job, sourcesLabel)) return "skipped"
   const choice = choiceFor(job, left)
   if (choice !== undefined) return choice === "rerun" ? "runs by its label" : "skipped"
@@ -58,8 +59,8 @@ export function runInRollback(job: ServiceSpec, { services, isWritten, left, rel
   if (outputs.length === 0) return "skipped"
   if (!mayCopyData(job, outputs, isWritten) && dependenciesOf(present ?? {}).length === 0) return "runs for its output"
 
-  // With the same image and files, such a job could only replace its output by a copy of today's data.
-  // A job that was removed or renamed is compared with the last one that wrote there.
+  // With the same image and files, a job that may copy data could only replace its output by a copy of today's data. A
+  // job that was removed or renamed is compared with the last one that wrote there.
   const wroteOutput = (spec: ServiceSpec): boolean =>
     isJobMode(modeOf(spec)) && writtenBy(spec, isWritten).some((name) => outputs.includes(name))
   const last = present ?? [...left, ...released].find(wroteOutput) ?? job
@@ -94,7 +95,7 @@ export function forecastFor(spec: ServiceSpec, { services, isWritten }: JobFacts
   if (choice === "rerun") return `a rollback that changes this job runs it again (${rollbackLabel}: rerun)`
   if (choice === "skip") return `a rollback does not run this job again (${rollbackLabel}: skip)`
 
-  // A new job has not written to a project's path yet.
+  // A new job has not written to a project's path yet, so its possible outputs count if it has no certain ones.
   const certain = outputsOf(spec, services, isWritten)
   const outputs = certain.length > 0 ? certain : outputsOf(spec, services, () => true)
   if (outputs.length === 0) return undefined

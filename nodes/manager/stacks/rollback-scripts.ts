@@ -1,5 +1,5 @@
-// A script is a service that finishes, but is not a job. Any change starts it again, unless a rollback finds the label
-// "skip".
+// Lets a rollback skip scripts, which are services that finish but are not jobs. Any change starts a script again,
+// unless the change is a rollback and the script has the label drydock.rollback=skip.
 
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
@@ -19,7 +19,8 @@ import type { ReleaseContext } from "./take-step.ts"
 export function* completedScripts(tx: Transaction, stack: string): Work<ReadonlySet<string>> {
   const names = new Set(releasesOf(tx, stack).at(-1)?.Trial?.OneShots)
   for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
-    // This may be a server that has begun to exit at once, and whose label is only for its jobs.
+    // A service with `pre_start` jobs may be a server that has begun to exit at once, and whose label is only for those
+    // jobs.
     if (hasInitJobs(service.Spec)) continue
     if ((yield* conditionIn(tx, service, tx.wallTime)).state === "completed") names.add(service.Spec.Name)
   }
@@ -47,8 +48,8 @@ export function skipScripts(
 }
 
 /**
- * Fills a script's slots with complete tasks. A slot whose last task has the present spec and is complete gets no
- * other.
+ * Fills a script's slots with complete tasks, so that it does not run: the orchestrator starts no task in a slot whose
+ * last one is complete and has the present spec.
  */
 function fillSlots(context: ReleaseContext, script: Service): void {
   const { tx } = context

@@ -12,7 +12,10 @@ import { specWork } from "./plan-services.ts"
 import { differingServices, haveSameTasks, releasesOf, specsOf } from "./records.ts"
 import { withWrittenPaths } from "./written-paths.ts"
 
-/** The release to return to, or why there is none. By default it is the last good one that differs in more than descriptive labels. */
+/**
+ * The release to return to, or why there is none. By default it is the last good one that differs in more than
+ * descriptive labels.
+ */
 export function* rollbackTarget(
   reader: Reader,
   stack: string,
@@ -83,7 +86,8 @@ export function wantedBy(reader: Reader, { Stack, Services, Networks }: ReleaseR
     }))
     return named ? { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks: named } } : spec
   }
-  // The release's own login may have expired. A service that comes back gets that of another in its stack.
+  // The release's own login may have expired. So a service gets its newest login, and one that was removed gets that of
+  // another service in its stack.
   const withLogin = (spec: ServiceSpec): ServiceSpec => {
     if (spec.TaskTemplate.ContainerSpec?.PullOptions === undefined) return spec
     const own = present.find(({ Spec }) => Spec.Name === spec.Name)

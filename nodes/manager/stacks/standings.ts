@@ -1,16 +1,16 @@
 /*
  * Where each service of a release stands at one look of the examiner. The first row that applies decides.
  *
- * | standing     | the service                                              | the release       | function              |
- * |--------------|----------------------------------------------------------|-------------------|-----------------------|
- * | exempt       | is a check, is stopped, or runs only when triggered      | leaves it out     | `isExempt`            |
- * | departed     | is unproven, and was removed, stopped or rolled back     | cannot be good    | `departureFrom`       |
- * | bystander    | is proven, and has not begun to crash since the release  | leaves it out     | `isBystander`         |
- * | lacks a node | is degraded, perhaps only because a node is lost         | waits             | `waitForNode`         |
- * | held         | waits for its dependencies while another service is down | waits             | `waitForVerdict`      |
- * | on trial     | has no verdict yet. The timeout ends a degraded one      | waits             | `waitForVerdict`      |
- * | unfinished   | runs well, but is a script that finished last time       | waits for a while | `waitForExit`         |
- * | decided      | has its verdict                                          | takes the verdict | `takeVerdict`         |
+ * | standing     | the service                                              | the release       | function         |
+ * |--------------|----------------------------------------------------------|-------------------|------------------|
+ * | exempt       | is a check, is stopped, or runs only when triggered      | leaves it out     | `isExempt`       |
+ * | departed     | is unproven, and was removed, stopped or rolled back     | cannot be good    | `departureFrom`  |
+ * | bystander    | is proven, and has not begun to crash since the release  | leaves it out     | `isBystander`    |
+ * | lacks a node | is degraded, perhaps only because a node is lost         | waits             | `waitForNode`    |
+ * | held         | waits for its dependencies while another service is down | waits             | `waitForVerdict` |
+ * | on trial     | has no verdict yet. The timeout ends a degraded one      | waits             | `waitForVerdict` |
+ * | unfinished   | runs well, but is a script that finished last time       | waits for a while | `waitForExit`    |
+ * | decided      | has its verdict                                          | takes the verdict | `takeVerdict`    |
  *
  * The services of the last five rows *count*. The record's `Trial` says how the services were when the release began.
  */
@@ -33,7 +33,7 @@ import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
 /** A service that does not work yet. */
 export interface Undecided extends Required<ReleaseWait> {
-  /** Whether something has gone wrong with it, for which no lost node is to blame. */
+  /** Whether something has gone wrong with the service, for which no lost node is to blame. */
   readonly isUnwell: boolean
 }
 
@@ -65,7 +65,7 @@ export interface Waiting {
   readonly type: "lacks a node" | "held" | "on trial" | "unfinished"
   readonly wait: Undecided
   readonly delaysChecks: boolean
-  /** When time alone ends the wait, if its judge does not know. */
+  /** When time alone ends the wait. Set only where the service's judge does not know that time. */
   readonly until?: Instant | undefined
 }
 
@@ -133,7 +133,8 @@ function waitForNode(seen: Seen, { record, withoutNode }: Situation): Waiting {
 }
 
 /**
- * Whether a service's verdict is put off. It would be paused first, and be blamed in place of the service that is down.
+ * Whether a service's verdict is put off, because it waits for its dependencies while another service is down. It would
+ * otherwise be paused first, and be blamed in place of that service.
  */
 const isHeld = ({ service }: Seen, { isOneAboutToFail }: Situation): boolean =>
   isOneAboutToFail && service.Hold !== undefined
@@ -190,8 +191,8 @@ const waitsForMigration = ({ Hold }: Service): boolean =>
   Hold?.For.some(({ Condition }) => Condition === "earlier_run_stopped") ?? false
 
 /**
- * Whether the checks have to wait for a service. They do not wait for one that was already stranded or at work when the
- * release came.
+ * Whether the checks have to wait for a service. They do not wait for one that already lacked its node, or was already
+ * running as a job or script, when the release began.
  */
 const delaysChecks = (record: ReleaseRecord, seen: Seen): boolean =>
   !wasStranded(record, seen) && !isEarlierRun(record, seen.service)
@@ -201,7 +202,7 @@ const wasStranded = (record: ReleaseRecord, { spec }: Seen): boolean =>
 
 const wasOneShot = (record: ReleaseRecord, name: string): boolean => trialOf(record).OneShots?.includes(name) ?? false
 
-/** Whether it is a job or a script that was already at work when the release came. */
+/** Whether a service is a job or a script that was already at work when the release came. */
 function isEarlierRun(record: ReleaseRecord, { Spec: { Name }, JobStatus }: Service): boolean {
   if (JobStatus) return Date.parse(JobStatus.LastExecution ?? "") < Date.parse(record.CreatedAt)
   const { Created, Updated } = record.Release

@@ -29,10 +29,13 @@ export interface ClusterState {
   /** The specs of the stack's kept releases. */
   readonly released: ReadonlyArray<ServiceSpec>
   readonly data: DataFacts
-  /** What is needed to find second servers. A client lacks it, and leaves those to the nodes. */
+  /**
+   * What is needed to find two database servers on one directory. A client lacks it, and leaves that check to the
+   * nodes.
+   */
   readonly disks?: Disks
   /** Whether all steps are committed together. Otherwise each must be valid at its turn. */
   readonly isAtomic: boolean
-  /** Default: Drydock's. */
+  /** Whose behaviour the plan follows: Drydock's, which is the default, or that of Docker's swarm. */
   readonly policy?: Policy
 }

@@ -18,11 +18,17 @@ import { advance } from "./outcomes.ts"
 import { isSameSpec, releasesOf } from "./records.ts"
 import { undoRelease } from "./release.ts"
 
-/** Changes are collected for this long. A look reads all tasks of a stack, so a large one gets fewer. */
+/**
+ * The shortest time for which a stack's changes are collected before the next look. A look reads all tasks of a stack,
+ * so a large one waits longer: 1 ms for every `tasksPerMilli` tasks.
+ */
 const delay_ms_min = 50
 const tasksPerMilli = 5
 
-/** A rollback may remove the service that has failed, and its logs with it. A waiting client reads them first. */
+/**
+ * The delay before a failed release is undone. It lets a waiting client read the failed service's logs, which the
+ * rollback may remove.
+ */
 const undoDelay_ms = seconds(5)
 
 /** After a failed assertion, a stack is looked at again this much later. */
@@ -39,12 +45,14 @@ interface Watch {
 const waiterSilence_ms_max = seconds(30)
 
 /**
- * Takes each stack's last release to its outcome, and undoes it if it fails. It runs at the start of a control cycle: it
- * sees what the other loops have made of earlier requests, and a rollback is committed whole, as a request is.
+ * Takes each stack's last release to its outcome, and undoes it if it fails. It runs at the start of a control cycle:
+ * it sees what the other loops have made of earlier requests, and a rollback is committed whole, as a request is.
  */
 export class ReleaseSupervisor {
   readonly #timers = new Timers()
-  /** The watches of the stacks whose last release is not good, by stack. The others cost nothing until a task fails. */
+  /**
+   * The watches of the stacks whose last release is not good, by stack. Other stacks cost nothing until a task fails.
+   */
   readonly #watches = new Map<string, Watch>()
   /** The stacks that have changed since their last look. */
   readonly #changed = new Set<string>()
@@ -69,8 +77,9 @@ export class ReleaseSupervisor {
   }
 
   /**
-   * The examiner for a client that waits. It gets a copy of the release's examiner, so that waiting changes no outcome.
-   * It keeps the last one when the release has ended, because some of its services may be undecided then.
+   * The examiner for a client that waits. While the release is deploying, the client gets a copy of the release's
+   * examiner, so that waiting changes no outcome. Afterwards it keeps its last copy, because some services may still be
+   * undecided.
    */
   examinerFor(record: ReleaseRecord, waiter: number, now: Instant): Examiner {
     this.#forgetWaiters(now)

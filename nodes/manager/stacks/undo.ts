@@ -50,7 +50,8 @@ function* furtherEffect(
   const [wanted, had] = [byName(target.Services), byName(before.Services)]
   const { Skipped = [], UndoFor = [] } = trialOf(failed)
 
-  // What only the failed release has added is removed with it.
+  // The target is compared with the release before the failed one, because what only the failed one has added goes with
+  // it.
   const declares = (spec: ServiceSpec, path: string): boolean => hasMounted(reader, spec, path)
   const facts = { ...(yield* dataFactsOf(reader, failed.Stack)), declares: { before: declares, after: declares } }
   const taken = takenData(before.Services, wantedBy(reader, target).Services, facts).find(
@@ -81,7 +82,10 @@ const secretsOf = ({ TaskTemplate }: ServiceSpec): string =>
     .sort()
     .join()
 
-/** Keeps what users have done meanwhile: their scaling, and their changes to services that no failed release has touched. */
+/**
+ * Keeps what users have done meanwhile: their scaling, and their changes to services that no failed release has
+ * touched.
+ */
 export function withManualChanges(reader: Reader, wanted: WantedStack, target: ReleaseRecord): WantedStack {
   const records = releasesOf(reader, wanted.Name)
   const good = byName(target.Services)

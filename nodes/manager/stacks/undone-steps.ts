@@ -5,7 +5,10 @@ import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import type { ShownStep } from "../../protocol/release.ts"
 import { specWork } from "./plan-services.ts"
 
-/** What the automatic rollback of a release has changed, also in the services that had rolled back by themselves. */
+/**
+ * What the automatic rollback of a release has changed, including the services that had already rolled back by
+ * themselves.
+ */
 export function* undoneSteps(records: ReadonlyArray<ReleaseRecord>, number: number): Work<ReadonlyArray<ShownStep>> {
   const rollback = records.find(({ Release }) => Release.Undoes === number)
   if (rollback === undefined) return []

@@ -1,4 +1,5 @@
-// The verdict on each service of a release, for a command that waits. It includes those that the release left alone.
+// The verdict on each service of a release, for a command that waits. That includes the services that the release left
+// alone.
 
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import type { Work } from "../../../core/work.ts"
@@ -21,7 +22,10 @@ interface Judged {
   readonly outcome: Judgement | undefined
 }
 
-/** The release, if its stored outcome counts. It does not once the leader has moved on to another deploy. */
+/**
+ * The release with this number, if its stored outcome counts. That is so if it was undone, or if it is the last one and
+ * the leader decides outcomes.
+ */
 export function supervisedRelease({ Releases, IsSupervised }: StackHistory, number: number): ShownRelease | undefined {
   const release = Releases.find((kept) => kept.Number === number)
   if (release?.Outcome?.Undo?.State === "committed") return release

@@ -9,8 +9,8 @@ import { dataOfPath } from "../../../scheduler/volumes/project-files/mounts.ts"
 const repositoryOf = (mount: Mount): string | undefined => filesImageOf(mount)?.split(":")[0]
 
 /**
- * Makes an earlier spec mount the shared copies of written paths. It may mount a private copy of a path, which would
- * hide the files that were written to the path since.
+ * Makes an earlier spec mount the shared copies of written paths. Unchanged, the spec could mount a private copy of a
+ * path, which would hide the files that were written to the path since.
  */
 export function withWrittenPaths(reader: Reader, spec: ServiceSpec): ServiceSpec {
   const [present] = reader.find("services", "name", spec.Name)

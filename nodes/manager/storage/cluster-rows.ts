@@ -72,7 +72,7 @@ export class ClusterRows {
   }
 }
 
-/** id, version, json, and the table's own columns. */
+/** The cells of an object's row, except its name: id, version, json, and the table's own columns. */
 const cellsOf = <T extends TableName>(table: T, object: Tables[T], open: boolean): ReadonlyArray<Cell> => [
   object.ID,
   object.Version.Index,
@@ -104,7 +104,7 @@ function nameCells<T extends TableName>(table: T, object: Tables[T]): ReadonlyAr
 const places = new Map(tableNames.map((table, place) => [table, place]))
 const order = (table: TableName): number => places.get(table) ?? 0
 
-/** The name column of an object. ClusterRows adds that of tasks. */
+/** The name column of an object. Undefined for a task, whose name ClusterRows derives from its spec and slot. */
 export function nameOf<T extends TableName>(table: T, object: Tables[T]): string | undefined {
   return names[table](object)
 }

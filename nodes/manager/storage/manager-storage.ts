@@ -25,7 +25,7 @@ const portionsPerWrite = 4
 
 /** Changes of entries that are written together, in one transaction. */
 interface Batch {
-  /** The index of its last entry. */
+  /** The index of the batch's last entry. */
   index: Index
   /** The latest change of each object. */
   readonly rows: Map<string, RowChange>
@@ -35,9 +35,10 @@ interface Batch {
 const rowsPerBatch = 250
 
 /**
- * A manager's SQLite database: Raft's state, log and snapshot, and the cluster's objects as tables. Changes of applied entries are written in the
- * transaction of the next save, so they need no flush of their own. After a crash the tables may be behind the log, never ahead of it, and are updated
- * from it. After another manager's snapshot, renew() replaces them in portions. Every method throws StorageError when the disk fails.
+ * A manager's SQLite database: Raft's state, log and snapshot, and the cluster's objects as tables. Changes of applied
+ * entries are written in the transaction of the next save, so they need no flush of their own. After a crash the tables
+ * may be behind the log, never ahead of it, and are updated from it. After another manager's snapshot, renew() replaces
+ * them in portions. Every method throws StorageError when the disk fails.
  */
 export class ManagerStorage {
   readonly #log: SqliteLogStorage
@@ -167,7 +168,9 @@ export class ManagerStorage {
     return true
   }
 
-  /** Corrects rows that differ from the manager's store, which must have applied the same entries. Returns those rows. */
+  /**
+   * Corrects rows that differ from the manager's store, which must have applied the same entries. Returns those rows.
+   */
   mend(store: ClusterStore): ReadonlyArray<RowChange> {
     this.settle()
     const differences = this.#rows.differences(store)

@@ -11,7 +11,10 @@ export type Cell = string | number | null | undefined
 
 type Columns = { readonly [T in TableName]?: Readonly<Record<string, (object: Tables[T]) => Cell>> }
 
-/** Columns beside ID, version and name. They are readable in an encrypted database, too, so a field is shown only if it is listed here. */
+/**
+ * Columns beside ID, version and name. They are readable in an encrypted database, too, so a field is shown only if it
+ * is listed here.
+ */
 const shown: Columns = {
   nodes: {
     role: (node) => node.Spec.Role,

@@ -36,7 +36,7 @@ export class Vacuum {
       // The file shrinks only at a checkpoint.
       this.#database.pragma("wal_checkpoint(PASSIVE)")
     } catch (error) {
-      // This happens on a full disk, for example. The database is unchanged, and the next start tries again.
+      // VACUUM fails on a full disk, for example. The database is unchanged, and the next start tries again.
       reportUnless("cannot shrink the database", error)
       this.#hasFailed = true
     }

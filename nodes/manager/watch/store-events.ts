@@ -13,7 +13,7 @@ export interface Names {
 
 type Line = readonly [text: string, facts?: EventFacts]
 
-/** The only event of the kind "raft". */
+/** The event that a manager has been elected. It is the only event of the kind "raft". */
 export const electionEvent = (at: Instant, name: string, term: number): StatusEvent => ({
   at,
   kind: "raft",
@@ -61,7 +61,7 @@ function nodeChange(before: Node | undefined, after: Node | undefined): Readonly
   const joined = !before?.Description.Hostname && after.Description.Hostname !== ""
   const lines: Array<Line> = joined ? [[`${name} joined as ${after.Spec.Role}`]] : []
   if (!before) return lines
-  // At each change of leader every node is unknown for some milliseconds.
+  // A change to "unknown", or from there to "ready", is no event: every election makes all nodes unknown for a moment.
   const isPassing =
     before.Status.State === "unknown" ? after.Status.State === "ready" : after.Status.State === "unknown"
   if (before.Status.State !== after.Status.State && !isPassing) {

@@ -7,8 +7,8 @@ import type { EngineMessage } from "../../engine/event-message.ts"
 type Attributes = Readonly<Record<string, string>>
 
 /**
- * The messages of `docker events` for an entry's changes, with Docker's attributes (moby daemon/cluster/events). An update without such attributes is
- * a message, too, unless it changed nothing that the API shows.
+ * The messages of `docker events` for an entry's changes, with Docker's attributes (moby daemon/cluster/events). A
+ * change of a service's or a node's spec is a message even if no attribute covers it.
  */
 export function swarmMessagesOf(at: Instant, changes: ReadonlyArray<Applied>): ReadonlyArray<EngineMessage> {
   return changes.flatMap((change): ReadonlyArray<EngineMessage> => {
@@ -41,7 +41,8 @@ export function swarmMessagesOf(at: Instant, changes: ReadonlyArray<Applied>): R
         const type = change.table.slice(0, -1)
         const name = (after ?? before)?.Spec.Name ?? ""
         const message = say(type, actionOf(before, after), { name })
-        // Swarm makes a network, then allocates its subnet; here the two are one entry.
+        // Swarm creates a network, and allocates its subnet in an update. Here both are one entry, which gets both
+        // messages.
         const allocated = change.table === "networks" && !before && change.after?.Allocation !== undefined
         return allocated ? [message, say(type, "update", { name })] : [message]
       }
@@ -75,7 +76,7 @@ function serviceUpdates(before: Service, after: Service): ReadonlyArray<Attribut
 const replicas = ({ Spec }: Service): string | undefined => Spec.Mode?.Replicated?.Replicas?.toString()
 const image = ({ Spec }: Service): string | undefined => Spec.TaskTemplate.ContainerSpec?.Image
 
-/** The attributes of a node's update message. Undefined if nothing changed that the API shows. */
+/** The attributes of a node's update message. Undefined if neither an attribute nor the node's spec has changed. */
 function nodeUpdate(before: Node, after: Node): Attributes | undefined {
   const attributes = {
     ...difference("state", before.Status.State, after.Status.State),

@@ -6,8 +6,8 @@ import { drydockVersion } from "../../../core/version.ts"
 
 /*
  * A backup is one line of JSON, the header, followed by a snapshot of the store (core/store/snapshot.ts). Format 2 goes
- * on with the gzipped chunks of shipped images, each after a line of JSON, and ends with one more line. The command line
- * compresses and encrypts it.
+ * on with the gzipped chunks of shipped images, each after a line of JSON, and ends with one more line. The command
+ * line compresses and encrypts it.
  */
 
 /**
