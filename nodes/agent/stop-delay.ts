@@ -1,11 +1,13 @@
 import type { Instant } from "../../core/instant.ts"
 import type { AgentTiming } from "./timing.ts"
 
-/** The wait before a container on an overlay network is stopped, so that other nodes stop sending it new connections. */
+/**
+ * The wait before a container on an overlay network is stopped, so that other nodes stop sending it new connections.
+ */
 export class StopDelay {
   /** The earliest time for the stop. Set once the container has to stop. */
   #stopAt: Instant | undefined
-  /** How long to wait for the leader's confirmation; undefined if none is awaited. */
+  /** The deadline for the leader's confirmation that the connections are drained; undefined if none is awaited. */
   #drainedBy: Instant | undefined
 
   /** Starts the wait, unless it has begun. `asksForDrain`: the leader confirms when the connections are drained. */
