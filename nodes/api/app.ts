@@ -41,7 +41,7 @@ export interface AppOptions {
   readonly hosts: ReadonlyArray<string>
   /** An additional access check. `source` is the platform's own request object. */
   readonly refused?: (source: object) => ApiError | undefined
-  /** Routes that replace those with the same method and path, such as those that also query a real engine. */
+  /** Routes that replace the built-in ones with the same method and path, for example to query a real engine too. */
   readonly instead?: ReadonlyArray<Route>
 }
 
@@ -70,7 +70,7 @@ export const makeApp = Effect.fnUntraced(function* (options: AppOptions) {
   return Effect.map(limited(app), (response) => withEngineHeaders(response, options.gateway.local()))
 })
 
-/** Paths must match exactly: `/services/` is not `/services`. Overlong parameters get a 404. */
+/** The router's options. Paths must match exactly: `/services/` is not `/services`. Overlong parameters get a 404. */
 const exactly = { ignoreTrailingSlash: false, ignoreDuplicateSlashes: false, maxParamLength: 1_000 }
 
 const limited = (app: App): App => Effect.provideService(app, MaxBodySize, ByteSize.bytes(limits.requestBodyBytes))

@@ -34,10 +34,10 @@ export interface LocalNetwork {
   readonly Id: string
   readonly Driver: string
   readonly Scope: "local"
-  /** RFC 3339. */
+  /** The time of creation, in RFC 3339. */
   readonly Created?: string
   readonly IPAM?: Ipam
-  /** Whether the user chose its subnet, not the engine. */
+  /** Whether the network's subnet was chosen by the user and not by the engine. */
   readonly HasOwnSubnet?: boolean
   readonly EnableIPv6?: boolean
   readonly Internal?: boolean
@@ -70,7 +70,7 @@ export interface EmbeddedEngine {
 export interface LocalView {
   readonly nodeId: string
   readonly hostname: string
-  /** An IP address. */
+  /** The IP address that the host advertises to other nodes. */
   readonly address: string
   /** LocalNodeState of GET /info. */
   readonly swarm: "inactive" | "pending" | "active" | "error" | "locked"
@@ -78,12 +78,12 @@ export interface LocalView {
   readonly manager: boolean
   /** Why the host cannot reach the cluster, in Docker's wording. */
   readonly error?: string
-  /** The managers that it knows of; Addr is ip:port. */
+  /** The managers that the host knows of. `Addr` is ip:port. */
   readonly managers: ReadonlyArray<{ readonly NodeID: string; readonly Addr: string }>
   /** Warnings about the cluster, for users. */
   readonly warnings?: ReadonlyArray<string>
   readonly engineVersion: string
-  /** The highest API version that it offers; `apiVersion` of protocol-version.ts if absent. */
+  /** The highest API version that the host offers. Default: `apiVersion` of protocol-version.ts. */
   readonly apiVersion?: string
   readonly minApiVersion?: string
   readonly cpus: number
@@ -91,11 +91,11 @@ export interface LocalView {
   readonly containers: { readonly running: number; readonly paused: number; readonly stopped: number }
   readonly images: number
   readonly networks: ReadonlyArray<LocalNetwork>
-  /** The swarm networks that this host is on. They are listed when it cannot query the cluster. */
+  /** The swarm networks that this host is on. GET /networks lists them when the cluster cannot be queried. */
   readonly joinedNetworks: ReadonlyArray<Network>
-  /** See `Agent.engineNetworks`. */
+  /** The swarm networks that the engine still lists for its tasks, even if the swarm has removed them. */
   readonly engineNetworks?: ReadonlyArray<Network>
-  /** The records of the joined networks. */
+  /** This node's view of the swarm networks that it is on, built from their records. */
   readonly networkView?: NetworkView
   /** The leader's latest orders to this node for a volume. */
   readonly volumeOrders?: ((name: string) => ReadonlyArray<VolumeOrder>) | undefined
@@ -107,13 +107,19 @@ export interface LocalView {
 
 /** A simulated cluster's use of the real host's folders. */
 export interface HostFolders {
-  /** Whether a container has mounted one, now or earlier. */
+  /** Whether a container has mounted a folder of the real host, now or earlier. */
   areMounted: boolean
-  /** Whether another user has created something in the cluster. Builds then get none of its owner's npm packages. */
+  /**
+   * Whether another user of the host has sent a POST or an upgrade request. Builds and containers then get none of the
+   * npm packages of the user who runs the cluster.
+   */
   hasGuests?: boolean
 }
 
-/** Marks requests of clients that may not mount host folders. A client that sends it only restricts itself. */
+/**
+ * The header that marks requests of clients that may not mount host folders. A client that sends it only restricts
+ * itself.
+ */
 export const guestHeader = "x-drydock-guest"
 
 export interface ExportedVolume {
@@ -140,7 +146,7 @@ export interface ContainerStart {
   readonly stop?: StopQuery | undefined
 }
 
-/** A manager's access to the engines of all nodes. Nothing of it goes through the Raft log. */
+/** A manager's access to the engines of all nodes. None of these calls goes through the Raft log. */
 export interface NodeAccess {
   /**
    * The last known CPU and memory use of every node. Returns at once, and starts new measurements in the background:
@@ -148,31 +154,36 @@ export interface NodeAccess {
    */
   readonly usage: () => ClusterUsage
   /**
-   * Describes an image on a node, and fails if the node does not have it. With `data`, a volume or folder, it prefers
-   * the image of the last container that mounted that.
+   * Describes an image on a node, and fails if the node does not have it. If `data` names a volume or folder, the image
+   * of the last container that mounted that data is preferred.
    */
   readonly image: (nodeId: string, name: string, data?: string) => Effect.Effect<NodeImage, ApiError>
-  /** Returns once the node has a service's images. Fails if it runs a release before 0.11.0. */
+  /**
+   * Pulls a service's images on a node, and returns once it has them. Fails if the node runs a release before 0.11.0.
+   */
   readonly pull: (nodeId: string, serviceId: string) => Effect.Effect<unknown, ApiError>
-  /** Fails if the node runs a release before 0.10.0. */
+  /** Describes a host folder on a node. Fails if the node runs a release before 0.10.0. */
   readonly folder: (nodeId: string, path: string) => Effect.Effect<NodeFolder, ApiError>
-  /** Fails if the node runs a release before 0.11.0. */
+  /** Lists a container's processes, like `docker top`. Fails if the node runs a release before 0.11.0. */
   readonly processes: (nodeId: string, containerId: string) => Effect.Effect<NodeProcesses, ApiError>
-  /** Sends SIGKILL to a container. Fails if the node runs a release before 0.11.0. */
+  /** Sends SIGKILL to a task's container. Fails if the node runs a release before 0.11.0. */
   readonly kill: (nodeId: string, containerId: string) => Effect.Effect<null, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
-  /** Fails if the node runs a release before 0.8.0. */
+  /** Reports whether a volume on a node is empty and has a writer. Fails if the node runs a release before 0.8.0. */
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>
   /**
-   * The other host that has a protected volume. Workers can ask this too. The result is also undefined if no manager
-   * responds.
+   * The name of the node that has a protected volume's data, if that is not this node. Workers can call this too.
+   * Undefined also if no manager responds.
    */
   readonly homeElsewhere: (name: string) => Effect.Effect<string | undefined>
   /** Removes a volume. Succeeds if the node has no such volume, and fails if a container uses it. */
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
   readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>
   readonly stageVolume: (nodeId: string, volume: string) => Effect.Effect<ArchiveUpload, ApiError, Scope>
-  /** Returns once the container's replica runs. Fails if the node runs a release before 0.9.0. */
+  /**
+   * Starts or restarts a container's replica on a node, and returns once it runs. Fails if the node runs a release
+   * before 0.9.0.
+   */
   readonly startReplica: (nodeId: string, request: ContainerStart) => Effect.Effect<unknown, ApiError>
   /** Measures the running tasks of a node for about a second. */
   readonly taskStats: (nodeId: string, wanted: MeasuredTasks) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError>
@@ -180,14 +191,14 @@ export interface NodeAccess {
 
 /** The chunks of shipped images on this manager's disk. */
 export interface Uploads {
-  /** Returns an UploadStatus. */
+  /** Reports the progress of an image's upload, as an UploadStatus. */
   readonly status: (query: UploadQuery) => Effect.Effect<unknown, ApiError>
   /** Returns a gzipped chunk, or null if no reachable manager has it. */
   readonly get: (image: string, hash: string) => Effect.Effect<unknown, ApiError>
   readonly put: (image: string, hash: string, packed: Uint8Array) => Effect.Effect<unknown, ApiError>
 }
 
-/** The backend of one API server: its host, and through it the cluster. */
+/** The backend of one API server, which gives its routes access to the host and to the cluster. */
 export class ClusterBackend extends Context.Service<
   ClusterBackend,
   {
@@ -199,7 +210,8 @@ export class ClusterBackend extends Context.Service<
     readonly largeJson?: (body: object) => HttpServerResponse
     readonly local: () => LocalView
     /**
-     * The engine's local networks that match these IDs or names. If this is absent, those of `local` are up to date.
+     * Fetches the engine's local networks, so that `targets` (IDs or names) can be looked up among them. The result may
+     * have other networks too. If this is absent, the networks of `local` are up to date.
      */
     readonly localNetworks?: (targets: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<LocalNetwork>>
     /** A simulated engine. Absent if the host has a real engine, which serves its own routes. */
@@ -212,12 +224,15 @@ export class ClusterBackend extends Context.Service<
     readonly events: EventLog
     /** The logs of tasks on any node. An error ends the stream, and a slow reader applies back pressure. */
     readonly logs: (selector: LogSelector, options: LogOptions) => Stream.Stream<LogLines, ApiError>
-    /** What to remove from the log of a task. Undefined if this host does not know all of it. */
+    /**
+     * The secret values to remove from a task's log. Undefined if this host does not know the task or one of the
+     * values.
+     */
     readonly secretsOfTask?: (taskId: string) => Secrets | undefined
     readonly swarm: SwarmBackend
     /**
      * This manager's view of the cluster. A simulation serves its own instead. If this is absent, there is no status
-     * route. `withSaid` includes the latest Raft messages and summaries of log entries.
+     * route. `withSaid` adds the latest Raft messages and summaries of log entries.
      */
     readonly status?: (withSaid?: boolean) => Effect.Effect<ClusterStatus, ApiError>
     /** Access to the engines of all nodes. Absent on a bare engine. */
@@ -235,19 +250,19 @@ export class ClusterBackend extends Context.Service<
 
 export type Gateway = ClusterBackend["Service"]
 
-/** A host of a simulated cluster. Port: where its API listens. */
+/** A host of a simulated cluster. `Port` is where its API listens. */
 export interface SimulatedHost {
   readonly Name: string
-  /** Empty for a host that belongs to no swarm. */
+  /** The host's role in its swarm, or "" if it belongs to none. */
   readonly Role: "manager" | "worker" | ""
   readonly State: "running" | "crashed"
   readonly Port?: number
   readonly Leader?: boolean
-  /** Its IP address in the simulated network, as `docker swarm join` takes it. */
+  /** The host's IP address in the simulated network, as `docker swarm join` takes it. */
   readonly Address?: string
 }
 
-/** The resources of a new host. NanoCPUs: 1e9 is one CPU. `labels` are engine labels. */
+/** The name and resources of a new simulated host. 1e9 `NanoCPUs` are one CPU. `labels` are engine labels. */
 export interface NewSimulatedHost {
   readonly name: string
   readonly NanoCPUs?: number
@@ -261,14 +276,14 @@ export interface SimulatedTime {
   readonly Started: Instant
   readonly Seed: string
   readonly Paused: boolean
-  /** A multiple of wall-clock speed; 0 while paused. */
+  /** Virtual seconds per real second, or 0 while paused. */
   readonly Speed: number
 }
 
 /** A moment in a simulated cluster's past, as a time or as a number of events. */
 export type PastMoment = { readonly at: Instant } | { readonly event: number }
 
-/** A simulated cluster as it was. Event: how many events had happened; End: the present. */
+/** A simulated cluster at an earlier moment. `Event` counts the events until then, and `End` is the present moment. */
 export interface SimulatedPast {
   readonly Event: number
   readonly At: Instant

@@ -19,7 +19,7 @@ export const ask = <Request extends ControlRequest>(
     return error ? Effect.fail(error) : (gateway.request(request) as Effect.Effect<AnswerTo<Request>, ApiError>)
   })
 
-/** The response to a request for a list, with the same errors. */
+/** Requests a list from the cluster, and returns it as an HTTP response. Fails like `ask`. */
 export const list = (gateway: Gateway, request: ListRequest): Effect.Effect<HttpServerResponse, ApiError> =>
   Effect.suspend(() => {
     const error = noManager(gateway.local())

@@ -15,15 +15,17 @@ import { guestError } from "./guards/host-folders-guard.ts"
 import { tcpKeepAlive } from "./http/connections.ts"
 
 export interface ApiOptions {
-  /** 0 picks a free port. */
+  /** The port to listen on. 0 picks a free one. */
   readonly port: number
   /** The address to listen on. Default: loopback. */
   readonly host?: string
   /** Further names by which clients may call this server in their Host header. */
   readonly hosts?: ReadonlyArray<string>
-  /** Returns false to close the connection without a response, as a crashed simulated host does. Default: true. */
+  /**
+   * Whether to respond to a request. If not, the connection is closed, as by a crashed simulated host. Default: true.
+   */
   readonly answers?: (path: string) => boolean
-  /** Returns what to serve in place of the host's own API. */
+  /** Wraps the host's own API. The result is served in its place. */
   readonly around?: (app: App) => App
   /** The clock for the Date header. Default: the wall clock. */
   readonly now?: () => Instant
@@ -71,7 +73,7 @@ export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeEr
       sockets.add(socket)
       socket.once("close", () => sockets.delete(socket))
     })
-    // Finalizers run in reverse order, so this runs first. Otherwise closing the server would wait for all clients,
+    // Finalizers run in reverse order, so this runs first. Without it, closing the server would wait for all clients,
     // including upgraded connections such as those of `docker exec`.
     yield* Effect.addFinalizer(() =>
       Effect.sync(() => {

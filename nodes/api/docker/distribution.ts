@@ -18,7 +18,7 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   if (error) return yield* Effect.fail(apiError(400, error))
   if (!gateway.digest) return yield* Effect.fail(apiError(500, noRegistry))
   const digest = yield* gateway.digest(image, call.header("X-Registry-Auth"))
-  // Without platforms, the image runs on every node.
+  // An empty list of platforms lets the image run on every node.
   return json({ Descriptor: { mediaType: manifestType, digest, size: 0 }, Platforms: [] })
 })
 

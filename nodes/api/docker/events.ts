@@ -51,7 +51,7 @@ export function eventFormat(
 }
 
 export interface EventQuery {
-  /** Without `since`, the client gets only what happens from now on. */
+  /** The time of the oldest buffered event to send. If it is undefined, the client gets only new events. */
   readonly since: Instant | undefined
   readonly until: Instant | undefined
   readonly filters: Filters
@@ -100,10 +100,13 @@ export function messages(
   )
 }
 
-/** Filters that name an object. Events of other types do not match them (moby daemon/events/filter.go). */
+/**
+ * The filters that select an object by name or ID. Events of other types do not match them (moby
+ * daemon/events/filter.go).
+ */
 const named = ["daemon", "container", "plugin", "volume", "network", "node", "service", "secret", "config"]
 
-/** Unknown filter keys are ignored, as in Docker. */
+/** Whether an event passes the filters. Unknown filter keys are ignored, as in Docker. */
 function messageMatches(message: EngineMessage, filters: Filters): boolean {
   const { Type, Action, Actor, scope } = message
   return (

@@ -4,13 +4,13 @@ import type { LogEntry } from "../../protocol/log-entry.ts"
 /** The format of log lines in a response. */
 export interface LogFormat {
   readonly timestamps: boolean
-  /** Without frames, as for a terminal. */
+  /** Whether lines are sent without stream frames, as for a container with a terminal. */
   readonly raw: boolean
 }
 
 const number = { stdin: 0, stdout: 1, stderr: 2, systemerr: 3 } as const
 
-/** Docker's frame: which stream, three zeros, the length in four bytes; then the data. */
+/** Wraps data in Docker's stream frame. Its header has the stream's number, three zero bytes and a 32-bit length. */
 export function frame(stream: keyof typeof number, data: Uint8Array): Uint8Array {
   const framed = Buffer.alloc(8 + data.length)
   framed[0] = number[stream]
@@ -32,7 +32,7 @@ const nanoTime = ({ at }: LogEntry): string => {
   return `${date}.${fraction.padEnd(9, "0")}Z`
 }
 
-/** key=value pairs in the order of their keys, as in a query. */
+/** Renders a line's details as URL-encoded key=value pairs, sorted by key and separated by commas. */
 export const renderDetails = (pairs: Readonly<Record<string, string>>): string =>
   Object.entries(pairs)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))

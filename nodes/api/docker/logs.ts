@@ -16,7 +16,7 @@ import { type Call, fromAnswer, type Route, route } from "../http/route.ts"
 import { parseTimestamp } from "../http/timestamps.ts"
 import { frame, renderDetails, renderEntry } from "./log-frames.ts"
 
-/** GET /services/{id}/logs and /tasks/{id}/logs, and the end of a log for the report of a crash. */
+/** GET /services/{id}/logs and /tasks/{id}/logs, and the route for a task's last lines, which crash reports quote. */
 export const logRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/services/:name/logs", (call) =>
     Effect.gen(function* () {
@@ -40,7 +40,10 @@ const lastLines = (gateway: Gateway, call: Call) =>
     json(quote),
   )
 
-/** Only a manager can remove a task's secrets from its log, because no client gets their values. */
+/**
+ * Quotes the end of a task's log without its secrets. Only a manager can do that, because no client gets the secrets'
+ * values.
+ */
 export const quoteTaskLog: (gateway: Gateway, wanted: WantedLog) => Effect.Effect<Quote, ApiError> = Effect.fnUntraced(
   function* (gateway, { Task: taskId, Since = "" }) {
     const secrets = gateway.secretsOfTask?.(taskId)

@@ -1,12 +1,14 @@
 // A task's container cannot have its service's `container_name`, but scripts look for it with `docker ps --filter name=`.
 
 /**
- * Matches a pattern that is only a name, perhaps with anchors. Other patterns are left to the engine, since they could
- * keep this process busy.
+ * Matches a filter pattern that is only a name, perhaps with anchors. Other patterns are left to the engine, since a
+ * costly regular expression could block this process.
  */
 const plainPattern = /^\^?(\/\??)?(\\?[.-]|\w)+\$?$/
 
-/** Adds a pattern for each container whose `container_name` matches. */
+/**
+ * Extends the patterns of a name filter with the real name of each container whose `container_name` (`given`) matches.
+ */
 export function withTaskNames(
   patterns: ReadonlyArray<string>,
   containers: ReadonlyArray<{ readonly name: string; readonly given: string | undefined }>,

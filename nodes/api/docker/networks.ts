@@ -89,7 +89,7 @@ const predefined = (local: ReadonlyArray<LocalNetwork>, name: string): object | 
   return own && serviceNetworks.includes(own.Name) ? { ...renderLocalNetwork(own), Scope: "swarm" } : undefined
 }
 
-/** On a host that is not a manager, an unknown network is a 404, not a 503. */
+/** Turns a 503 into "network not found", so that an unknown network is a 404 on a host that is not a manager. */
 const clusterless = (error: ApiError, name: string): ApiError =>
   error.status === 503 ? notFound("network", name) : error
 

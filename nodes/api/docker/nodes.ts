@@ -6,7 +6,7 @@ import { parseVersion } from "../http/object-version.ts"
 import { json, nothing } from "../http/reply.ts"
 import { fromAnswer, type Route, route } from "../http/route.ts"
 
-/** /nodes. */
+/** The routes that list, inspect, update and remove nodes. */
 export const nodeRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/nodes", (call) =>
     Effect.gen(function* () {

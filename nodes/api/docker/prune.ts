@@ -24,8 +24,9 @@ export interface Prunable {
 export type Choice = (object: Prunable) => boolean
 
 /**
- * The filter of a prune: objects older than `until`, with all labels of `label`, and not with all of `label!` (moby
- * daemon/prune.go). Errors: 400 for an unknown filter; 500 for an invalid `until`, as in Docker.
+ * Builds the predicate of a prune. It selects objects that are older than `until`, have all labels of `label`, and lack
+ * at least one of `label!` (moby daemon/prune.go). Errors: 400 for an unknown filter; 500 for an invalid `until`, as in
+ * Docker.
  */
 export function choiceOf(filters: Filters, accepted: ReadonlyArray<string>, now: Instant): Answer<Choice> {
   const unknown = unknownFilter(filters, accepted)
@@ -41,7 +42,7 @@ export function choiceOf(filters: Filters, accepted: ReadonlyArray<string>, now:
   )
 }
 
-/** The filters of a prune of volumes. From API 1.42 on, it removes only anonymous ones unless `all` is set. */
+/** Parses the filters of a volume prune. From API 1.42 on, only anonymous volumes are pruned unless `all` is set. */
 export const volumeChoiceOf = Effect.fnUntraced(function* (call: Call, now: Instant) {
   const filters = yield* fromAnswer(call.filters())
   const knowsAll = atLeast(yield* ApiLevel, "1.42")

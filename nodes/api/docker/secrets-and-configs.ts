@@ -9,7 +9,7 @@ import { fromAnswer, type Route, route } from "../http/route.ts"
 
 const specs: Readonly<Record<"secret" | "config", GoType<SecretSpec>>> = { secret: SecretSpec, config: ConfigSpec }
 
-/** /secrets or /configs. */
+/** The routes of /secrets or of /configs, depending on `kind`. */
 export const secretOrConfigRoutes = (gateway: Gateway, kind: "secret" | "config"): ReadonlyArray<Route> => [
   route("GET", `/${kind}s`, (call) =>
     Effect.gen(function* () {

@@ -14,7 +14,7 @@ import { ApiLevel } from "../http/protocol-version.ts"
 import { json, nothing } from "../http/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../http/route.ts"
 
-/** /services. */
+/** The routes of /services, and those that control jobs under /drydock/jobs. */
 export const serviceRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ...jobActions.map((action) =>
     route("POST", `/drydock/jobs/:name/${action}`, (call) =>

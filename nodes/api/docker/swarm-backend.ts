@@ -9,7 +9,7 @@ import { fromAnswer } from "../http/route.ts"
 
 /** The operations on a host's swarm membership, with the responses of the Engine API. */
 export interface SwarmBackend {
-  /** Returns the node's ID. */
+  /** Creates a swarm, and returns this node's ID. */
   readonly init: (request: InitRequest) => Effect.Effect<string, ApiError>
   readonly join: (request: JoinRequest) => Effect.Effect<null, ApiError>
   readonly leave: (force: boolean) => Effect.Effect<null, ApiError>

@@ -8,7 +8,7 @@ import { json, nothing } from "../http/reply.ts"
 import { fromAnswer, type Route, route } from "../http/route.ts"
 import { initOf, initRequest, joinOf, joinRequest, unlockRequest } from "./swarm-body.ts"
 
-/** /swarm: the swarm's settings, and this host's place in a swarm. */
+/** The routes of /swarm, which manage the swarm's settings and this host's membership. */
 export const swarmRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/swarm", () => Effect.map(ask(gateway, { op: "swarm.inspect" }), (swarm) => json(swarm))),
   route("GET", "/swarm/unlockkey", () => Effect.map(ask(gateway, { op: "swarm.unlockkey" }), (key) => json(key))),

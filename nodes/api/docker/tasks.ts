@@ -4,7 +4,7 @@ import { ask, list } from "../control-request.ts"
 import { json } from "../http/reply.ts"
 import { fromAnswer, type Route, route } from "../http/route.ts"
 
-/** /tasks. */
+/** The routes that list and inspect tasks. */
 export const taskRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/tasks", (call) =>
     Effect.gen(function* () {

@@ -5,7 +5,10 @@ import { chunksOf, type ImageRecord, isBatch } from "../../../core/model/shipped
 import { encodeHeader } from "../../node/backup/format.ts"
 import type { Uploads } from "../backend.ts"
 
-/** The part of a backup that follows the snapshot. Layers that no manager has must not prevent a backup of the rest. */
+/**
+ * Streams the layers of shipped images, which follow the snapshot in a backup. An image with a chunk that no manager
+ * has is listed as lacking, so that it does not prevent a backup of the rest.
+ */
 export function layersOf(
   records: ReadonlyArray<ImageRecord>,
   uploads: Pick<Uploads, "get">,

@@ -21,7 +21,7 @@ export const backupRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
     Effect.gen(function* () {
       const error = noManager(gateway.local())
       if (error) return yield* Effect.fail(error)
-      // Once a read is answered, this manager's store has every write that was acknowledged before.
+      // After a read from the cluster, this manager's store has every write that was acknowledged before it.
       if (!call.flag("force")) yield* ask(gateway, { op: "swarm.inspect" })
 
       const { uploads } = gateway

@@ -44,11 +44,11 @@ function pastMoment(at: string | undefined, event: string | undefined): Answer<P
   return Result.succeed(at === undefined ? { event: value } : { at: value })
 }
 
-/** Includes the latest messages only on request. Recordings and past states have none. */
+/** Removes the latest Raft messages (`said`) from a status, unless the request's query asks for them. */
 const asked = ({ said, ...status }: ClusterStatus, call: Call): ClusterStatus =>
   said && call.flag("said") ? { ...status, said } : status
 
-/** Adds the usage of nodes on request. Nodes are only measured while somebody asks. */
+/** Adds the nodes' CPU and memory use if the query asks for it. Nodes are only measured while somebody asks. */
 const withUsage = (status: ClusterStatus, call: Call, source: { usage(): ClusterUsage } | undefined): ClusterStatus =>
   source && call.flag("usage") ? { ...status, usage: source.usage() } : status
 

@@ -12,7 +12,10 @@ import { exportVolume, importVolume } from "./volume-archives.ts"
 /** The most services or tasks that a request for stats may name. Their IDs must fit into the header of a stream. */
 const ids_max = 100
 
-/** The routes by which a manager reports on the engines of all nodes. The GET routes need no quorum. */
+/**
+ * The routes by which a manager reports and acts on the engines of all nodes. The GET routes need no quorum, except for
+ * that of pulls.
+ */
 export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyArray<Route> {
   const onManager = <A>(answer: () => Effect.Effect<A, ApiError>) =>
     Effect.suspend(() => {
@@ -73,7 +76,7 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
           : Effect.fail(apiError(400, "path must be absolute"))
       }),
     ),
-    // The same holds for command lines, which may have secrets.
+    // `top` is a POST because command lines may have secrets: proxies that allow only reads must not pass it.
     onContainer("/drydock/nodes/:id/top", nodes.processes),
     onContainer("/drydock/nodes/:id/kill", nodes.kill),
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),

@@ -14,7 +14,7 @@ import { json } from "../http/reply.ts"
 import { fromAnswer, type Route, route } from "../http/route.ts"
 import { parseCount } from "./history.ts"
 
-/** /drydock/explain, capacity, rebalance and plan. */
+/** The routes /drydock/explain, /drydock/capacity, /drydock/rebalance and /drydock/plan. */
 export const planningRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/drydock/explain/:name", (call) =>
     Effect.map(ask(gateway, { op: "explain", name: call.param("name") }), (found) => json(found)),

@@ -33,14 +33,14 @@ const Image = struct("ShippedImage", {
 const Search = struct("ImageSearch", { Repository: always(text), Layers: hashes })
 const Query = struct("UploadQuery", { Name: always(text), Chunks: hashes })
 
-/** /drydock/images, in the order in which an upload uses them. Each request can be repeated. */
+/** The routes of /drydock/images, in the order in which an upload uses them. Each request is safe to repeat. */
 export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("POST", "/drydock/images/find", (call) =>
     Effect.gen(function* () {
       const { Repository, Layers } = (yield* call.read(Search)).value
       const known = yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers })
       if (!call.flag("brief")) return json({ ...known, ...(gateway.takesPatches && { PatchFormat: patchFormat }) })
-      // The hashes of an image's layers take 64 kB for each gigabyte.
+      // A brief response leaves out the layers, whose chunk hashes take 64 kB for each gigabyte.
       return json({ ...known, Images: known.Images.map((image) => ({ ...image, Layers: [] })) })
     }),
   ),

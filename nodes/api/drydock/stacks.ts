@@ -16,7 +16,10 @@ import { json } from "../http/reply.ts"
 import { type Call, fromAnswer, type Route, route, tooLarge } from "../http/route.ts"
 import { parseCount } from "./history.ts"
 
-/** /drydock/stacks. A refused release also gets status 200, and the body lists the reasons. */
+/**
+ * The routes of /drydock/stacks. A refused release gets status 200 like an accepted one, and the body lists the
+ * reasons.
+ */
 export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/drydock/stacks/:name/releases", (call) =>
     Effect.gen(function* () {

@@ -25,7 +25,9 @@ export const isTaskExec = (request: IncomingMessage): boolean =>
 export interface TaskPlace {
   readonly taskId: string
   readonly nodeId: string
-  /** Absent for a job of `compose run` that has not started. Its node finds the container. */
+  /**
+   * The task's container. Absent for a job of `compose run` that has not started, whose node then finds the container.
+   */
   readonly containerId?: string | undefined
 }
 
@@ -40,7 +42,10 @@ export type ArchiveStart = typeof ArchiveStart.Type
 
 const ExecStart = Schema.Struct({
   Cmd: Schema.optionalKey(Schema.Array(Schema.String)),
-  /** In place of a command: the container's own process, its files, or a connection to one of its TCP ports. */
+  /**
+   * `Attach`, `Archive` and `Forward` each replace the command. They attach to the container's main process, copy its
+   * files, or connect to one of its TCP ports.
+   */
   Attach: Schema.optionalKey(Schema.Boolean),
   Archive: Schema.optionalKey(ArchiveStart),
   Forward: Schema.optionalKey(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 65_535 }))),
@@ -52,11 +57,13 @@ const ExecStart = Schema.Struct({
   DetachKeys: Schema.optionalKey(Schema.String),
   AttachStdin: Schema.optionalKey(Schema.Boolean),
   Detach: Schema.optionalKey(Schema.Boolean),
-  /** Rows and columns. */
+  /** The terminal's size, as rows and columns. */
   ConsoleSize: Schema.optionalKey(Schema.Tuple([Schema.Int, Schema.Int])),
 })
 
-/** What a client asks for: the fields of Docker's requests to create and to start an exec. */
+/**
+ * The request that starts an exec session. It combines the fields of Docker's requests to create and to start an exec.
+ */
 export type ExecStart = typeof ExecStart.Type
 
 export const forSimulatedEngine = (start: ExecStart): ExecStart =>
@@ -68,8 +75,8 @@ export const readStart = (frame: ExecFrame | undefined): Answer<ExecStart> =>
   frame?.type === "start" ? decodeStart(frame.request) : refuse(400, "an exec session must begin with a start frame")
 
 /**
- * Responds to the request: with 101 if this host is a manager and `connect` finds a way to the task, else with the
- * error. Returns what `connect` returned, or undefined after an error.
+ * Accepts or refuses a request for an exec session. It responds with 101 if this host is a manager and `connect`
+ * reaches the task, or else with the error. Returns the result of `connect`, or undefined after an error.
  */
 export const acceptTaskExec = <A>(
   gateway: Gateway,

@@ -41,8 +41,8 @@ export const exportVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes
 })
 
 /**
- * POST /drydock/volumes/NAME/import. It responds when the archive is unpacked, and the leader has taken over. With
- * `dryRun` it only chooses the node.
+ * POST /drydock/volumes/NAME/import. It responds once the archive is unpacked on the node and the leader has accepted
+ * the import. With `dryRun` it only chooses the node.
  */
 export const importVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes: NodeAccess, call: Call) {
   const name = call.param("name")
@@ -60,7 +60,7 @@ export const importVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes
   const discard = Effect.catch(nodes.removeVolume(node.ID, staged), (error) =>
     Effect.sync(() => reportUnless("cannot remove the files of a refused import", error)),
   )
-  // After any other error, the request may still take effect.
+  // The staged files stay after a server error (5xx), because the import may still take effect.
   yield* Effect.tapError(ask(gateway, { op: "volume.import", name, node: node.ID, id }), ({ status }) =>
     status < 500 ? discard : Effect.void,
   )

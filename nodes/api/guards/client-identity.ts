@@ -17,7 +17,7 @@ export function clientOf({ source, headers }: HttpServerRequest): Client {
   const { socket }: { readonly socket?: ClientSocket | null } = source
   const name = socket?.authorized ? socket.getPeerCertificate?.().subject?.CN : undefined
   const address = socket?.remoteAddress?.replace(/^::ffff:/, "")
-  // Only "name/version" is taken, so that it cannot pass for the name in a certificate.
+  // Only "name/version" is taken from User-Agent, so that it cannot pass for the name in a certificate.
   const program = /^[\w.-]{1,40}\/[\w.+-]{1,30}/.exec(headers["user-agent"] ?? "")?.[0]
   return {
     ...(name && { Name: shortened(String(name), 64) }),

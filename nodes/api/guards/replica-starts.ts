@@ -32,7 +32,8 @@ const poll_ms = 100
 
 /**
  * Starts or restarts a container's replica. Returns false if the engine should handle the request, because no other
- * container takes over. `takeAttachedClient` reports each client only once, because its connection may outlast it.
+ * container takes over. `takeAttachedClient` reports each attached client only once, because the connection may stay
+ * open after the client has exited.
  */
 export const startReplica = Effect.fnUntraced(function* (
   gateway: Gateway,
@@ -73,13 +74,15 @@ const refuseBlankFolders = Effect.fnUntraced(function* (
   }
 })
 
-/** The container in which `exec` runs instead of this one, if this one was replaced. */
+/** The ID of the container that has replaced this one, in which `exec` then runs. Undefined if there is none. */
 export function successorOf({ followReplica }: LocalView, containerId: string): string | undefined {
   const replica = followReplica?.(containerId)?.()
   return replica?.isReplaced && "containerId" in replica.now ? replica.now.containerId : undefined
 }
 
-/** Serves a command that a manager has passed on. It reaches only replicas, not the other containers of a host. */
+/**
+ * Serves a start or restart that a manager has forwarded. It acts only on replicas, not on the host's other containers.
+ */
 export const startMovedReplica = Effect.fnUntraced(function* (
   host: ReplicaHost,
   asked: ContainerStart,
@@ -134,7 +137,7 @@ const awaitSuccessor = Effect.fnUntraced(function* (
     const isOverdue = waited_ms >= limits.replicaStart_ms
     if (now.state === "moved") return "moved"
 
-    // The agent may not have noticed the stop yet, so the engine has the last word.
+    // The agent may not have noticed the stop yet, so the engine must confirm that the container runs.
     const hasStarted = now.state === "running" || (now.state === "starting" && isOverdue)
     if (hasStarted && (yield* isRunning(now.containerId))) return "done"
 

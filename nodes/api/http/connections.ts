@@ -39,7 +39,10 @@ export function onUpgrade(server: Server, taken: (request: IncomingMessage) => b
 
 const upgradeBody_max = 16 * 2 ** 20
 
-/** Node 26 parses the body of an upgrade request. Earlier releases leave it on the socket, which is what handlers expect. */
+/**
+ * Reads the body of an upgrade request, and restores its wire format. Node 26 parses that body, while handlers expect
+ * it unparsed, as earlier releases leave it.
+ */
 function readRawBody(request: IncomingMessage, socket: Duplex, done: (body: Buffer) => void): void {
   const chunks: Array<Buffer> = []
   let size = 0
@@ -72,7 +75,10 @@ function headWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage): strin
   return `${lines.join("\r\n")}\r\n\r\n`
 }
 
-/** Server options. Without TCP keep-alive, a client that vanishes while it follows a quiet stream would stay for ever. */
+/**
+ * The server options for TCP keep-alive. Without it, a client that vanishes while it follows a quiet stream would stay
+ * for ever.
+ */
 export const tcpKeepAlive = { keepAlive: true, keepAliveInitialDelay: 30_000 } as const
 
 const abandonedCheck_ms = 2_000

@@ -4,7 +4,10 @@ import { type Answer, refuse } from "../../../core/errors.ts"
 import type { Filters } from "../../manager/controlapi/request.ts"
 import { parseJson } from "./decode.ts"
 
-/** The `filters` of a query, of either form: `{"label":{"a=b":true}}` as the docker CLI writes them, `{"label":["a=b"]}` as others do. */
+/**
+ * Parses the `filters` of a query. The docker CLI writes `{"label":{"a=b":true}}`, and other clients write
+ * `{"label":["a=b"]}`.
+ */
 export function parseFilters(text: string): Answer<Filters> {
   const parsed = Result.getOrUndefined(parseJson(text === "" ? "{}" : text))
   const given = parsed === null ? {} : parsed

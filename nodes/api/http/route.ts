@@ -17,15 +17,15 @@ import { failure, pageNotFound } from "./reply.ts"
 
 /** A parsed request. */
 export interface Call {
-  /** A part of the path. */
+  /** The value of a path parameter, such as `:name`. */
   readonly param: (name: string) => string
   /** The first value of a query key, undefined when it is not there. */
   readonly query: (key: string) => string | undefined
   /** All values of a query key. */
   readonly queries: (key: string) => ReadonlyArray<string>
-  /** A boolean as Docker reads it: absent, empty, 0, no, false and none are false. */
+  /** A query value as Docker reads a boolean: absent, empty, 0, no, false and none are false. */
   readonly flag: (key: string) => boolean
-  /** A boolean as strconv.ParseBool reads it; absent is false. */
+  /** A query value as Go's strconv.ParseBool reads it. An absent value is false. */
   readonly bool: (key: string) => Answer<boolean>
   readonly filters: () => Answer<Filters>
   /** The body's JSON value. */
@@ -75,8 +75,8 @@ function callOf(request: HttpServerRequest, params: Readonly<Record<string, stri
         const text = yield* textOf(request)
         if (text.length > limits.specBytes) return yield* Effect.fail(tooLarge(text))
         const read = yield* fromAnswer(decodeText(type, text, yield* ApiLevel))
-        // Validation takes as long as the decoding did. Timers and links get their turn between the first and the
-        // second yield.
+        // Validating a large spec takes as long as decoding it, so timers and links get a turn first. They run between
+        // the first and the second yield.
         if (text.length > piece_bytes) yield* Effect.andThen(Effect.yieldNow, Effect.yieldNow)
         return read
       }),
@@ -85,7 +85,7 @@ function callOf(request: HttpServerRequest, params: Readonly<Record<string, stri
   }
 }
 
-/** A Fetch API request without a body has no stream. */
+/** Whether this is a Fetch API request without a body, which has no stream to read. */
 const hasNoBody = ({ source }: HttpServerRequest): boolean => "body" in source && source.body === null
 
 function strictBool(key: string, text: string): Answer<boolean> {
@@ -108,8 +108,8 @@ const isTrue = (text: string): boolean => !["", "0", "no", "false", "none"].incl
 const cutShort = apiError(413, "request body too large or incomplete")
 
 /**
- * The error for a spec that is too large, in Docker's words. A range of ports looks short to its user, so it is named
- * if it is the likely cause.
+ * The error for a spec that is too large, in Docker's words. If published ports are the likely cause, the message says
+ * so: a range is short in a Compose file, but each of its ports is an entry in the spec.
  */
 export function tooLarge(spec: string): ApiError {
   const ports = spec.split('"TargetPort"').length - 1

@@ -6,8 +6,8 @@ import type { Instant } from "../../../core/instant.ts"
 const instant_max: Instant = 8.64e15
 
 /**
- * A `since` or `until` of a query: seconds since 1970, maybe with nanoseconds ("1700000000.5"). Undefined if it is
- * absent. Errors: 500, in Go's words.
+ * Parses the `since` or `until` of a query: seconds since 1970, perhaps with a fraction ("1700000000.5"). Undefined if
+ * it is absent, empty or "0". Errors: 500, in Go's words.
  */
 export function parseTimestamp(text: string | undefined): Answer<Instant | undefined> {
   if (text === undefined || text === "" || text === "0") return Result.succeed(undefined)
