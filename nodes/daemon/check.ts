@@ -25,7 +25,7 @@ import { systemAddress } from "./network/host-address.ts"
 export interface HostCheck {
   readonly verdict: "ok" | "warning" | "missing"
   readonly what: string
-  /** What to do about it. */
+  /** What the operator can do about a warning or a missing requirement. */
   readonly fix?: string
 }
 
@@ -34,8 +34,8 @@ const warning = (what: string, fix: string): HostCheck => ({ verdict: "warning",
 const missing = (what: string, fix: string): HostCheck => ({ verdict: "missing", what, fix })
 
 /**
- * Checks everything that a daemon with this configuration needs from its host. Creates the data folder and changes
- * nothing else.
+ * Checks everything that a daemon with this configuration needs from its host. The only lasting change is that it
+ * creates the data folder.
  */
 export const checkHost = (config: DaemonConfig): Effect.Effect<ReadonlyArray<HostCheck>> =>
   Effect.map(

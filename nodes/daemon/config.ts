@@ -29,7 +29,7 @@ export interface DaemonConfig {
   readonly dataDir: string
   readonly apiHosts: ReadonlyArray<ApiHost>
   readonly tls?: TlsFiles
-  /** Allows tcp without TLS beyond the loopback. */
+  /** Whether the API may listen on TCP without TLS at addresses other than loopback. */
   readonly insecure: boolean
   /** Host names by which clients may call the API, besides addresses and localhost. */
   readonly hostNames: ReadonlyArray<string>

@@ -151,7 +151,7 @@ interface OpenHost {
 const openHost: (basics: Basics) => Effect.Effect<OpenHost, never, Scope.Scope> = Effect.fnUntraced(function* (basics) {
   const { config, log, clock, nodeName, handle } = basics
   const taskSocket = config.engine.type === "docker" ? prepareTaskSocket(config.dataDir) : undefined
-  // Workers do not report their port. It is usually the same as this node's.
+  // Workers do not report their port, so this node's own is assumed. It is usually the same.
   const peerPort = () => parseHostPort(handle.node?.identity?.listenAddr ?? "", 0)?.port || Number(defaultPort)
   let peers: PeerFindings = { excluded: [], silent: [] }
   const runner = yield* openEngine({
@@ -407,7 +407,10 @@ interface Measured {
   readonly clusterMetrics: ClusterMetrics
 }
 
-/** Every node has metrics of its own. A manager adds those of the cluster, and the leader those of its problems. */
+/**
+ * Creates the metrics and the function that scrapes them. Every node reports its own. A manager adds the cluster's, and
+ * the leader adds the cluster's problems.
+ */
 function metricsOf(
   live: LiveNode,
   { engine, ingress, status, clusterMetrics }: Measured,
@@ -429,7 +432,10 @@ function metricsOf(
   return { metrics, scrape }
 }
 
-/** Lets standalone containers join overlay networks, if the engine can. */
+/**
+ * The `attach` option of the API, which lets standalone containers join overlay networks. Empty if the engine cannot do
+ * that.
+ */
 function attachmentsOf(node: LiveNode["node"], runner: EngineRunner): Pick<Parameters<typeof serveApi>[0], "attach"> {
   if (runner.holdNetwork === undefined) return {}
   return {

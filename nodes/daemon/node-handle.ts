@@ -2,7 +2,10 @@ import type { StreamHeader } from "../transport/links/links.ts"
 import type { NodeLinks } from "./platform/links.ts"
 import type { LiveNode } from "./platform/node.ts"
 
-/** The way to the node for the parts of the daemon that are made before it. Until it has started, calls do nothing. */
+/**
+ * Gives access to the node to the parts of the daemon that are created before it. Until the node has started, calls do
+ * nothing.
+ */
 export class NodeHandle {
   #live: LiveNode | undefined
   readonly #failed: (error: unknown) => void

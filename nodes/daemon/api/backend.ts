@@ -39,7 +39,7 @@ export interface DaemonBackendOptions {
   readonly failed: (error: unknown) => void
 }
 
-/** The gateway behind the daemon's API. It leads to this node, and through it to the swarm. */
+/** Creates the backend of the daemon's API, which serves requests from this node and from the swarm. */
 export function daemonBackend(options: DaemonBackendOptions): Gateway {
   const { node, events, config } = options
   // A node that forces a new cluster keeps the port at which the others know it.
@@ -50,7 +50,7 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
   const swarm = swarmBackend(Effect.succeed(node), options.failed)
   return {
     request: (request) => ask(node, request),
-    // The type of a response is only known as a body to send on.
+    // The cast is needed because responses are untyped. With `streams`, that of a list is a Listing.
     list: (request) =>
       Effect.map(ask(node, request, { streams: true }), (list) => listResponse(list as Listing<unknown>)),
     largeJson: objectResponse,
@@ -128,7 +128,7 @@ function localView({ node, engine, describe, now }: DaemonBackendOptions): Local
 
 const swarmPort = 2377
 
-/** Replaces the default port in the configuration with another one. */
+/** Sets the listen port of the configuration to `port`, unless the user has chosen another than the default. */
 const withPort = (config: DaemonConfig, port: number | undefined): DaemonConfig =>
   port !== undefined && config.listenAddr.port === swarmPort
     ? { ...config, listenAddr: { ...config.listenAddr, port } }

@@ -31,7 +31,7 @@ export interface ApiHandlerOptions {
   readonly own: RequestListener
   /** The routes of `own`. No path with the same first segment as one of them goes to the engine. */
   readonly routes: ReadonlyArray<Pick<Route, "path">>
-  /** Whether `own` also handles this request, using the engine's response. */
+  /** Whether `own` handles a request that is outside its routes' paths, such as a list of containers. */
   readonly isMerged?: (method: string, url: string) => boolean
   /** Further names by which clients may call this server in their Host header. */
   readonly hosts: ReadonlyArray<string>
@@ -52,7 +52,10 @@ export interface ApiHandlerOptions {
  */
 export interface Trust {
   readonly anyHost: boolean
-  /** Whether its clients are tasks. A dashboard among them passes on the headers of its own page. */
+  /**
+   * Whether the listener's clients are tasks. Their Origin header is accepted unless it is cross-site, because a
+   * dashboard in a task forwards the headers of its own page.
+   */
   readonly isForTasks: boolean
 }
 
@@ -72,7 +75,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
   const refused = (request: IncomingMessage, trust: Trust) => {
     if (trust.anyHost) request.headers.host = "localhost"
     const isCrossSite = /cross-site/i.test(String(request.headers["sec-fetch-site"]))
-    // The engine still gets the raw header, which its WebSockets need.
+    // Only the parsed Origin is deleted. The engine still gets the raw header, which its WebSockets need.
     if (trust.isForTasks && !isCrossSite) delete request.headers.origin
     const { hostFolders } = options
     return (
@@ -87,7 +90,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
     const { socket } = request
     const written = socket.bytesWritten
     response.on("close", () => {
-      // Downloads are written to the socket itself.
+      // Downloads bypass `response` and are written to the socket, so `headersSent` stays false for them.
       const status = response.headersSent || socket.bytesWritten > written ? response.statusCode : 0
       answered(request, status, performance.now() - started)
     })
@@ -116,7 +119,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
   return {
     request,
     checkContinue: (trust) => (incoming, response) => {
-      // The engine itself decides when to ask for the body.
+      // For a request that is proxied unchanged, the engine decides when to ask for the body.
       const { method = "" } = incoming
       const url = plainTarget(incoming.url ?? "/") ?? "/"
       if (isOwn(url) || options.changed?.when(method, url)) response.writeContinue()
@@ -148,7 +151,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
 const isEngines = (path: string): boolean =>
   path.startsWith("/distribution/") || (path.startsWith("/networks/") && !/^\/networks\/[^/]+$/.test(path))
 
-/** Whether a URL is under one of these routes. */
+/** Returns a test for whether the daemon serves a URL itself, judged by the first segment of the routes' paths. */
 function ownUrls(routes: ApiHandlerOptions["routes"]): (url: string) => boolean {
   const segment = (path: string) => path.split("/", 2)[1] ?? ""
   const own = new Set(routes.map(({ path }) => segment(path)))

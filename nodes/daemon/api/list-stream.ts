@@ -8,7 +8,10 @@ import type { Listing } from "../../manager/controlapi/listing.ts"
 const portion_characters = 256 * 1024
 const portion_ms = 4
 
-/** Reading the clock for every item would cost as much as filtering it. */
+/**
+ * The number of pieces between two readings of the clock. Reading it for every item would cost as much as filtering the
+ * item.
+ */
 const piecesPerClockReading = 32
 
 /** JSON text in small pieces. An empty piece lets the reader pause. */
@@ -72,7 +75,10 @@ export class JsonPortions {
 /** Responses that wait for their next portion. */
 const waiting: Array<() => void> = []
 
-/** Each turn of the event loop renders one portion of one response, however many clients are reading. */
+/**
+ * Resumes the next waiting response. Each turn of the event loop renders only one portion, however many clients are
+ * reading.
+ */
 function giveTurn(): void {
   const resume = waiting.shift()
   if (waiting.length > 0) setImmediate(giveTurn)
@@ -85,7 +91,7 @@ const nextTurn: Effect.Effect<void> = Effect.callback((resume) => {
 
 const contentType = "application/json"
 
-/** A short response is sent whole. A long one is rendered no faster than its client reads it. */
+/** Builds a JSON response. A short one is sent whole, and a long one is rendered no faster than its client reads it. */
 function respond(pieces: Pieces): HttpServerResponse.HttpServerResponse {
   const text = new JsonPortions(pieces)
   const first = text.next()

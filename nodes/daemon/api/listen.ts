@@ -40,7 +40,7 @@ export function parseApiHost(text: string): Result.Result<ApiHost, string> {
   return port > 65_535 ? Result.fail(`${text}: invalid port ${port}`) : Result.succeed({ type: "tcp", host, port })
 }
 
-/** Maximum length of a socket path (sun_path), including the terminating zero. */
+/** The maximum length of a socket path. Linux's sun_path has 108 bytes, including the terminating zero. */
 export const socketPathBytes_max = 107
 
 const unixHost = (text: string, path: string): Result.Result<ApiHost, string> => {
@@ -92,7 +92,9 @@ export const listen: (
   return `tcp://${bound.family === "IPv6" ? `[${bound.address}]` : bound.address}:${bound.port}`
 })
 
-/** Headers have a timeout. Bodies have none, because images and build contexts can be large. */
+/**
+ * The HTTP server's limits. Headers have a timeout. Bodies have none, because images and build contexts can be large.
+ */
 const limits = {
   ...tcpKeepAlive,
   requestTimeout: 0,

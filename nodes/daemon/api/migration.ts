@@ -26,7 +26,7 @@ export interface HostReport extends AddressUsage {
   readonly canManage: boolean
   /** Why tasks would not run here as they do in Swarm. */
   readonly problems: ReadonlyArray<string>
-  /** The description with which the node would register. Earlier releases do not send it. */
+  /** The description with which the node would register. Daemons of earlier releases do not send it. */
   readonly description?: NodeDescription
 }
 

@@ -37,7 +37,7 @@ export interface ApiServerOptions {
   /** The host folders of a simulated engine. */
   readonly hostFolders?: HostFolders | undefined
   readonly listenOn: ReadonlyArray<ApiHost>
-  /** An additional socket for tasks, which is not among the returned addresses. */
+  /** An additional socket for tasks. It is not among the addresses that `serveApi` returns. */
   readonly taskSocket?: string | undefined
   readonly tls?: ApiTls
   /** Further names by which clients may call in their Host header. */

@@ -37,7 +37,7 @@ export class LiveStatus {
   readonly #node: () => SwarmNode | undefined
   #events: Array<StatusEvent> = []
   #index = 0
-  /** The term of the last election among the events. */
+  /** The Raft term of the last election that was added to the events. */
   #term = 0
   /** The recorded Raft messages, with node IDs as senders and recipients. */
   readonly #said = new Said()
@@ -132,7 +132,9 @@ export class LiveStatus {
   }
 }
 
-/** When the leader wrote an entry. A manager that restarts applies old entries, which must not look new. */
+/**
+ * The time at which the leader wrote an entry. A manager that restarts applies old entries, which must not look new.
+ */
 function writtenAt(changes: ReadonlyArray<Applied>): Instant | undefined {
   const written = changes.find(({ after }) => after !== undefined)?.after
   return written && fromRfc3339(written.UpdatedAt)
@@ -149,8 +151,8 @@ function withDisk(view: ManagerView, disk: DiskReport | undefined): ManagerView 
 }
 
 /**
- * The views of all managers. This one's is complete. The others' come from their nodes and, if this one leads, from
- * their acknowledgements.
+ * The views of all managers. This manager's own view is complete. The others are partial: they come from the node
+ * objects and, if this manager leads, from the followers' acknowledgements.
  */
 function managerViews(
   manager: Manager,

@@ -5,12 +5,15 @@ import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"
 import { copyError } from "../copier/programs.ts"
 import type { CopyAside, EngineCopier } from "./copy-by-engine.ts"
 
-/** The longest pause, as for `volume export`. Usually nothing is paused, because the other services only read. */
+/**
+ * The longest time for which the volume's writers are paused, as in `volume export`. Usually nothing is paused, because
+ * the other services only read.
+ */
 const pause_ms_max = 30_000
 
 /**
- * Makes a rollback's copy of a volume: an export that goes straight into a new volume, which stays empty until the copy
- * is complete.
+ * Copies a volume or host folder for a later rollback. Usually this is an export that goes straight into a new volume,
+ * which stays empty until the copy is complete.
  */
 export async function copyAside(
   engine: EngineVolumes,
@@ -21,7 +24,7 @@ export async function copyAside(
   const { name, volume, containerId, target } = command
   await copier.removeIncomplete(name)
 
-  // An earlier attempt of the job may have overwritten the original by now.
+  // An existing copy is kept, because an earlier attempt of the job may have overwritten the original since.
   const { found, isEmpty } = await engine.inspect(command)
   if (found !== "absent" && !isEmpty) return
   if (copyError((await engine.identify()).dataRoot) !== undefined) return copier.copy(command)

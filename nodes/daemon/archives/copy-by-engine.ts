@@ -31,7 +31,8 @@ export class EngineCopier {
 
     try {
       await create(writerOf(name), name)
-      // The job may mount only a part of the volume. The writer cannot read it too: an open archive locks its container.
+      // The job may mount only a part of the volume, so a reader container mounts all of it. The writer container
+      // cannot serve for that, because an open archive locks its container.
       if (volume !== undefined) await create(readerOf(name), volume)
       const archive = volume
         ? this.#volumes.readMount(readerOf(name), folder)

@@ -15,7 +15,7 @@ import { packFolder, unpackInto } from "./tar.ts"
 /** Calls `act` with an empty folder on the volumes' disk, and deletes it afterwards. */
 export type WithScratch = (act: (folder: string) => Promise<void>) => Promise<void>
 
-/** How often an engine that did not respond is asked again to unpause. */
+/** The delay before a failed attempt to unpause containers is repeated. */
 const unpause_ms = 5_000
 
 /** The space that an upload leaves free for the node's containers, and after how many bytes it checks again. */
@@ -28,7 +28,7 @@ export class DockerArchives implements VolumeArchives {
   readonly #pauses: Pauses
   readonly #withScratch: WithScratch
   readonly #closed = new AbortController()
-  /** Snapshots are taken one at a time, because two volumes may have the same writer. */
+  /** The queue of snapshots. They are taken one at a time, because two volumes may have the same writer. */
   #queue: Promise<unknown> = Promise.resolve()
 
   constructor(engine: EngineVolumes, pauses: Pauses, withScratch: WithScratch) {
@@ -38,7 +38,7 @@ export class DockerArchives implements VolumeArchives {
     this.#ensureUnpaused()
   }
 
-  /** Resolves when no container is paused any more. */
+  /** Aborts the snapshots in progress, and resolves after the attempt to unpause their containers. */
   async close(): Promise<void> {
     this.#closed.abort()
     await this.#queue

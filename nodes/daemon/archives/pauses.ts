@@ -23,7 +23,7 @@ export class Pauses {
     this.#folder = join(dataDir, "paused")
   }
 
-  /** The containers that mount a volume for writing, whether or not they are tasks or paused. */
+  /** The running or paused containers that mount a volume for writing, whether or not they are tasks. */
   async writers(volume: string): Promise<ReadonlyArray<{ readonly Id: string; readonly State: string }>> {
     const query = { filters: { volume: [volume] } }
     const { body } = await send(this.#address, {
@@ -59,7 +59,7 @@ export class Pauses {
         signal: AbortSignal.timeout(request_ms),
       })
     } catch (error) {
-      // The container has exited, or is in that state already.
+      // The error is harmless if the container has exited, or is already in the wanted state.
       const isMoot = error instanceof StatusError && (error.status < 500 || /not (paused|running)/.test(error.message))
       if (!isMoot) throw error
     }

@@ -5,7 +5,7 @@ import { CopierProcess } from "../copier/copier-process.ts"
 import type { Pauses } from "./pauses.ts"
 
 export interface SnapshotOptions extends ExportRequest {
-  /** The folder with the volume's files, and the incoming folder for their copy. */
+  /** `from` is the folder with the volume's files, and `to` is the incoming folder for their copy. */
   readonly from: string
   readonly to: string
   readonly pauses: Pauses
@@ -15,7 +15,7 @@ export interface SnapshotOptions extends ExportRequest {
 /** The maximum number of passes before the pause. */
 const passes_max = 5
 
-/** Another pass could not shorten a pause of this length by much. */
+/** A pass that is shorter than this ends the preparation, because another one could not shorten the pause by much. */
 const short_ms = 1_000
 
 /** Copies a volume as it is at one instant. This is a move within the host, which pauses the writers for its last pass. */
@@ -41,9 +41,7 @@ export async function takeSnapshot(options: SnapshotOptions): Promise<ExportFact
   }
 }
 
-/**
- * Makes passes until they stop getting shorter. Returns the duration of the last one, which the pause will take too.
- */
+/** Copies in passes until they stop getting shorter. Returns the last one's duration, as an estimate of the pause. */
 async function converge(copier: CopierProcess, options: SnapshotOptions): Promise<number> {
   for (let count = 1, before_ms = Number.POSITIVE_INFINITY; ; count++) {
     const start = performance.now()

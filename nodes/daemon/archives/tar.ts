@@ -19,10 +19,10 @@ const creating = [
   "--format=posix",
   "--sparse",
   "--blocking-factor=128",
-  // Unchanged files then give the same bytes every night, which backup programs store once.
+  // With a fixed order and no atime or ctime, unchanged files give the same bytes, which backup programs store once.
   "--sort=name",
   "--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime",
-  // A socket is of no use without its server.
+  // Tar skips sockets. That needs no warning, because a socket is of no use without its server.
   "--warning=no-file-ignored",
 ]
 
@@ -55,7 +55,8 @@ export async function unpackInto(folder: string, archive: AsyncIterable<Uint8Arr
   try {
     if (stdin === null) throw new Error("tar has no input")
     stdin.on("error", reporting("cannot write to tar", ...disconnected))
-    // Tar exits at the archive's end. What follows still decides whether the archive is whole.
+    // Tar exits at the archive's end, but the stream is read to its own end, because an error there must still fail the
+    // unpacking.
     for await (const bytes of archive) if (!(await write(stdin, bytes))) check(await exit)
     stdin.end()
     check(await exit)

@@ -1,10 +1,10 @@
 import { createHash, hash } from "node:crypto"
 import fs from "node:fs"
 
-/** Files from this size on are sent by blocks. rsync would read the target's whole file again in every pass. */
+/** The size from which files are sent by blocks. rsync would read the target's whole file again in every pass. */
 export const large_bytes = 4 * 1024 * 1024
 
-/** The page size of PostgreSQL, so that a changed page is one block. */
+/** The size of a block. It is PostgreSQL's page size, so that a changed page is one block. */
 export const block_bytes = 8 * 1024
 export const hash_bytes = 16
 

@@ -14,10 +14,11 @@ const message = <const Type extends string, const Fields extends Schema.Struct.F
  * bytes, as latin1.
  */
 const Message = Schema.Union([
-  /** `needed` is the size of the whole volume on disk, in bytes. */
+  /** Starts a pass. `needed` is the size of the whole volume on disk, in bytes. */
   message("pass", { isLast: Schema.Boolean, verify: Schema.Boolean, needed: Count, engine: Schema.String }),
   /**
-   * `isComplete` means that there is nothing to copy, because the copy is sealed or both nodes have the same engine.
+   * The target's reply to "pass". `isComplete` means that there is nothing to copy, because the copy is sealed or both
+   * nodes have the same engine.
    */
   message("ready", {
     isComplete: Schema.Boolean,
@@ -25,14 +26,15 @@ const Message = Schema.Union([
     takesAside: Schema.optionalKey(Schema.Boolean),
   }),
   /**
-   * Only sent to a target that `compares`, between passes. The payload has paths and shapes, each ended by a zero byte.
+   * Asks the target to compare files between passes, if it has announced `compares`. The payload has paths and their
+   * shapes (`Entry.shape`), each ended by a zero byte.
    */
   message("compare", {}),
-  /** The payload has those of the paths whose copies differ. */
+  /** The reply to "compare". The payload has the paths whose copies differ. */
   message("differing", {}),
   /** Small files that have changed. The payload has their paths, each ended by a zero byte. */
   message("changed", {}),
-  /** One of the large files, changed or not. */
+  /** Announces a large file. Each pass announces all of them, changed or not. */
   message("large", { inode: Inode, path: Schema.String }),
   /**
    * Asks for a large file's hashes. The target sends them as payloads, and the source then sends the blocks that
@@ -43,20 +45,23 @@ const Message = Schema.Union([
   message("blocks", { numbers: Schema.Array(Count) }),
   message("file-end", { mtime: Schema.String.check(Schema.isPattern(/^-?\d{1,20}\.\d{9}$/)) }),
   message("digest", { digest: Schema.String }),
-  /** All large files are listed and sent. */
+  /** Reports that all large files of this pass have been announced and sent. */
   message("large-end", {}),
-  /** `abilities` is the list of capabilities that the sender's rsync puts on its server's command line. */
+  /**
+   * Starts the target's rsync. `abilities` are the capabilities that the sender's rsync puts on its server's command
+   * line.
+   */
   message("rsync", { abilities: Schema.String.check(Schema.isPattern(/^e\d*\.[a-zA-Z]*$/)) }),
   message("rsync-data", {}),
   message("rsync-end", {}),
   message("exit", { code: Schema.Number, said: Schema.String }),
   /** Asks the target to flush. After the last pass it answers with the digest of its listing. */
   message("pass-end", {}),
-  /** The payload is a part of the manifest of a project's path. */
+  /** Carries a piece of the manifest of a project path's copy. */
   message("manifest", {}),
   /**
-   * Only sent to a target that `takesAside`. The payload is a part of the archive of what is set aside beside that
-   * path.
+   * Carries a piece of the archive of files that were set aside beside a project path's copy. It is only sent to a
+   * target that has announced `takesAside`.
    */
   message("aside", {}),
   message("seal", { digest: Schema.String, labels: Schema.Record(Schema.String, Schema.String) }),
@@ -73,7 +78,7 @@ const head_bytes = 8
 /** The size limit of a message's JSON, and of its payload. */
 const part_bytes_max = 1024 * 1024
 
-/** The stream has ended or broken. */
+/** Thrown when the stream to the other node has ended or broken. */
 export class ConnectionLost extends Error {
   override readonly name = "ConnectionLost"
   constructor() {
@@ -119,7 +124,10 @@ export class Channel {
     return { ...message, payload: body.subarray(json_bytes) } as Received<Type>
   }
 
-  /** Discards all that the other end still sends, so that it gets to read the last message. */
+  /**
+   * Discards all that the other end still sends, so that it is not blocked in a write and can read this end's last
+   * message.
+   */
   async drain(): Promise<void> {
     for (;;) if ((await this.#next()) === undefined) return
   }

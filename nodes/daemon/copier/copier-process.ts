@@ -15,7 +15,7 @@ export class CopierProcess {
 
   constructor(stream: Duplex) {
     const program = fileURLToPath(new URL("./main.js", import.meta.url))
-    // It must not outlive a daemon that is killed: the next one starts another on the same folder.
+    // The copier must not outlive a daemon that is killed, because the next daemon starts another on the same folder.
     const args = ["--pdeathsig", "KILL", process.execPath, program]
     const child = spawn("setpriv", args, { stdio: ["ignore", "ignore", "inherit", "pipe", "ipc"] })
     this.#child = child
@@ -35,7 +35,7 @@ export class CopierProcess {
     })
   }
 
-  /** Whether it can take another request. */
+  /** Whether the process can take another request. */
   get isUsable(): boolean {
     return !this.#hasFailed && !this.#stream.destroyed
   }

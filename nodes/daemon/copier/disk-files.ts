@@ -26,7 +26,10 @@ function unlessVanished<A>(act: () => A): A | undefined {
 /** The files in a Docker engine's folder `volumes`. Owners are given as containers see them. */
 export class DiskFiles implements VolumeFiles {
   readonly root: string
-  /** The host's IDs of a container's root. With userns-remap, the engine's folder is named after them. */
+  /**
+   * The host's user and group ID for root in a container. With userns-remap, the engine's data root is named after
+   * them.
+   */
   readonly #shift: Owner
   #flushing: Promise<void> | undefined
 
@@ -98,7 +101,7 @@ export class DiskFiles implements VolumeFiles {
     this.#opened(path, (_, type, place) => (type === "folder" ? fs.rmdirSync(place) : fs.unlinkSync(place)))
   }
 
-  /** Pauses until the file is durable, so the work needs a runner that waits for `flushing`. */
+  /** Flushes a file to disk. It yields once, and its runner must wait for `flushing` before resuming it. */
   *flush(path: string): Work<void> {
     const file = this.#opened(path, (handle, type) => (type === "file" ? fs.openSync(handle, "r") : undefined))
     if (file === undefined) return

@@ -71,9 +71,11 @@ export class DockerVolumes implements DaemonVolumes {
   readonly #scratch = new Set<string>()
   /** The installations in progress, by the volume's name. */
   readonly #installs = new Map<string, Promise<unknown>>()
-  /** Runs everything that touches the incoming folders one after the other. */
+  /** The queue in which incoming folders are prepared, installed and swept, one operation at a time. */
   #queue: Promise<unknown> = Promise.resolve()
-  /** Runs the copies for rollbacks one after the other, because several tasks of a job ask for the same one. */
+  /**
+   * The queue of copies for rollbacks. They run one at a time, because several tasks of a job ask for the same copy.
+   */
   #copies: Promise<unknown> = Promise.resolve()
   #watch: AbortController | undefined
   #onRemoved: Emit | undefined
@@ -118,13 +120,13 @@ export class DockerVolumes implements DaemonVolumes {
     if (transfer === undefined || transfer.id !== id || receiver?.from !== from) return void stream.destroy()
     const job = { name: transfer.name, id: transfer.id }
     void this.#inTurn(async () => {
-      // The source has started again.
+      // A new stream means that the source has started again, so the earlier copier is stopped.
       await transfer.copier?.stop()
       if (this.#transfers.get(job.name) !== transfer) return void stream.destroy()
       transfer.copier = new CopierProcess(stream)
       transfer.copier.request({ type: "receive", options: receiver.options }, (reply) => {
         if (reply.type === "sealed") receiver.emit({ ...reply, ...job })
-        // A source that has lost its connection reports that, or comes back.
+        // A lost connection is not reported here, because the source either reports it or reconnects.
         else if (reply.type === "failed" && !reply.isLost) receiver.emit({ ...reply, ...job })
       })
     })
@@ -262,7 +264,7 @@ export class DockerVolumes implements DaemonVolumes {
     for (const name of fs
       .readdirSync(folder)
       .filter((entry) => !this.#transfers.has(entry) && !this.#scratch.has(entry))) {
-      // No volume's name starts with a dot.
+      // The new name starts with a dot, so that it cannot collide with a volume's.
       const trash = join(folder, name.startsWith(".") ? name : `.${randomUUID()}`)
       fs.renameSync(join(folder, name), trash)
       run("rm", "-rf", "--one-file-system", trash)
@@ -350,8 +352,8 @@ export class DockerVolumes implements DaemonVolumes {
 }
 
 /**
- * Marks the source's copy as left. The mark is on disk before the leader can change the home, so managers that miss the
- * move do not trust the old copy.
+ * Records in the source's mark that the volume has moved away. The mark is on disk before the leader can change the
+ * volume's home, so managers that miss the move do not trust the old copy.
  */
 async function markAsLeft(data: string, { name, mark }: Command<"pass">, stamps: string | undefined): Promise<void> {
   if (mark === undefined) return

@@ -52,7 +52,7 @@ export function volumeLabels(info: unknown): Readonly<Record<string, string>> {
   }
 }
 
-/** The folder with a volume's files, unless it has a driver or options. */
+/** The folder with a volume's files. Undefined if the volume has options, or another driver than "local". */
 export const plainFolder = (volume: typeof Volume.Type | undefined): string | undefined =>
   volume?.Driver === "local" && Object.keys(volume.Options ?? {}).length === 0 ? volume.Mountpoint : undefined
 
@@ -105,7 +105,7 @@ export class EngineVolumes {
   async *readMount(containerId: string, target: string): AsyncGenerator<Uint8Array> {
     const read = (path: string) => open(this.#address, { path: `/containers/${containerId}/archive`, query: { path } })
     yield* await read(`${target}/.`).catch((error: unknown) => {
-      // A single file has no such path.
+      // If the target is a single file, "TARGET/." does not exist.
       if (error instanceof StatusError) return read(target)
       throw error
     })
@@ -171,7 +171,7 @@ export class EngineVolumes {
         for await (const line of createInterface({ input: input.on("error", () => undefined) }))
           onRemoved(String(objectAt(objectAt(JSON.parse(line)), "Actor").ID))
       } catch (error) {
-        // The agent reports an engine that is down.
+        // Connection errors are not reported here, because the agent reports an engine that is down.
         reportUnless("cannot follow the engine's volume events", error, ...disconnected, "ENOENT")
       }
       await pause(reconnect_ms, undefined, { ref: false })

@@ -10,7 +10,9 @@ import { readFolderFacts } from "./folder-facts.ts"
 
 const look_ms_max = 3_000
 
-/** Gives up on a path that hangs, and starts no second attempt on it while the first lasts. */
+/**
+ * Wraps `read` so that it returns `fallback` if a path hangs. No second read of that path starts while the first lasts.
+ */
 function bounded<A>(read: (path: string) => Promise<A>, fallback: A): (path: string) => Promise<A> {
   const attempts = new Map<string, Promise<A>>()
   return (path) => {

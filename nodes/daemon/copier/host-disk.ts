@@ -10,7 +10,7 @@ import { DiskFiles } from "./disk-files.ts"
 import { readMark } from "./marks.ts"
 import { flush } from "./programs.ts"
 
-/** How long work may keep the daemon from its other duties. */
+/** How long work on the disk may run before it yields to the daemon's event loop. */
 const turn_ms = 5
 
 /**
@@ -20,7 +20,7 @@ const check_ms = 60_000
 
 interface Watch {
   onWritten: (writes: Writes) => void
-  /** How many places were reported. */
+  /** The number of written places in the last report. */
   reported?: number
   readonly timer: NodeJS.Timeout
   readonly watchers: Array<fs.FSWatcher>
@@ -96,7 +96,7 @@ export class HostDisk implements VolumeDisk {
     const judge = (name: string): void => {
       try {
         if (!finder.isNews(name)) return
-        // The daemon itself may have changed the owner.
+        // The manifest is read again, because the daemon itself may have changed the file's owner.
         finder = new WriteFinder(files, volume)
         if (!finder.isNews(name)) return
         finder.mark(name)

@@ -19,7 +19,10 @@ export type Seal = typeof Seal.Type
 
 const decodeSeal = Schema.decodeUnknownOption(Schema.fromJsonString(Seal))
 
-/** The folder of a copy that does not bear its volume's name yet. It is outside the engine's volumes, where `volume prune` would take it. */
+/**
+ * The folder in which a copy is received, before it is installed as a volume. It is not a volume yet, so that `volume
+ * prune` does not remove it.
+ */
 export class IncomingFolder {
   readonly path: string
   /** The folder that becomes the volume's data. */
@@ -29,9 +32,9 @@ export class IncomingFolder {
    * renamed file is not sent again.
    */
   readonly blocks: string
-  /** The manifest. Only the copy of a project's path has one. */
+  /** The path of the manifest file. Only the copy of a project's path has one. */
   readonly manifest: string
-  /** The archive of what is set aside beside such a copy. */
+  /** The path of the archive with the files that were set aside beside the copy of a project's path. */
   readonly aside: string
   readonly #seal: string
 
@@ -44,7 +47,7 @@ export class IncomingFolder {
     this.#seal = join(path, "seal.json")
   }
 
-  /** The seal of this attempt. Undefined also for one that a power cut has torn. */
+  /** The seal of the move's attempt with this ID. Undefined if there is none, or a power cut has torn its file. */
   sealOf(id: string): Seal | undefined {
     if (!fs.existsSync(this.#seal)) return undefined
     const seal = Option.getOrUndefined(decodeSeal(fs.readFileSync(this.#seal, "utf8")))

@@ -60,8 +60,8 @@ async function replace(engine: Engine, copy: IncomingFolder, data: string, comma
 }
 
 /**
- * Returns the folder to move the volume's old files to. An unchanged ancestor goes into the incoming folder, which is
- * deleted when the move is over. Anything else becomes a volume.
+ * Returns the folder to move the volume's old files to. If they are an unchanged earlier copy of the same data, they go
+ * into the incoming folder, which is deleted when the move is over. Any other files become a new volume.
  */
 async function placeForOldFiles(engine: Engine, copy: IncomingFolder, data: string, command: Install): Promise<string> {
   const digest = ancestorDigest(readMark(data), command.mark)
@@ -76,7 +76,8 @@ export async function moveFolder(from: string, to: string): Promise<void> {
 
 /**
  * The code of the error with which a rename between two folders would fail. Equal device numbers prove nothing, because
- * a bind mount has them too. The kernel compares the mounts before it looks for the file, so the trial needs none.
+ * a bind mount has them too. The kernel compares the mounts before it looks for the file, so the test rename needs no
+ * real file.
  */
 function renameError(from: string, to: string): unknown {
   try {
@@ -95,7 +96,10 @@ export function proveRename(incoming: string, folder: string): void {
   throw new PermanentError(`a copy cannot be renamed from ${incoming} into ${folder}: ${reason}`)
 }
 
-/** Where a daemon receives copies: out of the engine's sight, unless the volumes have a mount of their own. */
+/**
+ * The folder in which a daemon receives copies. It is beside the engine's `volumes` folder, or inside it if that is a
+ * mount of its own, because a rename cannot cross mounts.
+ */
 export function incomingRoot(dataRoot: string, daemon: string): string {
   const volumes = join(dataRoot, "volumes")
   if (renameError(dataRoot, volumes) === "EXDEV") return join(volumes, `.drydock-incoming-${daemon}`)

@@ -57,7 +57,8 @@ export class LargeFiles {
           writeBlocks(file, size, hashes, message)
           continue
         }
-        // With the same size and time, rsync leaves its content alone. Node cannot set nanoseconds.
+        // With the source's size and time, rsync leaves the file's content alone. Node cannot set nanoseconds, but
+        // `touch` can.
         await run("touch", "-d", `@${message.mtime}`, path)
         this.#known.set(inode, { size, hashes })
         return await channel.send({ type: "digest", digest: digestOfHashes(hashes) })

@@ -64,7 +64,7 @@ export async function listServers(given: WriterSource, place: string): Promise<S
   return { root, containers: await listOthers(source, [root]) }
 }
 
-/** Lists the containers that may be a server in one of the places, or that mount one of the volumes. */
+/** Lists the containers that may be a database server writing to one of `places`, or that write to one of `volumes`. */
 async function listOthers(
   source: WriterSource,
   places: ReadonlyArray<string>,
@@ -90,13 +90,16 @@ async function listOthers(
 
 function mayBeServer({ Image, Command, State, Mounts }: typeof Summary.Type): boolean {
   if (State === "exited" || State === "created") return false
-  // The list shows only an ID once a tag has moved.
+  // The list shows only the image's ID once its tag has moved, so the image may be a database's.
   if (/^(sha256:)?[\da-f]{12,}$/.test(Image ?? "")) return true
   const mounts = (Mounts ?? []).map(({ Destination, RW }) => ({ target: cleanPath(Destination ?? ""), isWritable: RW }))
   return mayBeDatabase({ image: Image ?? "", command: (Command ?? "").split(" "), mounts })
 }
 
-/** The place of a mount, without its subpath. The plugin of another driver may be unreachable, and is not asked. */
+/**
+ * Where a mount's data is stored, without its subpath. Only volumes of the local driver are inspected, because another
+ * driver's plugin may be unreachable.
+ */
 async function rootOf({ find, realPath }: WriterSource, mount: typeof Mount.Type): Promise<string> {
   const { Name, Driver, Source, RW } = mount
   const isLocal = Name && (Driver || "local") === "local"
@@ -141,7 +144,7 @@ async function describe(source: WriterSource, id: string): Promise<ListedContain
     imageId: Image,
     command: commandBeyond(defaults ?? {}, Config),
     imageCommand: [...(defaults?.Entrypoint ?? []), ...(defaults?.Cmd ?? [])],
-    // A container inherits them, and still has them once its image is removed.
+    // A container inherits its image's volumes, so its own config serves if the image was removed.
     imageVolumes: Object.keys((defaults ?? Config).Volumes ?? {}).map(cleanPath),
     env: directoryVariables(Config.Env ?? []),
     mounts: await Promise.all(mounts),

@@ -38,7 +38,7 @@ export function readMark(data: string): FoundMark {
   return Option.getOrUndefined(decodeFile(fs.readFileSync(markPath(data), "utf8")))?.mark ?? "none"
 }
 
-/** The flushes of marks that can be read already. */
+/** The flushes in progress for marks that are written, and so readable, but not yet durable. */
 const flushing = new Set<Promise<void>>()
 
 /**

@@ -25,7 +25,7 @@ export function copyError(dataRoot: string): string | undefined {
 /** Runs a program. If it fails, the error is the first line of its stderr. */
 export const run = (program: string, ...args: ReadonlyArray<string>): Promise<void> =>
   new Promise((resolve, reject) => {
-    // It must not go on writing to a copy after its copier was killed.
+    // The program must not go on writing to a copy after its copier was killed.
     execFile("setpriv", ["--pdeathsig", "KILL", program, ...args], (error, _, said) =>
       error ? reject(new Error(said.trim().split("\n")[0] || error.message)) : resolve(),
     )
@@ -35,10 +35,10 @@ export const run = (program: string, ...args: ReadonlyArray<string>): Promise<vo
 export const flush = (folder: string): Promise<void> => run("sync", "--file-system", folder)
 
 /**
- * Builds a root folder with the host's programs and the volume, and nothing else. It is mounted over /sys, which every
- * host has and nothing here needs, in a mount namespace that ends with the command. Without /proc, rsync cannot change
- * the mode of a socket, so the umask must not take anything from the mode with which it creates one. Tar needs a
- * umask for the folders that an archive does not list.
+ * The shell script that jails a program. It builds a root folder with the host's programs and the volume, and nothing
+ * else. That folder is mounted over /sys, which every host has and nothing here needs, in a mount namespace that ends
+ * with the command. Without /proc, rsync cannot change the mode of a socket, so the umask must not take anything from
+ * the mode with which it creates one. Tar needs a umask for the folders that an archive does not list.
  */
 const enterJail = `set -e
 access=$1 folder=$2 program=$3 capabilities=$4
@@ -69,8 +69,8 @@ export interface Exit {
 }
 
 /**
- * Runs a program where it sees one folder, as /volume, and has no network. It follows paths that another host or a running
- * container has chosen, and runs as root.
+ * Runs a program in a jail, where it sees one folder, as /volume, and has no network. The jail is needed because the
+ * program runs as root, and follows paths that another host or a running container has chosen.
  */
 export function jailed(
   name: "rsync" | "tar",

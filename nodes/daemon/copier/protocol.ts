@@ -8,14 +8,16 @@ export const streamDescriptor = 3
 /** A request from the daemon to a copier's process. */
 export type CopierRequest =
   | { readonly type: "receive"; readonly options: ReceiverOptions }
-  /** `options` are the same in every pass. */
+  /** Sends one pass to the other node. `options` are the same in every pass. */
   | { readonly type: "pass"; readonly options: SenderOptions; readonly pass: PassOptions }
-  /** The process is both ends, and does not use its stream. `to` is an incoming folder. */
+  /** Copies one pass within this host, so the process does not use its stream. `to` is an incoming folder. */
   | { readonly type: "local pass"; readonly from: string; readonly to: string; readonly pass: PassOptions }
 
 export type CopierReply =
   | { readonly type: "progress"; readonly progress: PassProgress }
   | ({ readonly type: "passed" } & PassResult)
   | { readonly type: "sealed"; readonly digest: string }
-  /** The last reply. `isLost` means that the other node has gone away, or the process has. */
+  /**
+   * The last reply, after an error or the process's exit. `isLost` means that the stream to the other node has broken.
+   */
   | { readonly type: "failed"; readonly error: string; readonly isLost: boolean; readonly isPermanent?: boolean }

@@ -101,8 +101,8 @@ export class Receiver {
   }
 
   /**
-   * Prepares the folder for a pass. The volume may grow and the disk may fill, so the space is checked in every pass
-   * that costs no downtime.
+   * Prepares the folder for a pass. The volume may grow and the disk may fill, so free space is checked in every pass.
+   * The last pass skips the check unless it is the first, because that pass is downtime.
    */
   async #prepare({ needed, isLast }: Received<"pass">): Promise<void> {
     if (this.#isPrepared && isLast) return
@@ -117,7 +117,7 @@ export class Receiver {
       )
     if (fs.existsSync(data)) return
     const { seed } = this.#options
-    // Without a seed, the only harm is that more is sent.
+    // If the seed cannot be copied, the only harm is that the source sends more.
     if (seed !== undefined)
       await run("cp", "-a", "--reflink=auto", "-T", seed, data).catch((error: unknown) => {
         reportUnless("cannot start from the kept copy of a volume", error)
@@ -165,8 +165,8 @@ export class Receiver {
   }
 
   /**
-   * Changes the times of these files, so that rsync compares them. It skips a file with the same size and time, and a
-   * program may have restored both.
+   * Changes the times of the files that the source reports as changed, so that rsync compares their content. rsync
+   * skips a file with the same size and time, and a program may have restored both.
    */
   #spoil(paths: Buffer): void {
     for (const path of unpackTexts(paths)) {

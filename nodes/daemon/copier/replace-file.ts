@@ -5,14 +5,17 @@ import { flushPath } from "../files/flush.ts"
 /** The latest version of each file that is being flushed. */
 const flushing = new Map<string, symbol>()
 
-/** See `VolumeFiles.replace`. */
+/**
+ * Renames `draft` to `path`, and keeps the old version at `former` until the new one is durable. See
+ * `VolumeFiles.replace`.
+ */
 export function replaceFile(draft: string, path: string, former: string): void {
   if (!fs.existsSync(former)) {
     if (fs.existsSync(path)) fs.linkSync(path, former)
     else fs.writeFileSync(former, "", { mode: 0o600 })
   }
   fs.renameSync(draft, path)
-  // The volume may be removed meanwhile. After any other failure, the former version stays.
+  // ENOENT means that the volume was removed meanwhile. After any other failure, the former version stays.
   dropOnceFlushed(path, former).catch((error: unknown) => reportUnless(`cannot flush ${path}`, error, "ENOENT"))
 }
 

@@ -14,11 +14,14 @@ const optionsFor = (isLast: boolean): ReadonlyArray<string> => [
   "--delete-before",
   // Compare times to the nanosecond.
   "--modify-window=-1",
-  // Before the last pass, large files are elsewhere at the target.
+  // Before the last pass, the target keeps large files in a folder of their own, so rsync must skip them.
   ...(isLast ? [] : [`--max-size=${large_bytes - 1}`]),
 ]
 
-/** Takes the place of ssh: it writes the server's command line to descriptor 3, and then connects rsync to that. */
+/**
+ * The remote shell that rsync runs in place of ssh. It writes the server's command line to descriptor 3, and then
+ * connects rsync to that descriptor.
+ */
 const remoteShell = `sh -c 'echo "$*" >&3; exec 4<&0; cat <&4 >&3 & cat <&3' shell`
 
 /** rsync's exit codes for files that changed or vanished while it read them. */

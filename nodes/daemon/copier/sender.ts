@@ -40,7 +40,7 @@ export interface SenderOptions {
 
 export interface PassOptions {
   readonly isLast: boolean
-  /** Whether to distrust everything that earlier passes have found. */
+  /** Whether to compare all files again, including those that earlier passes have found unchanged. */
   readonly verify: boolean
 }
 
@@ -48,7 +48,10 @@ export interface PassResult {
   readonly progress: PassProgress
   /** The digest of the copy. Only the last pass has one. */
   readonly digest?: string
-  /** The digest of the source's stamps, if this last pass has brought the target in line with it. */
+  /**
+   * The digest of the source's inodes and change times (`digestOfStamps`). Only a last pass that has copied files has
+   * one.
+   */
   readonly stamps?: string
 }
 
@@ -56,7 +59,7 @@ export interface PassResult {
 const settle_ns = 2_000_000_000n
 
 /**
- * The type of the ext4 file system. Only there is it proven that a write to a flushed, mapped page changes the ctime.
+ * The statfs type number of ext4. Only there is it proven that a write to a flushed, mapped page changes the ctime.
  * Elsewhere every file counts as changed.
  */
 const ext4 = 0xef53
@@ -68,7 +71,7 @@ const isLarge = ({ isFile, size }: Entry): boolean => isFile && size >= large_by
 export class Sender {
   readonly #channel: Channel
   readonly #options: SenderOptions
-  /** The stamps of the entries that the target has as they were in the last pass, by path. */
+  /** The stamps of the entries that the previous pass has copied and that had settled by then, by path. */
   #clean: ReadonlyMap<string, string> = new Map()
   /** Whether the target can compare single files. Release 0.4.0 cannot. */
   #canCompare = false
@@ -104,7 +107,7 @@ export class Sender {
       if (isLast) await this.#verify(entries)
       else {
         await channel.receive("digest")
-        // rsync does not report all that it fails to do with these, and the last pass would find out too late.
+        // rsync does not report all its failures with sockets and FIFOs, and the last pass would find out too late.
         await this.#compare(entries.filter(({ isSpecial }) => isSpecial))
       }
       const settled = entries.filter((file) => file.ctime_ns < began_ns - settle_ns && !missed.has(file.inode))
@@ -130,7 +133,7 @@ export class Sender {
   }
 
   /**
-   * Finds the files that may have changed since the last pass. rsync reads small files by path. If their folder was
+   * Finds the files that may have changed since the previous pass. rsync reads small files by path. If their folder was
    * renamed and back meanwhile, it has read other files, although their own stamps are the same. A rename changes the
    * stamps of both the folder and its parent.
    */

@@ -109,7 +109,7 @@ function entryOf(path: string, stats: BigIntStats, linkTarget: string): Entry {
   }
 }
 
-/** A text that changes whenever a file does. No program can set a ctime. */
+/** A file's stamp: its inode and ctime. It changes whenever the file does, because no program can set a ctime. */
 export const stampOf = ({ inode, ctime_ns }: Entry): string => `${inode} ${ctime_ns}`
 
 /** This many entries are read before the daemon's other work gets its turn. */
@@ -152,8 +152,8 @@ export function allocatedBytes(entries: ReadonlyArray<Entry>): number {
 }
 
 /**
- * Calls `act` with the place of a path. `act` must not follow the last name either. With `makesFolders`, anything on
- * the way that is not a folder is replaced by one.
+ * Calls `act` with a path for fs that reaches `path` without following any link. `act` must not follow a link in the
+ * last name either. With `makesFolders`, anything on the way that is not a folder is replaced by one.
  */
 export function atPath<A>(root: string, path: string, act: (place: Buffer) => A, makesFolders = false): A {
   const names = path.split("/")
@@ -171,7 +171,7 @@ export function atPath<A>(root: string, path: string, act: (place: Buffer) => A,
   return inFolder(`${root}/.`, (folder) => descend(folder, 0))
 }
 
-/** Removes whatever is there, with all below it. */
+/** Removes a file, a link, or a folder with all its content. A missing entry is no error. */
 export function remove(place: Buffer): void {
   const stats = fs.lstatSync(place, { throwIfNoEntry: false })
   if (stats === undefined) return

@@ -86,7 +86,10 @@ function isDevice(path: string, entry: Dirent): boolean {
   }
 }
 
-/** Replaces the longest lists by `FOLDER/*` until all fit into a label. The node is then believed to have any device there. */
+/**
+ * Replaces the devices of the fullest folders by `FOLDER/*` until the list fits into a label. The node is then assumed
+ * to have any device in those folders.
+ */
 function withFoldedFolders(devices: ReadonlyArray<string>): ReadonlyArray<string> {
   if (devices.join().length <= labelLength_max) return devices
   const lengths = new Map<string, number>()

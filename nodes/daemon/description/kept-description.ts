@@ -8,8 +8,8 @@ import { withAllowances } from "./host-offer.ts"
 import { describeSystem } from "./system-description.ts"
 
 /**
- * How often the host is described, before its engine has responded and afterwards. A swarm learns of a change within 20
- * s.
+ * The intervals at which the host is described: `unknown_ms` until its engine has responded, and `known_ms` afterwards.
+ * A swarm learns of a change within 20 s.
  */
 const unknown_ms = 1_000
 const known_ms = 10_000
@@ -47,6 +47,7 @@ export const keepDescription: (
     refresh,
   )
   yield* Effect.forkScoped(Effect.forever(again))
-  // This applies even without an engine, because a node that stops allowing something loses the tasks that need it.
+  // The allowances apply even without an engine, because a node that stops allowing something loses the tasks that need
+  // it.
   return () => known ?? withOwn(describeSystem(nodeName))
 })

@@ -10,7 +10,7 @@ const step_ms_min = 250
 /** How often the clocks are read when nothing else reads them. */
 const watch_ms = 1_000
 
-/** A longer gap between two readings means that the process did not run. */
+/** The gap between two readings above which the process counts as having been paused. */
 const pause_ms_min = 2_500
 
 export type ClockEvent =
@@ -48,7 +48,7 @@ export class HostClock {
     let now = this.#monotonic()
     let offset = this.#readWall() - now
     if (Math.abs(offset - this.#state.wallOffset) > step_ms_min) {
-      // The process may have been interrupted between the two readings.
+      // The clocks are read again, because the process may have been interrupted between the two readings.
       now = this.#monotonic()
       offset = this.#readWall() - now
     }

@@ -41,17 +41,17 @@ import { callEngine } from "./engine-client.ts"
 
 /** The engine of this node, real or simulated. */
 export interface EngineRunner {
-  /** The address of its API. */
+  /** The address of the engine's API. */
   readonly address: UnixAddress
   readonly isSimulated?: true
-  /** The folders of this host that a simulated engine has. */
+  /** A simulated engine's use of this host's folders. */
   readonly hostFolders?: HostFolders
-  /** Sends it a command of this node's agent. The responses arrive through `event`. */
+  /** Sends the engine a command of this node's agent. The responses arrive through the option `event`. */
   readonly command: (nodeId: string, number: number, command: EngineCommand) => void
   readonly volumes: DaemonVolumes
   /** The engine's description of its host. */
   readonly describe: Effect.Effect<NodeDescription, ApiError>
-  /** What the containers of a simulated engine use. If absent, the host's own usage counts. */
+  /** The CPU and memory use of a simulated engine's containers. If this is absent, the host's own usage is measured. */
   readonly usage?: () => NodeUsage
   /** Where this host reaches the container of one of its tasks; undefined while it does not run. */
   readonly addressOf: (taskId: string) => TaskAddress | undefined
@@ -94,7 +94,7 @@ export interface EngineRunnerOptions {
   readonly dataDir: string
   /** Where the daemon serves its API to tasks. */
   readonly taskSocket?: string | undefined
-  /** The daemon's other sockets. A task that mounts one gets `taskSocket` too. */
+  /** The daemon's API sockets for operators. A task that mounts one of them gets `taskSocket` instead. */
   readonly operatorSockets?: ReadonlyArray<string> | undefined
   /** The address that ports are published on. */
   readonly publishAddr: string
@@ -122,8 +122,8 @@ export const openEngine: OpenEngine = (options) => {
 }
 
 /**
- * How long GET /info is cached, because it makes the engine start several programs. Every second description then asks
- * the engine: every 20 s, as in Swarm.
+ * How long GET /info is cached, because it makes the engine start several programs. The host is described every 10 s,
+ * so the engine is queried every 20 s, as in Swarm.
  */
 const engineFacts_ms = 15_000
 

@@ -21,7 +21,10 @@ const askEngine = (engine: UnixAddress, path: string): Effect.Effect<unknown> =>
     Effect.map((answer) => answer ?? {}),
   )
 
-/** Ports and an address pool that do not collide with the engine's own swarm. Undefined if it has none. */
+/**
+ * Ports and an address pool that do not collide with the engine's own swarm. Undefined if the engine is not in swarm
+ * mode.
+ */
 export const addressingBeside = (engine: UnixAddress): Effect.Effect<Addressing | undefined> =>
   Effect.flatMap(engineInfo(engine), (info) =>
     isInSwarmMode(info)
@@ -29,7 +32,7 @@ export const addressingBeside = (engine: UnixAddress): Effect.Effect<Addressing 
       : Effect.succeed(undefined),
   )
 
-/** A pool that the host has no route to. Docker's own, 10.0.0.0/8, begins where clouds put their hosts. */
+/** An address pool that the host has no route to. Docker's default, 10.0.0.0/8, begins where clouds put their hosts. */
 export const freePool = (engine: UnixAddress): Effect.Effect<string | undefined> =>
   Effect.map(addressUsage(engine, {}), (used) => freeAddressing([used]).pool)
 

@@ -95,8 +95,8 @@ export const isDataDirHeld = (path: string): Effect.Effect<boolean> =>
   })
 
 /**
- * Path of a socket in a folder. If that is too long for a socket address, a path among temporary files that is derived
- * from it.
+ * The path of a socket in a folder. If it is too long for a socket address, the result is a path in the temporary
+ * folder, derived from its hash.
  */
 export function socketIn(folder: string, name: string): string {
   const path = join(resolve(folder), name)

@@ -6,7 +6,7 @@ import * as Schema from "effect/Schema"
 import { newerDataMessage, type Written } from "../../../core/format.ts"
 import { flushFile, flushFolder } from "./flush.ts"
 
-/** A file written by this program cannot be read. The message names the file and the position. */
+/** The error for a file that this program wrote and cannot read. The message names the file and what is wrong. */
 export class PrivateFileError extends Schema.TaggedError<PrivateFileError>()("PrivateFileError", {
   message: Schema.String,
 }) {}
@@ -36,7 +36,10 @@ export function removePrivateFile(path: string): void {
 
 type Content = string | Uint8Array | AsyncIterable<Uint8Array>
 
-/** As `writePrivateFile`, without blocking. Each attempt writes a new file, because a failed flush may have dropped the data. */
+/**
+ * Replaces a file like `writePrivateFile`, but without blocking. Each attempt writes a new file, because a failed flush
+ * may have dropped the data.
+ */
 export async function savePrivateFile(path: string, content: Content): Promise<void> {
   const next = `${path}.next`
   await rm(next, { force: true })

@@ -1,16 +1,21 @@
 import { readdirSync, readFileSync } from "node:fs"
 import type { Instant, Millis } from "../../../core/instant.ts"
 
-/** Readings are a second apart. A longer gap means that the process has stood still. */
+/**
+ * The longest normal gap between readings, which are a second apart. A longer one means that the process was stalled.
+ */
 const gap_ms_max = 1_500
 
 /** The host lacks CPU if the daemon has been kept waiting for half of a window of this length. */
 const window_ms = 30_000
 
-/** The most that one wait counts for. One long pause, such as a suspended laptop's, is no lack of CPU. */
+/**
+ * The maximum that a single wait contributes, so that one long pause, as of a suspended laptop, is not reported as a
+ * lack of CPU.
+ */
 const wait_ms_max = 5_000
 
-/** Counters since the process began. */
+/** The process's CPU time and its threads' waiting times since it started. */
 export interface CpuTimes {
   readonly used_ms: Millis
   /** For each thread, how long it was ready to run but had no core. */
@@ -60,7 +65,7 @@ export class CpuHealth {
       { at, ms: Math.min(kept_ms, wait_ms_max) },
     ]
     const share = this.#waits.reduce((sum, { ms }) => sum + ms, 0) / window_ms
-    // Each change is written to the Raft log, so the report ends at a lower share than it begins.
+    // Each change is written to the Raft log, so a lower threshold for recovery keeps the report from flapping.
     this.#isLacking = share >= (this.#isLacking ? 0.25 : 0.5)
   }
 }

@@ -3,13 +3,16 @@ import { type DiskReport, slowFlush_ms } from "../../../core/model/node.ts"
 import { StorageError } from "../../../raft/storage/sqlite.ts"
 import type { CpuHealth } from "./cpu-health.ts"
 
-/** A single flush of this length is reported, even before it has ended. */
+/** The duration from which a single flush is reported as slow, even before it has ended. */
 const stalled_ms = 2_000
 
 /** A write with a checkpoint takes up to this many flushes. */
 const write_flushes = 4
 
-/** A disk is probed after this long without a write. One with a problem is probed sooner, to notice its recovery. */
+/**
+ * How long a disk may go without a write before it is probed. One with a problem is probed sooner, to notice its
+ * recovery.
+ */
 const probe_ms = { well: 30_000, unwell: 5_000 }
 
 /**

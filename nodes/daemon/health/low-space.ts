@@ -13,8 +13,8 @@ export const isNearlyFull = (free_bytes: number, total_bytes: number, wasLow: bo
   free_bytes < Math.min(total_bytes * spareShare, spare_bytes_max) * (wasLow ? 1.2 : 1)
 
 /**
- * The first of these folders whose disk is nearly full. `before` is the previous result. The daemon may not be able to
- * see an engine's folder.
+ * The first of these folders whose disk is nearly full. `before` is the previous result. A folder that cannot be read,
+ * as the engine's may be, is skipped.
  */
 export const findLowSpace = (
   folders: ReadonlyArray<string>,

@@ -19,7 +19,7 @@ const timeout_s = 30
  */
 const quote_ms_max = 5_000
 
-/** The length limit of the details. Chat services refuse longer messages. */
+/** The maximum length of an alert's details, in characters. Chat services refuse longer messages. */
 const details_max = 3_000
 
 interface Options {
@@ -83,8 +83,8 @@ function redacted(problem: Problem, { services }: ClusterStatus): Problem {
 }
 
 /**
- * What `drydock why` prints below the cause. Only these details contain lines of logs, so a command has to ask for
- * them.
+ * Builds an alert's details: what `drydock why` prints below the cause. It is the only part of an alert with log lines,
+ * so a command gets those only if it reads DRYDOCK_DETAILS.
  */
 const readDetails: (options: Options, problem: Problem) => Effect.Effect<string> = Effect.fnUntraced(function* (
   { quote },
@@ -112,7 +112,7 @@ const runCommand = ({ command, nodeName }: Options, alert: Alert, details: strin
     child.on("exit", (code, signal) =>
       resume(Effect.succeed(code === 0 ? undefined : `it exited with ${code ?? signal}`)),
     )
-    // Most commands do not read it.
+    // Write errors are ignored, because most commands do not read their input.
     child.stdin?.on("error", () => undefined).end(`${JSON.stringify({ ...problem, State: state })}\n`)
     return Effect.sync(() => {
       try {

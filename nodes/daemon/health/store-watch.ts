@@ -18,7 +18,7 @@ export class StoreWatch {
     this.#log = log
   }
 
-  /** `bytes` is the store's current size. */
+  /** Logs a change in how full the store is. `bytes` is its current size. */
   observe(bytes: number): void {
     const isNews = this.#warnedAt === 0 || (this.#warnedAt < limits.storeBytes && bytes >= limits.storeBytes)
     const warnings = storeWarnings(bytes)

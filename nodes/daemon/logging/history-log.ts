@@ -6,8 +6,8 @@ import { sentence } from "../../protocol/history.ts"
 import type { Log } from "./log.ts"
 
 /**
- * Logs the deploys and the causes in an entry. Only the leader calls it. Nodes and elections have log lines of their
- * own.
+ * Logs the history records that a Raft entry writes, such as deploys and the causes of task changes. Only the leader
+ * calls it. Records of nodes and elections are skipped, because those have log lines of their own.
  */
 export function logHistory(log: Log, store: Reader, changes: ReadonlyArray<Applied>): void {
   for (const { table, after: record } of changes) {

@@ -5,7 +5,8 @@ import { isStopped } from "../../manager/dispatcher/node-records.ts"
 import type { Log } from "./log.ts"
 
 /**
- * Logs what an entry means for nodes, and for the tasks of nodes that went down or came back. Only the leader calls it.
+ * Logs what a Raft entry means for nodes, and for the tasks of nodes that went down or came back. Only the leader calls
+ * it.
  */
 export function logNodeEvents(log: Log, changes: ReadonlyArray<Applied>): void {
   const down = new Map<string, string>()

@@ -58,7 +58,7 @@ export class ClusterMetrics {
     for (const { table, id, before, after } of changes) {
       if (table === "services" && after === undefined) this.#failures.delete(id)
       if (!isLeader || table !== "tasks" || after === undefined || !hasFailed(after) || hasFailed(before)) continue
-      // A manager that restarts applies the entries of its log again.
+      // A manager that restarts applies its log again, so failures from before its start are not counted.
       if (Date.parse(after.UpdatedAt) < this.#startedAt) continue
       this.#failures.set(after.ServiceID, (this.#failures.get(after.ServiceID) ?? 0) + 1)
     }

@@ -9,8 +9,9 @@ import type { Interfaces } from "./host-address.ts"
 const interval_ms = 5_000
 
 /**
- * The addresses that a node should have; undefined if its own is gone and has no clear successor. `preferred` chooses
- * among several. Only the same interface counts: a node whose VPN is down must not move to its public address.
+ * The addresses that a node should have now. Undefined if the host has lost the node's address and has no clear
+ * replacement. `preferred` chooses among several. Only the same interface counts: a node whose VPN is down must not
+ * move to its public address.
  */
 export function currentAddresses(
   own: OwnAddresses,

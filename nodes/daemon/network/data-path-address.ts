@@ -8,7 +8,7 @@ import type { Identity } from "../../node/identity.ts"
 import { parseHostPort } from "../config.ts"
 
 /**
- * The new address for this host's frames, if it no longer has the one that it joined with. It is the address from which
+ * The new data path address of this host, if it no longer has the one that it joined with. It is the address from which
  * the host reaches the managers. A host behind NAT never had its address on an interface, and keeps it.
  */
 export const findMovedAddress = (identity: Identity): Effect.Effect<string | undefined> => {

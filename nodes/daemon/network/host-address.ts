@@ -11,7 +11,10 @@ export type Interfaces = Readonly<
   Record<string, ReadonlyArray<{ address: string; family: string; internal: boolean }> | undefined>
 >
 
-/** Whether an engine or this daemon made an interface for containers. No other host reaches this one there. */
+/**
+ * Whether an engine or this daemon made an interface for containers. Other hosts cannot reach this host on such an
+ * interface.
+ */
 const isOfContainers = (name: string): boolean => /^(docker|br-|veth|d[dinv]-)/.test(name)
 
 /** The address to advertise when the host has only one candidate. Rules and errors are swarmkit's. */

@@ -23,7 +23,7 @@ export const mayExamine = (
 
 export interface NetworkDoctorOptions {
   readonly nodeId: () => string
-  /** Returns undefined if this node's networks do not span hosts. `missing` gives the reason. */
+  /** Returns this node's examiner, or undefined if its networks do not span hosts. `missing` then gives the reason. */
   readonly examiner: () =>
     | Pick<NetworkExaminer, "networks" | "ping" | "silentPeers" | "probe" | "probePorts" | "report">
     | undefined
@@ -53,7 +53,7 @@ export class NetworkDoctor {
   readonly #options: NetworkDoctorOptions
   #round = watchRound
   #busy = 0
-  /** The nodes from which nothing arrives. */
+  /** The nodes from which no packets arrive. "told" means that a warning was logged. */
   #unheard = new Map<string, "new" | "told">()
 
   constructor(options: NetworkDoctorOptions) {
@@ -110,7 +110,8 @@ export class NetworkDoctor {
       const unheard = new Map<string, { readonly networkId: string; readonly address: string; readonly port: number }>()
       for (const networkId of examiner?.networks ?? []) {
         yield* examiner?.ping(networkId, watchRound) ?? Effect.void
-        // A report starts programs, and most often the failure detector has heard from every node.
+        // A report starts programs, so it is skipped if the failure detector has heard from every node, as it usually
+        // has.
         if (examiner?.silentPeers(networkId).every((nodeId) => heard.has(nodeId))) continue
         const { device, peers } = yield* this.#answer({ networkId, round: watchRound, act: "report" })
         if (device === undefined) continue
@@ -123,7 +124,7 @@ export class NetworkDoctor {
       const before = this.#unheard
       this.#unheard = new Map([...unheard.keys()].map((nodeId) => [nodeId, before.get(nodeId) ?? "new"]))
       for (const [nodeId, { networkId, address, port }] of unheard) {
-        // A node that is down sends nothing either.
+        // A node that is down sends no packets either, so only one that responds is warned about.
         if (before.get(nodeId) !== "new" || !(yield* this.#isThere(nodeId, networkId))) continue
         this.#unheard.set(nodeId, "told")
         this.#options.warn(
@@ -133,7 +134,7 @@ export class NetworkDoctor {
     }).pipe(orReport("cannot check the paths to other nodes"))
   }
 
-  /** Whether a node responds, and has this one among its peers. */
+  /** Whether another node responds, and lists this node among its peers on the network. */
   #isThere(nodeId: string, networkId: string): Effect.Effect<boolean> {
     return Effect.map(this.#ask(nodeId, { networkId, round: watchRound, act: "report" }), (report) => {
       const own = this.#options.nodeId()

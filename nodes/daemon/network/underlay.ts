@@ -4,7 +4,10 @@ import type { SwarmNode } from "../../node/swarm-node.ts"
 import { parseHostPort } from "../config.ts"
 import { findNat } from "./data-path-address.ts"
 
-/** The nodes that this one has links to: a worker's managers, or all nodes for a manager. */
+/**
+ * What this node knows of the network between hosts: the addresses of its managers (of all nodes, on a manager), a
+ * manager's join port, and any NAT.
+ */
 export function knownUnderlay(node: SwarmNode | undefined): Underlay {
   const { identity, manager } = node ?? {}
   const managers = (identity?.managers ?? []).flatMap(({ addr }) => parseHostPort(addr, 0)?.host ?? [])

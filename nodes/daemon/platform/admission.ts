@@ -11,7 +11,10 @@ import type { AdmissionDecider } from "../../transport/server/admission.ts"
 import { wireRoot } from "./certificate-authority.ts"
 import { credentialsOf } from "./credentials.ts"
 
-/** Issues certificates for joining nodes. The leader decides whether a node may join; this manager signs. */
+/**
+ * Decides on requests to join or to renew a certificate. The leader admits the node, and this manager supplies the root
+ * to sign with.
+ */
 export const admitThrough =
   (node: () => SwarmNode): AdmissionDecider =>
   (wanted) =>
@@ -56,10 +59,7 @@ export const ask = (
     node.control.request(request, (answer) => resume(fromAnswer(answer)), { streams })
   })
 
-/**
- * Checks that the response to a join or a renewal is an Admission. The type of a response is only known as a body to
- * send on.
- */
+/** Checks that the response to a join or a renewal is an Admission. The cluster's responses are untyped. */
 const admission = (answer: unknown): Effect.Effect<Admission, ApiError> =>
   isAdmission(answer) ? Effect.succeed(answer) : Effect.fail(apiError(500, "no admission"))
 

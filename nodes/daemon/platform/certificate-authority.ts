@@ -20,7 +20,7 @@ import { createRequest } from "../../transport/ca/x509.ts"
 import type { Credentials } from "../../transport/credentials.ts"
 import { credentialsOf, credentialsWith, encodeCredentials, type NodeCredentials } from "./credentials.ts"
 
-/** Requests certificates from managers, one attempt for each call. Undefined if no manager could be reached. */
+/** Requests certificates from managers, one attempt for each call. The reply is "unreached" if no manager responds. */
 export interface CertificateClient {
   readonly join: (joining: JoinParameters) => Effect.Effect<CertificateReply>
   readonly renew: (identity: Identity, credentials: Credentials) => Effect.Effect<CertificateReply>

@@ -6,7 +6,7 @@ import type { Credentials } from "../../transport/credentials.ts"
 
 /** The `material` of a real node's certificate: keys, certificates, and the key that encrypts its manager's storage. */
 export interface NodeCredentials extends Credentials {
-  /** A key of 32 bytes. It stays the same for the whole life of the node in its swarm. */
+  /** The 32-byte key that encrypts the node's storage. It stays the same for as long as the node is in its swarm. */
   readonly dataKey: Uint8Array
 }
 

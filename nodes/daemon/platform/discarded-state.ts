@@ -20,8 +20,9 @@ import { savePrivateFile } from "../files/private-file.ts"
 import { type ChunkFolder, checkSpace } from "../shipping/chunk-folder.ts"
 
 /**
- * Whether a working majority is replaced, although nobody has demoted it. Only a recovery does that, and it may lack
- * their writes. Any other former manager must keep no secrets.
+ * Whether `successors` leave out a majority of the managers of a working cluster, although nobody has demoted them.
+ * Only a recovery does that, and it may lack their writes, so their state is saved. Any other former manager must keep
+ * no secrets.
  */
 export function isMajorityReplaced({ store, leaderId }: Manager, successors: ReadonlyArray<ManagerAddress>): boolean {
   const members = store.find("nodes", "group", "member")
@@ -51,7 +52,7 @@ export async function saveDiscardedState(
   const save = (parts: Stream.Stream<Uint8Array, ApiError>): Promise<void> =>
     savePrivateFile(path, packBackup(Stream.toAsyncIterable(parts), key ? { text: key, isRandom: true } : undefined))
 
-  // The state exists nowhere else, so it does not wait for the layers, which may not even fit on the disk.
+  // The state exists nowhere else, so it is saved first without the layers, which may not even fit on the disk.
   await save(Stream.make(encodeHeader(header), snapshot))
   if (images.length === 0) return path
 

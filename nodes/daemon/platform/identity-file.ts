@@ -97,7 +97,10 @@ export class IdentityFile implements IdentityStorage {
     else this.#idle.push(done)
   }
 
-  /** Finishes the writes in progress, unless the disk refuses them. No callback is called any more. */
+  /**
+   * Finishes the writes in progress, unless the disk refuses them. The callbacks of saves and of `whenIdle` are no
+   * longer called.
+   */
   async close(): Promise<void> {
     this.#isClosed = true
     clearTimeout(this.#retry)

@@ -25,7 +25,9 @@ export interface NodeLinksOptions {
   readonly log: Log
   readonly received: (from: Peer, envelope: Envelope) => void
   readonly up: (nodeId: string) => void
-  /** `timedOut` means that the node did not close the connection, and may only be slow. */
+  /**
+   * Called when the link to a node goes down. `timedOut` means that the node did not close it, and may only be slow.
+   */
   readonly down: (nodeId: string, timedOut: boolean) => void
   readonly cloneRefused: (nodeId: string, address: string) => void
   readonly refusedAsClone: () => void
@@ -42,7 +44,7 @@ export interface NodeLinksOptions {
   readonly closed: () => void
 }
 
-/** What this node has open at present: its links, and its port if it is or was a manager. */
+/** What this node has open at present: its links, and its port if it is or was a manager, or `linkTo` was called. */
 interface Open {
   readonly scope: Scope.Closeable
   readonly clusterId: string
@@ -72,7 +74,7 @@ export class NodeLinks implements Links {
   /** The messages that were sent before the links were open, as a host's first messages are. */
   #queued: Array<readonly [nodeId: string, envelope: Envelope]> = []
   #open: Open | undefined
-  /** Openings and closings happen one after the other. */
+  /** The end of the queue in which links and ports are opened and closed, one change at a time. */
   #lastChange: Promise<void> = Promise.resolve()
 
   constructor(options: NodeLinksOptions) {
@@ -101,7 +103,7 @@ export class NodeLinks implements Links {
     }
     const links = this.#open?.links
     if (!this.#addresses.has(nodeId)) links?.setAddress(nodeId, addr)
-    // There is no link yet: asking for a stream dials.
+    // Opening a stream makes the links dial the node. The stream itself is not needed.
     links?.openStream(nodeId, {}).destroy()
   }
 

@@ -15,7 +15,7 @@ export const listenError = (where: HostPort): Promise<string | undefined> =>
     server.listen({ ...where, exclusive: true }, () => server.close(() => resolve(undefined)))
   })
 
-/** The text of an error. For one of them, Linux uses other words than libuv. */
+/** The text of a listen error. For EADDRNOTAVAIL it is Linux's wording, which differs from libuv's. */
 function reason({ code, errno, message }: NodeJS.ErrnoException): string {
   if (code === "EADDRNOTAVAIL") return notOwnAddress
   return (errno === undefined ? undefined : getSystemErrorMap().get(errno)?.[1]) ?? message

@@ -27,9 +27,9 @@ export class LiveMemberStorage implements MemberStorage {
   readonly #options: LiveMemberOptions
   #thread: StorageThread | undefined
   #database: OpenDatabase | undefined
-  /** Opening, closing and deleting the database take turns. This resolves after the last one. */
+  /** The queue in which the database is opened, closed and deleted. It resolves after the last queued operation. */
   #turns: Promise<void> = Promise.resolve()
-  /** Ends the turn of a load that is no longer wanted. */
+  /** Aborts a load that is no longer wanted, so that the queue does not wait for it. */
   #loading: AbortController | undefined
 
   constructor(options: LiveMemberOptions) {

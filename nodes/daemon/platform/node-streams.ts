@@ -4,7 +4,7 @@ import { joinStreams } from "../../transport/join-streams.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
 import type { NodeLinks } from "./links.ts"
 
-/** What streams to other nodes need of this one. */
+/** What this node needs to open streams to other nodes. */
 export interface NodeStreamOptions {
   readonly nodeId: string
   readonly links: Pick<NodeLinks, "openStream" | "peers">
@@ -13,8 +13,8 @@ export interface NodeStreamOptions {
 }
 
 /**
- * A stream to another node: over the link to it if there is one, else by way of the leader. Destroyed with an error
- * when there is no way.
+ * Opens a stream to another node: over the direct link if there is one, or else through the leader. If neither is
+ * possible, the stream is destroyed with an error.
  */
 export function openToNode({ nodeId, links, leader }: NodeStreamOptions, to: string, header: StreamHeader): Duplex {
   const direct = links.peers().some(({ id }) => id === to)
@@ -27,8 +27,8 @@ const check_ms_min = 1_000
 const check_ms_max = 60_000
 
 /**
- * Like `openToNode`, but for large amounts of data, which should not pass through the leader. A stream that does is
- * ended as soon as there is a direct link.
+ * Like `openToNode`, but for large amounts of data, which should not pass through the leader. It dials the node, and a
+ * stream through the leader is destroyed as soon as there is a direct link.
  */
 export function openDirectly(
   options: NodeStreamOptions & { readonly links: Pick<NodeLinks, "linkTo"> },
@@ -52,8 +52,7 @@ export function openDirectly(
 }
 
 /**
- * Passes a stream on over a direct link, and never relays it twice: it came here because this node has a link to its
- * target.
+ * Relays a stream to its target over a direct link, and destroys it if there is none. A stream is never relayed twice.
  */
 export function relayStream(links: NodeStreamOptions["links"], header: StreamHeader, to: string, stream: Duplex): void {
   stream.on("error", () => undefined)
@@ -64,7 +63,7 @@ export function relayStream(links: NodeStreamOptions["links"], header: StreamHea
 
 /**
  * Returns the node that opened a stream to this one: the peer, as its certificate shows, or the node for which the
- * leader relays it. A stream for another node is passed on.
+ * leader relays it. A stream for another node is relayed, and an invalid one is destroyed. Both return undefined.
  */
 export function senderOf(
   { nodeId, links, leader }: NodeStreamOptions,
@@ -75,7 +74,7 @@ export function senderOf(
   const { to, from } = header
   if (to === nodeId && from === undefined) return peer.id
   if (to === nodeId && typeof from === "string" && peer.id === leader()) return from
-  // A stream by way of a former leader is opened again by way of the new one.
+  // A stream that a former leader has relayed is refused. Its sender opens it again through the new leader.
   if (to === nodeId || typeof to !== "string") stream.destroy()
   else relayStream(links, { ...header, from: peer.id }, to, stream)
   return undefined

@@ -138,7 +138,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
         if (nodeId !== undefined) options.engine(nodeId, number, command)
       },
       volumes: volumes && ((command, emit) => volumes(command, (event) => guarded(() => emit(event)))),
-      // What a follower lacks is encoded and compressed in one step, as far as these windows allow.
+      // These windows are small, because all that they let through to a follower is encoded and compressed in one step.
       raftLimits: { inflight_max: 4, snapshotInflight_max: 8 },
       electionTimeout_ms: options.electionTimeout_ms,
       logAssertion: process.env.DRYDOCK_ASSERTIONS === "fatal" ? undefined : logAssertion,

@@ -23,7 +23,7 @@ const decodeFacts = Schema.decodeUnknownSync(Schema.Struct({ size: Schema.Int, p
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
-/** The frames before "exit". Throws if the stream ends in any other way. */
+/** Yields a stream's frames up to "exit". Throws if the stream ends in any other way. */
 async function* framesOf(stream: Duplex): AsyncGenerator<ExecFrame, void> {
   const reader = new ExecFrameReader()
   for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
@@ -55,7 +55,7 @@ function send(stream: Duplex, frame: ExecFrame): Promise<void> {
   })
 }
 
-/** A connection of a manager to itself. */
+/** A connected pair of streams, for an export or import on the manager's own node. */
 export function loopback(): readonly [Duplex, Duplex] {
   const [near, far] = duplexPair()
   near.once("close", () => far.destroy())
@@ -109,7 +109,7 @@ export function receiveExport(stream: Duplex, node: string): Effect.Effect<Expor
 
 /** Starts the upload of an archive to a node. The caller destroys the stream. */
 export function uploadTo(stream: Duplex, node: string): ArchiveUpload {
-  // The node's only frame is its outcome. It stops reading when it fails, as on a full disk.
+  // The node sends only one frame, with the outcome. A node that fails, as on a full disk, stops reading.
   const outcome = framesOf(stream).next()
   outcome.catch(() => stream.destroy())
   const attempt = (act: () => Promise<unknown>) =>

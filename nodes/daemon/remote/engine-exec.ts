@@ -19,7 +19,10 @@ import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol
 import { engineUnreachable } from "../engine/engine-client.ts"
 import { connectToContainer } from "./task-port.ts"
 
-/** How often the exit code is looked for. An engine may close a command's output shortly before it records the code. */
+/**
+ * How many times a command is inspected for its exit code. An engine may close a command's output shortly before it
+ * records the code.
+ */
 const exitChecks_max = 40
 const exitCheck_ms = 50
 
@@ -37,7 +40,7 @@ class ExecSession {
   readonly #isSimulated: boolean
   readonly #client: Duplex
   readonly #clientGone = new AbortController()
-  /** The command, once it runs. */
+  /** The engine's path and the connection for the session's command. Undefined until the command runs. */
   #exec: { readonly path: string; readonly socket: Duplex; readonly readsInput: boolean } | undefined
 
   constructor(engine: TaskEngine, client: Duplex) {
@@ -75,7 +78,7 @@ class ExecSession {
     const start = this.#isSimulated ? forSimulatedEngine(read.success) : read.success
     const containerId = known ?? (await this.#findContainer(taskId))
     const container: ContainerInspect = Object(await this.#call({ path: `/containers/${containerId}/json` }))
-    // Managers reach tasks only, not the other containers of a host.
+    // Managers may reach only tasks, not the other containers of a host.
     if (objectAt(objectAt(container.Config).Labels)[taskIdLabel] !== taskId)
       return endSession(this.#client, errorFrame({ message: `container ${containerId} is not task ${taskId}` }))
     if (start.Forward) return this.#forward(container, start.Forward)

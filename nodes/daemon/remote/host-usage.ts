@@ -25,7 +25,10 @@ export class HostUsage {
     this.#read = read
   }
 
-  /** Measures the host. CPU use is the average since the last call. Without /proc, both values are absent. */
+  /**
+   * Measures the host. CPU use is the average since the last call, or over a short new interval if that call was more
+   * than `interval_ms_max` ago. Without /proc, both values are absent.
+   */
   readonly measure: Effect.Effect<NodeUsage> = Effect.gen({ self: this }, function* () {
     const isRecent = this.#last !== undefined && performance.now() - this.#last.at_ms <= interval_ms_max
     const before = isRecent && this.#last ? this.#last : this.#sample()

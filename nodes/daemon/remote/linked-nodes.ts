@@ -120,7 +120,8 @@ export class LinkedNodes implements NodeAccess {
       const store = this.#options.node()?.manager?.store
       if (store) return Effect.succeed(homeElsewhere(store, name, nodeId))
 
-      // Plain containers must work without a manager. A leader of an earlier release closes the stream.
+      // Every failure gives undefined, because standalone containers must work without a manager. A leader of an
+      // earlier release closes the stream.
       const to = leader()
       const stream =
         to === undefined ? undefined : links.openStream(to, { op: "volume-home", name, type: requestType, to })
@@ -251,7 +252,8 @@ function relaySession(client: Duplex, node: Duplex, name: string): void {
   let hasAnswered = false
   const onNodeClosed = (): void => {
     client.unpipe(node).resume()
-    // Later the stream may have stopped within a frame. The client then sees it end without an exit code.
+    // Once output has begun, the stream may have stopped within a frame, so no error frame can follow. The client then
+    // sees it end without an exit code.
     if (!hasAnswered) endSession(client, errorFrame(notAnswering(name)))
     else client.end()
   }

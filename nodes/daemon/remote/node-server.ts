@@ -54,7 +54,8 @@ export class NodeServer {
     const request = decodeRequest(header)
     if (Result.isFailure(request)) stream.destroy()
     else if (request.success.op === "volume-home") this.#nameHome(peer, request.success.name, stream)
-    // This is checked before relaying, too: the next node sees only this one's certificate.
+    // The peer must be a manager even for a request that is only relayed, because the target sees only this node's
+    // certificate.
     else if (!this.#isManager(peer)) stream.destroy()
     else if (to === nodeId) this.#answer(request.success, stream)
     else if (typeof to === "string" && relayed === undefined) this.#relay(request.success, to, stream)

@@ -20,7 +20,7 @@ const ExpectedCopy = Schema.Struct({
 })
 
 const NodeRequest = Schema.Union([
-  /** The stream then carries an exec session. `by` is the manager whose client asked, for the log. */
+  /** Starts an exec session, which the stream then carries. `by` is the manager whose client asked, for the log. */
   Schema.Struct({ op: Schema.Literal("exec"), taskId: Id, containerId: Schema.optional(Id), by: Id }),
   Schema.Struct({
     op: Schema.Literal("task-stats"),
@@ -41,7 +41,7 @@ const NodeRequest = Schema.Union([
     containerId: Id,
     stop: Schema.optional(Schema.Struct({ t: Schema.optional(Schema.String), signal: Schema.optional(Schema.String) })),
   }),
-  /** The stream then carries an archive: see archive-streams.ts. */
+  /** Exports a volume. The stream then carries its archive: see archive-streams.ts. */
   Schema.Struct({
     op: Schema.Literal("export-volume"),
     name: Schema.String,
@@ -49,9 +49,9 @@ const NodeRequest = Schema.Union([
     pause_ms_max: Schema.Finite,
   }),
   Schema.Struct({ op: Schema.Literal("stage-volume"), name: Schema.String }),
-  /** Sent to the leader. It is the only request that a worker may send. */
+  /** Asks the leader which node has a volume. It is the only request that a worker may send. */
   Schema.Struct({ op: Schema.Literal("volume-home"), name: Schema.String }),
-  /** Sent to the leader, which measures the nodes for all managers. */
+  /** Asks the leader for the usage of all nodes, which it measures on behalf of all managers. */
   Schema.Struct({ op: Schema.Literal("cluster-usage") }),
 ])
 
@@ -60,20 +60,20 @@ export type NodeRequest = typeof NodeRequest.Type
 export const decodeRequest = Schema.decodeUnknownResult(NodeRequest)
 
 /**
- * Tries again for a few seconds while there is no link: after an election, workers need a moment to connect to the new
- * leader. Measurements of nodes do not wait, because they are repeated anyway.
+ * Retries `open` for a few seconds while there is no link: after an election, workers need a moment to connect to the
+ * new leader. Measurements of nodes do not wait, because they are repeated anyway.
  */
 export const awaitLink = <A>({ op }: NodeRequest, open: Effect.Effect<A, ApiError>): Effect.Effect<A, ApiError> =>
   op === "usage" || op === "cluster-usage"
     ? open
     : Effect.retry(open, { while: ({ status }) => status === 503, schedule: Schedule.spaced(100), times: 30 })
 
-/** How an answer is read. A worker may send anything, so size and shape are checked. */
+/** The format and limits of a node's response. A worker may send anything, so size and shape are checked. */
 export interface AnswerFormat<A> {
   readonly decode: (value: unknown) => Result.Result<A, unknown>
   readonly bytes_max: number
   readonly timeout_ms: number
-  /** Statuses of the node's errors that the client gets too. Any other becomes 502. */
+  /** The statuses of a node's errors that are passed on to the client. Any other becomes 502. */
   readonly statuses?: ReadonlyArray<number>
 }
 
@@ -185,7 +185,7 @@ export const doneAnswer = {
   timeout_ms: 600_000,
 }
 
-/** A pull has no timeout here. The client decides how long it waits. */
+/** The format of the response to a pull. It has no timeout, because the client decides how long to wait. */
 export const pullAnswer = { ...doneAnswer, timeout_ms: Number.POSITIVE_INFINITY }
 
 /** Sends the result as JSON, `{ value }` or `{ error }`. The work stops if the manager gives up. */

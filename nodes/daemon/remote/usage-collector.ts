@@ -15,10 +15,13 @@ export interface UsageCollectorOptions {
 
 /** The least time between the starts of two rounds. */
 const round_ms = 2_000
-/** A round asks at most 100 nodes a second, so its cost per second does not grow with the cluster. */
+/**
+ * The number of nodes that are queried every `batch_ms`. At 100 nodes a second, the load does not grow with the
+ * cluster.
+ */
 const batchSize = 20
 const batch_ms = 200
-/** How much longer than a round a value is shown. */
+/** How long a measurement stays valid, in addition to the time that a round takes. */
 const age_ms_max = 15_000
 
 /** The CPU and memory use of all nodes, collected only while somebody reads it. */

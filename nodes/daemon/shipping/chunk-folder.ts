@@ -11,8 +11,8 @@ import { flushFile, flushFolder } from "../files/flush.ts"
 import { readPrivateFile } from "../files/private-file.ts"
 
 /**
- * The format of a folder without a version file. The folder has a format of its own, because it may be on another disk
- * or come from a backup.
+ * The format in which no chunk is encrypted, as in a folder without a version file. The folder is versioned separately
+ * from the data directory, because it may be on another disk or come from a backup.
  */
 const plainFormat = 1
 /** The format in which chunks may be encrypted. A folder gets it with its first encrypted chunk. */
@@ -39,7 +39,7 @@ const sealedFor = (hash: string): string => `drydock chunk ${hash}`
 /** Chunks as files that are named by their hashes. All I/O is off the main thread, which has heartbeats to send. */
 export class ChunkFolder {
   readonly #path: string
-  /** The names of the temporary files that this process writes begin with this. Others are left from a crash. */
+  /** The prefix of this process's temporary files. Temporary files with another prefix are left from a crash. */
   readonly #temporary = `partial-${randomUUID()}`
   #writes = 0
   readonly #keys: ChunkKeys

@@ -6,7 +6,10 @@ import { reporting } from "../../../core/unexpected.ts"
 import { accepted, connection, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { type StreamFailure, streamError } from "../../engine/client/stream-error.ts"
 
-/** How many images are compared at most. Each costs a request. */
+/**
+ * The most images whose layers are compared: of the same repository, or of any other if it has none. Each costs a
+ * request.
+ */
 const relatives_max = 3
 const strangers_max = 30
 
@@ -29,7 +32,10 @@ export async function layersOf(engine: UnixAddress, image: string): Promise<Read
   }
 }
 
-/** The diff IDs of the image itself if the engine has built it, or else of its latest versions, or of the newest images. */
+/**
+ * The diff IDs of local images that may share layers with `image`: the image itself if the engine has built it, or else
+ * the latest of its repository, or else the newest of all.
+ */
 export async function similarLayers(engine: UnixAddress, image: string): Promise<ReadonlyArray<ReadonlyArray<string>>> {
   // In the classic store, an image's ID is the digest of its config, and so is the tag of what it has built.
   const built = await layersOf(engine, `sha256:${image.slice(image.lastIndexOf(":") + 1)}`)
@@ -54,11 +60,11 @@ export async function shippedNames(engine: UnixAddress): Promise<ReadonlyArray<s
 /** Removes an image by its name and without force, so it stays under any other name. Returns whether the name is gone. */
 export async function removeUnused(engine: UnixAddress, image: string): Promise<boolean> {
   try {
-    // The engine itself protects only an image's last name.
+    // Containers that use the image are looked for here, because the engine protects only an image's last name.
     const users = await send(engine, { path: "/containers/json", query: { all: true, filters: { ancestor: [image] } } })
     if ((users.body as ReadonlyArray<unknown>).length > 0) return false
 
-    // It only has a parent if the classic builder made it, and that parent may be one of the user's images.
+    // `noprune` keeps the image's parent. Only the classic builder makes one, and it may be one of the user's images.
     await send(engine, { method: "DELETE", path: `/images/${image}`, query: { noprune: true } })
     return true
   } catch (error) {

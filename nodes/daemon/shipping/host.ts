@@ -21,10 +21,10 @@ export interface LiveShippingOptions {
   readonly failed: (error: unknown) => void
 }
 
-/** One output buffer has room for a whole chunk, so nothing is copied. */
+/** The options for unpacking a chunk. One output buffer has room for all of it, so nothing is copied. */
 const gunzipOptions = { maxOutputLength: limits.chunkBytes, chunkSize: limits.chunkBytes + 1 }
 
-/** Shipping on a real disk, and on an engine behind a socket. */
+/** Creates the disk and engine operations that image shipping needs on a real host. */
 export function liveShipping({ dataDir, folder, engine, log, failed }: LiveShippingOptions): ShippingHost {
   const settle = <A>(result: Promise<A>, done: Done<A>, status = 500): void => {
     const refusal = ({ code, message }: NodeJS.ErrnoException) => refuse(code === "ENOENT" ? 404 : status, message)

@@ -28,7 +28,7 @@ export function patchRoutes(gateway: Gateway, program: URL | undefined): Readonl
     Effect.map(uploadsOf(gateway), (uploads) => respond(() => start(program, job, uploads)))
 
   return [
-    // A client times this, to choose between a patch and the whole layer.
+    // A client times an upload to this route, to choose between a patch and the whole layer.
     route("POST", "/drydock/images/probe", (call) => Effect.as(call.bytes, nothing())),
     route("POST", "/drydock/images/index", (call) =>
       Effect.flatMap(call.read(Index), ({ value }) => answer({ index: value })),
@@ -43,7 +43,7 @@ function start(program: URL, job: PatchJob, uploads: Uploads): ChildProcess {
   const child = spawn(process.execPath, [fileURLToPath(program)], {
     stdio: ["pipe", "pipe", "inherit", "ipc"],
     serialization: "advanced",
-    // It makes no connections, and parsing those certificates would double the time of its start.
+    // The child makes no connections, and parsing the extra CA certificates would double its start time.
     env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
   })
   const send = (message: PatchJob | ChunkReply): void => {

@@ -6,14 +6,14 @@ import * as Semaphore from "effect/Semaphore"
 import * as Stream from "effect/Stream"
 import { progressLine, streamed } from "../../api/http/reply.ts"
 
-/** The maximum number of processes. Further requests wait for their turn. */
+/** The maximum number of child processes that one responder runs at a time. Further requests wait for their turn. */
 const processes_max = 2
 /** A cancelled import has this long to remove its temporary tag. */
 const cleanUp_ms = 10_000
 
 /**
- * Returns a function that answers a request with the JSON lines that a child process prints. So reading an image delays
- * no heartbeat, and leaves no memory behind. The process must exit when its input closes.
+ * Returns a function that answers a request with the JSON lines that a child process prints. In a child process,
+ * reading an image delays no heartbeat, and leaves no memory behind. The process must exit when its input closes.
  */
 export function programResponder(): (start: () => ChildProcess) => HttpServerResponse {
   const turns = Semaphore.makeUnsafe(processes_max)

@@ -59,7 +59,7 @@ function save(opened: ManagerStorage, { saves, prepared }: Requests["save"]): Re
   return { took_ms: performance.now() - started, hasRowsLeft: opened.hasRowsLeft }
 }
 
-/** Takes steps until one returns false. Saves that have arrived meanwhile go first. */
+/** Calls `step` until it returns false or the database is closed. Saves that arrive meanwhile run between the steps. */
 async function repeat(step: () => boolean): Promise<null> {
   do await setImmediate()
   while (storage !== undefined && step())

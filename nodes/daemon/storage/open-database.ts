@@ -8,12 +8,12 @@ import type { StorageThread } from "./thread.ts"
 const settle_ms_min = 1_000
 
 /**
- * That takes a flush, for which the next save has to wait. So on a slow disk, the delay is as long as this many
- * flushes.
+ * The least delay before the object tables are written, as a number of flushes. Writing them takes a flush for which
+ * the next save has to wait, so a slow disk needs a longer delay.
  */
 const settle_flushes = 10
 
-/** With more changes than this, they go to the thread at once, so that copying them never takes long. */
+/** The most applied changes that wait here. More go to the thread at once, so that copying them never takes long. */
 const noted_max = 250
 
 export interface DatabaseEvents {
@@ -43,7 +43,7 @@ export class OpenDatabase {
 
   async prepare(data: Uint8Array): Promise<void> {
     this.#prepared = data
-    // The save itself fails if the disk is still failing.
+    // An error is only reported here. If the disk is still failing, the snapshot's save fails too.
     await this.#thread.call("prepare", { data }).catch(this.#events.refused)
   }
 

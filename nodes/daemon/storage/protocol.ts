@@ -13,8 +13,8 @@ export interface Note {
 export interface Requests {
   readonly open: { readonly path: string; readonly key: Uint8Array }
   /**
-   * `prepared` is the position of a save whose snapshot comes without its data, because the thread has them from
-   * `prepare`.
+   * Writes saves durably. `prepared` is the position of a save whose snapshot comes without its data, because the
+   * thread has them from `prepare`. It is -1 if there is none.
    */
   readonly save: { readonly notes: ReadonlyArray<Note>; readonly saves: ReadonlyArray<Save>; readonly prepared: number }
   /** Writes a snapshot ahead of its save, in parts between which other saves pass. */
@@ -25,7 +25,9 @@ export interface Requests {
 
 export interface Results {
   readonly open: { readonly stored: PersistentState; readonly isCopy: boolean }
-  /** The saves are durable. */
+  /**
+   * The result of saves that are durable. `hasRowsLeft` means that applied changes have yet to be written to the rows.
+   */
   readonly save: { readonly took_ms: number; readonly hasRowsLeft: boolean }
   readonly prepare: null
   readonly rows: null

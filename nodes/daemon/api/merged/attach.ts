@@ -42,7 +42,9 @@ export interface NamedRequest {
   readonly body: unknown
 }
 
-/** The same request with the engine's network names. `release` frees the networks that were created for it. */
+/**
+ * A request in which swarm networks have the engine's names. `release` ends the leases on the networks that it needs.
+ */
 export interface TranslatedRequest extends NamedRequest {
   readonly release: () => void
 }
@@ -104,7 +106,7 @@ function placeIn(endpoint: Json, containerName: string, hostname?: unknown): Pla
   const given = new Set([containerName, ...(Array.isArray(Aliases) ? Aliases.map(String) : [])])
   const names = [...given].filter((name) => name !== "")
   const hasOwnHostname = typeof hostname === "string" && hostname !== "" && !given.has(hostname)
-  // These are its short ID, its name if the request has none, and its host name.
+  // The container gets more names later: its short ID, a generated name if the request has none, and its host name.
   const laterNames = 1 + Number(containerName === "") + Number(hasOwnHostname)
   return { names, laterNames, ...(typeof IPv4Address === "string" && IPv4Address !== "" && { address: IPv4Address }) }
 }
@@ -120,7 +122,7 @@ interface Names {
   readonly [name: string]: Names
 }
 
-/** The members of a request that this file reads. */
+/** The fields of a request to create a container that this file reads. */
 const creation: Names = {
   HostConfig: { NetworkMode: {}, Dns: {}, DnsOptions: {} },
   NetworkingConfig: { EndpointsConfig: {} },
@@ -128,7 +130,7 @@ const creation: Names = {
 const connection: Names = { Container: {}, EndpointConfig: {} }
 const endpointNames: Names = { Aliases: {}, IPAMConfig: { IPv4Address: {} }, MacAddress: {}, DriverOpts: {} }
 
-/** Gives these members of an object their canonical spelling, because the engine accepts them in any letter case. */
+/** Gives the fields listed in `names` their canonical spelling, because the engine accepts them in any letter case. */
 function named(object: Json, names: Names): Json {
   const known = new Map(Object.keys(names).map((name) => [name.toLowerCase(), name]))
   const members = Object.entries(object).map(([key, value]): [string, unknown] => {

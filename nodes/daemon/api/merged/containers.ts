@@ -25,8 +25,9 @@ export const showsNetworks = (method: string, url: string): boolean =>
   method === "GET" && /^\/containers\/([^/?]+\/)?json(\?|$)/.test(splitVersion(url).url)
 
 /**
- * Containers as the engine shows them, with the swarm's networks in place of the bridges behind them. Clients compare
- * these IDs with those of the networks they asked for; docker compose recreates containers whose IDs differ.
+ * The routes that list and inspect containers. They return the engine's response, with the swarm's networks in place of
+ * the bridges behind them. Clients compare these IDs with those of the networks they asked for; docker compose
+ * recreates containers whose IDs differ.
  */
 export const containerRoutes = (engine: UnixAddress): ReadonlyArray<Route> => [
   route("GET", "/containers/json", (call) => list(engine, call)),
@@ -141,8 +142,8 @@ function withoutOwnOption(endpoint: unknown): unknown {
 }
 
 /**
- * The name of a bridge's network. The bridge has that name, followed by the network's ID if the name was already taken
- * in the engine.
+ * The name of a swarm network, given its bridge's name. The bridge has the same name, followed by the network's ID if
+ * that name was already taken in the engine.
  */
 const ownName = (name: string, id: string): string => (name.endsWith(`.${id}`) ? name.slice(0, -id.length - 1) : name)
 

@@ -8,7 +8,9 @@ import type { UnixAddress } from "../../../engine/client/client.ts"
 import { callEngine } from "../../engine/engine-client.ts"
 import { swarmNetworkLabel } from "./networks.ts"
 
-/** Requests that the engine alone would answer wrongly, because it does not know the swarm's networks. */
+/**
+ * The routes for requests that the engine alone would answer wrongly, because it does not know the swarm's networks.
+ */
 export const engineWideRoutes = (engine: UnixAddress, gateway: Gateway): ReadonlyArray<Route> => [
   route("POST", "/networks/prune", (call) => pruneNetworks(engine, gateway, call)),
 ]

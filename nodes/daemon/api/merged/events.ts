@@ -24,7 +24,7 @@ export const eventRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArra
       const parameters = ["since", "until", "filters"].map((key) => [key, call.query(key)])
       const level = yield* ApiLevel
       const { contentType, encode } = eventFormat(gateway, call, level)
-      // Earlier engines send the same events in every API version.
+      // Engines before API 1.52 send the same events in every API version.
       const path = atLeast(engine.info.apiVersion, "1.52") ? `/v${level}/events` : "/events"
       const asked = openEngine(engine.address, {
         path,
@@ -39,7 +39,10 @@ export const eventRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArra
   ),
 ]
 
-/** The maximum number of lines that wait for a client. A client that reads more slowly is cut off. */
+/**
+ * The maximum number of pieces, each of whole lines, that wait for a client. A client that reads more slowly is cut
+ * off.
+ */
 const lines_max = 10_000
 
 /**

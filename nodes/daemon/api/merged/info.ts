@@ -10,8 +10,8 @@ import type { EngineState } from "../../engine/engine-state.ts"
 import { swarmModeWarning } from "../../engine/swarm-mode.ts"
 
 /**
- * GET /info: the engine's answer with the swarm's section. Clients ask for it before they list nodes, so it is answered without the engine, too: with what
- * this node knows of its host, and a warning.
+ * GET /info: the engine's response with the swarm's section. Clients request it before they list nodes, so it must work
+ * while the engine is down. It then has what this node knows of its host, and a warning.
  */
 export const infoRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/info", () =>

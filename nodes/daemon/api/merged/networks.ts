@@ -76,7 +76,7 @@ const inspect = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm
         const joined =
           error.status === 503 ? networkView && joinedNetwork(networkView, nodeId, name, verbose) : undefined
         if (joined) return Effect.map(withContainers(engine, joined), (whole) => json(whole))
-        // It may be one of the engine's own.
+        // The network may be a local one of the engine, which is down, so the engine's error is returned.
         if (isAway) return Effect.fail(found.failure)
         return Effect.fail(error.status === 503 ? notFound("network", name) : error)
       },

@@ -28,7 +28,7 @@ const unchanged: Change = (asked) => Effect.succeed({ ...asked, release: () => {
 export const refuseDistantVolumes =
   (engine: UnixAddress, gateway: Gateway, next: Change = unchanged): Change =>
   (asked) => {
-    // After any other error, the engine's own response to the request says more.
+    // Only a 404 counts as a missing volume. After other errors, the engine's own response to the request says more.
     const hasVolume = (name: string) =>
       Effect.match(callEngine(engine, { path: `/volumes/${name}` }), {
         onSuccess: () => true,
@@ -38,8 +38,8 @@ export const refuseDistantVolumes =
   }
 
 /**
- * POST /volumes/prune, which spares the cluster's data. `warn` is for users of the docker CLI, which does not print the
- * warnings.
+ * POST /volumes/prune, which spares the cluster's data. The warnings also go to `warn`, because the docker CLI does not
+ * print them.
  */
 export const volumePruneRoute = (engine: UnixAddress, gateway: Gateway, warn?: (message: string) => void): Route =>
   route("POST", "/volumes/prune", (call) =>
@@ -60,7 +60,7 @@ export const volumePruneRoute = (engine: UnixAddress, gateway: Gateway, warn?: (
 
 const removeVolumes = Effect.fnUntraced(function* (engine: UnixAddress, names: ReadonlyArray<string>) {
   const usage = names.length > 0 ? yield* callEngine(engine, { path: "/system/df", query: { type: "volume" } }) : {}
-  // API 1.52 has moved the list.
+  // API 1.52 has moved the list of volumes from `Volumes` to `VolumeUsage.Items`.
   const measured = [...listAt(objectAt(usage), "Volumes"), ...listAt(objectAt(usage, "VolumeUsage"), "Items")]
   const sizes = new Map(measured.map((volume) => [objectAt(volume).Name, Number(objectAt(volume, "UsageData").Size)]))
 
@@ -70,7 +70,7 @@ const removeVolumes = Effect.fnUntraced(function* (engine: UnixAddress, names: R
       callEngine(engine, { method: "DELETE", path: `/volumes/${encodeURIComponent(name)}` }),
     )
     if (Result.isSuccess(removal)) VolumesDeleted.push(name)
-    // It may be gone or in use by now.
+    // The volume may have been removed or mounted since it was listed.
     else if (![404, 409].includes(removal.failure.status)) return yield* Effect.fail(removal.failure)
   }
   const SpaceReclaimed = VolumesDeleted.reduce((sum, name) => sum + Math.max(0, sizes.get(name) || 0), 0)

@@ -18,7 +18,7 @@ export class AttachedClients {
   /** Forgets a container's newest client. Returns false if it has none. `name` begins with a slash. */
   take(id: string, name: string): boolean {
     const newest = [...this.#targets].findLast(
-      // The engine has ended its side if the container has exited since.
+      // A client that is no longer writable was attached to a run of the container that has exited since.
       ([client, target]) => client.writable && (id.startsWith(target) || name === `/${target}`),
     )
     return newest !== undefined && this.#targets.delete(newest[0])

@@ -8,10 +8,10 @@ import { forward } from "./forward.ts"
 import { readBody } from "./read-body.ts"
 import { writeError } from "./write-error.ts"
 
-/** The size limit of a body. No description of a container is larger. */
+/** The size limit of a body. It is ample for any request to create a container. */
 const bodyBytes_max = 4 * 1024 * 1024
 
-/** A request in the form that the engine gets. `release` is called when it has ended. */
+/** A request in the form that the engine gets. `release` is called when the request has ended. */
 export interface Changed {
   readonly url: string
   readonly body: unknown

@@ -12,8 +12,8 @@ const hopByHop = new Set([
 ])
 
 /**
- * End-to-end headers of a message, from raw headers (name, value, name, value, ...). Keeps their case and joins
- * repeated ones.
+ * End-to-end headers of a message, from raw headers (name, value, name, value, ...). Keeps their case, and collects the
+ * values of a repeated header in an array.
  */
 export function endToEnd(raw: ReadonlyArray<string>, replaced: OutgoingHttpHeaders = {}): OutgoingHttpHeaders {
   const without = new Set(Object.keys(replaced).map((name) => name.toLowerCase()))

@@ -10,7 +10,7 @@ import { endToEnd, headLines } from "./headers.ts"
 import { readBody } from "./read-body.ts"
 import { writeRawError } from "./write-error.ts"
 
-/** The size limit of a body that comes with an upgrade. That of exec start is short. */
+/** The size limit of a body that comes with an upgrade. The body of an exec start is far shorter. */
 const upgradeBodyBytes_max = 1024 * 1024
 
 /**
@@ -63,7 +63,10 @@ function bodyLength(request: IncomingMessage): number | undefined {
   return Number.isSafeInteger(length) && length >= 0 && length <= upgradeBodyBytes_max ? length : undefined
 }
 
-/** Takes `length` bytes off the connection; `rest` is what came with them. The connection is paused when `done` is called. */
+/**
+ * Reads `length` bytes from the connection, starting with `head`. `rest` is the surplus that arrived with them. The
+ * connection is not flowing when `done` is called.
+ */
 function readExactly(socket: Duplex, head: Buffer, length: number, done: (body: Buffer, rest: Buffer) => void): void {
   const finish = (bytes: Buffer) => done(bytes.subarray(0, length), bytes.subarray(length))
   if (head.length >= length) {

@@ -2,7 +2,7 @@ import type { ClientRequest, IncomingMessage } from "node:http"
 import { Writable } from "node:stream"
 import { MessageChannel } from "node:worker_threads"
 
-/** Transferring a buffer to a closed port frees it at once. */
+/** A closed message port, used to free buffers: transferring one to it frees the buffer at once. */
 const { port1: closedPort } = new MessageChannel()
 closedPort.close()
 
