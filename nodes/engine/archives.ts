@@ -22,7 +22,7 @@ export interface VolumeArchives {
   readonly stage: (volume: string, archive: AsyncIterable<Uint8Array>) => Promise<void>
 }
 
-/** The error if a node's volume of this name is not the data that the managers mean. */
+/** Why a node's volume of this name cannot be exported, as when it is not the current data. Undefined if it can. */
 export function exportError({ name, expected }: ExportRequest, { found, mark }: Inspected): string | undefined {
   if (found !== "plain") return `volume ${name} ${found === "absent" ? "does not exist" : "has a driver or options"}`
   const hasLeft = typeof mark === "object" && mark.left !== undefined

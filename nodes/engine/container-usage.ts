@@ -33,7 +33,7 @@ export interface Cpu {
 export function containerUsage(stats: Stats): ContainerUsage {
   const { memory_stats, pids_stats, networks = {}, blkio_stats } = stats
   const { usage = 0, limit = 0, stats: parts = {} } = memory_stats
-  // The kernel takes back inactive file pages when it needs them.
+  // Inactive file pages do not count as used, because the kernel reclaims them when it needs memory.
   const reclaimable = parts.total_inactive_file ?? parts.inactive_file ?? 0
   const blocks = (operation: string): number =>
     sum(

@@ -15,12 +15,12 @@ import type { LogEntry } from "../protocol/log-entry.ts"
  * reply to its `start`. An exit caused by `stop` is reported only in that command's reply.
  */
 export type EngineCommand =
-  /** `auth` has the registry credentials, as in the X-Registry-Auth header (base64url of JSON). */
+  /** Pulls an image. `auth` has the registry credentials, as in the X-Registry-Auth header (base64url of JSON). */
   | {
       readonly op: "pull"
       readonly image: string
       readonly auth?: string
-      /** It succeeds without a registry if the engine has the image. */
+      /** Whether a failed pull counts as a success if the engine already has the image. */
       readonly orLocal?: boolean
       /** For a shipped image: load all its layers, even if the engine lists it. */
       readonly reload?: boolean
@@ -32,13 +32,18 @@ export type EngineCommand =
   | { readonly op: "create"; readonly container: ContainerRequest }
   /** Sets the times of the project's files that a container mounts, before its start or while it runs. */
   | { readonly op: "retime"; readonly containerId: string; readonly mounts: ReadonlyArray<MountTimes> }
-  /** With `mayImport`, it first finds out whether the container is a database that will run its init scripts. */
+  /**
+   * Starts a container. With `mayImport`, it first finds out whether that is a database that will run its init scripts.
+   */
   | { readonly op: "start"; readonly containerId: string; readonly mayImport?: true }
-  /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
+  /** Stops a container with its stop signal (by default the image's own, or SIGTERM), and kills it after `grace_ms`. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
-  /** Makes the engine refuse every later start of a container, unless that runs. Its logs and files stay readable. */
+  /**
+   * Makes the engine refuse every later start of a container, unless the container is running now. Its logs and files
+   * stay readable.
+   */
   | { readonly op: "fence"; readonly containerId: string }
-  /** With `keepsVolumes`, its anonymous volumes stay. */
+  /** Removes a container. With `keepsVolumes`, its anonymous volumes stay. */
   | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
   /**
    * Reads what a container's health check has printed. With `afterExits`, the answer follows the events of all
@@ -47,7 +52,7 @@ export type EngineCommand =
   | { readonly op: "health"; readonly containerId: string; readonly afterExits?: true }
   /** Asks whether a user's `exec` runs a command in an unhealthy container. An idle shell does not count. */
   | { readonly op: "activity"; readonly containerId: string }
-  /** Runs a command in a running container. It is done when that has exited. */
+  /** Runs a command in a running container. The reply comes when the command has exited. */
   | { readonly op: "hook"; readonly containerId: string; readonly hook: Hook }
   /**
    * Lists the containers of this node's tasks, when the agent starts and after a name conflict. Several nodes may share
@@ -65,7 +70,10 @@ export type EngineCommand =
       readonly tail?: number
       readonly since?: Instant
     }
-  /** Holds back the events of a `logs` command, or lets them flow again. The engine may cut the command instead. */
+  /**
+   * Holds back the events of a `logs` command, or lets them flow again. The engine may end the command with `isCut`
+   * instead.
+   */
   | { readonly op: "logs-pause"; readonly command: number; readonly isPaused: boolean }
   /** Ends a `logs` command, which is then done at once; no event of it follows. */
   | { readonly op: "logs-stop"; readonly command: number }
@@ -77,34 +85,40 @@ export type PullCommand = Extract<EngineCommand, { readonly op: "pull" }>
 /** The error of a pull after `pull-stop`. */
 export const pullStopped = "context canceled"
 
-/** A pull starts again after this long without progress. */
+/**
+ * How long a pull may go without progress before it is restarted. The limit doubles after a stall, up to eight times
+ * this.
+ */
 export const pullStall_s = 120
 
 export interface ContainerRequest {
-  /** service.slot.taskID */
+  /** The container's name, such as SERVICE.SLOT.TASK_ID. */
   readonly name: string
   readonly spec: TaskSpec
-  /** com.docker.swarm.* and the spec's own. */
+  /** The container's labels: com.docker.swarm.* and those of the spec. */
   readonly labels: Readonly<Record<string, string>>
   readonly hostname?: string
-  /** The container's swarm networks, and the local ones that its spec names. Absent: the engine's default bridge. */
+  /**
+   * The container's swarm networks, and the local ones that its spec names. If this is absent, it is on the engine's
+   * default bridge.
+   */
   readonly networks?: ReadonlyArray<ContainerNetwork>
   /** The ports that are published in host mode. */
   readonly ports?: ReadonlyArray<PortConfig>
   readonly secrets?: ReadonlyArray<SecretFile>
   readonly configs?: ReadonlyArray<ConfigFile>
-  /** The ID of a container whose volumes and bind mounts it also gets. */
+  /** The ID of another container, whose volumes and bind mounts this one gets too. */
   readonly volumesFrom?: string
   /** Present if the volumes that the spec does not name outlast the container. */
   readonly kept?: KeptVolumes
-  /** Its log is rotated, unless the engine has its own setting. */
+  /** Set if the container's log is to be rotated. An engine's own log settings take precedence. */
   readonly rotatesLog?: true
-  /** Its health check, which may be the image's, gets the settings of `earlyChecks`. */
+  /** Set if the container's health check, which may be the image's, gets the settings of `earlyChecks`. */
   readonly checksEarly?: { readonly doublings: number }
 }
 
 export interface KeptVolumes {
-  /** Those that the managers have recorded. */
+  /** The volumes that the managers have recorded for the task. */
   readonly volumes: ReadonlyArray<TaskVolume>
   /** The prefix for the names of new anonymous volumes. Without it they are disposable. */
   readonly prefix?: string
@@ -122,7 +136,10 @@ export interface KeptVolumes {
  */
 export const fenceNetwork = "drydock-has-replaced-this-container"
 
-/** How many of a hook's last bytes of output are kept. Its error quotes fewer, so that no secret in those is cut off. */
+/**
+ * How many of a hook's last bytes of output are kept. A hook's error quotes fewer, so that a secret in the quoted part
+ * is whole and can be hidden.
+ */
 export const hookOutput_max = 4_096
 
 /** A swarm network (with `spec`), or a predefined local one (without `spec`; its ID is its name). */
@@ -132,7 +149,7 @@ export interface ContainerNetwork {
   readonly spec?: NetworkCreate
   /** Names under which others on the network find the container. */
   readonly aliases: ReadonlyArray<string>
-  /** What the cluster has allocated, in CIDR form. */
+  /** The addresses that the cluster has allocated to the container, in CIDR form. */
   readonly addresses: ReadonlyArray<string>
   readonly driverOpts?: Readonly<Record<string, string>>
 }
@@ -144,18 +161,18 @@ export interface ContainerSummary {
   readonly labels: Readonly<Record<string, string>>
   readonly state: "created" | "running" | "exited"
   readonly exitCode?: number
-  /** Running containers only. */
+  /** The ID of the container's main process. Absent unless the container is running. */
   readonly pid?: number
-  /** Absent when it has no health check. */
+  /** The container's health. Absent if it has no health check, and for an exited container whose last check passed. */
   readonly health?: Health
-  /** It was created but cannot start, because its secrets or configs were lost in a reboot. */
+  /** Set if the container was created but cannot start, because its secrets or configs were lost in a reboot. */
   readonly lacksFiles?: true
-  /** An earlier release has given it a mount through which it can reach the node's files. */
+  /** Set if an earlier release has given the container a mount through which it can reach the node's files. */
   readonly isUnsafe?: true
-  /** Its Docker socket is that of an earlier daemon. */
+  /** Set if the container's mounted Docker socket is that of an earlier daemon process, and no longer works. */
   readonly hasDeadSocket?: true
   readonly volumes?: ReadonlyArray<TaskVolume>
-  /** As `ports` of the answer to `start`. */
+  /** The host ports of a running container, as in the reply to `start`. */
   readonly ports?: ReadonlyArray<PortConfig>
 }
 
@@ -164,7 +181,10 @@ export type EngineReply =
   | { readonly op: "pull-stop" }
   | { readonly op: "unpack" }
   | { readonly op: "retime" }
-  /** `volumes` are those that the spec does not name. Unless they are kept, they may come only with the start. */
+  /**
+   * The reply to `create`. `volumes` are those that the spec does not name. Unless they are kept, they may be reported
+   * only with the start.
+   */
   | { readonly op: "create"; readonly containerId: string; readonly volumes?: ReadonlyArray<TaskVolume> }
   /**
    * `health` is "starting" if the spec or the image has a health check; the results follow as events. `ports`: the host
@@ -182,13 +202,13 @@ export type EngineReply =
   | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
   | { readonly op: "fence"; readonly isRunning: boolean }
   | { readonly op: "remove" }
-  /** The output and the exit code of the last run that has failed, as far as the engine keeps them. */
+  /** The reply to `health`: the output and exit code of the last failed health check that the engine still has. */
   | {
       readonly op: "health"
       readonly failedCheck: string
       readonly exitCode?: number
       readonly gap?: string
-      /** The last five, the oldest first. */
+      /** The last five runs of the health check, the oldest first. */
       readonly runs?: ReadonlyArray<HealthRun>
     }
   /** `failures` counts the consecutive failures of its health check. `retries` is how many make it unhealthy. */
@@ -213,7 +233,7 @@ export const healthRunOf = ({ End, ExitCode }: { readonly End: string; readonly 
 
 export type EngineEvent =
   | { readonly type: "done"; readonly command: number; readonly reply: EngineReply }
-  /** The engine's own words, e.g. "No such image: nosuch/image:1". */
+  /** A command has failed. `error` is in the engine's own words, such as "No such image: nosuch/image:1". */
   | { readonly type: "failed"; readonly command: number; readonly error: string }
   | {
       readonly type: "exited"
@@ -221,21 +241,24 @@ export type EngineEvent =
       readonly exitCode: number
       readonly error?: string
       readonly outOfMemory?: true
-      /** See `TaskStatus.Gap`. */
+      /** What a simulated engine lacks, if that made the container exit. See `TaskStatus.Gap`. */
       readonly gap?: string
-      /** With exit code 0: the engine had sent it a signal, as it does when it shuts down. */
+      /** Set if the exit code is 0 and the engine had sent the container a signal, as it does when it shuts down. */
       readonly wasSignalled?: true
-      /** With any exit code: the engine had asked it to stop, as for `docker stop`. */
+      /** Set if the engine had asked the container to stop, as for `docker stop`, whatever the exit code. */
       readonly wasStopped?: true
-      /** The engine has killed it without asking it to stop, as for `docker kill`. */
+      /** Set if the engine has killed the container without asking it to stop, as for `docker kill`. */
       readonly wasKilled?: true
     }
   /** Somebody else has started a container that did not run. Its exit is reported like any other. */
   | { readonly type: "revived"; readonly containerId: string }
   | { readonly type: "health"; readonly containerId: string; readonly health: Health }
-  /** The kernel has killed one of its processes. If that was the first one, its exit follows. */
+  /** The kernel's OOM killer has killed one of a container's processes. If that was the main one, `exited` follows. */
   | { readonly type: "out-of-memory"; readonly containerId: string }
-  /** News about a copy of a path, for one container or for all that mount it. */
+  /**
+   * Reports writes or set-aside files in the copy of a project path. Without `containerId`, it concerns all containers
+   * that mount the copy.
+   */
   | { readonly type: "volume"; readonly containerId?: string; readonly volume: TaskVolume }
   | { readonly type: "log"; readonly command: number; readonly entries: ReadonlyArray<LogEntry> }
   /** The engine is unreachable. What its containers did in the meantime is reported before `back`. */
@@ -248,13 +271,13 @@ export type EngineEvent =
 
 export const isNoSuchImage = (error: string): boolean => error.startsWith("No such image")
 
-/** Recognize the engine's errors for a missing container and for a name conflict. */
+/** Whether an engine's error says that a container does not exist. */
 export const isNoSuchContainer = (error: string): boolean => error.startsWith("No such container")
 /** Whether an error says that a container cannot start because it, or its network, is removed or being removed. */
 export const isPruned = (error: string): boolean =>
   isNoSuchContainer(error) || /marked for removal|(^|: )network \S+ not found$/.test(error)
 /** Whether an error says that another network has the subnet. */
 export const isSubnetTaken = (error: string): boolean =>
-  // For a network with an IP range, the engine notices that only later, and in other words.
+  // For a network with an IP range, the engine notices the overlap only later, and reports it in other words.
   /Pool overlaps|networks have overlapping IPv|failed to allocate gateway .*already in use/.test(error)
 export const isNameConflict = (error: string): boolean => error.startsWith("Conflict. The container name")

@@ -1,4 +1,4 @@
-// What real and simulated hosts report about a host folder.
+// Builds the report on a host folder, for real and simulated hosts.
 
 import { type FolderFacts, type FolderState, isReportablePath } from "../../core/model/data/folders.ts"
 import type { FolderJob, Inspected } from "./volumes.ts"

@@ -23,8 +23,8 @@ export interface FolderJob extends VolumeJob {
 /** What an agent asks of its host about volumes. The reply to each command for a job is its event, or `failed`. */
 export type VolumeCommand =
   /**
-   * Ends all transfers but these, and deletes the partial copies of other volumes. From now on the host reports volumes
-   * that are removed, if `watches`.
+   * Ends all transfers except `transfers`, and deletes the partial copies of other volumes. `watches` sets whether the
+   * host reports removed volumes from now on.
    */
   | { readonly op: "retain"; readonly transfers: ReadonlyArray<VolumeJob>; readonly watches: boolean }
   /** Lists the volumes that have marks. There is no reply if none has, or if the engine is down. */
@@ -76,7 +76,10 @@ export type VolumeCommand =
     } & VolumeJob)
   /** Removes the volume, unless a container uses it. The reply is `removed`. */
   | ({ readonly op: "discard" } & VolumeJob)
-  /** Gives the sealed copy the volume's name. It may be repeated. Only an unchanged ancestor is replaced. */
+  /**
+   * Gives the sealed copy the volume's name. It may be repeated. Existing files are deleted only if they are an
+   * unchanged earlier copy. Any others move to the volume `aside`.
+   */
   | ({ readonly op: "install"; readonly aside: string; readonly mark?: CopyMark | undefined } & VolumeJob)
 
 /**
@@ -114,11 +117,11 @@ export type VolumeEvent =
             readonly mark?: FoundMark
             readonly isEmpty?: boolean
             readonly containers: ReadonlyArray<MountingContainer>
-            /** What the volume mounts over the network. */
+            /** The network share that the volume mounts, if any. */
             readonly share?: string | undefined
-            /** Only of a host folder. */
+            /** What distinguishes a host folder from its copies. Absent for a volume. */
             readonly facts?: FolderFacts
-            /** A digest of the names and sizes of its files. */
+            /** A digest of a host folder's listing, if the job `wants` it. */
             readonly listing?: string
           }
         /** The reply to `list-writers`. It has no listing if the container does not exist. */

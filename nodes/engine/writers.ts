@@ -14,7 +14,7 @@ export interface ListedContainer extends Omit<Program<ListedMount>, "project" | 
   readonly id: string
   readonly name: string
   readonly labels: Labels
-  /** Also true while the container is paused, or its engine is about to restart it. */
+  /** Whether the container runs. That includes one that is paused, or that its engine is about to restart. */
   readonly isRunning: boolean
   readonly hasRestartPolicy: boolean
   /** The container's last run, by the engine's clock. A run that continues ends at the time of the listing. */
@@ -31,7 +31,8 @@ export interface WriterListing {
 }
 
 /**
- * At least the running containers that may be a database in one place. `root` is that place, without symbolic links.
+ * The possible database servers in one place. `containers` has at least the running ones, and `root` is that place
+ * without symbolic links.
  */
 export interface ServerListing {
   readonly root: string

@@ -23,9 +23,9 @@ export interface TcpAddress {
   readonly port: number
   /** A prefix for every path. */
   readonly prefix?: string
-  /** Certificates of the client and of the authority, as PEM. Without it the connection is plain HTTP. */
+  /** The certificates of the client and of the CA, as PEM. If this is absent, the connection is plain HTTP. */
   readonly tls?: TlsOptions
-  /** Makes the connections, where they go through a tunnel. */
+  /** The HTTP agent that opens the connections, if they go through a tunnel. */
   readonly agent?: Agent
 }
 
@@ -41,7 +41,7 @@ export interface ApiRequest {
   readonly headers?: Readonly<Record<string, string>>
   /** The body, which is sent as JSON. Bytes and streams are tar archives, and are sent as they are. */
   readonly body?: unknown
-  /** Aborting it closes the connection, also while the body of the response is read. */
+  /** A signal that closes the connection when it is aborted, even while the response's body is being read. */
   readonly signal?: AbortSignal
   /** Gets the headers of each interim response. */
   readonly onHints?: (headers: IncomingHttpHeaders) => void
@@ -54,7 +54,7 @@ export interface ApiResponse {
   readonly body: unknown
 }
 
-/** The engine refused a request. The message is its own. */
+/** Thrown when the engine refuses a request. The message is the engine's own. */
 export class StatusError extends Error {
   override readonly name = "StatusError"
   readonly status: number
@@ -140,7 +140,8 @@ async function begin(address: Address, { method = "GET", path, body, ...options 
     ...(options.signal && { signal: options.signal }),
   })
   outgoing.on("information", ({ headers }) => options.onHints?.(headers))
-  // Aborted just as the response ends, Node stops listening to the socket before it raises the error there.
+  // If a request is aborted just as its response ends, Node removes its listeners from the socket before it raises the
+  // error there.
   if (options.signal) outgoing.on("socket", (socket) => socket.off("error", ignore).on("error", ignore))
   if (body instanceof Readable) {
     body.on("error", (error) => outgoing.destroy(error))
@@ -181,7 +182,10 @@ function queryString(query: NonNullable<ApiRequest["query"]>): string {
   return members.length === 0 ? "" : `?${new URLSearchParams(members).toString().replaceAll("+", "%20")}`
 }
 
-/** How node:http reaches an engine. A local one gets a new connection for each request: it may close idle ones at any time. */
+/**
+ * The options with which node:http reaches an engine. A local engine gets a new connection for each request, because it
+ * may close idle ones at any time.
+ */
 export const connection = (address: Address): RequestOptions =>
   "socketPath" in address
     ? { createConnection: () => connect(address) }

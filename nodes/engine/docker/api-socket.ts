@@ -10,8 +10,8 @@ import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 
 /**
- * The sockets of the engine and the operator, and the daemon's socket that tasks get in their place, which is alone in
- * its folder.
+ * The API sockets for tasks. A mount of one in `replaced` (the engine's and the operator's) gets the socket `daemon`
+ * instead, which is alone in its folder.
  */
 export interface ApiSockets {
   readonly replaced: ReadonlyArray<string>

@@ -6,7 +6,7 @@ import type { Healthcheck, Mount } from "../../../core/model/container-spec.ts"
 export interface ContainerInspect {
   readonly Id: string
   readonly Name: string
-  /** The SELinux label of its files; empty without SELinux. */
+  /** The SELinux label of the container's files. Empty without SELinux. */
   readonly MountLabel?: string
   readonly Mounts?: ReadonlyArray<{
     readonly Name?: string

@@ -16,7 +16,7 @@ import { hasExited, type NetworkLease, type Networks, taskLabel } from "./networ
 const attach_ms = 20_000
 const retry_ms = 1_000
 const inspections_max = 16
-/** A running container that has not got its former address back after this time gets another. */
+/** How long a running container may wait for its former address before it gets another. */
 const reclaim_ms = 3_000
 
 /**
@@ -54,9 +54,9 @@ export class Attachments {
   readonly #pending = new Map<string, Pending>()
   /** The requests of existing containers. Undefined until it is known which addresses the node has. */
   #existing: ReadonlyArray<AttachmentRequest> | undefined
-  /** Running containers that have the rules of their networks, and for which. */
+  /** The running containers, by ID, each with a description of the networks for which its rules were last set up. */
   #started = new Map<string, string>()
-  /** Those of them whose set-up has not succeeded yet. */
+  /** The IDs of the running containers whose network set-up has not succeeded yet. */
   #unfinished = new Set<string>()
   #isRetryDue = false
   /** Running containers that wait for their former addresses. */
@@ -115,7 +115,10 @@ export class Attachments {
     )
   }
 
-  /** Gives a container the addresses that it lacks, before it starts. They are held until the result is called. */
+  /**
+   * Gives a container the addresses that it lacks, before it starts. They are held until the returned function is
+   * called.
+   */
   reattach(name: string): Effect.Effect<() => void, EngineError> {
     const { networks } = this.#options
     const releases: Array<() => void> = []
@@ -149,7 +152,10 @@ export class Attachments {
     return request && this.#options.driver.view.endpointOf(networkId, request.id) && request
   }
 
-  /** Keeps an address through a restart, during which the container has exited for a moment. */
+  /**
+   * Keeps a container's address through a restart, during which it has exited for a moment. Returns a function that
+   * releases it.
+   */
   #hold(request: AttachmentRequest): () => void {
     const key = newId(this.#options.random)
     this.#pending.set(key, { request, settle: () => {} })
@@ -225,7 +231,7 @@ export class Attachments {
     this.#options.fork(this.refresh)
   }
 
-  /** Follows the engine's containers for ever. */
+  /** Follows the engine's events for ever, and refreshes the attachments when a standalone container changes. */
   get watch(): Effect.Effect<never> {
     const { docker, isTask } = this.#options
     const filters = {
@@ -307,7 +313,7 @@ export class Attachments {
     this.#options.fork(Effect.delay(retry, retry_ms))
   }
 
-  /** Undefined if there is no such container. */
+  /** Inspects a container. Undefined if it does not exist. */
   #inspect(name: string): Effect.Effect<ContainerInspect | undefined, EngineError> {
     return this.#options.docker
       .call<ContainerInspect>({ path: `/containers/${name}/json` })
@@ -317,8 +323,8 @@ export class Attachments {
   /** Gives running containers the rules of their networks. */
   #start(containers: ReadonlyArray<ContainerInspect>, bridges: ReadonlyMap<string, string>): Effect.Effect<void> {
     const { networks, driver } = this.#options
-    // The rules depend on the container's address and on the node's, which may be granted after the start.
-    // The name server answers for the container's name.
+    // A container is set up again when its description changes. The rules depend on its address and on the node's,
+    // which may be granted after the start, and the name server answers for its name.
     const describe = ([name, { IPAddress }]: [string, ContainerEndpoint]): string =>
       `${name} ${IPAddress} ${driver.bridge(bridges.get(name) ?? "")?.address}`
     const before = this.#started
@@ -344,7 +350,7 @@ export class Attachments {
     return Effect.forEach(due, setUp, { discard: true })
   }
 
-  /** One request for each network that spans hosts. */
+  /** A container's requests for addresses: one for each multi-host network on which it needs its address. */
   #requestsOf(container: ContainerInspect, bridges: ReadonlyMap<string, string>): ReadonlyArray<AttachmentRequest> {
     const { NetworkSettings } = container
     return Object.entries(NetworkSettings.Networks).flatMap(([name, one]) => {
@@ -381,7 +387,10 @@ interface Message {
 const isChosenByEngine = ({ IPAddress, IPAMConfig }: ContainerEndpoint): boolean =>
   Boolean(IPAddress) && !IPAMConfig?.IPv4Address
 
-/** Whether a container needs its address. The engine restarts some exited containers by itself, without this daemon. */
+/**
+ * Whether a container still needs its address. The engine restarts some exited containers by itself, without this
+ * daemon.
+ */
 function needsAddress({ State, HostConfig }: ContainerInspect, endpoint: ContainerEndpoint): boolean {
   const restarts = ["always", "unless-stopped"].includes(HostConfig.RestartPolicy?.Name ?? "")
   return !hasExited(State.Status) || restarts || endpoint.DriverOpts?.[addressOption] === undefined
@@ -395,5 +404,8 @@ export function dnsNames(
   return [...new Set(names)].filter((name) => name !== "")
 }
 
-/** A bridge has its network's name, followed by its ID if the name was taken. */
+/**
+ * The network's ID or name in a bridge's name. A bridge has its network's name, followed by the ID if that name was
+ * taken.
+ */
 const networkReference = (bridge: string): string => /\.([0-9a-z]{25})$/.exec(bridge)?.[1] ?? bridge

@@ -6,7 +6,7 @@ import type { DockerClient } from "./client.ts"
 /** The interval of pings. */
 const pause = "3 seconds"
 
-/** A ping without a response for this long is late. */
+/** How long a ping may go without a response before it counts as late. */
 const late_ms = 5_000
 
 /**
@@ -21,7 +21,9 @@ export class Availability {
   /** The present errors of the event stream and of pings. */
   readonly #errors = new Map<"events" | "ping", string>()
   #isAway = false
-  /** Open while the engine is unreachable or a ping is late, so that its events may be missing. */
+  /**
+   * A latch that is open while the engine is unreachable or a ping is late. The engine's events may be missing then.
+   */
   readonly inDoubt = Latch.makeUnsafe(false)
 
   constructor(emit: (event: EngineEvent) => void) {
@@ -43,7 +45,7 @@ export class Availability {
   watch(docker: Pick<DockerClient, "callOnce" | "answers">): Effect.Effect<never> {
     const answered = (): void => this.set("ping", undefined)
     return Effect.raceFirst(docker.callOnce({ path: "/_ping" }), this.#judgeSilence(docker)).pipe(
-      // The event stream reports a refused connection, and does so sooner.
+      // A failed ping is no hang. The event stream reports a refused connection, and does so sooner.
       Effect.match({ onFailure: answered, onSuccess: answered }),
       Effect.andThen(Effect.sleep(pause)),
       Effect.forever,

@@ -55,7 +55,10 @@ export class DockerClient {
     })
   }
 
-  /** Opens a body until the scope closes. The result reads its next part, or undefined at its end. */
+  /**
+   * Opens a response's body until the scope closes. Each run of the returned effect reads the next chunk, or undefined
+   * at the end.
+   */
   reader(request: ApiRequest): Effect.Effect<Effect.Effect<Buffer | undefined, EngineError>, EngineError, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       const signal = yield* Effect.abortSignal

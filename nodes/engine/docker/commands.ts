@@ -34,8 +34,8 @@ import { addressOf, healthOf, hostPorts, summaryOf } from "./summary.ts"
 const inspections_max = 16
 
 /**
- * How long to wait for the engine to report an exit. A container that it keeps showing as running must not block all
- * updates on its node.
+ * How long to wait for the engine to report an exit. A container that the engine keeps showing as running must not
+ * block all updates on the node.
  */
 const exitReport_ms_max = 10_000
 
@@ -56,7 +56,9 @@ interface Place {
   readonly address: string
 }
 
-/** Carries out the commands of the engine port, each independently. Nothing here waits for anything but the engine. */
+/**
+ * Carries out the agent's engine commands (engine.ts) on a Docker engine. Several commands may run at the same time.
+ */
 export class Commands {
   readonly #options: CommandsOptions
   readonly #logs: LogReaders
@@ -68,7 +70,7 @@ export class Commands {
   #swept = false
   /**
    * Whether the engine accepts only one network when it creates a container, so that the others are connected later.
-   * That is so before API version 1.44.
+   * Engines before API version 1.44 do.
    */
   #connectsApart = false
 
@@ -80,7 +82,7 @@ export class Commands {
     this.#projectFiles = new ProjectFiles(options)
   }
 
-  /** Emits the command's result, then the events that had to wait for it. */
+  /** Runs a command. Emits its result, and then the events that had to wait for that result. */
   execute(number: number, command: EngineCommand): Effect.Effect<void> {
     const { emit } = this.#options
     const answer = (reply: EngineReply): void => emit({ type: "done", command: number, reply })
@@ -144,7 +146,7 @@ export class Commands {
     const query = { filters: { label: [`com.docker.swarm.node.id=${nodeId}`] } }
     return Effect.gen({ self: this }, function* () {
       for (const { Id } of yield* docker.call<ReadonlyArray<ContainerListItem>>({ path: "/containers/json", query })) {
-        // It may have exited while the list was on its way.
+        // The container is inspected again, because it may have exited since it was listed.
         const [found] = tracker.isIdle(Id) ? yield* this.#look(Id) : []
         if (found?.State.Running) this.#emitAll(tracker.runs(Id))
       }
@@ -264,8 +266,8 @@ export class Commands {
               const call = { method: "POST", path: "/containers/create", query: { name: request.name }, body } as const
               return Effect.map(this.#options.docker.call<{ readonly Id: string }>(call), ({ Id }) => Id)
             }
-            // For a network that is connected later, the engine chooses the MAC address itself, unless it is so old
-            // that it needs this way.
+            // Connecting networks later is only the fallback for old engines, because newer ones then choose the MAC
+            // address themselves.
             const apart = Effect.tap(make(true), (id) => this.#connect(id, attachments.slice(1)))
             if (this.#connectsApart) return apart
             return Effect.catch(make(false), (failed) => {
@@ -360,7 +362,7 @@ export class Commands {
           ...(isChecked && { health: "starting" }),
           ...(ports.length > 0 && { ports }),
         })
-        // For a container that has ended, only how it ended matters.
+        // The health of a container that has already exited is ignored, because only its exit matters.
         const health = container.State.Running ? healthOf(container.State.Health?.Status) : undefined
         this.#emitAll(tracker.started(containerId, health ?? (isChecked ? "starting" : undefined)))
       }),
@@ -393,7 +395,8 @@ export class Commands {
       thenDo(({ State }) => {
         const events = tracker.stopped(containerId)
         this.ended(containerId)
-        // A check that ended later may have failed only because the container was stopping.
+        // Only a health check from before the stop counts. A later one may have failed because the container was
+        // stopping.
         const checks = State.Health?.Log ?? []
         const check = checks.findLast(({ End }) => Date.parse(End) <= askedAt) ?? checks[0]
         const failed = check !== undefined && check.ExitCode !== 0 && { failedCheck: check.Output }
@@ -481,8 +484,8 @@ export class Commands {
   }
 
   /**
-   * Adds a container's volumes, or only warns if that fails. One unreadable manifest must not keep the agent from
-   * listing all its containers.
+   * Pairs a container with the volumes to report for it. A failure is only a warning, because one unreadable manifest
+   * must not keep the agent from listing all its containers.
    */
   #withVolumes(
     container: ContainerInspect,
@@ -562,7 +565,7 @@ export class Commands {
     if (address !== undefined) this.#places.set(taskId, { containerId: container.Id, address })
   }
 
-  /** Stops tracking a container if the error is "no such container", and returns whether it was. */
+  /** Stops tracking a container if the error is a 404, and returns whether it is. */
   #forgetMissing(containerId: string, error: EngineError): boolean {
     if (error.status !== 404) return false
     this.#options.tracker.forget(containerId)

@@ -46,7 +46,8 @@ export const watchEvents = (docker: DockerClient, label: string, watcher: EventH
     const events = docker
       .lines({ path: "/events", query: { filters } }, happened, () => Deferred.doneUnsafe(begun, Effect.void))
       .pipe(
-        // The error of the next reconnect is more useful than that of the broken stream.
+        // Only a failure to open the stream is reported. If an open one breaks, the next attempt's error is more
+        // useful.
         Effect.tapError(({ message }) =>
           Effect.sync(() => {
             if (!Deferred.isDoneUnsafe(begun)) watcher.flowing(message)
@@ -58,7 +59,8 @@ export const watchEvents = (docker: DockerClient, label: string, watcher: EventH
       Effect.sync(() => watcher.flowing(undefined)),
     )
     const follow = Effect.gen(function* () {
-      // A first stream that is slow to open shows only a busy engine. One that has broken shows an exit.
+      // A slow first stream only shows a busy engine. After a stream has broken, a slow one shows that the engine has
+      // restarted.
       if (hasFlowed) yield* Effect.raceFirst(Deferred.await(begun), Effect.delay(reportRestart, reopening))
       yield* Deferred.await(begun)
       hasFlowed = true

@@ -7,20 +7,23 @@ const killSignal = 9
 
 /** What the agent knows of a container. */
 interface TrackedContainer {
-  /** Its start was reported to the agent, but no exit yet. */
+  /** Whether the container's start was reported to the agent, and no exit yet. */
   running: boolean
   starting: boolean
-  /** Stop commands under way. */
+  /** The number of stop commands in progress. */
   stops: number
   health: Health | undefined
   /** A health status that arrived before the reply to its start. */
   early: Health | undefined
-  /** When the kernel last killed one of its processes, not necessarily the first. */
+  /** When the kernel's OOM killer last killed one of the container's processes, not necessarily the main one. */
   outOfMemoryAt: Instant
   wasSignalled: boolean
   wasStopped: boolean
   gotKillSignal: boolean
-  /** Its exit, while that cannot be reported yet. `runsAgain`: somebody has started it since. */
+  /**
+   * The container's exit, while it cannot be reported yet. `runsAgain` means that somebody has started the container
+   * since.
+   */
   ended: { readonly exitCode: number; readonly runsAgain?: true } | undefined
 }
 
@@ -37,7 +40,7 @@ const untracked: Readonly<TrackedContainer> = {
   ended: undefined,
 }
 
-/** A container that lives longer than this after the kill of a process has survived it. */
+/** How long after an out-of-memory kill a container's exit is still attributed to it. */
 const dying_ms_max = seconds(30)
 
 /** The state of a container as an inspection found it. */
@@ -136,7 +139,10 @@ export class ContainerTracker {
     container.gotKillSignal ||= signal === killSignal
   }
 
-  /** Records that the engine has started a container. That is reported unless the agent has asked for it. */
+  /**
+   * Records that the engine has started a container. Returns a "revived" event unless the agent has asked for the
+   * start.
+   */
   runs(containerId: string): ReadonlyArray<EngineEvent> {
     const container = this.#containers.get(containerId)
     if (container?.ended) container.ended = { ...container.ended, runsAgain: true }

@@ -6,7 +6,10 @@ import { type EngineError, engineError } from "./error.ts"
 
 const table_bytes_max = 2 ** 20
 
-/** The IDs of a user such as "node" or "1000:www-data". An unknown name counts as root: the engine refuses the start. */
+/**
+ * Resolves a user such as "node" or "1000:www-data" to IDs. An unknown name counts as root, which is harmless because
+ * the engine refuses to start such a container.
+ */
 export const containerUser = Effect.fnUntraced(function* (
   docker: DockerClient,
   containerId: string,

@@ -17,7 +17,7 @@ export interface Attachment {
   /** A network's ID on this engine; "host", "none" or "bridge" for those that every engine has. */
   readonly network: string
   readonly endpoint: object
-  /** Absent if only the engine resolves names on this network. */
+  /** How the container resolves names on this network. Absent if only the engine resolves them. */
   readonly names?: NetworkNames
 }
 
@@ -25,7 +25,7 @@ export interface Attachment {
 export interface HostContext {
   /** The container's endpoints. The first is on its main network. */
   readonly attachments: ReadonlyArray<Attachment>
-  /** Configure only the main network. The container is connected to the others after it is created. */
+  /** Whether to configure only the main network. The container is then connected to the others after it is created. */
   readonly isMainAlone?: boolean
   /** Secrets and configs as bind mounts of the host's files. */
   readonly files: ReadonlyArray<FileMount>
@@ -58,7 +58,7 @@ export function createBody(request: ContainerRequest, around: HostContext): obje
     OpenStdin: container.OpenStdin,
     StdinOnce: oneOffLabel in labels ? container.OpenStdin : undefined,
     StopSignal: container.StopSignal,
-    // Used when the engine shuts down, or a user stops the container directly.
+    // The engine uses this timeout when it shuts down, or when a user stops the container directly.
     StopTimeout: container.StopGracePeriod && Math.floor(container.StopGracePeriod / 1e9),
     Healthcheck: container.Healthcheck,
     ExposedPorts: nonEmpty(exposed) && Object.fromEntries(exposed.map((port) => [port, {}])),
@@ -69,7 +69,7 @@ export function createBody(request: ContainerRequest, around: HostContext): obje
   })
 }
 
-/** The HostConfig of a task's container, also on simulated engines. */
+/** The HostConfig of a task's container. Simulated engines use it too. */
 export function taskHostConfig(
   spec: TaskSpec,
   ports: ReadonlyArray<PortConfig> = [],
@@ -108,7 +108,9 @@ export function taskHostConfig(
   })
 }
 
-/** Only limits apply to the container. Reservations affect only scheduling. */
+/**
+ * The resource settings of a container's HostConfig. Reservations are left out, because they affect only scheduling.
+ */
 function resources({ Resources = {} }: TaskSpec): object {
   const { MemoryBytes = 0, NanoCPUs = 0, Pids = 0 } = Resources.Limits ?? {}
   return {

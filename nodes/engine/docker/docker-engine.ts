@@ -28,7 +28,7 @@ export interface DockerEngineOptions {
   readonly socketPath: string
   /** The daemon's own socket, for tasks that mount the engine's. */
   readonly taskSocket?: string | undefined
-  /** The daemon's other sockets. A task that mounts one gets `taskSocket` too. */
+  /** The daemon's API sockets for operators. A task that mounts one of them gets `taskSocket` instead. */
   readonly operatorSockets?: ReadonlyArray<string> | undefined
   /** The node's ID. Only containers with this node's label are seen. */
   readonly nodeId: string
@@ -39,9 +39,9 @@ export interface DockerEngineOptions {
    * it is missing.
    */
   readonly filesFolder: string
-  /** Without it, a project's files are read-only. */
+  /** Opens the engine's volumes on disk. If this is absent, a project's files are mounted read-only. */
   readonly disk?: OpenDisk
-  /** Receives the events of the engine port. Never called from within `command`. */
+  /** Receives the engine's events and the results of commands. Never called from within `command`. */
   readonly event: (event: EngineEvent) => void
   readonly warn: (message: string) => void
   /** Joins this host's networks to those of other hosts. */
@@ -50,7 +50,7 @@ export interface DockerEngineOptions {
   readonly attachments?: (requests: ReadonlyArray<AttachmentRequest>) => void
 }
 
-/** A real engine behind the Engine port. */
+/** A real Docker engine that carries out the commands of engine.ts. */
 export interface DockerEngine {
   /**
    * Starts a command and returns at once. The result is an event with this number, unless the scope has closed by then.
@@ -62,7 +62,10 @@ export interface DockerEngine {
   readonly addressOf: (taskId: string) => string | undefined
   /** Holds the local network that stands for a network of the cluster, for a container that is not a task's. */
   readonly holdNetwork: (network: Network) => Effect.Effect<NetworkLease, EngineError>
-  /** The addresses that the cluster gives to such containers. Absent if its networks do not reach beyond this host. */
+  /**
+   * Gives standalone containers their addresses on the cluster's networks. Absent if those do not reach beyond this
+   * host.
+   */
   readonly attachments?: Attachments
   /**
    * Takes containers that are not tasks off the cluster's networks, and removes those networks from the host. Call it

@@ -16,13 +16,16 @@ import { mountTmpfs } from "./files-folder.ts"
 export const missingSource = "bind source path does not exist"
 
 /**
- * The secrets and configs of the node's containers: a folder for each task, on a file system in memory, its files mounted read-only into the
- * container one by one, as Swarm does it. They outlive this process, as the containers do.
+ * The secrets and configs of the node's containers. Each task has a folder on a tmpfs, whose files are mounted
+ * read-only into the container one by one, as in Swarm. They outlive this process, as the containers do.
  */
 export class TaskFiles {
   readonly #folder: string
   readonly #warn: (message: string) => void
-  /** Set while the tmpfs is being mounted: a second mount would hide the files on the first. */
+  /**
+   * The mount of the tmpfs that is in progress. Callers share it, because a second mount would hide the files on the
+   * first.
+   */
   #mounting: Promise<void> | undefined
   #hasWarned = false
   readonly #creating = new Set<string>()
@@ -61,7 +64,7 @@ export class TaskFiles {
     })
   }
 
-  /** Adds the cause to an engine's error if the engine does not find files that exist. */
+  /** Adds the likely cause to an engine's error if the engine cannot find files that this daemon has written. */
   explained(error: EngineError): EngineError {
     if (!error.message.includes(`${missingSource}: ${this.#folder}/`)) return error
     const message = `${error.message}: the engine does not see the daemon's mounts, see 'drydock daemon --check'`
@@ -173,7 +176,7 @@ async function writeOne(source: string, { target, file, data }: WantedFile): Pro
   return { source, target }
 }
 
-/** The mode is Go's os.FileMode, which has setuid, setgid and sticky in bits 23, 22 and 20. */
+/** Converts Go's os.FileMode to a Unix mode. Go has setuid, setgid and sticky in bits 23, 22 and 20. */
 const unixMode = (mode: number): number =>
   (mode & 0o777) | (mode & (1 << 23) ? 0o4000 : 0) | (mode & (1 << 22) ? 0o2000 : 0) | (mode & (1 << 20) ? 0o1000 : 0)
 

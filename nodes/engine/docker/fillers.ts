@@ -6,7 +6,10 @@ import { orReport } from "../../../core/or-report.ts"
 import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
-/** The label on fillers and on the copies of tasks. Its value is the node's ID, because nodes can share an engine. */
+/**
+ * The label on fillers and on the volumes that hold a task's private copy of files. Its value is the node's ID, because
+ * nodes can share an engine.
+ */
 export const ownerLabel = "drydock.files-of"
 
 /**
@@ -32,7 +35,7 @@ export class Fillers {
   fill(Image: string, mount: Mount = { Type: "volume" }, spare?: string): Effect.Effect<Mount, EngineError> {
     const owner = { [ownerLabel]: this.#nodeId }
     const Source = mount.Source || spare || `drydock-files-${randomUUID()}`
-    // A named volume is the user's data, which no sweep may find.
+    // A named volume is the user's data, so it does not get the label by which sweeps find volumes to remove.
     const Labels = mount.Source ? (mount.VolumeOptions?.Labels ?? {}) : owner
     const Mounts = [{ Type: "volume", Source, Target: `/${filesFolder}`, VolumeOptions: { Labels } }]
     const body = { Image, Cmd: ["none"], Labels: owner, HostConfig: { NetworkMode: "none", Mounts } }

@@ -8,7 +8,10 @@ import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 import { hasHealthCheck } from "./summary.ts"
 
-/** Whether a created container has a health check, init scripts and no data. Only its engine sees the image and all mounts. */
+/**
+ * Whether a created container is a database that will run its init scripts: it has a health check, init scripts and no
+ * data. Only the engine sees the image and all mounts.
+ */
 export const willImport: (docker: DockerClient, containerId: string) => Effect.Effect<boolean> = Effect.fnUntraced(
   function* (docker: DockerClient, containerId: string) {
     const { Config, Mounts } = yield* docker.call<ContainerInspect>({ path: `/containers/${containerId}/json` })
@@ -17,7 +20,7 @@ export const willImport: (docker: DockerClient, containerId: string) => Effect.E
     if (data === undefined || !hasHealthCheck(Config)) return false
     return (yield* holdsFiles(docker, containerId, initFolder)) && !(yield* holdsFiles(docker, containerId, data))
   },
-  // The start that follows reports what is wrong with the container or its mounts.
+  // Errors are ignored, because the start that follows reports what is wrong with the container or its mounts.
   Effect.orElseSucceed(() => false),
 )
 

@@ -20,7 +20,10 @@ type ProcessRow = readonly [pid: string, parent: string, command: string]
 const orNothing = <A>(call: Effect.Effect<A, EngineError>): Effect.Effect<A | undefined, EngineError> =>
   Effect.catch(call, (error) => (error.isUnreachable ? Effect.fail(error) : Effect.succeed(undefined)))
 
-/** Applies `checksEarly`. An engine before Docker 25 ignores the start interval. */
+/**
+ * Gives a request's health check the settings of `earlyChecks`, if it has `checksEarly`. An engine before Docker 25
+ * ignores the start interval.
+ */
 export const withEarlyChecks: (
   docker: DockerClient,
   request: ContainerRequest,
@@ -67,8 +70,8 @@ export const readActivity: (docker: DockerClient, containerId: string) => Effect
   })
 
 /**
- * Whether an exec is the container's health check. The engine lists those among the execs, some behind the image's
- * shell.
+ * Whether an exec is the container's health check. The engine lists health checks among the execs, some as arguments of
+ * the image's shell.
  */
 function isProbe({ ProcessConfig }: ExecInspect, { Test: [, ...test] = [] }: Healthcheck = {}): boolean {
   const end = [ProcessConfig.entrypoint, ...(ProcessConfig.arguments ?? [])].slice(-test.length)

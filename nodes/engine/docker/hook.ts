@@ -5,7 +5,10 @@ import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 import { LogLines } from "./log-lines.ts"
 
-/** How often to ask for the exit code. An engine may close a command's output shortly before it records the code. */
+/**
+ * How many times a hook is inspected for its exit code. An engine may close a command's output shortly before it
+ * records the code.
+ */
 const exitChecks_max = 100
 
 /** Runs a hook in a container, and waits for its end. */

@@ -2,7 +2,10 @@ import type { LogEntry } from "../../protocol/log-entry.ts"
 
 const headerSize = 8
 
-/** The engine logs a longer line in parts. Each begins with the time of the first, and only the last has a line end. */
+/**
+ * The size of the parts in which the engine logs a long line. Each part begins with the time of the first, and only the
+ * last has a line end.
+ */
 const part_bytes = 16 * 1024
 
 /** What the driver json-file returns for each byte that is not UTF-8, as when a part ends inside a character. */
@@ -16,7 +19,7 @@ export class LogLines {
   readonly #tty: boolean
   #rest: Buffer = Buffer.alloc(0)
   #last: Pick<LogEntry, "at" | "time"> = { at: 0 }
-  /** Why the engine could not read on. It sends that in a frame of its own. */
+  /** The error with which the engine stopped reading the log. It sends that in a frame of its own. */
   error: string | undefined
 
   constructor(tty: boolean) {
@@ -29,7 +32,7 @@ export class LogLines {
     return this.#tty ? this.#lines() : this.#frames()
   }
 
-  /** Returns the last text, if it had no line end. */
+  /** Returns a terminal's remaining text at the end of the stream, if that has no line end. */
   end(): ReadonlyArray<LogEntry> {
     const rest = this.#rest
     this.#rest = Buffer.alloc(0)

@@ -10,7 +10,7 @@ import { LogSkips } from "./log-skips.ts"
 
 type LogsCommand = Extract<EngineCommand, { readonly op: "logs" }>
 
-/** The logs commands under way. */
+/** Runs the `logs` commands, and pauses or stops those in progress. */
 export class LogReaders {
   readonly #docker: DockerClient
   readonly #readers = new Map<number, { readonly flowing: Latch.Latch; readonly stopped: Latch.Latch }>()

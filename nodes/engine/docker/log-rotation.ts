@@ -35,8 +35,8 @@ export class LogRotation {
 
   /**
    * Finds out whether the engine's logs are unlimited. The API shows an engine's log options only in its containers, so
-   * this creates one and never starts it. It is labelled as a filler: a sweep removes it after a crash, but may also do
-   * so too early.
+   * this creates one and never starts it. The container has the label of fillers, so a sweep removes it after a crash.
+   * A sweep may also remove it too early, and then the probe is repeated.
    */
   #probe(Image: string | undefined): Effect.Effect<boolean, EngineError> {
     const docker = this.#docker

@@ -2,7 +2,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 import type { ContainerInspect } from "./api-types.ts"
 
-/** No engine writes a log faster. */
+/** An upper bound on the speed at which an engine writes a log. */
 const bytesPerMillisecond_max = 500_000
 
 /**

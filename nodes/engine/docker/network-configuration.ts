@@ -6,8 +6,8 @@ import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
 /**
- * The settings of this host's configuration network, where the spec names one. The engine would accept just its name,
- * but then refuses the label by which the network is found again.
+ * The settings of this host's config-only network, if the spec names one in `ConfigFrom`. They are copied, because the
+ * engine refuses labels on a network with `ConfigFrom`, and the network is found again by its label.
  */
 export const configurationOf: (
   docker: DockerClient,
@@ -44,7 +44,7 @@ function inspectSample(
   const body = { Name, Driver: !Driver || Driver === "overlay" ? "bridge" : Driver, ConfigFrom, Internal }
   const remove = docker.call({ method: "DELETE", path }).pipe(orReport("cannot remove a temporary network", 404))
   return Effect.acquireUseRelease(
-    // A daemon that was killed may have left one.
+    // A daemon that was killed may have left a sample network, so that is removed first.
     Effect.andThen(remove, docker.call({ method: "POST", path: "/networks/create", body })),
     () => docker.call<NetworkInspect>({ path }),
     () => remove,

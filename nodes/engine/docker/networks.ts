@@ -27,7 +27,7 @@ export const networkLabel = "com.docker.swarm.network.id"
 /** Keeps an engine's network from being removed while a container is connected to it. */
 export interface NetworkLease {
   readonly name: string
-  /** The container's addresses, as endpoint settings of the Engine API. Absent: the engine chooses them. */
+  /** The container's addresses, as endpoint settings of the Engine API. If this is absent, the engine chooses them. */
   readonly endpoint?: object
   readonly names?: NetworkNames
   readonly release: () => void
@@ -52,7 +52,7 @@ export class Networks {
   #usedSinceListing = new Set<string>()
   readonly #one = Semaphore.makeUnsafe(1)
 
-  /** Joins the bridges of several hosts. Without it, each engine's networks are separate. */
+  /** The driver that joins the bridges of several hosts. Without it, each engine's networks are separate. */
   readonly #driver: NetworkDriver | undefined
   readonly #warn: (message: string) => void
 
@@ -159,7 +159,7 @@ export class Networks {
     return (
       this.#driver
         .connect(id, bridgeName(id))
-        // Its bridge is gone: somebody else removed the network.
+        // A failure usually means that somebody has removed the network's bridge. With 404, callers recreate it.
         .pipe(Effect.mapError(({ message }) => new EngineError({ message: `network ${id}: ${message}`, status: 404 })))
     )
   }
@@ -237,7 +237,7 @@ export class Networks {
     }).pipe(this.#one.withPermit)
   }
 
-  /** Sweeps if the node has left a network since it created its bridge. */
+  /** Sweeps if the node has left a network since that network's bridge was created. */
   get sweepLeft(): Effect.Effect<void, EngineError> {
     return Effect.suspend(() => {
       const left = [...this.#known].filter(([id, { address }]) => address && !this.#driver?.bridge(id))
@@ -247,12 +247,13 @@ export class Networks {
   }
 
   /**
-   * Removes the bridges that no container needs. The caller holds the permit, so whoever is last to remove a container
-   * sees that none is left.
+   * Removes the bridges that no container needs. The caller must hold the lock `#one`, so that the sweep after the last
+   * container's removal sees that none is left.
    */
   #removeUnneeded(needs: NeedsBridge): Effect.Effect<void, EngineError> {
     return Effect.gen({ self: this }, function* () {
-      // A container that is created while the list is on its way is neither in the list nor being created afterwards.
+      // A container that is created during the listing may be neither in the list nor in `#inUse` afterwards, so its
+      // networks are remembered.
       this.#usedSinceListing = new Set(this.#inUse.keys())
       const containers = yield* this.#docker.call<ReadonlyArray<ContainerListItem>>({
         path: "/containers/json",
@@ -330,10 +331,11 @@ export class Networks {
     const found = Effect.flatMap(this.#own({ label: `${networkLabel}=${id}` }), ([first]) => {
       if (first === undefined || place === undefined || first.IPAM?.Config?.[0]?.Gateway === place.address)
         return Effect.succeed(first?.Id)
-      // The node has another address on the network than when the bridge was made.
+      // The bridge is recreated, because the node's address on the network has changed since it was made.
       replaced = first
       const removed = Effect.as(this.#docker.call({ method: "DELETE", path: `/networks/${first.Id}` }), undefined)
-      // Containers still run on it. The driver gives the bridge the new address, and corrects new containers' routes.
+      // A bridge with running containers cannot be removed. The driver then gives it the new address, and corrects the
+      // routes of new containers.
       return Effect.catch(removed, (error) =>
         error.message.includes("active endpoints") ? Effect.succeed(first.Id) : Effect.fail(error),
       )
@@ -347,13 +349,13 @@ export class Networks {
         }),
       ),
     )
-    // The subnet may be that of a removed network, whose bridge only exited containers refer to.
+    // The subnet may still belong to the bridge of a removed network, which only exited containers refer to.
     const wanted = place ? [place.subnet, place.ipv6?.subnet] : (spec.IPAM?.Config ?? []).map(({ Subnet }) => Subnet)
     const freeSubnet = this.#removeUnneeded(({ State }, network) => !hasExited(State) || !overlaps(network, wanted))
     const make = create.pipe(
       Effect.catch((error) => (isOverlap(error) ? Effect.andThen(freeSubnet, create) : Effect.fail(error))),
       Effect.map(({ Id }): string | undefined => Id),
-      // Another node on this engine is creating it. It is listed once that has finished.
+      // A conflict means that another node on this engine is creating the bridge. It is listed once that has finished.
       Effect.catch((error) =>
         isTaken(error) ? Effect.as(Effect.sleep("100 millis"), undefined) : Effect.fail(withPoolHint(error, place)),
       ),
@@ -440,7 +442,7 @@ function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): 
     Driver: isOverlay ? "bridge" : (spec.Driver ?? "bridge"),
     Internal: spec.Internal ?? false,
     EnableIPv6: spec.EnableIPv6 ?? false,
-    // An engine that leaves its own swarm takes all containers off attachable networks.
+    // The bridge is not attachable, because an engine that leaves its own swarm takes all containers off such networks.
     Attachable: false,
     Options: Object.fromEntries(options),
     Labels: { ...spec.Labels, [networkLabel]: id },
@@ -451,7 +453,7 @@ function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): 
         Driver: "default",
         Config: [
           // Only the managers know which addresses are free. So the engine gets none to hand out, and refuses a
-          // container that comes without one, as from its own socket.
+          // container that comes without one, as when a client uses the engine's own socket.
           { Subnet: place.subnet, Gateway: place.address, IPRange: `${place.address}/32` },
           ...(place.ipv6 ? [{ Subnet: place.ipv6.subnet, Gateway: place.ipv6.address }] : []),
         ],
@@ -467,7 +469,7 @@ export const hasExited = (state: string): boolean => state === "exited" || state
 const clusterId = ({ Labels }: NetworkInspect): string => Labels?.[networkLabel] ?? ""
 
 function isAttached({ HostConfig, NetworkSettings }: ContainerListItem, { Id, Name }: NetworkInspect): boolean {
-  // A name stays in NetworkMode after a disconnect, and may have meant another network.
+  // Only an ID in NetworkMode counts. A name stays there after a disconnect, and may have meant another network.
   if (HostConfig.NetworkMode === Id) return true
   // A container that never ran has only the names of its networks. A stopped one may have the ID of an earlier network with that name.
   return Object.entries(NetworkSettings.Networks).some(([name, { NetworkID }]) =>

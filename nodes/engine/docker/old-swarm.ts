@@ -88,7 +88,7 @@ const writtenData = ({ Mounts }: ContainerListItem): ReadonlyArray<string> =>
 const remove = Effect.fnUntraced(function* ({ docker, disk }: FenceOptions, container: ContainerListItem) {
   const path = `/containers/${container.Id}`
   const hasRun = container.State !== "created"
-  // No grace period: a database that shuts down writes to its files.
+  // The container is killed without a grace period, because a database that shuts down writes to its files.
   if (hasRun) yield* unlessGone(docker.call({ method: "POST", path: `${path}/kill` }))
 
   const mayHaveData = hasRun && (yield* hasAnonymousFiles(disk, container))

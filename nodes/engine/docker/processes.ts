@@ -20,7 +20,7 @@ export class Processes {
     this.#pids.delete(containerId)
   }
 
-  /** Those of the containers whose processes are known to have exited. */
+  /** The given containers whose processes are known to have exited. */
   goneAmong(containerIds: ReadonlyArray<string>): ReadonlyArray<string> {
     this.#taken = new Set(containerIds.filter((containerId) => this.#taken.has(containerId)))
     return containerIds.filter((containerId) => {

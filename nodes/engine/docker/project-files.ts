@@ -55,7 +55,7 @@ const onDisk = <A>(act: () => A | Promise<A>): Effect.Effect<A, EngineError> =>
     catch: (error) => new EngineError({ message: `cannot prepare the project's files: ${String(error)}`, status: 500 }),
   })
 
-/** Whether the managers keep one of a container's anonymous volumes, which must then outlast it. */
+/** Whether the managers keep one of a container's anonymous volumes as data. That volume must outlast the container. */
 export const hasAdoptedVolume = (
   open: OpenDisk | undefined,
   { Mounts }: Pick<ContainerInspect, "Mounts">,
@@ -66,13 +66,16 @@ export const hasAdoptedVolume = (
     return names.some((name) => disk?.isMarked(name))
   })
 
-/** Prepares the volumes that hold a project's files, and those that it keeps without naming them. */
+/** Prepares the volumes that hold a project's files, and the anonymous volumes that a project keeps between tasks. */
 export class ProjectFiles {
   readonly #options: ProjectFilesOptions
   readonly #fillers: Fillers
-  /** No task may see a volume that is half filled, and no sweep may remove a filler that is in use. */
+  /**
+   * Held while volumes are filled or swept, so that no task sees a half-filled volume and no sweep removes a filler in
+   * use.
+   */
   readonly #lock = Semaphore.makeUnsafe(1)
-  /** Containers that were never started, and whose files may need a last step before that. */
+  /** The containers that were never started, by ID. `beforeStart` may still have to renew their files. */
   readonly #unstarted = new Map<string, ContainerInspect>()
   /**
    * Whether a sweep is needed. False once a sweep has found nothing, so that a node without such files makes no further
@@ -88,7 +91,7 @@ export class ProjectFiles {
     this.#fillers = new Fillers(options.docker, options.nodeId)
   }
 
-  /** Does the slow part of a replacement's preparation while the task still runs. */
+  /** Unpacks the files for a task's replacement while the task still runs. That is the slow part of the preparation. */
   unpack(taskId: string, { Image: image, Path }: UpcomingFiles): Effect.Effect<void> {
     const steps = Effect.gen({ self: this }, function* () {
       const disk = yield* this.#disk
@@ -100,7 +103,7 @@ export class ProjectFiles {
 
       const { Source: volume = "" } = yield* this.#fillers.fill(image)
       const entries = isShared ? yield* onDisk(() => disk.run(readRelease(disk.files, volume))) : undefined
-      // The flush after the renewal would otherwise have to write all these files.
+      // Flushing now spares the flush after the renewal, during the downtime, from writing all these files.
       if (isShared) yield* onDisk(() => disk.flush())
       yield* this.#fillers.release
       this.#spares.add({ taskId, image, volume, entries })
@@ -151,7 +154,10 @@ export class ProjectFiles {
     this.#unstarted.delete(containerId)
   }
 
-  /** A container's volumes that no spec names. From now on, the first write to a path is reported. */
+  /**
+   * Lists a container's volumes that its spec does not name, and starts to watch its copies of project paths for
+   * writes.
+   */
   observe(container: ContainerInspect): Effect.Effect<Pick<Created, "volumes">, EngineError> {
     const asked = container.HostConfig.Mounts ?? []
     return onDisk(async () => {

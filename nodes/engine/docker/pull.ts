@@ -71,7 +71,7 @@ const awaitStall = Effect.fnUntraced(function* (progress: PullProgress, limit_s:
   }
 })
 
-/** A pull streams JSON lines, and reports a failure in one of them. */
+/** Sends a pull request to the engine, and follows its JSON lines. The engine reports a failure in one of them. */
 const streamPull = (
   docker: DockerClient,
   image: string,

@@ -6,7 +6,10 @@ import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 import { orLocalImage, pullImage } from "./pull.ts"
 
-/** Pulls under way: fifty tasks of one image ask the registry once. A download ends with the last command that waits for it. */
+/**
+ * The pulls in progress. Commands for the same image and credentials share one download, which is cancelled when none
+ * waits for it any more.
+ */
 export class Pulls {
   readonly #docker: DockerClient
   readonly #downloads = new Map<string, { readonly fiber: Fiber.Fiber<void, EngineError>; waiting: number }>()

@@ -2,13 +2,13 @@ import type { ContainerInspect } from "./api-types.ts"
 
 /** How a container on a network of the cluster finds names. */
 export interface NetworkNames {
-  /** The name server that it uses. */
+  /** The address of the name server that the container uses. */
   readonly server: string
   /** The resolver options that the engine gives containers which have none of their own: the host's. */
   readonly hostOptions: ReadonlyArray<string>
 }
 
-/** The Engine API's fields. */
+/** The DNS fields of a container's HostConfig. */
 export interface ResolverConfig {
   readonly Dns?: ReadonlyArray<string>
   readonly DnsOptions?: ReadonlyArray<string>
@@ -16,7 +16,10 @@ export interface ResolverConfig {
 
 /** The most name servers that resolv.conf(5) accepts, and that the engine asks. */
 const servers_max = 3
-/** An option that only repeats the resolvers' default. */
+/**
+ * A resolver option that only repeats the default. It replaces an empty list, for which the engine would use the
+ * host's.
+ */
 const usual = "attempts:2"
 
 /**

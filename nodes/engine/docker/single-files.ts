@@ -6,7 +6,10 @@ import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
-/** Where the whole volume is mounted beside such a bind mount, or it would count as unused. */
+/**
+ * The folder in which a container also mounts the whole volume if it bind-mounts one of its files. Without that mount,
+ * the volume would count as unused.
+ */
 const wholeVolumes = "/.drydock-files/"
 
 const subpathApi_minor = 45
@@ -49,7 +52,10 @@ export const refuseLinks = Effect.fnUntraced(function* (
   }
 })
 
-/** Whether release 0.5.0 has mounted such a whole volume writable in the container. */
+/**
+ * Whether a container has a writable mount below `wholeVolumes`, as release 0.5.0 made them. It could replace a
+ * bind-mounted file with a link.
+ */
 export const canReplaceFiles = ({ Mounts }: ContainerInspect): boolean =>
   Mounts?.some(({ Destination, RW }) => RW && Destination?.startsWith(wholeVolumes)) ?? false
 

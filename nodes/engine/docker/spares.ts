@@ -9,7 +9,7 @@ export interface Spare {
   readonly taskId: string
   readonly image: string
   readonly volume: string
-  /** Its files, if they are for a shared path. */
+  /** The volume's files, if they are for a shared path. */
   readonly entries: Manifest["entries"] | undefined
 }
 

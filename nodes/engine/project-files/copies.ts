@@ -10,8 +10,9 @@ import { changeOwner, dataOf, type Owner, type VolumeFiles } from "./volume-file
 import { checkCopy } from "./writes.ts"
 
 /**
- * Notes a container in the manifest of its copy, and returns whether the copy needs the files of its image now. A
- * new copy gets them when the container is created. Data gets them only at the start, when the old task has stopped.
+ * Notes a container in the manifest of its copy, and returns whether the copy needs the files of its image now. A new
+ * copy gets them when the container is created. A copy that holds data gets them only at the container's start, when
+ * the old task has stopped.
  */
 export function enterCopy(files: VolumeFiles, mount: CopyMount, moment: "create" | "start"): boolean {
   const { volume, image, service, isData, isFile } = mount
@@ -45,8 +46,9 @@ export function* isDisposableCopy(files: VolumeFiles, volume: string): Work<bool
 
 /**
  * Makes a container's user the owner of a project's files. On the user's machine, a container that does not run as root
- * usually has the ID that owns the project. So it gets its own copies, a shared copy that no writer has yet, and an
- * empty data folder. A container that really has that ID (`ownerUid`) takes precedence over all others.
+ * usually has the ID that owns the project. So its user is given the container's private copies, a shared copy that no
+ * writer owns yet, and an empty data folder. A container that really has that ID (`ownerUid`) takes precedence over all
+ * others.
  */
 export function* giveToUser(files: VolumeFiles, mount: Mount, volume: string, user: Owner, ownerUid = 0): Work<void> {
   if (user.uid === 0) return
@@ -62,7 +64,7 @@ export function* giveToUser(files: VolumeFiles, mount: Mount, volume: string, us
   if (last && (isOwner ? last.uid === user.uid : last.isWriter || last.uid === ownerUid || mount.ReadOnly)) return
   // What another user has created, or owns in the checkout, stays that user's.
   const isShipped = (name: string): boolean => last === undefined || entries.get(name)?.uid === 0
-  // The manifest comes first, or the new owner would look like a write.
+  // The manifest is changed first, because the new owner would otherwise look like a container's write.
   changeManifest(files, volume, { owners: [...owners, { ...user, isWriter: false }] })
   yield* changeOwner(files, volume, [0, ...owners.map(({ uid }) => uid)], user, isShipped)
   changeManifest(files, volume, { owners: [...owners, { ...user, isWriter: !mount.ReadOnly }] })

@@ -23,17 +23,19 @@ export interface Manifest {
   readonly mountPoints: ReadonlyArray<string>
   /** Whether containers mount one file of the copy, which therefore has to keep its inode. */
   readonly isFile?: boolean
-  /** As `TaskVolume.Written`. */
+  /** The first file that a container wrote to the copy, or "." for the copy as a whole. See `TaskVolume.Written`. */
   readonly written?: string
-  /** As `TaskVolume.Places`. */
+  /** The folders and other entries where containers have written. See `TaskVolume.Places`. */
   readonly places?: ReadonlyArray<string>
   /** Written files that are no longer in the release, each with the version that it had there. */
   readonly bases?: ReadonlyArray<readonly [name: string, version: string]>
-  /** The time that the last attempt at a renewal has given to files. */
+  /**
+   * The modification time that the last attempt at a renewal (applying a release's files) has given to changed files.
+   */
   readonly renewedAt?: number
   /** A renewal that has begun, with the time that each of its attempts has given to files. */
   readonly renewing?: { readonly image: string; readonly times: ReadonlyArray<number> } | undefined
-  /** The copy's changes have been merged into another copy. */
+  /** Set once the copy's changes have been merged into another copy. */
   readonly isMerged?: true
 }
 
@@ -70,7 +72,7 @@ export function changeManifest(files: VolumeFiles, volume: string, fields: Parti
   else files.rename(`${path}.new`, path)
 }
 
-/** As in `TaskVolume`. */
+/** Where containers have written to a copy. The fields are those of `TaskVolume`. */
 export interface Writes {
   readonly Written: string
   readonly Places?: ReadonlyArray<string>
@@ -94,7 +96,7 @@ export function hasContent(files: VolumeFiles, path: string, entry: ShippedEntry
 
 /** Whether a container has created, changed or removed this entry of a copy. */
 export function isWritten(files: VolumeFiles, volume: string, manifest: Manifest, name: string): boolean {
-  // Python writes these beside every module that it imports.
+  // Python writes its caches beside every module that it imports, so they do not count as writes.
   if (name.split("/").includes("__pycache__")) return false
   const facts = files.stat(dataOf(volume, name))
   const entry = manifest.entries.get(name)

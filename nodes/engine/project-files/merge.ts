@@ -18,7 +18,9 @@ import { dataOf, entriesOf, type FileFacts, parentOf, type VolumeFiles, within }
 export interface Renewal {
   readonly entries: Manifest["entries"]
   readonly bases: NonNullable<Manifest["bases"]>
-  /** As `TaskVolume.SetAside`. */
+  /**
+   * A note on the written files that were set aside, or "" if some were only brought back. See `TaskVolume.SetAside`.
+   */
   readonly note: string | undefined
 }
 
@@ -132,7 +134,8 @@ class ReleaseMerge {
       yield
     }
 
-    // The next attempt would not find the files of a folder that is set aside below.
+    // The bases are saved now, because after a crash the next attempt would not find the files of a folder that is set
+    // aside below.
     if (this.#bases.size > 0) changeManifest(this.#files, this.#volume, { bases: [...this.#bases] })
 
     for (const [name, entry] of entries) {
@@ -195,7 +198,8 @@ class ReleaseMerge {
 
     const isWritten = present !== undefined && (present.type === "folder" || !target.isAsShipped(name))
     if (isWritten && entry.type !== "folder" && this.#baseOf(name) === versionOf(entry)) return
-    // This includes a file with the release's own content, which a rollback would otherwise remove.
+    // A written file is set aside even if it has the release's own content, because a rollback would otherwise remove
+    // it.
     if (isWritten) yield* this.#setAside(name, !hasContent(files, path, entry))
 
     const covered = this.#findCovered(name, entry)
@@ -225,7 +229,9 @@ class ReleaseMerge {
     yield* this.#target.setAside(name, folder, { isConflict })
   }
 
-  /** A container's version that belongs in the place of this entry of the release. */
+  /**
+   * Finds a set-aside file that a container wrote, and that should be restored in place of this entry of the release.
+   */
   #findCovered(name: string, entry: ShippedEntry | undefined): Covered | undefined {
     if (this.#asideFolders.length === 0) return undefined
     const ofRelease = asideFolder(this.#volume, this.#release.image)
@@ -248,7 +254,7 @@ class ReleaseMerge {
     this.#bases.delete(name)
     this.#hasBroughtBack = true
 
-    // An emptied folder would later be taken for one that was set aside.
+    // Emptied folders are removed, because one would later be taken for one that was set aside.
     let folder = parentOf(path)
     for (; folder !== asideRoot(this.#volume) && files.list(folder).length === 0; folder = parentOf(folder))
       files.remove(folder)

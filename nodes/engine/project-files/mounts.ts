@@ -64,7 +64,8 @@ export function namedMounts(
     if (files === undefined && recorded) return named(recorded.Name, {})
     if (files === undefined || kept === undefined)
       return { ...mount, ReadOnly: true, VolumeOptions: { ...mount.VolumeOptions, Labels: others } }
-    // A program such as Redis writes to its volume only when it stops.
+    // A volume that the image declares counts as data at once, because a program such as Redis writes to it only when
+    // it stops.
     const isData = recorded !== undefined || (declared.has(target) && !mount.ReadOnly)
     const name = recorded?.Name ?? copyFor(files, path, `${nodeId} ${filesImageOf(mount)}`)
     return named(name, { [copyLabel]: nodeId, ...(isData && { [dataLabel]: "true" }) })
@@ -97,7 +98,7 @@ export interface CopyMount {
   readonly service: string
   readonly isData: boolean
   readonly isFile: boolean
-  /** The container's other mounts within it. */
+  /** The paths within the copy at which the container has other mounts. */
   readonly mountPoints: ReadonlyArray<string>
 }
 
@@ -118,7 +119,10 @@ export function copyMounts(mounts: ReadonlyArray<Mount>, labels: ContainerReques
   })
 }
 
-/** What is reported about a container's mount of the volume `Name`. Nothing, if the spec names it or it is disposable. */
+/**
+ * What is reported about a container's mount of the volume `Name`. The list is empty if the spec names the volume or it
+ * is disposable.
+ */
 export function reportedVolume(mount: Mount, Name: string, files: VolumeFiles | undefined): ReadonlyArray<TaskVolume> {
   const Path = sharedPathOf(mount)
   if (Path !== undefined) {

@@ -1,4 +1,5 @@
-// Written files that another version has covered. They are stored beside their copy's files, and move with them.
+// Set-aside files are written files that another version has replaced. They are stored beside their copy's files, and
+// move with them.
 import { file, folder, symlink } from "../../../core/files/entry.ts"
 import { type ArchiveEntry, pack, placeOf, unpack } from "../../../core/tar/tar.ts"
 import { digestOf, type ShippedEntry } from "./manifest.ts"
@@ -7,8 +8,8 @@ import { parentOf, type VolumeFiles, within } from "./volume-files.ts"
 export const asideRoot = (volume: string): string => `${volume}/set-aside`
 
 /**
- * Identifies what a release has under a name. A container's version of that file belongs to all releases that have the
- * same.
+ * A digest of what a release has under a name. A container's version of that file belongs to all releases with the same
+ * digest.
  */
 export const versionOf = (entry: ShippedEntry | undefined): string =>
   entry === undefined ? "none" : digestOf(`${entry.type} ${entry.digest}`).slice(0, 12)

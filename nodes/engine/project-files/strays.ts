@@ -40,7 +40,8 @@ export function* mergeStray(files: VolumeFiles, stray: string, volume: string): 
     else yield* target.setAside(name, asideFolder(volume, stray), { volume: stray })
   }
 
-  // A cache from the stray may be newer than the files of a later release, although it was made from their predecessors.
+  // Files that the stray had in another version get a new time. A cache from the stray may be newer than they are,
+  // although it was made from their predecessors.
   const time = secondAfter(files.now()) * 1_000
   for (const name of target.manifest.entries.keys()) {
     const facts = hasSameBase(name) ? undefined : files.stat(dataOf(volume, name))

@@ -10,7 +10,7 @@ export class Target {
   readonly manifest: Manifest
   readonly #files: VolumeFiles
   readonly #volume: string
-  /** By name: the folder that has the other version. */
+  /** For each name with two versions, the folder that has the one that was set aside. */
   readonly #conflicts = new Map<string, string>()
 
   constructor(files: VolumeFiles, volume: string) {
@@ -19,7 +19,7 @@ export class Target {
     this.manifest = readManifest(files, volume)
   }
 
-  /** What was set aside, for people. */
+  /** A note for users on the files that were set aside. Undefined if there was no conflict. */
   get note(): string | undefined {
     const [first, ...others] = this.#conflicts.keys()
     if (first === undefined) return undefined

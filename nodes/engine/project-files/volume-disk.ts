@@ -9,7 +9,7 @@ export interface VolumeDisk {
   run<A>(work: Work<A>): Promise<A>
   /** Writes all files to disk. */
   flush(): Promise<void>
-  /** Whether the managers know the volume as data. */
+  /** Whether the volume has a mark, which means that the managers know it as data. */
   isMarked(volume: string): boolean
   /** Calls back at the first write to a copy of a path, and at the first in each further place. */
   watch(volume: string, onWritten: (writes: Writes) => void): Promise<void>

@@ -5,7 +5,7 @@ export type Owner = Pick<Attributes, "uid" | "gid">
 
 export interface FileFacts extends Attributes {
   readonly type: "file" | "folder" | "symlink" | "special"
-  /** 0 for all but files. */
+  /** The size in bytes, or 0 if the entry is not a regular file. */
   readonly size: number
 }
 
@@ -19,7 +19,7 @@ export interface VolumeFiles {
   list(path: string): ReadonlyArray<string>
   /** The content of a file, or the target of a link. */
   read(path: string): Uint8Array
-  /** A file that exists is written in place, and any other entry is created. */
+  /** Writes an entry. An existing file is overwritten in place, and any other entry is created. */
   write(path: string, type: FileFacts["type"], content: Uint8Array): void
   setAttributes(path: string, attributes: Attributes): void
   rename(from: string, to: string): void

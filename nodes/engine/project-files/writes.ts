@@ -14,7 +14,10 @@ export class WriteFinder {
   readonly #files: VolumeFiles
   readonly #volume: string
   readonly #manifest: Manifest
-  /** The shipped folders that a volume could not replace, because it would hide something. */
+  /**
+   * The root, and the folders with shipped content other than placeholders. A volume mounted there would hide that
+   * content.
+   */
   readonly #filled = new Set([""])
 
   constructor(files: VolumeFiles, volume: string) {
@@ -85,7 +88,8 @@ export class WriteFinder {
       if (this.#filled.has(path)) continue
       const isFolder = path !== name || this.#files.stat(dataOf(this.#volume, name))?.type === "folder"
       const shown = shownName(this.#manifest, path)
-      // Advice cannot use a name that had to be changed to be shown.
+      // A name that had to be shortened or cleaned is not reported as a folder, because advice could not use it as a
+      // path.
       if (isFolder && shown === textOf(path)) return `${shown}/`
       break
     }
