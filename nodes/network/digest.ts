@@ -2,7 +2,9 @@ import { createHash } from "../../core/platform/crypto.ts"
 import { complete, scan, sortTexts, type Work } from "../../core/work.ts"
 import type { NetworkRecord } from "./record.ts"
 
-/** A digest of all records of a network, in any order. Two ends that have the same need not send them. */
+/**
+ * A digest of all records of a network, in any order. If two nodes have the same digest, the records need not be sent.
+ */
 export const digestOf = (records: Iterable<NetworkRecord>): string => complete(computeDigest(records))
 
 /** Computes the digest of `digestOf` in portions. */

@@ -35,7 +35,7 @@ export function freeAddressing(hosts: ReadonlyArray<AddressUsage>): Addressing {
   let port = 2378
   while (tcp.has(port)) port++
   let dataPathPort = 4790
-  // The tunnel has the two ports after it.
+  // The tunnel uses the two ports after the data path's, so those must be free too.
   while ([0, 1, 2].some((next) => udp.has(dataPathPort + next))) dataPathPort++
   const pool = pools.find((text) => {
     const candidate = parseCidr(text)

@@ -3,7 +3,9 @@ import { joined, keyOf, type NetworkRecord, noChanges, type RecordChanges } from
 
 type Records = ReadonlyArray<NetworkRecord>
 
-/** A log is folded when its changes outnumber the records that it began with by this much. */
+/**
+ * A log is folded into one list of records when its changes exceed twice the number of its folded records by this much.
+ */
 const slack_records = 2_000
 
 /**

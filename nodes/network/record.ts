@@ -31,15 +31,18 @@ export interface Peer {
   readonly nodeId: string
   /** The node's own address in the network, in CIDR form. */
   readonly address: string
-  /** Its IPv6 address, if the network has IPv6. */
+  /** The node's IPv6 address, if the network has IPv6. */
   readonly address6?: string
   /** The IP address at which other nodes reach the node. */
   readonly dataPathAddr: string
   /** The UDP port of VXLAN, where it is not the usual one. */
   readonly dataPathPort?: number
-  /** Whether its frames travel in the links between nodes. */
+  /** Whether the node's frames travel through the links between nodes instead of VXLAN. */
   readonly isTunnelled?: boolean
-  /** Its tasks tell connections apart by the node that forwarded them, so nodes need not divide the source ports. */
+  /**
+   * Whether the node's tasks tell connections apart by the node that forwarded them, so nodes need not divide the
+   * source ports.
+   */
   readonly takesAnySourcePort?: boolean
 }
 
@@ -48,15 +51,20 @@ export interface ServiceRecord {
   readonly kind: "service"
   readonly networkId: string
   readonly serviceId: string
-  /** Its name, then its aliases. */
+  /** The service's name, then its aliases. */
   readonly names: ReadonlyArray<string>
-  /** Without a prefix length; absent with `endpoint_mode: dnsrr`. */
+  /** The service's virtual IP, without a prefix length. Absent with `endpoint_mode: dnsrr`. */
   readonly virtualIp?: string
-  /** As under compose, its tasks resolve its names to their own addresses, and so can listen on them. */
+  /**
+   * Set if the service's tasks resolve its names to their own addresses, as under Compose, and so can listen on them.
+   */
   readonly resolvesToSelf?: true
-  /** It belongs to a project, so its names exist also while it has no task. */
+  /** Set if the service belongs to a project, so that its names exist even while it has no task. */
   readonly keepsNames?: true
-  /** Only on its project's networks: whether nodes with a task on it may attach containers. */
+  /**
+   * Whether nodes with a task on this network may attach containers to it. Only set on the networks of the service's
+   * project.
+   */
   readonly opensNetwork?: boolean
   /** Ports published through the routing mesh; on the ingress network only. */
   readonly ports?: ReadonlyArray<PublishedPort>
@@ -75,32 +83,47 @@ export interface Endpoint {
   readonly taskId: string
   readonly serviceId: string
   readonly nodeId: string
-  /** Without a prefix length; "" for a container on its host's network. */
+  /** The IPv4 address, without a prefix length. It is "" for a container on its host's network. */
   readonly address: string
-  /** Without a prefix length; absent where the network has no IPv6 subnet. */
+  /** The IPv6 address, without a prefix length. Absent if the network has no IPv6 subnet. */
   readonly address6?: string
   /** The container's name, then its aliases. */
   readonly names: ReadonlyArray<string>
-  /** It may get new connections: it is running, healthy and not about to stop. */
+  /** Whether the task may get new connections: it is running, healthy and not about to stop. */
   readonly isActive: boolean
-  /** It is inactive although its task has been running, as before a stop. Leaders before 0.11.0 do not say. */
+  /**
+   * Set if the endpoint is inactive although its task has been running, as before a stop. Leaders before 0.11.0 do not
+   * set it.
+   */
   readonly hasServed?: true
-  /** A task of a compose project that is not healthy yet: it gets connections only while no endpoint is active. */
+  /**
+   * Set for a task of a Compose project that is not healthy yet. It gets connections only while no endpoint is active.
+   */
   readonly isStarting?: true
-  /** The same task on the ingress network: it gets no connections, but clients wait for it while no endpoint is active. */
+  /**
+   * Set on the ingress network for a task that is not healthy yet. It gets no connections, but clients wait for it
+   * while no endpoint is active.
+   */
   readonly isAwaited?: true
-  /** It is unhealthy, or its host is shutting down: it gets new connections only if no other endpoint can take them. */
+  /**
+   * Set if the task is unhealthy, or its host is shutting down. It gets new connections only if no other endpoint can
+   * take them.
+   */
   readonly isWithdrawn?: true
   /**
-   * It is inactive only because its node is down. If its host answers, it gets connections while no other task serves,
-   * and keeps these further names while no other has them. Nodes before 0.12.0 send it nothing.
+   * Set if the task is inactive only because its node is down. If its host answers probes, it gets connections while no
+   * other task serves, and keeps the additional `names` while no other container has them. Nodes before 0.12.0 send it
+   * nothing.
    */
   readonly lost?: { readonly names: ReadonlyArray<string> }
-  /** Its node is down, and its replacement writes its data elsewhere. Other nodes reset their connections to it. */
+  /**
+   * Set if the task's node is down, and its replacement writes its data elsewhere. Other nodes reset their connections
+   * to it.
+   */
   readonly isCutOff?: true
   /**
    * On the ingress network: the ports of the task's own version of its service. A published port is 0 if the cluster
-   * chose it. Absent: the task has the ports of the service's record.
+   * chose it. If this is absent, the task has the ports of the service's record.
    */
   readonly ports?: ReadonlyArray<PublishedPort>
 }
@@ -141,7 +164,7 @@ export function joined(changes: ReadonlyArray<RecordChanges>): RecordChanges | u
 
 export function isSameRecord(a: NetworkRecord | undefined, b: NetworkRecord | undefined): boolean {
   if (a === b || a === undefined || b === undefined) return a === b
-  // This is by far the most frequent change, and needs no encoding.
+  // A change of `isActive` is by far the most frequent one, and is found without encoding the records.
   if (a.kind === "endpoint" && b.kind === "endpoint" && a.isActive !== b.isActive) return false
   if (!("ports" in a || "ports" in b)) return JSON.stringify(a) === JSON.stringify(b)
   // A list of ports may be long, and is cheaper to compare than to encode.

@@ -22,7 +22,7 @@ export interface Resolution {
 /** The task that looks up a name. */
 export interface Asker {
   readonly taskId: string
-  /** Whether it or its image has a health check. Only the task's node knows that. */
+  /** Whether the task's spec or its image has a health check. Only the task's node knows that. */
   readonly hasHealthCheck?: boolean | undefined
 }
 
@@ -47,7 +47,7 @@ export class NetworkView {
   readonly #networks = new Map<string, Members>()
   readonly #records = new Map<string, NetworkRecord>()
   #unreachable: ReadonlySet<string> = new Set()
-  /** How often it has changed. */
+  /** Counts the updates of the view. It is 0 before the first. */
   revision = 0
   /** Record keys by name and address (see `placesOf`). Built on first use. */
   #index: KeyIndex<string> | undefined
@@ -156,13 +156,16 @@ export class NetworkView {
     return this.#find(id, "named", name.toLowerCase()).some((one) => isService(one) || one.nodeId !== nodeId)
   }
 
-  /** Whether this is a project's network on which the node has a container. */
+  /**
+   * Whether a node may attach standalone containers: the network is a project's that allows it, and the node has a
+   * container on it.
+   */
   isOpenTo(id: string, nodeId: string): boolean {
     const isOpen = isOpenNetwork(this.services(id).map(({ opensNetwork }) => opensNetwork))
     return isOpen && this.endpoints(id).some((endpoint) => endpoint.nodeId === nodeId)
   }
 
-  /** The IDs of a node's standalone containers. */
+  /** The attachment IDs of a node's standalone containers. */
   attachedOn(nodeId: string): ReadonlyArray<string> {
     const containers = [...this.#networks.values()].flatMap(({ endpoints }) => [...(endpoints.get("")?.values() ?? [])])
     return containers.filter((one) => one.nodeId === nodeId).map(({ taskId }) => taskId)
@@ -391,8 +394,8 @@ const isService = (member: Member): member is ServiceRecord => member.kind === "
 const isEndpoint = (member: Member): member is Endpoint => member.kind === "endpoint"
 
 /**
- * Whether a service's names exist even without tasks. A leader of 0.10.0 marks a project's service only with the other
- * two fields.
+ * Whether a service's names exist even without tasks. A leader of 0.10.0 marks a project's service only with
+ * `resolvesToSelf` or `opensNetwork`.
  */
 const keepsNames = (service: ServiceRecord): boolean =>
   service.keepsNames ?? service.resolvesToSelf ?? service.opensNetwork !== undefined

@@ -3,20 +3,23 @@ import { missingNatAdvice } from "../host/engine-nat.ts"
 
 /** One node's report on a network. */
 export interface NetworkReport {
-  /** What its host lacks for networks that span hosts. */
+  /** What the node's host lacks for networks that span hosts. */
   readonly missing?: string
-  /** How it sends frames; absent while no container of the network is there. */
+  /** The address, port and MTU of the node's VXLAN device. Absent while the node has no container on the network. */
   readonly device?: { readonly local: string; readonly port: number; readonly mtu: number }
   readonly peers: ReadonlyArray<PeerReport>
-  /** Whether its name server answers on the network; absent while no container of the network is there. */
+  /**
+   * Whether the node's DNS server responds on the network. Absent without a VXLAN device, on the ingress network, and
+   * if the subnet collides.
+   */
   readonly hasNames?: boolean
   /** Whether the engine's rule for outside access is missing; absent before 0.5.0. */
   readonly lacksNat?: boolean
-  /** Other routes of its host into the network's subnet, as interface names. */
+  /** The host's other interfaces that have routes into the network's subnet. */
   readonly conflicts: ReadonlyArray<string>
   /** The addresses of nodes that are in the network's subnet; absent before 0.4.0. */
   readonly nodeAddresses?: ReadonlyArray<string>
-  /** The addresses of its host and containers on the network. Earlier releases do not report them. */
+  /** The addresses of the node's host and containers on the network. Earlier releases do not report them. */
   readonly addresses?: ReadonlyArray<string>
   /**
    * On the ingress network: the IDs of the nodes whose tasks get only small packets from this node's published ports.

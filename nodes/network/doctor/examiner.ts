@@ -83,7 +83,8 @@ export class NetworkExaminer {
       const probes = probeSizes(device.mtu).map((size) => encodeProbe(id, { round, size, address }))
       const send = Effect.promise(() => sendAll(local, port, [...hosts], probes))
       yield* send
-      // A narrow router fragments VXLAN's own packets. But it refuses a socket's, until the host has learnt its MTU.
+      // The probes are sent twice. A router with a small MTU fragments VXLAN's own packets, but refuses a socket's
+      // until the host has learnt that MTU.
       yield* Effect.delay(send, learning_ms)
     }).pipe(orReport("cannot send probes"))
 

@@ -4,7 +4,7 @@ import { Prober, taskProbePort } from "../driver/prober.ts"
 /** The UDP payload that fills a client's packet of 1,500 bytes. */
 const full_bytes = 1_472
 const small_bytes = 1
-/** How long to wait for a refusal. A kernel may refuse only one datagram a second. */
+/** How long to wait for an ICMP "port unreachable". A kernel may refuse only one datagram a second. */
 const wait_ms = 1_100
 
 /**
@@ -17,7 +17,7 @@ export async function lostPackets(
 ): Promise<"none" | "full" | "all"> {
   const arrives = (size: number): Promise<boolean> => isRefused(localAddress, tasks[0] ?? "", size)
   if (await arrives(full_bytes)) return "none"
-  // One task alone may just have exited, or have a firewall that drops datagrams.
+  // Several tasks are probed, because a single one may just have exited, or have a firewall that drops datagrams.
   const prober = new Prober(tasks.map((host) => ({ host, port: taskProbePort, localAddress })))
   const isReachable = prober.mayBeReachable().then((answers) => answers || prober.mayBeReachable())
   if (await arrives(full_bytes)) return "none"

@@ -1,6 +1,7 @@
 /**
- * Probes are VXLAN frames that no container sees: they go to an address that bridges do not forward. The receiving
- * kernel learns their source address, and with it how large a packet arrived from whom.
+ * A probe of the path between two hosts. Probes are VXLAN frames that no container sees: they go to an address that
+ * bridges do not forward. The receiving kernel learns their source MAC address, which encodes the round, the size and
+ * the sender.
  */
 export interface Probe {
   /** Distinguishes this run's probes from earlier ones, which kernels remember for minutes. 0 to 255. */

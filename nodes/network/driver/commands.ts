@@ -11,9 +11,9 @@ export class HostNetworkError extends Data.TaggedError("HostNetworkError")<{
 
 export interface CommandPlace {
   readonly input?: string
-  /** A process in whose network namespace it runs. */
+  /** The ID of a process in whose network namespace the command runs. */
   readonly pid?: number
-  /** The file of the network namespace that it runs in. */
+  /** The file of the network namespace that the command runs in. Default: that of `pid`. */
   readonly namespace?: string
 }
 
@@ -34,8 +34,8 @@ export const hostCommand = (
   })
 
 /**
- * Ignores the error for a container that has exited meanwhile: it has no namespace, and needs nothing. nft also prints
- * "No such file" for other reasons.
+ * Ignores the error for a container that has exited meanwhile: it has no namespace, and needs nothing. The message must
+ * name a path in /proc, because nft prints "No such file" for other reasons too.
  */
 export const unlessExited = (error: HostNetworkError): Effect.Effect<void, HostNetworkError> =>
   /\/proc\/\d+\/.*No such (file|process)/.test(error.message) ? Effect.void : Effect.fail(error)

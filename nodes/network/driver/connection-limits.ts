@@ -13,7 +13,9 @@ const tableSizeFile = "/proc/sys/net/netfilter/nf_conntrack_max"
 /** The size that the kernel gives the table on a host with more than 1 GB of memory. */
 const tableSize_min = 65_536
 
-/** A warning if the kernel can track only few connections. It keeps a closed one for two minutes. */
+/**
+ * A warning if the kernel can track only few connections. The kernel tracks a closed connection for two more minutes.
+ */
 export function smallConnectionTable(
   read = readOrEmpty,
 ): ReadonlyArray<{ readonly what: string; readonly fix: string }> {
@@ -60,7 +62,7 @@ export class ConnectionLimits {
     for (const process of ["self", ...pids.map(String)]) {
       const { entries, failures } = parseStatistics(this.#read(`/proc/${process}/net/stat/nf_conntrack`))
       this.#failures.set(process, failures)
-      // With few entries, a failure is a race between two packets.
+      // With few entries, a failure is only a race between two packets, and no lack of source ports.
       if (failures <= (before.get(process) ?? failures) || entries < dividedSourcePorts) continue
       const limit = isDivided
         ? `${dividedSourcePorts} through each node until all nodes run ${features["source-ports"].since} or later`

@@ -16,7 +16,7 @@ export interface ContainerNamesOptions {
   readonly isRunning: (container: AttachedContainer) => boolean
 }
 
-/** A network's DNS server has its gateway address, which is otherwise unused. */
+/** The address of a network's DNS server. It is the network's gateway address, which is otherwise unused. */
 export const nameServerOf = ({ Allocation }: Network): string | undefined => Allocation?.IPAM.Config?.[0]?.Gateway
 
 const namesOf = (containerId: string): string => `names for container ${containerId.slice(0, 12)}`
@@ -52,8 +52,8 @@ export class ContainerNames {
   }
 
   /**
-   * Whether a container asks the cluster instead of its engine. Undefined if it lacks its rules, or never had the
-   * choice.
+   * Whether a container asks the cluster instead of its engine. Undefined if it lacks its rules, or was created without
+   * the cluster's name servers.
    */
   asksCluster(container: AttachedContainer): boolean | undefined {
     return container.clusterServers.length > 0 ? this.#asksCluster.get(container) : undefined
@@ -71,16 +71,16 @@ export class ContainerNames {
   #update(container: AttachedContainer): Effect.Effect<void, HostNetworkError> {
     const { pid, networkIds, clusterServers, hasEngineOnlyNames } = container
     const places = this.#places(container)
-    // The network on which it asks decides between the addresses of a name that is on several.
+    // The network on which a container asks decides which address it gets for a name that is on several networks.
     const first = places.find(({ server }) => server === clusterServers[0]) ?? places[0]
     const needsEngine = hasEngineOnlyNames === true || places.length < networkIds.length
     const asksCluster = clusterServers.length > 0 && (!needsEngine || this.isEngineAway)
     if (first === undefined || this.#asksCluster.get(container) === asksCluster) return Effect.void
     this.#asksCluster.set(container, asksCluster)
-    // It may have been created with the address at which an earlier release's name server listened.
+    // The container may have been created with the address at which an earlier release's name server listened.
     const others = clusterServers.filter((asked) => !places.some(({ server }) => server === asked))
     if (asksCluster) return askClusterFirst(pid, others, first.server)
-    // It was connected to the cluster's networks after it was created.
+    // A container without the cluster's name servers was connected to its networks after it was created.
     if (clusterServers.length === 0) return redirectNames(pid, first)
     return others.length > 0 ? redirectServers(pid, others, first.server) : restoreNames(pid)
   }

@@ -6,7 +6,7 @@ import { type HostNetworkError, hostCommand } from "./commands.ts"
 export interface ContainerPlace {
   readonly address: string
   readonly mac: string | undefined
-  /** The gateway of its default route, if that leads through this network. */
+  /** The gateway of the container's default route, if that leads through this network. */
   readonly gateway: string | undefined
   /** The node's address on the network, which should be that gateway. */
   readonly node: string

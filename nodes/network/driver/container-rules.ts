@@ -38,7 +38,9 @@ export class ContainerRules {
     return this.#lock.withPermit(Effect.suspend(() => this.#give(container)))
   }
 
-  /** Applies changes of the view. Containers that have no rules from this process get all. */
+  /**
+   * Applies changes of the view to containers' rules. A container that has none from this process gets the full set.
+   */
   change(containers: ReadonlyArray<AttachedContainer>, changes: RuleChanges): Effect.Effect<void> {
     return this.#lock.withPermit(Effect.suspend(() => this.#change(containers, changes)))
   }
@@ -67,7 +69,8 @@ export class ContainerRules {
           this.#ruled.add(container)
           this.forget(container.id)
         }
-        // These containers have exited, or another program changed their rules.
+        // The containers that failed have exited, or another program has changed their rules. They get the full set
+        // again.
         const rest = group.filter(({ pid }) => failed.has(pid))
         yield* Effect.forEach(rest, (container) => this.#give(container), { concurrency: 4 })
       })
@@ -81,7 +84,7 @@ export class ContainerRules {
 
   #give(container: AttachedContainer): Effect.Effect<void> {
     const { warnings, isRunning } = this.#options
-    // After a failure, the next change or repair gives it all its rules.
+    // The container is unmarked first, so that after a failure the next change or repair gives it all its rules.
     this.#ruled.delete(container)
     const give = applyRules(this.#allRules(container), container.pid).pipe(
       Effect.catch(unlessExited),

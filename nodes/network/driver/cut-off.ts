@@ -4,12 +4,13 @@
 import { addressesOf, type NetworkView } from "../view.ts"
 import { taskProbePort } from "./prober.ts"
 
-/** For IPv4 and IPv6, in containers and on the host. */
+/** The nftables table of these rules. It covers IPv4 and IPv6, and is used both in containers and on the host. */
 export const cutOffTable = "inet drydock-cut-off"
 
 /**
- * The nftables rules that reset a TCP connection to such a task of another node at its client's next packet, or "" if
- * there is none. `matchOf` selects a network's packets on the host, whose own networks may have the same addresses.
+ * The nftables rules that reset a TCP connection to a cut-off task of another node at its client's next packet, or ""
+ * if there is no such task. `matchOf` selects a network's packets on the host, whose own networks may have the same
+ * addresses.
  */
 export function cutOffRules(
   view: NetworkView,
@@ -19,7 +20,8 @@ export function cutOffRules(
 ): string {
   const rules = networkIds.flatMap((id) => {
     const tasks = view.endpoints(id).filter((task) => task.isCutOff && task.nodeId !== nodeId && task.address !== "")
-    // A reset would count as the answer to a probe. Replies pass, because the task's own connections do no harm here.
+    // Probes are exempt, because a reset would count as their answer. Replies pass, because the task's own connections
+    // do no harm here.
     const reset = `tcp dport != ${taskProbePort} ct direction original reject with tcp reset`
     return addressesOf(tasks).map(
       (address) => `${address.includes(":") ? "ip6" : "ip"} daddr ${address} ${matchOf(id)} ${reset}`,

@@ -72,7 +72,7 @@ const usualMtu = 1_500 - vxlanOverhead_bytes
 
 /**
  * The MTU of an encrypted network, as large as a datagram can be. A tunnel's cost depends on the number of frames, and
- * no host on the way sees them.
+ * no router's MTU limits them.
  */
 const encryptedMtu = 65_000 - vxlanOverhead_bytes
 

@@ -42,7 +42,7 @@ export type ProbeListener = (
 ) => void
 
 export interface Bridge {
-  /** In CIDR form. */
+  /** The network's IPv4 subnet, in CIDR form. */
   readonly subnet: string
   /** The subnet and the node's address for IPv6, if the network has that. */
   readonly ipv6?: { readonly subnet: string; readonly address: string }
@@ -56,7 +56,7 @@ export interface Bridge {
 /**
  * Makes this host's bridges parts of the cluster's networks: VXLAN devices between hosts, virtual IPs in the
  * containers, a name server on each network. All of that is derived from the node's view, so every call may be
- * repeated. It stays when the scope ends, because containers keep running without their daemon.
+ * repeated. It all stays on the host when the scope ends, because containers keep running without their daemon.
  */
 export interface NetworkDriver {
   readonly view: NetworkView
@@ -69,14 +69,14 @@ export interface NetworkDriver {
   readonly apply: (changes: RecordChanges, complete?: boolean) => void
   /** Completes once all earlier changes are in effect. */
   readonly applied: Effect.Effect<void>
-  /** Sets the published ports that the kernel forwards. It leaves those without targets alone. */
+  /** Sets the published ports that the kernel forwards. Ports without targets are not forwarded. */
   readonly forward: (routes: ReadonlyArray<IngressRoute>) => Promise<void>
   /** Joins the bridge of a network on this host to those of the other hosts. */
   readonly connect: (networkId: string, bridge: string) => Effect.Effect<void, HostNetworkError>
   readonly disconnect: (networkId: string) => Effect.Effect<void>
   /**
-   * Removes all bridges except these. An engine that has lost its data leaves its bridges behind, with routes into
-   * their subnets.
+   * Removes the bridges of cluster networks, except those in `known`. An engine that has lost its data leaves its
+   * bridges behind, with routes into their subnets.
    */
   readonly keepBridges: (known: ReadonlySet<string>) => Effect.Effect<void>
   /**

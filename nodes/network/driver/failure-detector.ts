@@ -26,13 +26,15 @@ const memory_rounds = 600
  * broken on a healthy host. An address that has never answered proves nothing: a firewall may forbid the probe.
  */
 export class FailureDetector {
-  /** For each address that has answered once: how often in a row it has not, and the round of its last probe. */
+  /**
+   * For each address that has ever answered: the number of consecutive missed probes, and the round of its last probe.
+   */
   readonly #answered = new Map<string, { misses: number; round: number }>()
   /** For each node, how many probes in a row it has missed, on whichever network. */
   readonly #unanswered = new Map<string, number>()
   #round = 0
   #turn = 0
-  /** How often each node was probed. */
+  /** How many times each node was probed. */
   readonly #visits = new Map<string, number>()
 
   /** The probes of the next round. */

@@ -17,8 +17,8 @@ import { isStaleForVirtualIp, PublishedUdpPorts, parseUdpFlows, type UdpFlow } f
 export const flowsTable = "drydock-flows"
 
 /**
- * The most entries for which the kernel's file is read. The kernel's file of connections needs no program, but reading
- * it takes quadratic time.
+ * The most conntrack entries for which /proc is read instead of running `conntrack`. The file needs no program, but
+ * reading it takes quadratic time.
  */
 const fileEntries_max = 2_000
 
@@ -75,8 +75,8 @@ export class FlowMover {
   }
 
   /**
-   * Moves the flows to these virtual IPs, given by network, which may lead nowhere now. The containers already have
-   * their new rules.
+   * Rebalances containers' UDP flows to these virtual IPs, given by network, because their tasks may be gone. The
+   * containers must already have their new rules.
    */
   moveInContainers(
     containers: ReadonlyArray<AttachedContainer>,
@@ -94,7 +94,10 @@ export class FlowMover {
     return Effect.asVoid(applyRulesIn(zoneRules(zones), pids))
   }
 
-  /** Removes a container's stale entries. One that has just got its rules may have sent something before. */
+  /**
+   * Removes a container's stale conntrack entries. A container that has just got its rules may have sent datagrams
+   * before that.
+   */
   readonly cleanContainer = ({ pid, networkIds }: AttachedContainer): Effect.Effect<void> => {
     if (!this.#features.hasConntrack || networkIds.length === 0) return Effect.void
     return Effect.flatMap(listFlows(pid), (flows) => {

@@ -19,7 +19,7 @@ export interface ServedBridges {
   readonly devices: HostState["devices"]
 }
 
-/** Passes on to this host's name server what the driver learns. */
+/** Sends the driver's records and containers to this host's name server. */
 export class HostNames {
   readonly service: NameService
   readonly #view: NetworkView
@@ -38,8 +38,8 @@ export class HostNames {
   }
 
   /**
-   * Passes changes on. `ruled` resolves when containers have the rules for them. Until then, lookups of new virtual IPs
-   * wait.
+   * Sends record changes to the name server. `ruled` resolves when containers have the rules for them. Until then,
+   * lookups of new virtual IPs wait.
    */
   apply(changes: RecordChanges, complete: boolean, applied: ReadonlyArray<AppliedRecord>, ruled: Promise<void>): void {
     const fresh = applied.flatMap(({ before, after }) => {
@@ -67,13 +67,13 @@ export class HostNames {
   }
 
   created(container: CreatedContainer): void {
-    // A list of containers may be older than a start.
+    // A container that has started may still be reported as created, from a list that is older than its start.
     if (this.#containers.has(container.id)) return
     this.#created.set(container.id, container)
     this.service.send({ type: "created", container })
   }
 
-  /** The ID of a container's task, until it has its rules. */
+  /** The ID of a created container's task. Undefined once the container has its rules. */
   createdFor(containerId: string): string | undefined {
     return this.#created.get(containerId)?.taskId
   }
@@ -90,7 +90,7 @@ export class HostNames {
     if (this.#containers.delete(id) || wasCreated) this.service.send({ type: "container-gone", id })
   }
 
-  /** Answers on the networks that containers of this host are on. */
+  /** Makes the name server answer on the networks that containers of this host are on. */
   serve({ bridges, unused, devices }: ServedBridges): Effect.Effect<void> {
     const isOn = (id: string): boolean => ownPeer(this.#view, this.#options.nodeId, id) !== undefined
     const networks = [...bridges].flatMap(([id, bridge]): ReadonlyArray<NamedNetwork> => {

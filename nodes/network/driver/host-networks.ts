@@ -80,11 +80,11 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly #containerNames: ContainerNames
   readonly #flows: FlowMover
   readonly #limits: ConnectionLimits
-  /** Undefined for a kernel that was passed in. */
+  /** Keeps the ingress bridge in firewalld's zone. Undefined if the options name another kernel than this host's. */
   readonly #zone: FirewalldZone | undefined
   /** The engine's bridge of each network that containers here are on, by network ID. */
   readonly #bridges = new Map<string, string>()
-  /** The index that each of those bridges had when it was connected. */
+  /** The interface index that each network's bridge had when it was connected, by network ID. */
   readonly #connected = new Map<string, number | undefined>()
   /** Networks that no container here needs any more. */
   readonly #unused = new Set<string>()
@@ -94,7 +94,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly #settling = Semaphore.makeUnsafe(1)
   /** Changes of the view that are not applied to the host yet. */
   #pending = new PendingChanges()
-  /** Undefined until the published ports are known. */
+  /** The published ports that the kernel is to forward. Undefined until they are known. */
   #forwarded: ReadonlyArray<IngressRoute> | undefined
   /** The numbers of the last reconciliation that was requested, and of the last that has finished. */
   #asked = 0
@@ -102,7 +102,10 @@ class HostNetworks implements NetworkDriver, KeptHost {
   /** Whether the next reconciliation has to read the host. */
   #mustRead = false
   updatedAt = Number.NEGATIVE_INFINITY
-  /** Whether the host was repaired since the engine's NAT rules were read, and the bridges that lacked theirs then. */
+  /**
+   * `#mayLackNat` is whether the host was repaired since the engine's NAT rules were last read. `#withoutNat` are the
+   * bridges that lacked their rule then.
+   */
   #mayLackNat = false
   #withoutNat: ReadonlyArray<string> = []
   #isOwnHost = false
@@ -111,7 +114,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
   #present: HostState["devices"] = new Map()
   #routing: Pick<HostState, "rules" | "routes"> = { rules: new Set(), routes: new Set() }
   #keptUnderlay = ""
-  /** Cached until the view or the devices change. */
+  /** The nodes that the failure detector probes, cached until the view or the devices change. */
   #peers: ProbedPeers | undefined
 
   constructor(options: NetworkDriverOptions, kernel: HostKernel, fork: Fork) {
@@ -149,7 +152,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly probe = async ({ nodeId, address }: Probe): Promise<boolean> =>
     (await this.#probed.probers.get(address)?.mayBeReachable(this.#probed.lost.includes(nodeId))) ?? false
 
-  /** Resolves when the work has ended, also if the driver was closed meanwhile. */
+  /** Runs work in the driver's scope. Resolves when it has ended, even if the driver was closed meanwhile. */
   #run(work: Effect.Effect<void>): Promise<void> {
     const reported = Effect.catchDefect(work, (defect) =>
       Effect.sync(() => reportUnless("cannot update the networks", defect)),
@@ -168,7 +171,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
       this.#mayLackNat = false
       const networks = [...this.#bridges.keys()].flatMap((id) => this.view.network(id) ?? [])
       const bridges = yield* bridgesWithoutNat(networks)
-      // The engine removes a rule together with its bridge.
+      // Bridges that no longer exist are left out, because the engine removes a NAT rule together with its bridge.
       const lacking = bridges.filter((bridge) => this.#kernel.indexOf(bridge) !== undefined)
       if (lacking.some((bridge) => !this.#withoutNat.includes(bridge)))
         this.#options.warn(`containers on ${lacking.join(", ")} ${missingNatAdvice}`)
@@ -184,7 +187,10 @@ class HostNetworks implements NetworkDriver, KeptHost {
 
   readonly answers = (nodeId: string): boolean => this.detector.answers(this.peers, nodeId)
 
-  /** Excludes these nodes from new connections. A node that is down has to answer, even if it never has. */
+  /**
+   * Excludes these nodes from new connections. A node that the managers consider down is also excluded if it misses its
+   * probes, even if it has never answered one.
+   */
   avoid(unreachable: ReadonlyArray<string>): void {
     const { lost } = this.#probed
     const missing = lost.filter((id) => this.detector.isMissing(id) && !this.answers(id))
@@ -204,7 +210,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     this.#mustRead ||= complete
     this.#pending.note(this.view, applied)
     this.#names.apply(changes, complete, applied, this.#run(this.#settle))
-    // Its start takes longer than that of the first container's network.
+    // The name server starts early, because it takes longer to start than the first container's network.
     void this.#run(this.#names.startEarly(applied))
   }
 
@@ -260,7 +266,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly keepBridges = (known: ReadonlySet<string>): Effect.Effect<void> =>
     Effect.suspend(() => {
       const lines = this.#isOwnHost ? strayBridges(this.#present, known).map((name) => `link del ${name}`) : []
-      // Most often the engine has just removed it.
+      // A missing device is no error: most often the engine has just removed that bridge.
       return lines.length === 0
         ? Effect.void
         : this.#kernel
@@ -300,7 +306,8 @@ class HostNetworks implements NetworkDriver, KeptHost {
         if (this.#containers.get(container.id) === container) this.#names.started(container)
         void this.#run(this.#flows.cleanContainer(container))
       })
-      // The host stands by for a task that was just started, so that it counts as running without its own rules.
+      // A task that was just started does not wait for its own rules, because the host's standby rules serve it
+      // meanwhile.
       const rules = Effect.andThen(give, this.#containerNames.update(this.#containers))
       if (this.#names.createdFor(container.id)) void this.#run(rules)
       else yield* rules
@@ -400,7 +407,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return this.#devices.withPermit(Effect.suspend(attach))
   }
 
-  /** Until the first records arrive from the leader, the host keeps its devices and rules. */
+  /** Whether the first records have yet to arrive from the leader. Until then, the host keeps its devices and rules. */
   get #isWaiting(): boolean {
     return this.view.revision === 0 && !this.#hasLeft
   }
@@ -430,7 +437,10 @@ class HostNetworks implements NetworkDriver, KeptHost {
     })
   }
 
-  /** The caller holds the lock for devices. If the host is as wanted and need not be read, this starts no program. */
+  /**
+   * Brings the host's devices and rules to the wanted state. The caller must hold the lock for devices. If the host is
+   * as wanted and need not be read, this starts no program.
+   */
   get #reconcile(): Effect.Effect<void, HostNetworkError> {
     return Effect.gen({ self: this }, function* () {
       const last = this.#asked
@@ -450,7 +460,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
   }
 
   get #keepOrWarn(): Effect.Effect<void> {
-    // The engine may have removed a network's bridge meanwhile.
+    // A failure is retried once, because the engine may have removed a network's bridge meanwhile.
     return this.#warnings.attempt(hostItself, Effect.retry(this.#keep, { times: 1 }))
   }
 
@@ -480,7 +490,10 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return this.view.network(networkId)?.Spec.Ingress ? ingressDevice : deviceName(networkId)
   }
 
-  /** Reconciles after the nodes of these networks have changed. Only a read shows what was learnt behind such a node. */
+  /**
+   * Reconciles after the nodes of these networks have changed. The host is read again, because only that shows which
+   * MAC addresses VXLAN has learnt at those nodes.
+   */
   #followPeers(networkIds: ReadonlySet<string>): Effect.Effect<void> {
     this.#mustRead ||= [...networkIds].some((id) => this.#present.has(this.#deviceOf(id)))
     return this.#keepOrWarn

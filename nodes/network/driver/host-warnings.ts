@@ -24,7 +24,7 @@ export class HostWarnings {
     return this.#failures.size > 0
   }
 
-  /** The oldest failure, if a repair has had the time to end it. */
+  /** The oldest failure, if it has lasted long enough that a retry should have fixed it. */
   lastingFailure(now: number): string | undefined {
     const [what, failure] = [...this.#failures][0] ?? []
     return failure && now - failure.since >= lasting_ms ? `${what}: ${failure.message}` : undefined

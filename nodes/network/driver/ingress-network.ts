@@ -69,7 +69,10 @@ const mark = `0x${ingressMark.toString(16)}`
  */
 const hostRules = new Set([`pref 30000 fwmark ${mark} lookup ${ingressMark}`, `pref 40000 lookup ${ingressMark}`])
 
-/** The setting of the reverse path filter. Packets come from addresses to which this interface has no route. */
+/**
+ * The setting of the bridge's reverse path filter. It must be loose, because packets come from addresses to which this
+ * interface has no route.
+ */
 const reversePath = `net/ipv4/conf/${bridge}/rp_filter`
 const looseReversePath = "2"
 
@@ -80,9 +83,9 @@ const forwarding = "net/ipv4/ip_forward"
 export const ingressSettings: ReadonlyArray<string> = [reversePath, forwarding]
 
 export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: IngressNetworkOptions): IngressNetwork {
-  /** The host's ends of containers' interfaces; undefined while there is no network. */
+  /** The names of the host's ends of containers' veth pairs; undefined while there is no network. */
   let ports: Set<string> | undefined
-  /** Whether IP forwarding was on at the first check. */
+  /** Whether IP forwarding has been seen turned on. From then on, it is kept on. */
   let forwards = false
   /** The network's ID in the cluster. */
   let joined: string | undefined
@@ -177,7 +180,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
           `neigh replace ${node} lladdr ${macOf(node)} dev ${ingressInterface} nud permanent`,
           `route replace ${via(node)} table ${markOf(node)}`,
         ]),
-        // A container without a default route could not respond otherwise.
+        // Without this low-priority route, a container that has no default route could not respond.
         `route replace ${via(here.address)} metric 4000000000`,
       ],
       pid,

@@ -1,6 +1,6 @@
 import { nodeProbePort } from "./prober.ts"
 
-/** The table of these rules, for both IPv4 and IPv6. */
+/** The nftables table of the isolation rules, for both IPv4 and IPv6. */
 export const isolationTable = "inet drydock-isolation"
 
 /**
@@ -22,9 +22,11 @@ export function isolationRules(
     "chain isolated {",
     "ct state established,related accept",
     "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
-    // Other nodes probe whether this one is there. A reset answers them, whatever listens on that port of the host.
+    // Other nodes probe this port to see whether the node is up. A reset answers them, whatever listens on that port of
+    // the host.
     `meta nfproto ipv4 tcp dport ${nodeProbePort} reject with tcp reset`,
-    // The kernel cannot route such a reset to a link-local address. Only nodes have addresses of this form.
+    // Probes from link-local addresses are accepted, because the kernel cannot route a reset to them. Only nodes have
+    // addresses of this form.
     ...(ingress ? [`iifname ${ingress} ip6 saddr fe80::/96 tcp dport ${nodeProbePort} accept`] : []),
     "drop",
     "}",
@@ -33,7 +35,7 @@ export function isolationRules(
     ...(closedPort === undefined ? [] : [`udp dport ${closedPort} iifname != lo drop`]),
     ...bridges.map((bridge) => `iifname ${bridge} jump isolated`),
     "}",
-    // The engine has such rules too, but published ports are let through before them.
+    // The engine isolates internal networks too, but published ports are let through before its rules.
     "chain forward {",
     "type filter hook forward priority -10;",
     ...internal.flatMap((device) => [

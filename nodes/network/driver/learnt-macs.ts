@@ -24,7 +24,10 @@ export function outdatedMacs(
   })
 }
 
-/** Whether what a VXLAN device has just learnt may be wrong. Through a tunnel it always may: hosts have other addresses there. */
+/**
+ * Whether what a VXLAN device has just learnt may be wrong. That is always true for an entry learnt through the tunnel,
+ * where hosts have other addresses.
+ */
 export function isMislearnt(view: NetworkView, { device, mac, host }: Extract<HostEvent, { type: "learnt" }>): boolean {
   const name = device.slice("dv-".length)
   const id = view.networks.find((one) => (view.network(one)?.Spec.Ingress ? name === "ingress" : one.startsWith(name)))

@@ -18,7 +18,10 @@ const ethernetMtu = 1_500
 /** The size of the IPv4 and TCP headers. */
 const headers_bytes = 40
 
-/** The largest TCP packet that a host forwards over VXLAN. A user who has asked for jumbo frames knows the links. */
+/**
+ * The largest TCP packet that a host forwards over VXLAN. An MTU above 1,500 is not lowered, because a user who asks
+ * for jumbo frames knows the links.
+ */
 export function forwardedMtu(network: Network): number {
   const mtu = mtuOf(network)
   return mtu > ethernetMtu ? mtu : Math.min(mtu, safeMtu)

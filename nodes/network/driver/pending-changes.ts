@@ -4,13 +4,13 @@ import type { AppliedRecord, NetworkView } from "../view.ts"
 
 /** The work that changes of the view cause on a host, by network, so that it need not reconcile everything. */
 export class PendingChanges {
-  /** Networks with more nodes on them, or other settings. */
+  /** The networks whose settings have changed, or on which a node was added or changed. */
   readonly overlays = new Set<string>()
   /** Networks that nodes have left. */
   readonly left = new Set<string>()
   /** MAC addresses whose location differs from what this host may have learnt. */
   readonly moved = new Map<string, Set<string>>()
-  /** Virtual IPs with other endpoints, or another service. */
+  /** The virtual IPs whose endpoints or service have changed, by network. */
   readonly virtualIps = new Map<string, Set<string>>()
   /** Virtual IPs whose UDP flows may lead nowhere: they are new, or have lost an endpoint. */
   readonly staleFlows = new Map<string, Set<string>>()
@@ -37,7 +37,7 @@ export class PendingChanges {
         if (record?.kind === "service") add(this.virtualIps, record.networkId, record.virtualIp)
         if (record?.kind !== "endpoint") continue
         if (isCutOff(before) !== isCutOff(after)) this.cutOff.add(record.networkId)
-        // The same record twice is one whose node does not answer, or answers again.
+        // If `before` and `after` are the same record, its node has stopped or resumed answering probes.
         if (before === after || targetOf(before) !== targetOf(after) || isWithdrawn(before) !== isWithdrawn(after))
           add(this.virtualIps, record.networkId, view.service(record.networkId, record.serviceId)?.virtualIp)
         if (hasMoved && record.address !== "") add(this.moved, record.networkId, macOf(record.address))
@@ -46,7 +46,7 @@ export class PendingChanges {
   }
 }
 
-/** Where new connections may go, and whether that is a first choice. */
+/** A text with an endpoint's address and state, to detect changes. Undefined if it may get no new connections. */
 const targetOf = (record: NetworkRecord | undefined): string | undefined =>
   record?.kind === "endpoint" && mayGetConnections(record)
     ? `${record.address} ${record.isActive} ${record.isStarting}`

@@ -19,7 +19,10 @@ export function portSet(ports: ReadonlyArray<number>): string {
   return runs.map(({ first, last }) => (first === last ? first : `${first}-${last}`)).join(", ")
 }
 
-/** Collects the sets and maps of that table. They have names, because `nft` then lists it without their elements. */
+/**
+ * Collects the sets and maps of `rangesTable`. They are named, because `nft` can then list the table without their
+ * elements.
+ */
 export class PortSets {
   readonly declarations: Array<string> = []
 

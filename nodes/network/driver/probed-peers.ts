@@ -9,7 +9,8 @@ import { nodeProbePort, Prober, taskProbePort } from "./prober.ts"
 import { ownPeer } from "./wanted-host.ts"
 
 /**
- * The number of tasks to probe on one node and network. One alone may just have exited, or have a firewall of its own.
+ * The number of tasks to probe on one node and network. A single task may just have exited, or have a firewall of its
+ * own.
  */
 const tasks_max = 3
 
@@ -39,7 +40,8 @@ export function probedPeers(view: NetworkView, nodeId: string, devices: HostStat
     if (own === undefined || !devices.has(isIngress ? ingressBridge : bridgeName(id))) continue
     // The ingress bridge has no address that a task could reply to.
     const source = isIngress ? { localAddress: localAddressOf(own, nat) } : {}
-    // A tunnel ends with its daemon, which is no reason to avoid a node unless that is down.
+    // Nodes behind the tunnel are probed only while they are down. A tunnel stops with its daemon, which alone is no
+    // reason to avoid a node.
     const tunnelled = view.peers(id).filter((peer) => lost.has(peer.nodeId))
     for (const peer of new Set([...directPeers(network, own, view.peers(id)), ...tunnelled])) {
       const tasks = serving.get(`${id} ${peer.nodeId}`)

@@ -26,7 +26,10 @@ export interface ProbeTarget {
 export class Prober {
   /** The targets, with the one that responded last in front. */
   #targets: ReadonlyArray<ProbeTarget>
-  /** Where to test this host's own firewall. The node comes first: on a colliding subnet, only TCP is routed to tasks. */
+  /**
+   * The address with which this host's own firewall is tested. The node's is preferred, because on a colliding subnet
+   * only TCP is routed to tasks.
+   */
   readonly #firewallTarget: string | undefined
 
   constructor(targets: ReadonlyArray<ProbeTarget>) {

@@ -18,7 +18,10 @@ export interface PublishedPorts {
    * theirs.
    */
   readonly sourcePorts: string | undefined
-  /** The IDs of the nodes that VXLAN leads to, and the largest packets for their tasks and for all others. */
+  /**
+   * The IDs of the nodes that are reached through VXLAN. `vxlanMtu` is the largest packet for their tasks, and `mtu`
+   * for all others.
+   */
   readonly sizes: { readonly vxlanNodes: ReadonlySet<string>; readonly vxlanMtu: number; readonly mtu: number }
 }
 
@@ -105,7 +108,7 @@ function mainRules(
   const { redirect, mark, hold } = portRules(host, selections)
   // The failure detector's probes take the same route as published ports.
   const markProbes = `ip daddr ${subnet} meta l4proto { tcp, udp } th dport ${taskProbePort} meta mark set ${ingressMark}`
-  // So does the error that a task's reply is too large for the way to its client.
+  // The ICMP error for a task's reply that is too large for its path also takes the route of published ports.
   const markErrors = `ip daddr ${subnet} icmp type destination-unreachable ct status dnat ct direction original meta mark set ${ingressMark}`
   const divide = (protocol: string): string =>
     `oifname ${bridge} ct status dnat meta l4proto ${protocol} snat to :${sourcePorts}`
@@ -126,7 +129,7 @@ function mainRules(
     ]),
     ...chain("filter hook prerouting priority -150", hold),
     ...chain("nat hook postrouting priority 110", sourcePorts === undefined ? [] : ["tcp", "udp"].map(divide)),
-    // Nothing but published ports leads into the ingress network, and nothing out of it.
+    // Only connections to published ports are forwarded into the ingress network, and only their replies out of it.
     ...chain("filter hook forward priority 0", [
       `meta mark ${ingressMark} oifname != ${bridge} drop`,
       "ct status dnat accept",
@@ -190,7 +193,7 @@ export function ingressContainerRules(address: string, local: string, nodes: Rea
   ])
 }
 
-/** Replaces the rules of a table. Only `delete` removes its named sets too. */
+/** The commands that replace a table's rules. Its named sets are removed only if `clear` is "delete". */
 const table = (name: string, lines: ReadonlyArray<string>, clear: "flush" | "delete" = "flush"): string =>
   [`table ip ${name} {}`, `${clear} table ip ${name}`, `table ip ${name} {`, ...lines, "}"].join("\n")
 

@@ -24,9 +24,9 @@ export function zoneRules(device: string, nodes: ReadonlyArray<string>): string 
 }
 
 /**
- * The rules for a container that 0.3.0 has attached. Its open connections are in no zone, and would be reset if they
- * moved to one. They are known by their node's range. These rules are written once, because the ranges shift when nodes
- * join.
+ * The rules for a container that release 0.3.0 has attached. Its open connections are in no zone, and would be reset if
+ * they moved to one. They are recognized by their node's range of source ports. These rules are written once, because
+ * the ranges shift when nodes join.
  */
 export const earlierConnectionRules = (device: string, nodes: ReadonlyArray<string>): string =>
   rawTable(
@@ -38,7 +38,7 @@ export const earlierConnectionRules = (device: string, nodes: ReadonlyArray<stri
     }),
   )
 
-/** The last two bytes of a node's address on the ingress network. */
+/** A node's conntrack zone: the last two bytes of its address on the ingress network. */
 function zoneNumber(address: string): number {
   const [, , high = 0, low = 0] = address.split(".").map(Number)
   return high * 256 + low

@@ -56,7 +56,8 @@ export function standbyRouting(
   { bridge, subnet, targets }: StandbyNetwork,
   containers: ReadonlyArray<string>,
 ): Pick<HostState, "rules" | "routes"> {
-  // The subnet is here because the host's other tables may send a colliding one to the underlay.
+  // The subnet needs a route in this table, because the host's other tables may send a colliding subnet to the
+  // underlay.
   const destinations = [subnet, ...[...targets.keys()].map((virtualIp) => `local ${virtualIp}/32`)]
   // All networks share the table, and a container must not get the routes of the others.
   const within = `to ${subnet} iif ${bridge}`
@@ -104,7 +105,7 @@ function frameOf(networks: ReadonlyArray<StandbyNetwork>): ReadonlyArray<string>
     "chain closed { meta l4proto tcp reject with tcp reset; drop; }",
     ...chain("balance", "nat hook prerouting priority -120", (on) => `${isWithin(on)} ip daddr vmap @services`),
     ...chain("fit", "filter hook prerouting priority -80", fit),
-    // Otherwise the replies would cross the bridge untranslated.
+    // Without this SNAT, replies would cross the bridge directly, and not be translated back to the virtual IP.
     ...chain("leave", "nat hook postrouting priority 90", (on) => `${isBalanced(on)} snat to ${on.node}`),
     // A service without tasks must not lead to the host's own servers. The host can send no ICMP from a virtual IP.
     ...chain("refuse", "filter hook input priority -20", (on) => `${isWithin(on)} fib daddr type unicast jump closed`),

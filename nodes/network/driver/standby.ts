@@ -16,7 +16,7 @@ export class Standby {
   readonly #nodeId: string
   readonly #kernel: HostKernel
   readonly #lock = Semaphore.makeUnsafe(1)
-  /** What the kernel has; undefined if that is unknown. */
+  /** The networks as they were last written to the kernel's table. Undefined if its content is unknown. */
   #written: ReadonlyArray<StandbyNetwork> | undefined
   #hasLeft = false
 
@@ -26,7 +26,7 @@ export class Standby {
     this.#kernel = kernel
   }
 
-  /** Brings the table up to date. If it is, this starts no program. */
+  /** Brings the table up to date. If nothing has changed, this starts no program. */
   get update(): Effect.Effect<void, HostNetworkError> {
     // If another program has changed the table, the second attempt replaces it.
     return this.#lock.withPermit(Effect.retry(this.#write, { times: 1 }))

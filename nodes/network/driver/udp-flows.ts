@@ -13,7 +13,7 @@ export interface UdpFlow {
   readonly sourcePort: number
   readonly destination: string
   readonly port: number
-  /** Where its datagrams really go: the destination itself, unless a rule has replaced it. */
+  /** Where the flow's datagrams really go: the destination itself, unless a rule has replaced it. */
   readonly receiver: string
 }
 
@@ -29,7 +29,7 @@ export function parseUdpFlows(text: string): ReadonlyArray<UdpFlow> {
   }))
 }
 
-/** Whether a container on these networks sends to a virtual IP, and no task of that service gets it. */
+/** Whether a container's flow goes to a virtual IP on these networks, but reaches no usable task of that service. */
 export function isStaleForVirtualIp(view: NetworkView, networkIds: ReadonlyArray<string>, flow: UdpFlow): boolean {
   return networkIds.some((id) => {
     const service = view.serviceAt(id, flow.destination)
@@ -98,7 +98,7 @@ export class PublishedUdpPorts {
     return { state: { isForwarded, tasks }, mayBeStale: hasLostTask || (isForwarded && !earlier?.isForwarded) }
   }
 
-  /** Whether a flow to one of the host's addresses misses the tasks of its published port. */
+  /** Whether a flow to a published port of this host no longer reaches one of that port's tasks directly. */
   isStale({ destination, port, receiver }: UdpFlow): boolean {
     const state = this.#ports.get(port)
     // The sender began before the kernel forwarded the port. It reaches the daemon at best, which hides its address.

@@ -31,10 +31,10 @@ export interface Underlay {
 
 /** An overlay network that has a bridge on this host. */
 export interface LocalOverlay {
-  /** In CIDR form. */
+  /** The overlay's subnet, in CIDR form. */
   readonly subnet: string
   readonly bridge: string
-  /** The addresses there that the host has to reach: its containers, and other nodes. */
+  /** The addresses in the overlay that the host has to reach: its containers, and other nodes. */
   readonly members: () => ReadonlyArray<string>
 }
 
@@ -87,11 +87,11 @@ export function underlayRouting(
       // The host keeps the whole subnet, except for the addresses that it needs in the overlay.
       rules.add(`${preference} to ${subnet} lookup ${underlayTable}`)
       for (const member of members()) if (!reserved.has(member)) routes.set(`${member}/32`, `dev ${bridge}`)
-      // Without "iif lo": with it, a strict reverse path filter ignores the port and drops the responses.
+      // This rule has no "iif lo". With that, a strict reverse path filter ignores the port and drops the responses.
       rules.add(`${probePreference} to ${subnet} ipproto 6 dport ${taskProbePort} lookup ${probeTable}`)
       probeRoutes.push(`${subnet} dev ${bridge} table ${probeTable}`)
     }
-    // A joining host's address is not known yet.
+    // Replies from the join port always take the underlay, because a joining host's address is not known yet.
     if (joinPort !== undefined) rules.add(`${preference} iif lo ipproto 6 sport ${joinPort} lookup ${underlayTable}`)
     for (const [destination, nextHop] of without) routes.set(destination, nextHop)
   }

@@ -10,9 +10,11 @@ import type { HostEvent } from "../host/watch.ts"
 export interface KeptHost {
   /** Whether the host has any swarm network. */
   readonly isUsed: boolean
-  /** Whether it needs a repair that the kernel does not announce. This is polled, so it must not start a process. */
+  /**
+   * Whether the host needs a repair that the kernel does not announce. This is polled, so it must not start a process.
+   */
   readonly isDue: boolean
-  /** When it was last updated without being read, by `performance.now()`. */
+  /** When the host was last updated without being read, by `performance.now()`. */
   readonly updatedAt: number
   readonly isAffectedBy: (event: HostEvent) => boolean
   readonly repair: Effect.Effect<void>
@@ -21,12 +23,18 @@ export interface KeptHost {
 const tick_ms = 3_000
 /** How long to wait for further changes, because they come in bursts. */
 const gather_ms = 100
-/** The kernel also reports the driver's own changes. While tasks start, a repair waits for a pause, but not for ever. */
+/**
+ * How long after the driver's last update a repair waits, up to `postpone_ms_max` in all. The kernel also reports the
+ * driver's own changes, which are frequent while tasks start.
+ */
 const quiet_ms = 700
 const postpone_ms_max = 2_000
 /** The least time between two repairs, each of which starts some fifteen programs. */
 const rest_ms = 1_000
-/** A monitor does not report when it has subscribed, so the host is also polled for this long after its start. */
+/**
+ * How long the host is still polled after the kernel's monitors have started. They do not report when they have
+ * subscribed.
+ */
 const subscribe_ms = 10_000
 /** How often the host is checked anyway, in case a change has gone unnoticed. */
 const recheck_ms = 600_000

@@ -1,6 +1,8 @@
 import type { NetworkView } from "../view.ts"
 
-/** The name of every nftables table that the daemon makes. */
+/**
+ * The name of the daemon's main nftables table, in containers and on the host. Its other tables begin with this name.
+ */
 export const tableName = "drydock"
 
 /**
@@ -16,7 +18,7 @@ export const virtualIpRules = (view: NetworkView, networkIds: ReadonlyArray<stri
     "set refused { type ipv4_addr; }",
     "chain output { type nat hook output priority -100; ip daddr vmap @services; }",
     "chain refuse { type filter hook output priority 0; ip daddr @refused reject with icmp type port-unreachable; }",
-    // For packets that the container forwards, as a VPN gateway does.
+    // The next two chains are for packets that the container forwards, as a VPN gateway does.
     "chain prerouting { type nat hook prerouting priority -100; ip daddr vmap @services; }",
     "chain forward { type filter hook forward priority 0; ip daddr @refused reject with icmp type port-unreachable; }",
     "}",

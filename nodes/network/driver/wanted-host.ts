@@ -32,7 +32,9 @@ export const hostPlaces: KernelOptions = {
 export interface HostUses {
   readonly view: NetworkView
   readonly nodeId: string
-  /** The node has been on a multi-host network. If nodes share a host instead, the engine manages its bridges. */
+  /**
+   * Whether the node has been on a multi-host network. If nodes share a host instead, the engine manages its bridges.
+   */
   readonly isOwnHost: boolean
   readonly tunnel: FrameTunnel
   /** The engine's bridges of networks that containers here are on, by network ID. */
@@ -43,11 +45,14 @@ export interface HostUses {
   /** The published ports that the kernel forwards; undefined until they are known. */
   readonly routes: ReadonlyArray<IngressRoute> | undefined
   readonly underlay: Underlay
-  /** The rules of the host's table of UDP flows; "": none. */
+  /** The rules of the host's table of UDP flows, or "" if it needs none. */
   readonly flowRules: string
 }
 
-/** This node on a network. Nodes on a loopback address share a host, and its bridges. */
+/**
+ * This node's record on a network. Undefined for a node on a loopback address, which shares its host and bridges with
+ * others.
+ */
 export function ownPeer(view: NetworkView, nodeId: string, networkId: string): Peer | undefined {
   const own = view.peer(networkId, nodeId)
   return own?.dataPathAddr.startsWith("127.") ? undefined : own
@@ -70,8 +75,8 @@ export function emptyHost(ingress: IngressNetwork, have: HostState): WantedHost 
 }
 
 /**
- * The overlays that have a bridge on this host. Not only those in `bridges`: a daemon that has just started finds its
- * containers one by one.
+ * The overlays that have a bridge on this host. They are found in the kernel and not in `bridges`, because a daemon
+ * that has just started finds its containers one by one.
  */
 export function localOverlays(
   { view, nodeId, unused }: HostUses,

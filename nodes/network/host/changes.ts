@@ -5,11 +5,11 @@ import { type Device, type HostState, type WantedDevice, type WantedHost, withFa
 export interface HostChange {
   readonly program: "ip" | "bridge" | "nft" | "iptables" | "sysctl"
   readonly lines: ReadonlyArray<string>
-  /** Whether it may fail, because what it removes may already be gone. */
+  /** Set if the change may fail, because what it removes may already be gone. */
   readonly mayFail?: true
 }
 
-/** The MAC address that VXLAN uses for all unknown destinations. */
+/** The MAC address of a VXLAN device's default entries, which get frames for unknown destinations. */
 export const unknownMac = "00:00:00:00:00:00"
 
 /** The dummy address of RFC 7600. The kernel accepts no packets from an interface without an address. */
@@ -96,7 +96,7 @@ function deviceChanges(name: string, found: Device | undefined, want: WantedDevi
   if (want === "gone") return { ...none, ip: found ? [`link del ${name}`] : [] }
   const isOther = found !== undefined && want.type !== undefined && found.type !== want.type
   const have = isOther ? undefined : found
-  // This is one of the engine's devices, which it has not made yet, or has removed.
+  // A device without a type belongs to the engine, which has not created it yet or has removed it.
   if (have === undefined && want.type === undefined) return none
   const ip = isOther ? [`link del ${name}`] : []
   // The kernel must not choose IPv6 addresses, because all addresses have to be known.

@@ -9,8 +9,8 @@ export const missingNatAdvice =
   "may not reach the outside: Docker's NAT rule is missing, as after 'nft flush ruleset' or a restart of nftables. Restart Docker on that host"
 
 /**
- * A script that lists the NAT rules. The engine uses one of these three backends. Reading the legacy one would load it,
- * unless it is in use.
+ * A script that lists the NAT rules. The engine uses iptables, iptables-legacy or nftables. The legacy backend is read
+ * only if it is in use, because reading would load it.
  */
 const listNatRules = `{
   iptables -w -t nat -S POSTROUTING

@@ -11,7 +11,10 @@ const newDevice: Device = {
   learnt: new Map(),
 }
 
-/** The state of a host once `changesTo(have, want)` has succeeded. Its tables and its firewall have to be read. */
+/**
+ * The state of a host once `changesTo(have, want)` has succeeded. Changes of nftables tables and of the firewall are
+ * not predicted, and have to be read.
+ */
 export function expectedState(have: HostState, want: WantedHost): HostState {
   const devices = new Map(have.devices)
   for (const [name, wanted] of want.devices) {

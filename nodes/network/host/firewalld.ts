@@ -3,7 +3,7 @@ import * as Semaphore from "effect/Semaphore"
 import { orReport } from "../../../core/or-report.ts"
 import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
 
-/** The engine creates this zone for its own bridges. */
+/** The firewalld zone that the engine creates for its own bridges. */
 export const dockerZone = "docker"
 
 /**
@@ -30,8 +30,9 @@ const retry_ms = 10_000
 const recheck_ms = 600_000
 
 /**
- * With br_netfilter, firewalld rejects what passes a bridge that is in no zone. So this puts a bridge into Docker's
- * zone, unless it has another. That lasts until the next reload, because the permanent configuration is the administrator's.
+ * Keeps a bridge in Docker's firewalld zone, unless it is in another. With br_netfilter, firewalld rejects what passes
+ * a bridge that is in no zone. The change lasts only until the next reload, because the permanent configuration is the
+ * administrator's.
  */
 export class FirewalldZone {
   readonly #bridge: string
@@ -77,7 +78,7 @@ export class FirewalldZone {
   }
 
   #failed(message: string): void {
-    // The engine reloads firewalld when it creates its zone.
+    // A missing zone needs no early retry, because the engine reloads firewalld when it creates the zone.
     if (!message.includes("INVALID_ZONE")) this.#dueAt = Math.min(this.#dueAt, performance.now() + retry_ms)
     if (message !== this.#lastError)
       this.#warn(

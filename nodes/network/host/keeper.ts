@@ -19,7 +19,10 @@ export class HostKeeper {
   #tables = new Map<string, { readonly rules: string; readonly shown: string }>()
   /** The wanted state that was last applied. */
   #kept: WantedHost | undefined
-  /** The host's state, unless other programs have changed it. Undefined if it has to be read. */
+  /**
+   * The state that the host should have after the last change, unless other programs have interfered. Undefined if it
+   * has to be read.
+   */
   #expected: HostState | undefined
 
   constructor(options: KeeperOptions) {

@@ -2,14 +2,16 @@ import type { HostRoute } from "./routes.ts"
 
 /** A network interface that the driver makes, or the engine's bridge of a network. */
 export interface Device {
-  /** Its type, as `ip link add` takes it. That cannot change while it exists. */
+  /** The device's type, as `ip link add` takes it. It cannot change while the device exists. */
   readonly type: string
   readonly isUp: boolean
   readonly mtu: number
   readonly mac: string
-  /** The bridge that it is a port of, or "" if there is none. */
+  /** The bridge that the device is a port of, or "" if there is none. */
   readonly master: string
-  /** The host's addresses on it, with prefix lengths, except those that the kernel gives to bridges by itself. */
+  /**
+   * The host's addresses on the device, with prefix lengths, except those that the kernel gives to bridges by itself.
+   */
   readonly addresses: ReadonlySet<string>
   /** For a VXLAN device, the hosts that get frames for unknown destinations. */
   readonly peers: ReadonlySet<string>
@@ -32,7 +34,7 @@ export interface HostState {
   readonly routes: ReadonlySet<string>
   /** The host's own routes, which are never changed. */
   readonly hostRoutes: ReadonlyArray<HostRoute>
-  /** Permanent neighbour entries on the ingress network: "10.0.0.5 lladdr 02:42:0a:00:00:05". */
+  /** Permanent neighbour entries on the ingress network: "10.0.0.5 lladdr 02:42:0a:00:00:05 dev dd-ingress". */
   readonly neighbours: ReadonlySet<string>
   /** The engine's firewall, as far as it decides about the ingress network: `iptables -S` of FORWARD and DOCKER-USER. */
   readonly firewall: ReadonlyArray<string>
@@ -44,7 +46,7 @@ export interface HostState {
 
 /** The wanted state of a device. What is not specified stays as it is. */
 export type WantedDevice = Partial<Omit<Device, "learnt" | "isUp">> & {
-  /** MAC addresses that it has learnt and that are elsewhere by now. */
+  /** The MAC addresses that the device has learnt and that are elsewhere by now. */
   readonly outdated?: ReadonlyArray<string>
 }
 

@@ -18,19 +18,19 @@ const monitors = ["ip -o monitor label link address route rule netconf neigh", "
 /** The lines of the monitors after which the host may differ from what it should be. */
 const changes = [
   /^\[(LINK|ADDR)\](Deleted )?\d+: d[dvin]-/,
-  // IPv4 alone: routers repeat their IPv6 routes all the time.
+  // Only IPv4 routes count, because routers repeat their IPv6 routes all the time.
   /^\[ROUTE\](Deleted )?(default|\d+\.)[^:]*$/,
   /^\[RULE\](?!31998:)/,
   /^\[NETCONF\]inet (all|dd-ingress) /,
   /^\[NEIGH\](Deleted )?[\d.]+ dev dd-ingress /,
   /^\[NEIGH\].* dev dv-\S+ lladdr 00:00:00:00:00:00/,
-  // The standby table, like the rules at 31998, changes with every task.
+  // Changes of the standby table are ignored, like those of the rules at 31998, because they come with every task.
   /^\w+ \w+ (ip|inet) drydock(?!-standby)/,
   /^delete table ip drydock-standby/,
   /^\w+ \w+ ip filter( FORWARD| DOCKER-USER|$)/,
-  // The engine's NAT rules, whose loss is reported.
+  // The loss of the engine's NAT rules cannot be repaired, but is reported.
   /^(delete|flush) \w+ ip (nat( POSTROUTING|$)|docker-bridges$)/,
-  // Events were lost.
+  // These messages mean that a monitor has lost events.
   /^(# ERROR|netlink receive error)/,
 ]
 

@@ -4,7 +4,10 @@ import { Duplex } from "node:stream"
 import { Frames, frame } from "./datagram-frames.ts"
 import type { IngressLimits } from "./limits.ts"
 
-/** An IP address. A simulated container has a function instead, which connects to a TCP port if that is open. */
+/**
+ * Where a task's container is reached: an IP address. A simulated container has a function instead, which connects to a
+ * TCP port if that is open.
+ */
 export type TaskAddress = string | ((port: number) => Duplex | undefined)
 
 export interface DialledPort {

@@ -28,11 +28,14 @@ export interface Ingress {
   readonly set: (routes: ReadonlyArray<IngressRoute>) => void
   /** Replaces the port handovers. Resolves once the kernel's rules are in place. */
   readonly handOver: (handovers: ReadonlyArray<PortHandover>) => Promise<void>
-  /** For metrics: where it listens, and how many connections each port has. */
+  /** The state of each published port: whether the daemon listens on it, and how many connections it has. */
   readonly ports: () => ReadonlyArray<PortStanding>
 }
 
-/** Every node listens on every published port, whether it has a task of the service or not. Closing the scope closes all. */
+/**
+ * Creates a node's ingress. It listens on the published ports whether or not the node has a task of their service.
+ * Closing the scope closes them all.
+ */
 export const makeIngress = (options: IngressOptions): Effect.Effect<Ingress, never, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.sync(() => new Ports(options)),
@@ -42,7 +45,7 @@ export const makeIngress = (options: IngressOptions): Effect.Effect<Ingress, nev
 /** The number of sockets that are opened or closed in one turn of the event loop, which takes about 10 ms. */
 const socketsPerTurn = 100
 
-/** Ports that are lost or regained within this time share one change of the kernel's rules. Warnings name only a few. */
+/** How long lost and regained ports are collected, so that they share one change of the kernel's rules. */
 const gather_ms = 50
 const namedLosses_max = 5
 
@@ -71,7 +74,7 @@ class Ports implements Ingress {
   #surplus = new Set<OpenPort>()
   #published: ReadonlyArray<IngressRoute> = []
   #handovers: ReadonlyMap<number, PortHandover> = new Map()
-  /** The hold that is shared by the ports that begin to wait in the current change. */
+  /** The waiting period shared by all ports that begin to wait for a task in the current change. */
   #hold: Hold | undefined
   #losses: Array<string> = []
   #gathering: NodeJS.Timeout | undefined
@@ -181,7 +184,7 @@ class Ports implements Ingress {
     const taken = this.#taken
     if (taken.length === 0) return
     await inTurns(taken, this.#listen)
-    // By then, each has been bound or has failed.
+    // After one more turn of the event loop, each port has been bound or has failed.
     await nextTurn()
   }
 

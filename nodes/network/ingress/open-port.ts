@@ -14,7 +14,10 @@ export interface PortStanding {
   readonly connections: number
 }
 
-/** A time in which clients wait for a task. Ports that begin it together share it. */
+/**
+ * A period in which clients wait for a port's first task instead of being refused. Ports that begin to wait together
+ * share one.
+ */
 export interface Hold {
   isOver: boolean
 }
@@ -42,7 +45,7 @@ export class OpenPort {
   #listening = false
   #isTaken = false
   #fullAt = Number.NEGATIVE_INFINITY
-  /** The time for which clients wait, until the port has a task. */
+  /** The period in which clients wait for a task. Undefined once the port has one, or its task has failed to start. */
   #hold: Hold | undefined
 
   constructor(owner: PortOwner, route: IngressRoute) {
@@ -69,7 +72,8 @@ export class OpenPort {
     this.#route = route
     this.#balancer.set(route.targets, route.shift)
 
-    // A server that orders a certificate as it starts gets the challenge before its first health check.
+    // Clients wait while a task starts, because a server that orders a certificate gets the challenge before its first
+    // health check.
     const hasFailedToStart = known !== undefined && route.awaited === undefined
     if (route.targets.length > 0 || hasFailedToStart) this.#hold = undefined
     else if (route.awaited?.some((taskId, at) => known?.[at] !== taskId && !known?.includes(taskId)))
@@ -94,7 +98,7 @@ export class OpenPort {
     }
   }
 
-  /** Starts listening, unless it already has a socket. */
+  /** Starts listening, unless the port already has a socket. */
   listen(): void {
     if (this.#port) return
     const { protocol, publishedPort } = this.#route

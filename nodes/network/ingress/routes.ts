@@ -5,7 +5,10 @@ import type { NetworkView } from "../view.ts"
 export interface IngressRoute {
   readonly protocol: "tcp" | "udp"
   readonly publishedPort: number
-  /** The ports of a service share this list where they can, so that no work grows with its ports times its tasks. */
+  /**
+   * The tasks that may get new connections. A service's ports share this list where they can, so that no work grows
+   * with its ports times its tasks.
+   */
   readonly targets: ReadonlyArray<IngressTarget>
   /** What to add to the port of each target: see `shifted`. */
   readonly shift?: number
@@ -20,7 +23,7 @@ export interface IngressTarget {
   readonly nodeId: string
   readonly taskId: string
   readonly port: number
-  /** Its address on the ingress network; absent where only its node reaches it. */
+  /** The task's address on the ingress network. Absent if only the task's own node can reach it. */
   readonly address?: string
 }
 
@@ -70,7 +73,7 @@ export function ingressRoutes(view: NetworkView): ReadonlyArray<IngressRoute> {
       return serviceRoutes(ports, tasks, awaited)
     })
   })
-  // Many times faster than `flat`.
+  // These loops are many times faster than `flat`.
   const routes: Array<IngressRoute> = []
   for (const ofService of byService) for (const route of ofService) routes.push(route)
   return routes
@@ -84,7 +87,7 @@ type Offsets = ReadonlyArray<number | undefined>
 
 interface ServingTask {
   readonly place: Omit<IngressTarget, "port">
-  /** Undefined if all are 0. */
+  /** The offsets of the task's ports, or undefined if all are 0. */
   readonly offsets: Offsets | undefined
 }
 

@@ -24,7 +24,7 @@ export class UdpPort implements PublishedPort {
   readonly #reach: TaskDialer
   readonly #balancer: Balancer
   readonly #flows = new Map<string, Flow>()
-  /** Runs only while there are flows. */
+  /** The timer that expires idle flows. It runs only while there are flows. */
   #timer: NodeJS.Timeout | undefined
   #socket: Socket | undefined
 
@@ -51,7 +51,7 @@ export class UdpPort implements PublishedPort {
     try {
       this.#socket?.close()
     } catch (error) {
-      // It was never bound.
+      // Closing fails if the socket was never bound.
       reportUnless("cannot close a UDP port", error, "ERR_SOCKET_DGRAM_NOT_RUNNING")
     }
   }

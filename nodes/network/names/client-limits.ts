@@ -3,7 +3,7 @@ export interface ClientLimitsOptions {
   readonly client_max: number
   /** The limit for all clients together. */
   readonly total_max: number
-  /** The number that each client is guaranteed, even when others use up the total. */
+  /** The number of open queries or connections that each client is guaranteed, even when others use up the total. */
   readonly share: number
 }
 
@@ -20,7 +20,10 @@ export class ClientLimits {
     this.#options = options
   }
 
-  /** Opens one more for a client, unless it is at its limit. If the result is true, `close` must be called later. */
+  /**
+   * Counts one more query or connection for a client, unless that exceeds a limit. If the result is true, `close` must
+   * be called later.
+   */
   open(client: string): boolean {
     const { client_max, total_max, share } = this.#options
     const own = this.#open.get(client) ?? 0

@@ -19,7 +19,10 @@ export interface HostResolverOptions {
   readonly engine?: string
 }
 
-/** Where systemd-resolved answers. It knows names that its upstream servers do not: those of /etc/hosts, and of a VPN. */
+/**
+ * The address of systemd-resolved's stub resolver. It knows names that its upstream servers do not: those of
+ * /etc/hosts, and of a VPN.
+ */
 export const resolvedStub = "127.0.0.53"
 
 /** Reads the host's resolver settings, and again whenever one of their files changes. */

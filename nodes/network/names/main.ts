@@ -50,7 +50,7 @@ function accept(socket: Socket): void {
   const earlier = daemon
   daemon = socket
   earlier?.destroy()
-  // The daemon before this one could not report the containers that exited after it.
+  // Containers that exited while no daemon was running were never reported, so they are found by their processes.
   state.forgetContainers(({ pid }) => !existsSync(`/proc/${pid}`))
   const greeting: Greeting = { release: drydockVersion, namespace, networks: state.networks }
   socket.write(`${JSON.stringify(greeting)}\n`)
@@ -75,7 +75,7 @@ function parseMessage(line: string): NameServerMessage | undefined {
 }
 
 rmSync(socketPath, { force: true })
-// The daemon stops reading these when it has connected.
+// The daemon closes these pipes once the server is ready, so later writes may fail.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", reportConnectionError)
 createServer(accept).listen(socketPath, () => {
   ownSocket = socketIdentity()

@@ -45,14 +45,14 @@ const isRecursionDesired = 0x0100
 const isRecursionAvailable = 0x0080
 const opcode = 0x7800
 
-/** The size that every client accepts (RFC 1035, 4.2.1). */
+/** The datagram size that every client accepts (RFC 1035, 4.2.1). */
 const datagram_bytes_min = 512
-/** The largest size that name servers usually send. */
+/** The largest datagram that name servers usually send. */
 const datagram_bytes_max = 4096
-/** The length of a message over TCP has two bytes (RFC 1035, 4.2.2). */
+/** The largest message over TCP, whose length field has two bytes (RFC 1035, 4.2.2). */
 export const message_bytes_max = 65_535
 
-/** The same TTL as Docker's embedded DNS server. */
+/** The TTL of answers, which is the same as in Docker's embedded DNS server. */
 const ttl_s = 600
 
 /** Parses a query. Returns a response code if it is malformed or unsupported, and undefined if it needs no response. */
@@ -74,7 +74,7 @@ export function readQuery(message: Buffer): Query | ResponseCode | undefined {
       ...(size !== undefined && { datagram_bytes_max: size }),
     }
   } catch {
-    // The decoder's errors have no names. The client that sent the message gets an error code.
+    // The decoder's errors cannot be told apart, so none is reported here. The client gets an error code.
     return responseCode.formatError
   }
 }

@@ -17,7 +17,7 @@ import {
 /** The sockets of a name server. */
 export interface NameSockets {
   readonly udp: DatagramSocket
-  /** Made with `allowHalfOpen`. */
+  /** The TCP server. It must be created with `allowHalfOpen`. */
   readonly tcp: Server
 }
 
@@ -39,7 +39,7 @@ const connections = { client_max: 64, total_max: 1_024, share: 4 }
 /** The size of the receive buffer, because many clients may ask at once. The host's net.core.rmem_max may limit it. */
 const received_bytes_max = 4 * 1024 ** 2
 const idle_ms = 10_000
-/** Limit of answers that a TCP client has not read. */
+/** The most bytes of answers that a TCP client may leave unread before it is disconnected. */
 const unread_bytes_max = 1024 ** 2
 
 /** A DNS server on these sockets, for as long as they are open. */
@@ -68,7 +68,7 @@ export function serveNames({ udp, tcp }: NameSockets, answerer: Answerer): void 
     try {
       if (reply) udp.send(reply, port, address)
     } catch (error) {
-      // The socket was closed meanwhile.
+      // The socket may have been closed while the answer was prepared.
       reportUnless("cannot send a DNS answer", error, "ERR_SOCKET")
     }
   })

@@ -9,7 +9,7 @@ import type { NamedNetwork, NameServerMessage } from "./protocol.ts"
 import { connectToServer, type ServerConnection, startServer } from "./server-process.ts"
 
 export interface NameServiceOptions {
-  /** Each data directory has its own server. */
+  /** The daemon's data directory, which identifies its server. */
   readonly dataDir: string
   /** Returns everything that a newly connected server has to know. */
   readonly snapshot: () => ReadonlyArray<NameServerMessage>
@@ -98,7 +98,7 @@ export class NameService {
       const networks = this.#server ? [...this.#joined.values()] : (server?.networks ?? [])
       this.#server = undefined
       this.#joined = new Map()
-      // The kernel removes the devices of a process that exits, but later.
+      // The devices are removed here, because the kernel removes those of an exited process only after a delay.
       for (const { id } of networks) yield* leaveNetwork(id)
       if (server) dismiss(server)
     }).pipe(this.#lifecycle.withPermit)
@@ -152,7 +152,7 @@ export class NameService {
           if (server === this.#server) this.#setJoined(network.id, network)
         },
         onFailure: ({ message }) => {
-          // It is tried again every few seconds.
+          // Only a new error is logged, because the join is retried every few seconds.
           if (this.#failures.get(network.id) !== message)
             warn(`containers on network ${network.id} cannot resolve names: ${message}`)
           this.#failures.set(network.id, message)

@@ -8,20 +8,28 @@ import type { OutsideServers } from "./outside.ts"
 /** A running container that is on networks of the cluster. */
 export interface AttachedContainer {
   readonly id: string
-  /** The ID of its first process, which identifies its network namespace. */
+  /** The ID of the container's main process, which identifies its network namespace. */
   readonly pid: number
   readonly taskId: string
   readonly networkIds: ReadonlyArray<string>
   readonly addresses: ReadonlyArray<string>
-  /** Its own name servers, for names that the cluster does not know. If there are none, the host's are used. */
+  /**
+   * The container's own name servers, for names that the cluster does not know. If there are none, the host's are used.
+   */
   readonly nameServers: ReadonlyArray<string>
-  /** The name servers that it was given on the cluster's networks. If there are none, it asks only its engine. */
+  /**
+   * The name servers that the container was given on the cluster's networks. If there are none, it asks only its
+   * engine.
+   */
   readonly clusterServers: ReadonlyArray<string>
-  /** The names under which the engine itself answers with its address. */
+  /** The names under which the engine itself answers with the container's address. */
   readonly engineNames?: ReadonlyArray<string>
-  /** Whether it has links, is also on networks of the engine alone, or has name servers that the host may not reach. */
+  /**
+   * Whether the container must ask its engine first: it has links, is also on the engine's own networks, or needs its
+   * lookups to start in its own network namespace.
+   */
   readonly hasEngineOnlyNames?: boolean
-  /** Undefined if the engine has not said. */
+  /** Whether the container has a health check. Undefined if the engine has not reported that. */
   readonly hasHealthCheck?: boolean | undefined
 }
 
@@ -51,7 +59,9 @@ export interface NamesHost {
  * servers then see the node's address in place of the client's.
  */
 const rules_ms = 1_000
-/** How long it waits for a container of which nothing is known, as after `docker run`. The engine waits for 4 s. */
+/**
+ * How long an answer waits for a container of which nothing is known, as after `docker run`. The engine waits for 4 s.
+ */
 const unknown_ms = 3_500
 
 const nothing = (code: Answer["code"]): Answer => ({ code, records: [] })
@@ -63,7 +73,7 @@ const nothing = (code: Answer["code"]): Answer => ({ code, records: [] })
 export function answerNames(host: NamesHost): Answerer {
   const { view, containerAt } = host
 
-  /** The network of a client's address. A node's address has none, because such queries come from outside. */
+  /** The network of a client's address. Undefined for a node's own address, because such queries come from outside. */
   const networkOf = (from: string): string | undefined => {
     const address = parseAddress(from)
     const id = [...host.networkIds()].find((networkId) => {
@@ -73,7 +83,10 @@ export function answerNames(host: NamesHost): Answerer {
     return id !== undefined && view.peers(id).some((peer) => withoutPrefix(peer.address) === from) ? undefined : id
   }
 
-  /** A container may query before its start event arrives. Until then, its address may be known as an exited one's. */
+  /**
+   * Waits until the container at an address is known to run. It may query before its start event arrives, while the
+   * address still belongs to an exited container.
+   */
   const whenStarted = async (address: string, end: number): Promise<void> => {
     const isReady = (container = containerAt(address)) =>
       container !== undefined && existsSync(`/proc/${container.pid}`)
@@ -87,7 +100,10 @@ export function answerNames(host: NamesHost): Answerer {
     await Promise.race([Promise.all(missing), late])
   }
 
-  /** A task waits once, and not for each of its names and search domains. */
+  /**
+   * The time until which each created container's queries wait. A task waits once, and not for each name and search
+   * domain.
+   */
   const deadlines = new WeakMap<CreatedContainer, number>()
   const deadlineOf = (created: CreatedContainer | undefined): number => {
     if (created === undefined) return performance.now() + unknown_ms
@@ -117,7 +133,8 @@ export function answerNames(host: NamesHost): Answerer {
     await whenRuled(found?.addresses ?? [], end)
     const known = type === "PTR" ? nameBehind(view, networkIds, name) : found && recordsOf(type, found)
     if (known !== undefined) return { code: responseCode.ok, records: known }
-    // Another host's container may be on more networks than this host knows: it asks the next of its name servers.
+    // Another host's container may be on networks that this host does not know. After a refusal, it asks its next name
+    // server.
     if (!container && !created && !name.includes(".")) return nothing(responseCode.refused)
     const servers = created?.nameServers.length ? created.nameServers : outsideOf(container, from, host)
     const isInternal = networkIds.every((id) => view.network(id)?.Spec.Internal)
@@ -133,7 +150,10 @@ export function answerNames(host: NamesHost): Answerer {
 const isClusterQuestion = (type: string, name: string): boolean =>
   type !== "PTR" && (/^(A|AAAA|MX)$/.test(type) || !name.includes("."))
 
-/** As the engine does, answers for this host's containers before they are healthy, unless others have the name too. */
+/**
+ * Resolves the name of a container on this host, even before it is healthy, as the engine does. Undefined if a service
+ * or a container on another node has the name too.
+ */
 function neighboursNamed(host: NamesHost, networkIds: ReadonlyArray<string>, asked: string): Resolution | undefined {
   const { view, nodeId } = host
   const whole = asked.toLowerCase().replace(/\.$/, "")
@@ -159,7 +179,7 @@ function outsideOf(container: AttachedContainer | undefined, from: string, host:
   return container.nameServers.length > 0 ? container.nameServers : host.upstream()
 }
 
-/** Returns a known name's records of one type. It has only A and AAAA records. */
+/** Returns a known name's records of one type. Such a name has only A and AAAA records. */
 function recordsOf(type: string, { addresses, isOrdered }: Resolution): ReadonlyArray<ResourceRecord> {
   const all = addresses.map((data): ResourceRecord => ({ type: data.includes(":") ? "AAAA" : "A", data }))
   const records = all.filter((record) => record.type === type)
@@ -182,7 +202,10 @@ function nameBehind(
   return found === undefined ? undefined : [{ type: "PTR", data: found }]
 }
 
-/** "4.3.2.1.in-addr.arpa" is 1.2.3.4, and 32 hexadecimal digits before "ip6.arpa" are an IPv6 address; undefined: it is neither. */
+/**
+ * The address in a reverse lookup's name: "4.3.2.1.in-addr.arpa" is 1.2.3.4, and 32 hexadecimal digits before
+ * "ip6.arpa" are an IPv6 address. Undefined for any other name.
+ */
 export function addressOfReverse(name: string): string | undefined {
   const [, digits = "", zone = ""] = /^(.*)\.(in-addr|ip6)\.arpa$/i.exec(name) ?? []
   const parts = digits.split(".").reverse()

@@ -4,7 +4,7 @@ import { createSocket } from "node:dgram"
 import { createServer } from "node:net"
 
 const port = 53
-/** This process must not exit until its parent holds a reference to the namespace. */
+/** Resolves when the parent holds a reference to the namespace. This process must not exit before that. */
 const taken = new Promise((resolve) => process.once("message", resolve))
 process.once("disconnect", () => process.exit())
 // The parent may have exited before the listener above was added, and the event is not repeated.

@@ -18,9 +18,9 @@ const retry_ms = 5_000
 
 /** A server that has answered neither a question nor a probe in time. */
 interface Silence {
-  /** Until then it may only be slow. */
+  /** The time from which the server counts as dead. Until then it may only be slow. */
   readonly deadAt: number
-  /** When to ask it again. */
+  /** When to query the server again. */
   readonly retryAt: number
 }
 
@@ -48,13 +48,16 @@ export class OutsideServers {
     this.#deadline_ms = deadline_ms
   }
 
-  /** The best answer; undefined when no server has one. */
+  /**
+   * Queries the servers, and returns the answer of the earliest in the list that gave one in time. Undefined if none
+   * did.
+   */
   ask(all: ReadonlyArray<string>, question: OutsideQuestion): Promise<Buffer | undefined> {
     const servers = all.slice(0, all.includes(resolvedStub) ? servers_max + 1 : servers_max)
     const { silent, due, heard } = this.#sorted(servers)
     const deadline = performance.now() + this.#deadline_ms
     const queue = [...heard, ...silent]
-    /** Those that may still answer, and those that were asked. */
+    /** `hopeful` are the servers that may still answer, and `asked` those that were queried. */
     const hopeful = new Set(servers)
     const asked = new Set<string>()
     const answers = new Map<string, Buffer>()

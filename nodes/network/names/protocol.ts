@@ -18,7 +18,7 @@ export interface NamedNetwork {
 /** The server's only message, when a daemon connects. */
 export interface Greeting {
   readonly release: string
-  /** The file of the network namespace in which it listens. */
+  /** The file of the network namespace in which the server listens. */
   readonly namespace: string
   /** The networks to which a daemon has connected that namespace. */
   readonly networks: ReadonlyArray<NamedNetwork>

@@ -4,14 +4,14 @@ import { orReport } from "../../../core/or-report.ts"
 import { reporting } from "../../../core/unexpected.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "../driver/commands.ts"
 
-/** Where the engine answers a container's questions for names. */
+/** The address of the engine's embedded DNS server inside a container. */
 export const engineResolver = "127.0.0.11"
 const table = "drydock-names"
 
 export interface NameServerAddresses {
-  /** Where containers on the network ask. */
+  /** The address of the cluster's name server on the network. */
   readonly server: string
-  /** The node's own, from which questions for the engine come. */
+  /** The node's own address on the network, from which queries for the engine's DNS server come. */
   readonly node: string
 }
 
@@ -39,7 +39,7 @@ export const redirectNames = (
 
 /**
  * Lets a container ask the cluster's name server in place of its engine, which would answer some names by itself.
- * `former` is like `from` in `redirectServers`.
+ * Queries to the `former` name server addresses are redirected too.
  */
 export const askClusterFirst = (
   pid: number,
@@ -63,7 +63,7 @@ function redirectResolver(
     `chain leave { type nat hook postrouting priority 99; ip saddr 127.0.0.0/8 ip daddr ${server} masquerade; }`,
     ...more,
   ])
-  // In this order no query fails: one that is redirected cannot leave the loopback without the setting.
+  // The redirection comes last, because a redirected query cannot leave the loopback until `route_localnet` is set.
   const script = `nft 'table ip ${table} { ${guard}; }' && echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet && nft -f -`
   return Effect.asVoid(hostCommand("sh", ["-c", script], { input: rules, pid }))
 }

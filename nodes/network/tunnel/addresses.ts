@@ -7,7 +7,7 @@ export const socketSubnet = "127.221.0.0/16"
 
 const own = 1
 
-/** The kernel's own address. */
+/** This host's own address in the tunnel's subnet. */
 export const tunnelAddress = addressOf("240.221", own)
 
 /** The range of the peers' numbers. */

@@ -11,7 +11,10 @@ export interface TunnelPorts {
 
 export const tunnelPorts = (dataPath: number): TunnelPorts => ({ encrypted: dataPath + 1, daemon: dataPath + 2 })
 
-/** A bridge without ports. It gives the kernel a route, which is a dead end. */
+/**
+ * The tunnel's device, a bridge without ports. It gives the kernel a route to the tunnel's subnet, on which nothing
+ * leaves the host.
+ */
 const device = "dd-tunnel"
 export const tunnelTable = "drydock-tunnel"
 /**

@@ -6,17 +6,17 @@ export type TunnelledNode = Pick<Peer, "nodeId" | "dataPathAddr">
 export interface TunnelledNetwork {
   readonly networkId: string
   readonly vni: number
-  /** The port of its VXLAN device. */
+  /** The UDP port of the network's VXLAN device. */
   readonly port: number
   /** The VXLAN port of unencrypted networks, which is the same on all hosts. */
   readonly dataPathPort: number
-  /** The nodes that its frames go to through the tunnel, and may come from. */
+  /** The nodes that the network's frames go to through the tunnel, and may come from. */
   readonly nodes: ReadonlyArray<TunnelledNode>
 }
 
 /**
- * VXLAN (RFC 7348) has a flag for a valid VNI, and the VNI from byte 4. The frame after it has at least two MAC
- * addresses.
+ * The flag for a valid VNI in the first byte of the 8-byte VXLAN header (RFC 7348). The VNI starts at byte 4, and an
+ * Ethernet header of 14 bytes follows the VXLAN header.
  */
 const hasVni = 0x08
 const datagram_bytes_min = 8 + 14

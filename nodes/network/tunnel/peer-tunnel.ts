@@ -66,7 +66,7 @@ export class PeerTunnel {
   /** Binds the socket, and retries on failure, because the previous process may still hold the port. */
   #listen(): void {
     const { address, port, failed } = this.#options
-    // Node would look up even an address, one turn later.
+    // Node's own lookup takes a turn of the event loop even for an IP address, so it is bypassed.
     const lookup: SocketOptions["lookup"] = (host, _, found) => found(null, host, 4)
     const socket = createSocket({ type: "udp4", lookup, recvBufferSize: received_bytes })
     this.#socket = socket
