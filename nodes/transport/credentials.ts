@@ -6,7 +6,7 @@ import type { Peer } from "../protocol/peer.ts"
 export interface Credentials {
   /** The node's certificate, followed by a cross-signed one during a root rotation. */
   readonly certificate: string
-  /** PKCS #8. */
+  /** The node's private key (PKCS #8). */
   readonly key: string
   /** Trusted root certificates: one, or two during a root rotation. */
   readonly trust: string

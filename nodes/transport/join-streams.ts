@@ -14,9 +14,9 @@ function oneWay(from: Duplex, to: Duplex): void {
   from.pipe(to)
   from.on("error", () => to.destroy())
   from.on("close", () => {
-    // If it closed without an end, the other side cannot know that nothing more comes.
+    // If `from` closed without an end, `to` is destroyed, because its peer cannot know that nothing more comes.
     if (!from.readableEnded || to.writableFinished) to.destroy()
-    // What it sent before it closed is still on its way.
+    // After a clean end, the data of `from` may still be on its way, so `to` finishes first.
     else to.once("finish", () => to.destroy())
   })
 }

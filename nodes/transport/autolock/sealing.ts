@@ -2,9 +2,10 @@ import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:
 import { reportUnless } from "../../../core/unexpected.ts"
 
 /**
- * Format of a box: version (1 byte), key ID (4 bytes), nonce (12), text encrypted with AES-256-GCM, tag (16). Random
- * nonces are safe for 2^32 boxes per key (NIST SP 800-38D, 8.3). Version, key ID and `context` are authenticated, so
- * that a box for one purpose does not open for another.
+ * The version of the format of a box, which is an encrypted message. A box has: version (1 byte), key ID (4 bytes),
+ * nonce (12), text encrypted with AES-256-GCM, tag (16). Random nonces are safe for 2^32 boxes per key (NIST SP
+ * 800-38D, 8.3). Version, key ID and `context` are authenticated, so that a box for one purpose does not open for
+ * another.
  */
 const version = 1
 const keyId_bytes = 4
@@ -23,7 +24,10 @@ export const newDataKey = (): Uint8Array => new Uint8Array(randomBytes(key_bytes
 const keyId = (key: Uint8Array): Uint8Array =>
   createHash("sha256").update("drydock key id").update(key).digest().subarray(0, keyId_bytes)
 
-/** Encrypts `content`. `key`: 32 bytes. `context`: the purpose, which open() must give again. */
+/**
+ * Encrypts `content` into a box, with a key of 32 bytes. `context` names the purpose, and `open` must be given the
+ * same.
+ */
 export function seal(key: Uint8Array, content: Uint8Array, context: string): Uint8Array {
   const nonce = randomBytes(nonce_bytes)
   const head = Buffer.concat([Buffer.of(version), keyId(key), nonce])
@@ -33,7 +37,7 @@ export function seal(key: Uint8Array, content: Uint8Array, context: string): Uin
   return Buffer.concat([head, text, cipher.getAuthTag()])
 }
 
-/** Whether the bytes begin as a box does. Gzip never does. */
+/** Whether the bytes begin as a box does. Gzip data never does, so plain chunks are told from encrypted ones. */
 export const isBox = (bytes: Uint8Array): boolean => bytes.length >= box_overhead_bytes && bytes[0] === version
 
 /** Decrypts a box. Returns undefined if the key or the context is wrong, or the box was changed. */
@@ -57,7 +61,7 @@ export const isFor = (key: Uint8Array, box: Uint8Array): boolean =>
 const authenticated = (head: Uint8Array, context: string): Uint8Array =>
   Buffer.concat([head.subarray(0, 1 + keyId_bytes), Buffer.from(context)])
 
-/** An unlock key, as Swarm prints it: SWMKEY-1- and 32 bytes in base 64 without padding. */
+/** The prefix of an unlock key as Swarm prints it. It is followed by 32 bytes in base 64 without padding. */
 const prefix = "SWMKEY-1-"
 const form = /^SWMKEY-1-([A-Za-z0-9+/]{43})$/
 

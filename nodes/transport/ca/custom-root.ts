@@ -6,7 +6,7 @@ import { type RootKeys, splitCertificates } from "./root-ca.ts"
 
 const wrong = (message: string) => refuseRpc("InvalidArgument", message)
 
-/** Whether keys.ts can sign with this key. */
+/** Whether `importKey` (x509.ts) can use this key for signing. */
 const canSign = ({ asymmetricKeyType, asymmetricKeyDetails }: KeyObject): boolean =>
   asymmetricKeyType === "rsa" ||
   ["prime256v1", "secp384r1", "secp521r1"].includes(asymmetricKeyDetails?.namedCurve ?? "")
@@ -21,7 +21,10 @@ export const noExternalCa = (root: string): ApiError =>
     `there must be at least one valid, reachable external CA corresponding to the ${root} CA certificate`,
   )
 
-/** URLs of the external CAs in a cluster's spec that have this root's key. Those that name no root have the present one's. */
+/**
+ * The URLs of the external CAs in a cluster's spec that sign for the root `CACert`. An external CA that names no root
+ * signs for the root `present`.
+ */
 export const externalUrls = (
   { ExternalCAs = [] }: ClusterSpec["CAConfig"],
   CACert: string,
@@ -32,8 +35,8 @@ export const externalUrls = (
   )
 
 /**
- * The root certificate in a cluster's spec, if there is any, and its key, unless an external CA is named that has it.
- * Errors are Swarm's.
+ * The custom root certificate and key in a cluster's spec, or undefined if it has none. The key is "" if only an
+ * external CA has it. Errors are Swarm's.
  */
 export function customRoot(config: ClusterSpec["CAConfig"]): Answer<RootKeys | undefined> {
   const { SigningCACert = "", SigningCAKey = "" } = config
@@ -54,7 +57,7 @@ export function customRoot(config: ClusterSpec["CAConfig"]): Answer<RootKeys | u
 
 export const noCrossSigned = "unable to generate a cross-signed certificate for root rotation"
 
-/** The key of the certificate, PKCS #8. */
+/** Parses a private key, checks that it belongs to the certificate, and returns it as PKCS #8. */
 function parseKey(pem: string, certificate: X509Certificate): Answer<string> {
   const key = Result.try(() => createPrivateKey(pem))
   if (Result.isFailure(key) || !canSign(key.success)) {

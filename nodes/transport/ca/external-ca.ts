@@ -6,13 +6,15 @@ import type { Credentials } from "../credentials.ts"
 import { exchange } from "../join/exchange.ts"
 import { wireLimits } from "../limits.ts"
 
-/** A request to an external CA, as cfssl's API has it. What is left out is as the certificate request says. */
+/**
+ * A request to an external CA, as cfssl's API has it. Fields that are left out are taken from the certificate request.
+ */
 export interface SigningRequest {
   /** PKCS #10, PEM. */
   readonly certificate_request: string
   readonly subject?: { readonly CN: string; readonly names: ReadonlyArray<{ readonly O: string; readonly OU: string }> }
   readonly hosts?: ReadonlyArray<string>
-  /** One of the CA's signing profiles; its default otherwise. */
+  /** The name of one of the CA's signing profiles. If it is absent, the CA uses its default. */
   readonly profile?: string
   readonly extensions?: ReadonlyArray<{ readonly id: string; readonly critical: boolean; readonly value: string }>
 }
@@ -25,8 +27,8 @@ const Answer = Schema.Struct({ success: Schema.Literal(true), result: Schema.Str
 const isAnswer = Schema.is(Answer)
 
 /**
- * Signs through external CAs in cfssl's protocol, in this order. They must have a certificate of the swarm's root; this
- * manager authenticates with its own.
+ * Returns a signer that tries these external CAs in order, with cfssl's protocol. Their TLS certificates must come from
+ * the swarm's root, and this manager authenticates with its own.
  */
 export const externalSigner =
   (urls: ReadonlyArray<string>, { certificate, key, trust }: Credentials): ExternalSigner =>

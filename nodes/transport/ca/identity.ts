@@ -42,7 +42,10 @@ export function identityFrom(
   return { id: CN, role, clusterId: O, notBefore, notAfter, ...(member !== undefined && { member }) }
 }
 
-/** Only letters, digits and hyphens, so that an ID is safe in logs and names. */
+/**
+ * Whether a value is a valid node or cluster ID. Only letters, digits and hyphens are allowed, so that an ID is safe in
+ * logs and names.
+ */
 const isId = (value: unknown): value is string =>
   typeof value === "string" && /^[a-zA-Z0-9][a-zA-Z0-9-]{0,62}$/.test(value)
 
@@ -66,7 +69,7 @@ export function roleOf(unit: unknown): Role | undefined {
   return unit === unitOf.worker ? "worker" : undefined
 }
 
-/** Further DNS name of managers, for certificate requests. */
+/** An additional DNS name in managers' certificates. Nodes verify it when they request a certificate. */
 export const authorityName = "swarm-ca"
 
 /** DNS name for a manager's Raft member. */

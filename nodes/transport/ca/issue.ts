@@ -8,14 +8,14 @@ import { algorithm, CertificateError, exportKey, firstCertificate, importKey, ne
 
 export interface IssueOptions {
   readonly root: RootCA
-  /** PKCS #10, PEM. Only its key is used, after its signature was verified. */
+  /** The certificate request (PKCS #10, PEM). Only its key is used, after its signature was verified. */
   readonly csr: string
   readonly nodeId: string
   readonly role: Role
-  /** Managers only: the node's Raft member. */
+  /** The ID of the node's Raft member. Only managers have one. */
   readonly raftId?: number
   readonly clusterId: string
-  /** Validity. Below `expiry_ms_min` Swarm's default is used, as in swarmkit. */
+  /** How long the certificate is valid. Below `expiry_ms_min`, Swarm's default is used, as in swarmkit. */
   readonly expiry_ms: Millis
   readonly now: Instant
 }
@@ -80,7 +80,7 @@ async function sign({ root, csr, nodeId, role, raftId, clusterId, expiry_ms, now
   return toPem(certificate) + chain
 }
 
-/** The certificate of an external CA, if it was signed with the root's key. */
+/** Returns a certificate that an external CA has issued. Throws unless it was signed with the root's key. */
 export function signedBy(CACert: string, certificate: string): string {
   const [pem = ""] = splitCertificates(certificate)
   if (new X509Certificate(pem).verify(new X509Certificate(CACert).publicKey)) return pem
@@ -91,13 +91,13 @@ const isP256 = (key: Algorithm): boolean =>
   key.name === algorithm.name && "namedCurve" in key && key.namedCurve === algorithm.namedCurve
 type Algorithm = { readonly name: string }
 
-/** Subject of every root certificate, as in Swarm. */
+/** The subject of the root certificates that Drydock creates, as in Swarm. */
 const rootName = "CN=swarm-ca"
 
-/** 20 years, as swarmkit's RootCAExpiration. */
+/** How long a new root certificate is valid: 20 years, as swarmkit's RootCAExpiration. */
 const rootExpiry_ms = hours(24 * 365 * 20)
 
-/** Certificates are valid from an hour ago, as clocks of nodes may be behind. */
+/** How long before its issue a certificate becomes valid, because the clocks of nodes may be behind. */
 export const backdate_ms = hours(1)
 
 /** Creates a root certificate and its key. */

@@ -9,8 +9,8 @@ export interface RootKeys {
 
 /**
  * The cluster's root CA. During a rotation, `RootRotation` is the new root, which signs new certificates.
- * `CrossSignedCACert` is its key signed by the present root, so that nodes which only trust that one accept them
- * (swarmkit's api.RootCA).
+ * `CrossSignedCACert` is the new root's key signed by the present root, so that nodes which trust only the present root
+ * accept the new certificates (swarmkit's api.RootCA).
  */
 export interface RootCA extends RootKeys {
   readonly RootRotation?: RootKeys & { readonly CrossSignedCACert: string }

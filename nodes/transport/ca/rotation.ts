@@ -60,8 +60,9 @@ async function crossSignElsewhere(CACert: string, coming: RootKeys, sign: Extern
 }
 
 /**
- * Whether a node that trusts the roots `believed` may accept this certificate and the new roots `trust`: each must be
- * one of them, or be signed by one of them. So nobody without a root's key can give a node another CA.
+ * Whether a node that trusts the roots `believed` may accept this certificate and the new roots `trust`. Each new root
+ * must be in `believed`, or be cross-signed by such a root, and one of all those must have signed the certificate. So
+ * nobody without a root's key can give a node another CA.
  */
 export async function isTrustedBy(
   believed: string,
@@ -71,7 +72,7 @@ export async function isTrustedBy(
   const isByKnown = (signed: X509Certificate) => [...known.values()].some((key) => signed.verify(key))
   for (const pem of splitCertificates(certificate).slice(1)) {
     const cross = new X509Certificate(pem)
-    // Node certificates are signed by the root, too, but are not CAs.
+    // Only a CA certificate adds trust. Node certificates are signed by the root too, and must not.
     if (cross.ca && isByKnown(cross)) known.set(...keyOf(cross))
   }
   const roots = splitCertificates(trust).map((pem) => keyOf(new X509Certificate(pem)))

@@ -6,7 +6,7 @@ import { createHash, randomBytes } from "node:crypto"
  * with zeros to 50 and 25 digits.
  */
 export interface JoinToken {
-  /** 64 hexadecimal digits. */
+  /** The digest of the root certificate, as 64 hexadecimal digits. */
   readonly digest: string
   readonly secret: string
 }

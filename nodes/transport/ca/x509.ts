@@ -47,9 +47,9 @@ export async function importKey(pem: string): Promise<webcrypto.CryptoKey> {
 }
 
 export interface CertificateRequest {
-  /** PKCS #10, PEM. */
+  /** The certificate request (PKCS #10, PEM). */
   readonly csr: string
-  /** PKCS #8, PEM: never leaves the node. */
+  /** The private key (PKCS #8, PEM). It never leaves the node. */
   readonly key: string
 }
 

@@ -14,7 +14,7 @@ export function compress(bytes: Uint8Array): Uint8Array | undefined {
 
 /**
  * Deflates a text so that pieces can be put one after the other: each ends on a byte, refers to no other, and does not
- * end the stream. `endOfPieces` does that.
+ * end the stream. `endOfPieces` ends it.
  */
 export function compressPiece(text: string): Uint8Array {
   const bytes = Buffer.from(text)

@@ -34,7 +34,7 @@ function encodeAppend(envelope: RaftEnvelope): Uint8Array {
 }
 
 function encodeWhole(envelope: Envelope): Uint8Array {
-  // Chunks are binary, and compressed already.
+  // Chunks of images are binary and already compressed, so they are sent as they are.
   if (envelope.kind === "fetched")
     return Buffer.concat([Buffer.of(kinds.fetched.tag, 0), ...encodeFetched(envelope.answer)])
   const bytes = envelope.kind === "raft" ? withRaft(envelope.member, envelope.message) : withJson(toJson(envelope))
@@ -67,7 +67,8 @@ export function readEnvelope(
 }
 
 function read(kind: Envelope["kind"], content: Uint8Array, isOwn: boolean): Envelope | undefined {
-  // Copied, as entries stay in the log and must not keep the whole frame in memory.
+  // An uncompressed Raft message is copied, because its entries stay in the log and must not keep the whole frame in
+  // memory.
   if (kind === "raft") return raftEnvelope(isOwn ? content : Uint8Array.from(content))
   if (kind === "fetched") {
     const answer = decodeFetched(content)

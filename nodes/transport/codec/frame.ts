@@ -7,7 +7,10 @@ import { crc32 } from "node:zlib"
 const wireVersion = 1
 
 export const lanes = ["control", "log", "bulk", "content"] as const
-/** The receiver assembles one envelope at a time in each lane. Nodes before 0.5.0 lack the last one. */
+/**
+ * A channel for the parts of large envelopes. The receiver assembles one envelope at a time in each lane. Nodes before
+ * 0.5.0 lack the lane "content".
+ */
 export type Lane = (typeof lanes)[number]
 
 export type Frame =
@@ -20,16 +23,16 @@ export type Frame =
       readonly last: boolean
       readonly body: Uint8Array
     }
-  /** `body`: the header as JSON. */
+  /** Opens a stream. `body` is its header as JSON. */
   | { readonly type: "open"; readonly stream: number; readonly body: Uint8Array }
   | { readonly type: "data"; readonly stream: number; readonly body: Uint8Array }
-  /** The sender has read this many more bytes. */
+  /** Widens a stream's window: the frame's sender can take this many more bytes. */
   | { readonly type: "window"; readonly stream: number; readonly bytes: number }
   /** The sender has closed its direction. */
   | { readonly type: "end"; readonly stream: number }
   | { readonly type: "reset"; readonly stream: number }
 
-// A tag is never reused.
+// The numbers of the frame types on the wire. A number is never reused.
 const tags = { envelope: 1, part: 2, open: 3, data: 4, window: 5, end: 6, reset: 7 } as const satisfies Record<
   Frame["type"],
   number
@@ -38,7 +41,7 @@ const tags = { envelope: 1, part: 2, open: 3, data: 4, window: 5, end: 6, reset:
 const head_bytes = 2
 const crc_bytes = 4
 
-/** Largest size of a frame beyond its body. */
+/** The most bytes that a frame adds to its body. */
 export const frame_overhead_bytes = head_bytes + 4 + crc_bytes
 
 const firstFlag = 4

@@ -6,9 +6,12 @@ import { wireLimits } from "../limits.ts"
 interface Kind {
   /** Identifies the kind in a frame. Never reused. */
   readonly tag: number
-  /** Roles that may send it, by certificate. The receiving manager checks whether the sender still is a manager. */
+  /**
+   * The roles that may send this kind, by their certificates. The receiving manager checks whether the sender still is
+   * a manager.
+   */
   readonly from: ReadonlyArray<Role>
-  /** Largest size, inflated. */
+  /** The largest size of such an envelope, after decompression. */
   readonly bytes_max: number
   /** Largest compression ratio. Default: unlimited. */
   readonly growth_max?: number

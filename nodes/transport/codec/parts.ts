@@ -28,10 +28,10 @@ export class IncomingEnvelope {
   ): Uint8Array | "more" | undefined {
     if (part.first !== (this.#parts === undefined)) return undefined
     this.#parts ??= []
-    // A small frame shares its memory with others, and would keep all of it.
+    // A small part is copied, because it shares a buffer with other frames and would keep all of that in memory.
     this.#parts.push(part.body.length < part_bytes_max ? new Uint8Array(part.body) : part.body)
     this.#bytes += part.body.length
-    // Many tiny parts would cost memory, too.
+    // Tiny parts are refused like an oversized envelope, because many of them would cost memory too.
     if (this.#bytes > bytes_max || (!part.last && part.body.length < wireLimits.part_bytes_min)) return undefined
     if (!part.last) return "more"
     const whole = Buffer.concat(this.#parts, this.#bytes)

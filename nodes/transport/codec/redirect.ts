@@ -10,13 +10,16 @@ const decode = Schema.decodeUnknownOption(
   }),
 )
 
-/** Workers may only name valid node IDs, IP addresses and ports to dial. */
+/**
+ * The patterns of node IDs and addresses in a redirect. It may come from a worker, which must not name arbitrary hosts
+ * to dial.
+ */
 const id = /^[0-9a-z]{1,64}$/
 const address = /^(\[[0-9a-fA-F:.]{2,45}\]|[0-9.]{7,15}):\d{1,5}$/
 
 export const isAddress = (addr: unknown): addr is string => typeof addr === "string" && address.test(addr)
 
-/** "ip:port". */
+/** The schema of an address in the form "ip:port". */
 export const Address = Schema.String.check(Schema.isPattern(address))
 
 /** Validates a redirect. Returns undefined if it is invalid. */

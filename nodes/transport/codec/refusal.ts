@@ -30,7 +30,7 @@ function exceeds(envelope: Envelope, bytes_max: number): boolean {
   return bytes / 3 > bytes_max || Buffer.byteLength(JSON.stringify(toJson(envelope))) > bytes_max
 }
 
-/** At least what a binary message, or an entry in it, takes beside its data. */
+/** An upper bound on what a binary message, or an entry in it, takes beside its data. */
 const head_bytes = 64
 
 /** About how many bytes an envelope has before it is compressed. */

@@ -10,8 +10,8 @@ import type { NodeDescription } from "../../../core/model/node.ts"
 import { statusText_max, type TaskStatus, taskStates } from "../../../core/model/task.ts"
 
 /*
- * Schemas of what nodes report. It is stored by every manager and shown to all clients, and Docker's own rejects a whole list if one value is
- * invalid. So values are validated here.
+ * Schemas of what nodes report. Every manager stores the reports and shows them to all clients, and the docker CLI
+ * rejects a whole list if one value is invalid. So values are validated here.
  */
 
 /** A text of limited length, without lone surrogates. */
@@ -44,7 +44,7 @@ export const Moment = Count.check(Schema.isLessThan(Date.UTC(10_000)))
 export const list = <S extends Schema.Top>(of: S, length_max: number) =>
   Schema.Array(of).check(Schema.isMaxLength(length_max))
 
-/** Texts by name. */
+/** The schema of a map from names to texts, such as labels. */
 export const Table = (size_max: number) => Schema.Record(Line(256), Text(4_096)).check(Schema.isMaxProperties(size_max))
 
 function isTime(text: string): boolean {
@@ -52,7 +52,7 @@ function isTime(text: string): boolean {
   return Number.isFinite(at) && toRfc3339(at) === text
 }
 
-/** Requires a schema for every field, as others would be dropped. */
+/** A schema that must list every field of `Message`, because decoding drops the fields that it lacks. */
 export type Shape<Message> = Schema.Decoder<Message> & {
   readonly fields: { readonly [Field in keyof Message]-?: unknown }
 }
@@ -62,7 +62,7 @@ const OfferedResource = Schema.Struct({
   DiscreteResourceSpec: Schema.optionalKey(Schema.Struct({ Kind: Line(256), Value: Count })),
 })
 
-/** PEM. */
+/** One or more certificates in PEM. */
 const Certificates = Text(16 * 1024).check(
   Schema.isPattern(/^(-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----\s*)+$/),
 )

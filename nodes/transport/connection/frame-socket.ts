@@ -5,12 +5,12 @@
 export interface FrameSocket {
   /** The peer's IP address. */
   readonly remoteAddress?: string | undefined
-  /** Sets the event handlers, once. Earlier events are delivered then. */
+  /** Sets the event handlers, once. Events that happened before are delivered after this call. */
   attach(events: FrameSocketEvents): void
   send(frame: Uint8Array): void
   /** Bytes in the send buffer. */
   readonly buffered: number
-  /** Until uncork(), frames may be held back to be sent together. */
+  /** Lets the socket hold frames back until `uncork`, to send them together. */
   cork(): void
   uncork(): void
   /** Sends a ping. The peer responds automatically, which causes the event `alive`. */
@@ -32,6 +32,6 @@ export interface FrameSocketEvents {
   readonly alive: (number?: number) => void
   /** A ping arrived, and was answered. */
   readonly pinged?: () => void
-  /** The last event. */
+  /** The socket has closed. No event follows. */
   readonly closed: (reason: string) => void
 }

@@ -50,13 +50,13 @@ export interface LinkOptions {
   readonly isManager: () => boolean
   /** Rate limit of a worker, over all its links. */
   readonly rate: TokenBucket
-  /** Shared by all links of the node. */
+  /** Limits the time for workers' messages. All links of the node share it. */
   readonly intake: Intake
-  /** Default: `readEnvelope`. */
+  /** Decodes an envelope. Default: `readEnvelope`. */
   readonly read?: typeof readEnvelope | undefined
   readonly envelope: (envelope: Envelope) => void
   readonly stream: (header: StreamHeader, stream: Duplex) => void
-  /** The last event. */
+  /** Called when the link has closed. No event follows. */
   readonly closed: (reason: string) => void
 }
 
@@ -180,7 +180,7 @@ export class Link {
         this.#probes.delete(end)
         resolve(responds)
       }
-      // A paused socket is not read, but its peer has only just sent too much.
+      // A paused link counts as responding. Its pong cannot be read, but its peer has only just sent too much.
       const timeout = setTimeout(() => end(this.#isPaused), this.#options.timing.silence_ms / 2)
       this.#probes.add(end)
       this.#ping()
@@ -205,7 +205,7 @@ export class Link {
     if (frame === undefined || !this.#handleFrame(frame)) this.#violated("malformed")
   }
 
-  /** Returns false for a protocol violation. */
+  /** Handles a frame. Returns false for a protocol violation. */
   #handleFrame(frame: Frame): boolean {
     switch (frame.type) {
       case "envelope":
@@ -278,7 +278,7 @@ export class Link {
   }
 
   #frameSent(bytes: number): void {
-    // The usual timeout applies again, from now on.
+    // A link in reserve is in use again, so the usual timeout applies from now on.
     if (this.#isInReserve) this.#lastReceivedAt = performance.now()
     this.#idleChecks = 0
     this.#counters.framesSent++
@@ -310,7 +310,8 @@ export class Link {
     const { ping_ms, silence_ms } = this.#options.timing
     this.#idleChecks++
     const factor = this.#isInReserve ? wireLimits.reserveSlowdown : 1
-    // A manager has thousands of links, and pings would be most of their traffic.
+    // A link with recent traffic is seldom pinged. A manager has thousands of links, and pings would be most of their
+    // traffic.
     const isSilent = this.#lastReceivedAt <= this.#lastCheckedAt - (factor - 1) * ping_ms
     const needsPing = isSilent || ++this.#checksSincePing >= factor * wireLimits.pingAnyway_intervals
     // If this process itself was blocked, the peer's messages are still to be read.

@@ -8,7 +8,9 @@ export interface Piece<Body> {
   readonly trafficClass: TrafficClass
   readonly from: number
   readonly to: number
-  /** Only the last piece of a large envelope has this. Call it when the piece has reached the peer. */
+  /**
+   * Call this when the piece has reached the peer. Only the last piece of a large envelope that may be repeated has it.
+   */
   readonly arrived?: () => void
 }
 
@@ -68,7 +70,7 @@ export class Outbox<Body extends { readonly length: number }> {
     return key !== undefined && (this.#underWay.has(key) || (this.#repeatableAt.get(key) ?? now) > now)
   }
 
-  /** Returns false if the envelope's queue is full. */
+  /** Queues an envelope. Returns false if its queue is full. */
   push(envelope: Envelope, body: Body): boolean {
     const key = repetitionKey(envelope)
     const queue = this.#queues[this.#classOf(envelope, body.length)]
@@ -77,7 +79,7 @@ export class Outbox<Body extends { readonly length: number }> {
     return true
   }
 
-  /** A whole urgent envelope. */
+  /** Takes the next urgent envelope, whole. Undefined if none waits. */
   nextUrgent(): Piece<Body> | undefined {
     return this.#take("urgent", Number.POSITIVE_INFINITY)
   }

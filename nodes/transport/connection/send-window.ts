@@ -3,7 +3,7 @@ import { wireLimits } from "../limits.ts"
 interface Ping {
   readonly number: number
   readonly sentAt: number
-  /** The bytes that were sent before it. */
+  /** The number of bytes that were sent before this ping. */
   readonly offset: number
   /** Whether no earlier ping was on its way, so that this one does not wait behind data. */
   readonly isFirst: boolean
@@ -29,7 +29,7 @@ export class SendWindow {
   #arrived = 0
   #lastNumber = 0
   #lastPongAt = 0
-  /** The window grows only by bytes up to this offset, at which it was last full. */
+  /** The offset at which the window was last full. Only bytes up to it make the window grow. */
   #fullAt = 0
   /** The round trip without data ahead. */
   rtt_ms: number | undefined
@@ -45,7 +45,7 @@ export class SendWindow {
 
   /** How many bytes the next frame should have at most. 0 means that the window is full. */
   room(): number {
-    // The link may have become slower in a pause.
+    // After a pause the window starts small again, because the link may have become slower.
     if (this.#size > smallest && !this.awaitsPong && this.#now() - this.#lastPongAt > wireLimits.sendWindowKept_ms) {
       this.#size = smallest
       this.#arrived = this.#sent

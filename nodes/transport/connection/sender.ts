@@ -25,7 +25,7 @@ const lanes: Readonly<Record<TrafficClass, Lane>> = {
   content: "content",
 }
 
-/** `classOf` for a peer that lacks the lane of images. */
+/** `classOf` for a peer that lacks the lane "content". */
 const classWithoutContent: typeof classOf = (envelope, bytes) => {
   const usual = classOf(envelope, bytes)
   return usual === "content" ? "bulk" : usual

@@ -3,7 +3,7 @@ import { wireLimits } from "../limits.ts"
 
 /** The link's side of a stream. */
 export interface StreamHost {
-  /** The stream can send. The link calls chunk() when it is its turn. */
+  /** Reports that the stream has data to send. The link calls `chunk` when it is the stream's turn. */
   ready(stream: LinkStream): void
   window(stream: LinkStream, bytes: number): void
   /** Asks for a larger window, which the stream keeps until it is closed. */
@@ -31,7 +31,7 @@ export class LinkStream extends Duplex {
   #receiveWindow: number = wireLimits.streamWindow_bytes
   /** What the receive window is when everything has been read. */
   #windowSize: number = wireLimits.streamWindow_bytes
-  /** Bytes that were read: since the window last opened, and before that. */
+  /** The bytes that were read and not yet acknowledged to the peer. `#acknowledged` counts the earlier ones. */
   #consumed = 0
   #acknowledged = 0
   #readRequested = false
@@ -70,14 +70,14 @@ export class LinkStream extends Duplex {
   arrive(bytes: Uint8Array): boolean {
     if (this.#remoteEnded || bytes.length > this.#receiveWindow) return false
     this.#receiveWindow -= bytes.length
-    // A small frame shares its memory with others, and would keep all of it.
+    // A small frame is copied, because it shares a buffer with other frames and would keep all of that in memory.
     const isOwn = bytes.length > bytes.buffer.byteLength / 2
     if (bytes.length > 0) this.#received.push(isOwn ? bytes : new Uint8Array(bytes))
     this.#deliver()
     return true
   }
 
-  /** Widens the send window when the peer has read more. Returns false if that exceeds what was sent. */
+  /** Widens the send window when the peer has read more. Returns false if that exceeds the largest window. */
   widen(bytes: number): boolean {
     if (this.#sendWindow + bytes > wireLimits.streamWindow_bytes_max) return false
     this.#sendWindow += bytes

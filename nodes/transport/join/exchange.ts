@@ -11,7 +11,8 @@ export interface Exchange {
   readonly path: string
   readonly body?: unknown
   /**
-   * Trusted roots and the expected server name. Without it, any server is accepted, and the response must be verified.
+   * The trusted roots and the expected server name. If this is absent, any server is accepted, and the response must be
+   * verified.
    */
   readonly trust?: { readonly roots: string; readonly name: string }
   /** The client certificate. */
@@ -79,7 +80,7 @@ export const exchange = ({
 
       let timer = limit("the connection", wireLimits.dial_ms)
       const done = () => clearTimeout(timer)
-      // The kernel accepts a connection however busy the manager is.
+      // The handshake has its own, longer timeout, because the kernel accepts a connection however busy the manager is.
       socket.once("connect", () => {
         done()
         timer = limit("the TLS handshake", wireLimits.handshake_ms)
@@ -96,7 +97,7 @@ export const exchange = ({
  * - token: the join token is invalid.
  * - fingerprint: the manager has another root certificate than the token says.
  * - refused: by the cluster; `status` is the HTTP status.
- * - unreachable: no manager of this cluster answered.
+ * - unreachable: no manager of this cluster gave a usable response. That includes server errors (5xx).
  */
 export class JoinError extends Data.TaggedError("JoinError")<{
   readonly reason: "token" | "fingerprint" | "refused" | "unreachable"

@@ -15,7 +15,7 @@ import { type Exchange, exchange, firstReachable, type HttpResponse, JoinError }
 export interface JoinResult {
   readonly identity: Identity
   readonly credentials: Credentials
-  /** Managers only: ID of the node's Raft member. */
+  /** The ID of the node's Raft member. Only managers have one. */
   readonly raftId?: number
   /** All managers. */
   readonly managers: ReadonlyArray<Remote>

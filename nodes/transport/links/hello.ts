@@ -8,9 +8,11 @@ import { drydockVersion } from "../../../core/version.ts"
 export interface Hello {
   /** Identifies the process; new after each start. */
   readonly instanceId: string
-  /** The release of Drydock that it runs. */
+  /** The release of Drydock that the process runs. */
   readonly release: string
-  /** The newest format of the store that it reads, from 0.4.0 on. If absent, it is the same as this process's. */
+  /**
+   * The newest format of the store that the process reads. It matters from release 0.4.0 on. Default: this process's.
+   */
   readonly format?: number | undefined
 }
 
@@ -34,7 +36,7 @@ export const helloHeaders = (instanceId: string): Readonly<Record<string, string
 /** Reads a peer's hello from headers. Undefined if the peer is not a node. */
 export function readHello(headers: Readonly<Record<string, unknown>>): Hello | undefined {
   const { [instanceHeader]: instanceId, [firstInstanceHeader]: first, [releaseHeader]: release } = headers
-  // Early builds of 0.4.0 do not send it.
+  // Early builds of 0.4.0 do not send the format's header.
   const format = Math.max(Number.parseInt(String(headers[formatHeader]), 10) || 0, features.history.format)
   if (isInstanceId(instanceId)) return { instanceId, release: isRelease(release) ? release : secondRelease, format }
   return isInstanceId(first) ? { instanceId: first, release: firstRelease } : undefined

@@ -62,8 +62,8 @@ export class LinkTable implements Links {
     const peer = this.#peers.get(to)
     if (peer === undefined) return this.#countDropped("noLink")
     peer.lastUsedAt = performance.now()
-    // Leaders of earlier releases do not add a node's release themselves, and whoever upgrades them last wants to see
-    // what the others run.
+    // The release is added here, because leaders of earlier releases do not add it to a registration. An operator who
+    // upgrades them last wants to see what the other nodes run.
     const told = withRelease(envelope, drydockVersion)
     if (peer.live) return peer.live.link.send(told)
     if (peer.address === undefined) return this.#countDropped("noLink")
@@ -306,7 +306,7 @@ export class LinkTable implements Links {
     if (live?.link !== link) return
     peer.live = undefined
     if (performance.now() - live.since >= wireLimits.stable_ms) peer.backoff.reset()
-    // This node's own dial is about to succeed.
+    // The peer has kept the link that this node is dialling, so the closed one is not reported as down.
     if (reason === replacedReason && peer.dialling) {
       peer.replaced = live
       return

@@ -5,13 +5,16 @@ import type { LinksMetrics } from "./metrics.ts"
 
 export const cloneReason = "another host has this node ID"
 
-/** Header of a stream, by which the peer decides what to do with it. JSON, at most `wireLimits.streamHeader_bytes`. */
+/**
+ * Header of a stream, by which the peer decides what to do with it. It is JSON of at most
+ * `wireLimits.streamHeader_bytes`, or `pullHeader_bytes` for a pull.
+ */
 export type StreamHeader = Readonly<Record<string, unknown>>
 
 /**
  * A node's links to its peers, one for each, used in both directions. Nothing blocks: messages that do not fit are
- * dropped and counted, and senders repeat what must arrive. Messages arrive complete and in the order of their lane, or
- * not at all.
+ * dropped and counted, and senders repeat what must arrive. Messages arrive complete and in order within their traffic
+ * class, or not at all.
  */
 export interface Links {
   /**
@@ -23,7 +26,7 @@ export interface Links {
   setAddress(id: string, address: string): void
   /** Removes a node's address. A live link stays. */
   forget(id: string): void
-  /** Keeps links to these peers open even while nothing is sent, and to no others. Set their addresses first. */
+  /** Sets the peers whose links are kept open even while nothing is sent. Set their addresses first. */
   standBy(ids: ReadonlyArray<string>): void
   /** Closes the link to a node that was removed. */
   disconnect(id: string, reason: string): void

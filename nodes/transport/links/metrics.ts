@@ -11,7 +11,7 @@ export interface LinksMetrics {
     readonly noLink: number
     readonly queueFull: number
     readonly linkLost: number
-    /** The peer would refuse them, for their size or that of a field. */
+    /** Envelopes that the peer would refuse, because they are too large or have an invalid field. */
     readonly tooLarge: number
   }
   /** Protocol violations by peers, after which their link was closed. */

@@ -6,7 +6,7 @@ import { Backoff } from "./dialer.ts"
 interface Live {
   readonly link: Link
   readonly instanceId: string
-  /** When it was established, by performance.now(). */
+  /** When the link was established, by performance.now(). */
   readonly since: number
 }
 
@@ -22,7 +22,9 @@ export class PeerLink {
   redial: NodeJS.Timeout | undefined
   /** Whether the link is kept open while it is not used. */
   isStandby = false
-  /** The next dial of such a link. Unlike `redial`, it does not keep a message from dialling at once. */
+  /**
+   * The timer for the next dial of a standby link. Unlike `redial`, it does not keep a message from dialling at once.
+   */
   standbyDial: NodeJS.Timeout | undefined
   wasDialled = false
   /** When a message for this peer was last submitted, or a stream to it was requested while the link was down. */
@@ -68,7 +70,7 @@ export interface CompetingLink {
   readonly dialledBy: string
   /** The instance ID of the peer's process. */
   readonly instanceId: string
-  /** Milliseconds since it was established. */
+  /** Milliseconds since the link was established. */
   readonly age_ms: number
 }
 

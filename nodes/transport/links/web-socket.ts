@@ -6,7 +6,7 @@ import { wireLimits } from "../limits.ts"
 /** WebSocket subprotocol, with the version of the frame format. */
 export const subprotocol = "drydock.1"
 
-/** Common options. The codec compresses by itself, and pongs are sent only to peers that read. */
+/** The WebSocket options of both ends. The codec compresses by itself, and pongs are sent only to peers that read. */
 export const webSocketOptions = {
   maxPayload: wireLimits.frame_bytes,
   perMessageDeflate: false,

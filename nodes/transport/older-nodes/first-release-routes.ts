@@ -14,7 +14,7 @@ export interface RoutesMessage {
   readonly network?: Network
 }
 
-/** Builds that message for an agent of 0.1.0 from the assignments of this release's leader. */
+/** Builds the `RoutesMessage` for an agent of 0.1.0 from the assignments of this release's leader. */
 export class RoutesForAgent {
   #session = ""
   #view = new NetworkView()
@@ -50,7 +50,7 @@ export class RoutesFromLeader {
   /** The number of the last routes. */
   number = 0
   #last = 0
-  /** The leader's number before each inserted message. */
+  /** For each inserted message, the sequence number of the leader's last assignments before it. */
   #inserted: Array<number> = []
   #former: string | undefined
 
@@ -62,7 +62,7 @@ export class RoutesFromLeader {
     return { ...message, sequence: message.sequence + before }
   }
 
-  /** The leader's number for one that the agent confirms. */
+  /** Converts a sequence number that the agent confirms back to the leader's. */
   original(sequence: number): number {
     return sequence - this.#inserted.filter((after, at) => after + at + 1 <= sequence).length
   }

@@ -24,7 +24,7 @@ export interface Admission {
   readonly nodeId: string
   readonly role: Role
   readonly clusterId: string
-  /** Managers only: ID of its Raft member. */
+  /** The ID of the node's Raft member. Only managers have one. */
   readonly raftId?: number
   readonly root: RootCA
   /** Validity of the certificate. */

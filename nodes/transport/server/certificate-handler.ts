@@ -83,7 +83,8 @@ export class CertificateHandler {
   }
 
   async #admit(wanted: AdmissionRequest, csr: string): Promise<Answer<typeof CertificateResponse.Type>> {
-    // Checked first, so that a node without a certificate does not appear in the cluster.
+    // The request is checked before the admission, so that a node that cannot get a certificate does not appear in the
+    // cluster.
     const certified = Effect.mapError(checkRequest(csr), badRequest).pipe(
       Effect.flatMap(() => this.#options.admit(wanted)),
       Effect.flatMap((admission) => certify(admission, csr)),
@@ -111,7 +112,7 @@ function admissionRequest(
     const isOwn = lostMember !== undefined && (peer.member ?? lostMember) === lostMember
     return { type: "renew", peer: { id: peer.id, role: peer.role }, ...(isOwn && { lostMember }) }
   }
-  // No secret is this long.
+  // A token's secret is far shorter than 64 characters.
   if (secret === undefined || secret.length > 64) return undefined
   if (joinId !== undefined && (joinId.length < 16 || joinId.length > 64)) return undefined
   return {

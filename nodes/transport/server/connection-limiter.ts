@@ -12,18 +12,18 @@ interface Entry {
   deadline?: NodeJS.Timeout
 }
 
-/** Counters of refused connections. */
+/** The open connections of a port, and counters of those that were refused or cut. */
 export interface ConnectionLimiterMetrics {
   readonly open: number
   readonly strangers: number
   readonly refused: { readonly full: number; readonly rate: number; readonly perNode: number }
-  /** Strangers that were displaced by newer ones, or timed out. */
+  /** The strangers that newer ones have displaced. `late` counts the connections that have timed out. */
   readonly displaced: number
   readonly late: number
 }
 
 /**
- * Limits connections in number and time. Strangers (clients without a verified certificate) have a few seconds for each
+ * Limits connections in number and time. Strangers (clients without a verified certificate) have a timeout for each
  * step, and if there are too many, the oldest is cut. So they cannot keep nodes out.
  */
 export class ConnectionLimiter {
@@ -155,7 +155,8 @@ export class ConnectionLimiter {
 const keyOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort}`
 
 /**
- * The part of an address that rate limits count: all of IPv4, the first 64 bits of IPv6, as a host has all the rest.
+ * The part of an address that rate limits count: all of IPv4, the first 64 bits of IPv6, because one host may own a
+ * whole /64.
  */
 export function networkOf(address: string): string {
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1]

@@ -22,7 +22,7 @@ import { ConnectionLimiter, type ConnectionLimiterMetrics } from "./connection-l
 
 export interface TransportServerOptions extends CertificateHandlerOptions {
   readonly host: string
-  /** 0: any free port. */
+  /** The port to listen on. 0 picks a free one. */
   readonly port: number
   readonly credentials: Credentials
   readonly clusterId: string
@@ -43,8 +43,9 @@ export interface TransportServer {
 class TransportServerError extends Data.TaggedError("PortError")<{ readonly message: string }> {}
 
 /**
- * A manager's server, until the scope ends. Always TLS; client certificates are optional. Clients with a valid one of
- * this cluster can renew it and open a link; others can only fetch the root certificate and request to join.
+ * Serves the node port until the scope ends. It always uses TLS, and client certificates are optional. Clients with a
+ * valid one of this cluster can renew it and open a link; others can only fetch the root certificate and request to
+ * join.
  */
 export const makeTransportServer: (
   options: TransportServerOptions,
@@ -55,7 +56,7 @@ export const makeTransportServer: (
   const https = createHttpsServer({
     ...secureContext(options.credentials),
     requestCert: true,
-    // Clients without a certificate may join, so it is checked below.
+    // Clients without a certificate may join, so certificates are checked for each request instead.
     rejectUnauthorized: false,
     handshakeTimeout: wireLimits.handshake_ms,
     maxHeaderSize: wireLimits.headers_bytes,
@@ -70,7 +71,10 @@ export const makeTransportServer: (
   const hello = Object.entries(helloHeaders(options.links.instanceId)).map(([name, value]) => `${name}: ${value}`)
   upgrades.on("headers", (headers) => headers.push(...hello))
 
-  /** The node in the client certificate, or undefined. False: it has too many connections, and this one is closed. */
+  /**
+   * The node in the client certificate, or undefined if there is none of this cluster. False if the node has too many
+   * connections, in which case this one is closed.
+   */
   const identify = (tls: TLSSocket): Identity | undefined | false => {
     const peer = peerIdentity(tls)
     if (peer?.clusterId !== options.clusterId) return undefined
