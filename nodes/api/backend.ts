@@ -30,7 +30,7 @@ import type { Route } from "./http/route.ts"
 /** A network that is local to one engine, such as bridge, host, none or docker_gwbridge. */
 export interface LocalNetwork {
   readonly Name: string
-  /** 64 hexadecimal digits. */
+  /** The network's ID, of 64 hexadecimal digits. */
   readonly Id: string
   readonly Driver: string
   readonly Scope: "local"
@@ -173,7 +173,7 @@ export interface NodeAccess {
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>
   /**
    * The name of the node that has a protected volume's data, if that is not this node. Workers can call this too.
-   * Undefined also if no manager responds.
+   * Undefined also if that node is down or lacks the data, or if no manager responds.
    */
   readonly homeElsewhere: (name: string) => Effect.Effect<string | undefined>
   /** Removes a volume. Succeeds if the node has no such volume, and fails if a container uses it. */

@@ -17,7 +17,7 @@ import type { LiveNode, LiveNodeOptions } from "./platform/node.ts"
 import type { ChunkFolder } from "./shipping/chunk-folder.ts"
 
 interface Parts {
-  /** Undefined while the node is being started. */
+  /** Returns the node, or undefined while it is being started. */
   readonly node: () => LiveNode["node"] | undefined
   readonly clock: HostClock
   readonly log: Log

@@ -198,7 +198,9 @@ export type EngineReply =
       readonly volumes?: ReadonlyArray<TaskVolume>
       readonly ports?: ReadonlyArray<PortConfig>
     }
-  /** `failedCheck`: the output of the last health check before the stop, if that check failed. */
+  /**
+   * The reply to `stop`. `failedCheck` is the output of the last health check before the stop, if that check failed.
+   */
   | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
   | { readonly op: "fence"; readonly isRunning: boolean }
   | { readonly op: "remove" }
@@ -211,11 +213,14 @@ export type EngineReply =
       /** The last five runs of the health check, the oldest first. */
       readonly runs?: ReadonlyArray<HealthRun>
     }
-  /** `failures` counts the consecutive failures of its health check. `retries` is how many make it unhealthy. */
+  /**
+   * The reply to `activity`. `failures` counts consecutive failed health checks, and `retries` is how many make the
+   * container unhealthy.
+   */
   | { readonly op: "activity"; readonly runsCommand: boolean; readonly failures: number; readonly retries: number }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
-  /** `isCut` means that the log goes on, and another command has to read the rest. */
+  /** The reply to `logs`. `isCut` means that the log goes on, and another command has to read the rest. */
   | { readonly op: "logs"; readonly isCut?: true }
   | { readonly op: "logs-pause" }
   | { readonly op: "logs-stop" }

@@ -6,7 +6,7 @@ import type { Network } from "../../core/model/network.ts"
  */
 export type NetworkRecord = AttachedNetwork | Peer | ServiceRecord | Endpoint
 
-/** The network itself. */
+/** The record with the network's own settings. */
 export interface AttachedNetwork {
   readonly kind: "network"
   readonly networkId: string
@@ -101,8 +101,8 @@ export interface Endpoint {
    */
   readonly isStarting?: true
   /**
-   * Set on the ingress network for a task that is not healthy yet. It gets no connections, but clients wait for it
-   * while no endpoint is active.
+   * Set on the ingress network in place of `isStarting`, for a task that is not healthy yet. It gets no connections,
+   * but clients wait for it while no endpoint is active.
    */
   readonly isAwaited?: true
   /**

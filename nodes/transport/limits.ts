@@ -119,7 +119,9 @@ export const wireLimits = {
   contentQueue_bytes: 32 * 1024 * 1024,
   /** Longest time after an envelope's arrival in which its repetitions are left out. A request times out after 20 s. */
   repetitionDelay_ms_max: 15_000,
-  /** Bytes on their way to a peer. The least is about TCP's initial window, and the most carries 1 Gbit/s over 130 ms. */
+  /**
+   * Bytes on their way to a peer. The least is about TCP's initial window, and the most carries 1 Gbit/s over 130 ms.
+   */
   sendWindow_bytes_min: 16 * 1024,
   sendWindow_bytes_max: 16 * 1024 * 1024,
   /**

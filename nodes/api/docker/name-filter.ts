@@ -1,4 +1,5 @@
-// A task's container cannot have its service's `container_name`, but scripts look for it with `docker ps --filter name=`.
+// A task's container cannot have its service's `container_name`, but scripts look for it with `docker ps --filter
+// name=`.
 
 /**
  * Matches a filter pattern that is only a name, perhaps with anchors. Other patterns are left to the engine, since a

@@ -15,7 +15,7 @@ export const ApiLevel = Context.Reference<string>("drydock/nodes/api/ApiLevel", 
 /** A request's path, split from its optional version prefix such as `/v1.41`. */
 export interface Versioned {
   readonly version: string | undefined
-  /** Path and query. */
+  /** The path without the version prefix, and the query. */
   readonly url: string
 }
 

@@ -9,8 +9,9 @@ export type CopyAside = Extract<VolumeCommand, { readonly op: "copy-aside" }>
 const folder = "/drydock-copy"
 
 /**
- * Makes a rollback's copy where an export would not work: without root or rsync, or with the engine in a virtual machine.
- * The engine reads and writes through containers that never start. The copy is incomplete while its container exists.
+ * Makes a rollback's copy where an export would not work: without root or rsync, or with the engine in a virtual
+ * machine. The engine reads and writes through containers that never start. The copy is incomplete while its container
+ * exists.
  */
 export class EngineCopier {
   readonly #address: UnixAddress

@@ -18,7 +18,9 @@ const passes_max = 5
 /** A pass that is shorter than this ends the preparation, because another one could not shorten the pause by much. */
 const short_ms = 1_000
 
-/** Copies a volume as it is at one instant. This is a move within the host, which pauses the writers for its last pass. */
+/**
+ * Copies a volume as it is at one instant. This is a move within the host, which pauses the writers for its last pass.
+ */
 export async function takeSnapshot(options: SnapshotOptions): Promise<ExportFacts> {
   const { name, pauses, signal, pause_ms_max } = options
   const tooLong = new Error(

@@ -42,7 +42,7 @@ async function replace(engine: Engine, copy: IncomingFolder, data: string, comma
   const place = isEmptyFolder(data) ? undefined : await placeForOldFiles(engine, copy, data, command)
   const error = receiveError(command.name, await engine.inspect(command))
   if (error !== undefined) throw new Error(error)
-  // After a power cut, the old mark must not vouch for other files.
+  // The old mark is removed first, so that after a power cut it cannot vouch for the new files.
   await removeMark(data)
   if (fs.existsSync(copy.aside)) {
     unpackAside(...volumeAt(data), fs.readFileSync(copy.aside))

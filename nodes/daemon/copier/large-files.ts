@@ -8,7 +8,10 @@ import { atPath, hasVanished, remove } from "./tree.ts"
 
 const hashesPerMessage_bytes = 512 * 1024
 
-/** The target's large files. It remembers their hashes, 0.2 % of their size, so that it need not read them in every pass. */
+/**
+ * The target's large files. It remembers their hashes, 0.2 % of their size, so that it need not read them in every
+ * pass.
+ */
 export class LargeFiles {
   readonly #folder: IncomingFolder
   /** The size and hashes of each file, by inode. */

@@ -104,7 +104,10 @@ export function socketIn(folder: string, name: string): string {
   return join(tmpdir(), `drydock-${createHash("sha256").update(path).digest("hex").slice(0, 32)}.sock`)
 }
 
-/** Makes the folder of the API socket that tasks mount, and returns the socket's path; undefined if that is too long for one. */
+/**
+ * Makes the folder of the API socket that tasks mount, and returns the socket's path; undefined if that is too long for
+ * one.
+ */
 export function prepareTaskSocket(dataDir: string): string | undefined {
   const path = resolve(dataDir, "api", "docker.sock")
   if (Buffer.byteLength(path) > socketPathBytes_max) return undefined

@@ -15,7 +15,10 @@ export interface DiskWatchOptions {
   readonly changed: (disk: DiskReport | undefined) => void
 }
 
-/** Probes the disk of the data directory when nothing else writes to it, and logs and passes on each change of its state. */
+/**
+ * Probes the disk of the data directory when nothing else writes to it, and logs and passes on each change of its
+ * state.
+ */
 export class DiskWatch {
   readonly #options: DiskWatchOptions
   #last: DiskReport | undefined

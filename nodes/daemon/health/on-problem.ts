@@ -42,7 +42,7 @@ export const reportProblems: (options: Options) => Effect.Effect<never> = Effect
   const deliver = Effect.fnUntraced(function* (alert: Alert) {
     const details = alert.state === "firing" ? yield* readDetails(options, alert.problem) : ""
     const error = yield* runCommand(options, alert, details).pipe(
-      // `spawn` throws some errors, such as a lack of memory.
+      // `spawn` throws some errors instead of emitting them, such as a lack of memory.
       Effect.catchDefect((defect) => Effect.succeed(String(defect))),
       Effect.timeoutOrElse({
         duration: 1_000 * timeout_s,

@@ -16,7 +16,9 @@ const interval_ms_min = 250
 /** The longest interval of a measurement. An average over a longer time says little about the present. */
 const interval_ms_max = 30_000
 
-/** Measures what the whole host uses, tasks or not. It reads two files when it is asked, and does nothing in between. */
+/**
+ * Measures what the whole host uses, tasks or not. It reads two files when it is asked, and does nothing in between.
+ */
 export class HostUsage {
   readonly #read: (path: string) => string
   #last: CpuSample | undefined

@@ -25,7 +25,7 @@ import { HostUsage } from "./host-usage.ts"
 import { awaitLink, decodeRequest, type NodeRequest, notAnswering, requestType, sendAnswer } from "./requests.ts"
 
 export interface NodeServerOptions {
-  /** Undefined while the daemon starts. */
+  /** Returns the node, or undefined while the daemon starts. */
   readonly node: () => SwarmNode | undefined
   readonly streams: () => NodeStreamOptions
   readonly runner: Pick<EngineRunner, "address" | "isSimulated" | "usage" | "volumes" | "holdNetwork">

@@ -37,7 +37,8 @@ export async function layersOf(engine: UnixAddress, image: string): Promise<Read
  * the latest of its repository, or else the newest of all.
  */
 export async function similarLayers(engine: UnixAddress, image: string): Promise<ReadonlyArray<ReadonlyArray<string>>> {
-  // In the classic store, an image's ID is the digest of its config, and so is the tag of what it has built.
+  // A shipped image's tag is the digest of its config. In the classic store, that is also the ID of the image as it was
+  // built.
   const built = await layersOf(engine, `sha256:${image.slice(image.lastIndexOf(":") + 1)}`)
   if (built) return [built]
 
@@ -57,7 +58,9 @@ export async function shippedNames(engine: UnixAddress): Promise<ReadonlyArray<s
   return images.flatMap(({ RepoTags }) => RepoTags ?? []).filter(isShipped)
 }
 
-/** Removes an image by its name and without force, so it stays under any other name. Returns whether the name is gone. */
+/**
+ * Removes an image by its name and without force, so it stays under any other name. Returns whether the name is gone.
+ */
 export async function removeUnused(engine: UnixAddress, image: string): Promise<boolean> {
   try {
     // Containers that use the image are looked for here, because the engine protects only an image's last name.

@@ -1,5 +1,5 @@
-// The thread that owns a manager's database. SQLite blocks in every flush and checkpoint, and here no heartbeat waits for it.
-// Each module that it loads is in memory a second time, so it imports little.
+// The thread that owns a manager's database. SQLite blocks in every flush and checkpoint, and here no heartbeat waits
+// for it. Each module that it loads is in memory a second time, so it imports little.
 import { setImmediate } from "node:timers/promises"
 import { parentPort } from "node:worker_threads"
 import { ManagerStorage } from "../../manager/storage/manager-storage.ts"

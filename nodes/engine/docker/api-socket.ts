@@ -61,8 +61,9 @@ export const hasDeadSocket = ({ State, Mounts }: ContainerInspect, sockets: ApiS
   (Mounts ?? []).some(({ Source }) => Source === sockets.daemon)
 
 /**
- * Writes a link to the daemon's socket into a container. It is unpacked in the nearest folder that exists, because Docker
- * 29.7.0 follows an absolute link such as /var/run only in the destination, and not in the name of an archive's entry.
+ * Writes a link to the daemon's socket into a container. It is unpacked in the nearest folder that exists, because
+ * Docker 29.7.0 follows an absolute link such as /var/run only in the destination, and not in the name of an archive's
+ * entry.
  */
 export function writeSocketLink(
   docker: DockerClient,

@@ -2,7 +2,7 @@
 
 import type { Healthcheck, Mount } from "../../../core/model/container-spec.ts"
 
-/** GET /containers/ID/json */
+/** The response to GET /containers/ID/json. */
 export interface ContainerInspect {
   readonly Id: string
   readonly Name: string

@@ -20,8 +20,8 @@ const inspections_max = 16
 const reclaim_ms = 3_000
 
 /**
- * An endpoint's driver option: "fixed" if the user chose the address, "any" if the managers did. Endpoints of 0.4.0 lack
- * it, and keep their addresses until the container is removed.
+ * An endpoint's driver option: "fixed" if the user chose the address, "any" if the managers did. Endpoints of 0.4.0
+ * lack it, and keep their addresses until the container is removed.
  */
 export const addressOption = "drydock.address"
 
@@ -45,8 +45,8 @@ interface Pending {
 }
 
 /**
- * Standalone containers on the cluster's networks, as `docker run` creates them. Their addresses come from the managers.
- * As in Docker, a container frees its addresses when it exits, and gets new ones when it starts again.
+ * Standalone containers on the cluster's networks, as `docker run` creates them. Their addresses come from the
+ * managers. As in Docker, a container frees its addresses when it exits, and gets new ones when it starts again.
  */
 export class Attachments {
   readonly #options: AttachmentsOptions

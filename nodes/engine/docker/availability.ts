@@ -15,7 +15,9 @@ const late_ms = 5_000
  */
 const silence_ms = 20_000
 
-/** Reports when the engine stops responding, and when it is back. The event stream shows an exit, and pings show a hang. */
+/**
+ * Reports when the engine stops responding, and when it is back. The event stream shows an exit, and pings show a hang.
+ */
 export class Availability {
   readonly #emit: (event: EngineEvent) => void
   /** The present errors of the event stream and of pings. */

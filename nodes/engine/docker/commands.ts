@@ -521,7 +521,9 @@ export class Commands {
     )
   }
 
-  /** Removes the networks and files that no container needs any more. What fails now is tried after the next removal. */
+  /**
+   * Removes the networks and files that no container needs any more. What fails now is tried after the next removal.
+   */
   get #sweep(): Effect.Effect<void> {
     const { docker, networks, files } = this.#options
     const list = docker.call<ReadonlyArray<ContainerListItem>>({ path: "/containers/json", query: { all: true } })

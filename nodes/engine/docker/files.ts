@@ -55,7 +55,10 @@ export class TaskFiles {
     })
   }
 
-  /** Gives a container's files its SELinux label, without which it may not read them. As in Docker, a failure is only logged. */
+  /**
+   * Gives a container's files its SELinux label, without which it may not read them. As in Docker, a failure is only
+   * logged.
+   */
   relabel(containerName: string, mountLabel: string): Effect.Effect<void> {
     return Effect.promise(async () => {
       await promisify(execFile)("chcon", ["-R", "--", mountLabel, this.#of(containerName)]).catch((error: unknown) =>
@@ -143,7 +146,7 @@ const folderName = (containerName: string): string => encodeURIComponent(contain
 interface WantedFile {
   readonly target: string
   readonly file: FileTarget
-  /** Base64. */
+  /** The file's content, in base 64. */
   readonly data: string
 }
 

@@ -7,7 +7,7 @@ import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 
-/** GET /exec/ID/json */
+/** The response to GET /exec/ID/json. */
 interface ExecInspect {
   readonly Running: boolean
   readonly Pid: number

@@ -34,8 +34,8 @@ export interface NetworkLease {
 }
 
 /**
- * The cluster's networks on this engine: each is one bridge, made when the first container needs it and removed when no container is on it.
- * Several nodes may share an engine, and then the bridges too.
+ * The cluster's networks on this engine: each is one bridge, made when the first container needs it and removed when no
+ * container is on it. Several nodes may share an engine, and then the bridges too.
  */
 export class Networks {
   readonly #docker: DockerClient
@@ -371,7 +371,10 @@ export class Networks {
     )
   }
 
-  /** Moves exited containers to a recreated bridge. A failure is logged, and does not fail the container that needs the bridge. */
+  /**
+   * Moves exited containers to a recreated bridge. A failure is logged, and does not fail the container that needs the
+   * bridge.
+   */
   #moveExited({ Id, Name }: NetworkInspect): Effect.Effect<void> {
     const docker = this.#docker
     const warn = ({ message }: EngineError) =>
@@ -471,7 +474,8 @@ const clusterId = ({ Labels }: NetworkInspect): string => Labels?.[networkLabel]
 function isAttached({ HostConfig, NetworkSettings }: ContainerListItem, { Id, Name }: NetworkInspect): boolean {
   // Only an ID in NetworkMode counts. A name stays there after a disconnect, and may have meant another network.
   if (HostConfig.NetworkMode === Id) return true
-  // A container that never ran has only the names of its networks. A stopped one may have the ID of an earlier network with that name.
+  // A container that never ran has only the names of its networks. A stopped one may have the ID of an earlier network
+  // with that name.
   return Object.entries(NetworkSettings.Networks).some(([name, { NetworkID }]) =>
     [Id, Name].includes(NetworkID || name),
   )

@@ -103,7 +103,7 @@ export class ProjectFiles {
 
       const { Source: volume = "" } = yield* this.#fillers.fill(image)
       const entries = isShared ? yield* onDisk(() => disk.run(readRelease(disk.files, volume))) : undefined
-      // Flushing now spares the flush after the renewal, during the downtime, from writing all these files.
+      // The files are flushed now, so that the flush after the renewal need not write them all.
       if (isShared) yield* onDisk(() => disk.flush())
       yield* this.#fillers.release
       this.#spares.add({ taskId, image, volume, entries })

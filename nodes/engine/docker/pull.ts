@@ -48,7 +48,9 @@ export const orLocalImage = (
     ),
   )
 
-/** Counts the stalls of all pulls. The engine drops a layer's download only when every pull that shares it has ended. */
+/**
+ * Counts the stalls of all pulls. The engine drops a layer's download only when every pull that shares it has ended.
+ */
 let stalls = 0
 
 const fetchImage = Effect.fnUntraced(function* (docker: DockerClient, image: string, auth: string | undefined) {
@@ -71,7 +73,10 @@ const awaitStall = Effect.fnUntraced(function* (progress: PullProgress, limit_s:
   }
 })
 
-/** Sends a pull request to the engine, and follows its JSON lines. The engine reports a failure in one of them. */
+/**
+ * Has the engine pull an image, and follows the JSON lines of its response. The engine reports a failure in one of
+ * them.
+ */
 const streamPull = (
   docker: DockerClient,
   image: string,

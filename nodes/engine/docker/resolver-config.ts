@@ -41,7 +41,8 @@ export function resolverConfig(networks: ReadonlyArray<NetworkNames>, asked: Res
 
 /**
  * Whether a container's lookups must start in its own network namespace: it has a name server on its loopback, or may
- * send them through its own VPN or firewall rules. The engine asks from there, and the cluster's name server from the host.
+ * send them through its own VPN or firewall rules. The engine asks from there, and the cluster's name server from the
+ * host.
  */
 export function isAskedFromInside(
   nameServers: ReadonlyArray<string>,

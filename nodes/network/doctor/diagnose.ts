@@ -41,7 +41,7 @@ export interface PeerReport {
 export interface ExaminedNode {
   readonly nodeId: string
   readonly name: string
-  /** Undefined if the node did not respond. */
+  /** The node's report. Absent if the node did not respond. */
   readonly report?: NetworkReport
 }
 

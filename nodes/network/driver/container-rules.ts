@@ -17,7 +17,10 @@ export interface ContainerRulesOptions {
 
 type RuleChanges = Pick<PendingChanges, "virtualIps" | "cutOff">
 
-/** The rules of virtual IPs in this host's containers. They are changed one after the other, and do not wait for changes of devices. */
+/**
+ * The rules of virtual IPs in this host's containers. They are changed one after the other, and do not wait for changes
+ * of devices.
+ */
 export class ContainerRules {
   readonly #options: ContainerRulesOptions
   /** The containers that have got the rules of their networks from this process. */

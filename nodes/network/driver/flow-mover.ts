@@ -29,8 +29,8 @@ const fileEntries_max = 2_000
 const again_ms = 1_000
 
 /**
- * Moves UDP flows off tasks that have ended, by removing their entries with `conntrack`. Without that program, a virtual
- * IP or port gets a new conntrack zone, in which all of its flows start again, also those of healthy tasks.
+ * Moves UDP flows off tasks that have ended, by removing their entries with `conntrack`. Without that program, a
+ * virtual IP or port gets a new conntrack zone, in which all of its flows start again, also those of healthy tasks.
  */
 export class FlowMover {
   readonly #view: NetworkView

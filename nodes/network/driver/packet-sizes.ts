@@ -33,5 +33,7 @@ export function limitSegments(mtu: number): string {
   return `tcp flags & syn == syn tcp option maxseg size > ${size} tcp option maxseg size set ${size}`
 }
 
-/** The kernel setting by which a host refuses or fragments what it forwards, once it has learnt that a path is narrow. */
+/**
+ * The kernel setting by which a host refuses or fragments what it forwards, once it has learnt that a path is narrow.
+ */
 export const forwardsByPathMtu = "net/ipv4/ip_forward_use_pmtu"

@@ -23,8 +23,9 @@ export interface ProbedPeers {
 }
 
 /**
- * Where the failure detector probes other nodes: on the networks on which they have an active or lost endpoint, and this host
- * has a bridge. A bridge without running containers may be pruned at any time, and says nothing about its host.
+ * Where the failure detector probes other nodes: on the networks on which they have an active or lost endpoint, and
+ * this host has a bridge. A bridge without running containers may be pruned at any time, and says nothing about its
+ * host.
  */
 export function probedPeers(view: NetworkView, nodeId: string, devices: HostState["devices"], nat?: Nat): ProbedPeers {
   const serving = taskAddresses(view)

@@ -29,8 +29,9 @@ export interface PublishedPorts {
 export const ingressMark = 0xdd01
 
 /**
- * The nftables rules of a host, by table: a new connection to a published port goes to one of the service's active endpoints, in turn, and keeps its source
- * address. A port with an endpoint that is not on the ingress network is left to the daemon, which listens on it, and so are clients at 127.0.0.1.
+ * The nftables rules of a host, by table: a new connection to a published port goes to one of the service's active
+ * endpoints, in turn, and keeps its source address. A port with an endpoint that is not on the ingress network is left
+ * to the daemon, which listens on it, and so are clients at 127.0.0.1.
  */
 export function publishedPortTables(ports: PublishedPorts): ReadonlyMap<string, string> {
   const groups = groupRoutes(ports.routes)
@@ -170,7 +171,10 @@ function balancingRules({ route: { targets }, translation }: Selection): Readonl
 /** The interface of the ingress network in a container. */
 export const ingressInterface = "ingress"
 
-/** The mark of connections that came through the node with this ingress address, and the number of the routing table of their answers. */
+/**
+ * The mark of connections that came through the node with this ingress address, and the number of the routing table of
+ * their answers.
+ */
 export const markOf = (address: string): number =>
   address.split(".").reduce((number, part) => number * 256 + Number(part), 0)
 

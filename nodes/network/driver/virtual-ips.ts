@@ -6,8 +6,8 @@ import type { NetworkView } from "../view.ts"
 export const tableName = "drydock"
 
 /**
- * The nftables rules of a container on these networks: a new connection to a virtual IP goes to one of the service's active endpoints, in
- * turn. Connections that are open keep their endpoint. A service without endpoints refuses.
+ * The nftables rules of a container on these networks: a new connection to a virtual IP goes to one of the service's
+ * active endpoints, in turn. Connections that are open keep their endpoint. A service without endpoints refuses.
  */
 export const virtualIpRules = (view: NetworkView, networkIds: ReadonlyArray<string>): string =>
   [

@@ -59,7 +59,9 @@ export class HostKeeper {
       return yield* Effect.catch(this.#apply(have, want, changes), () => this.keep(wanted))
     })
 
-  /** Assumes that a VXLAN device has learnt these MAC addresses at a wrong host, so that the next update removes them. */
+  /**
+   * Assumes that a VXLAN device has learnt these MAC addresses at a wrong host, so that the next update removes them.
+   */
   distrust(name: string, macs: Iterable<string>): void {
     const device = this.#expected?.devices.get(name)
     if (this.#expected === undefined || device === undefined) return

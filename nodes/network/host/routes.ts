@@ -4,10 +4,10 @@ import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 /** An IPv4 route of the host's main table that does not lead into a network of the cluster. */
 export interface HostRoute {
-  /** In CIDR form. */
+  /** The route's destination, in CIDR form. */
   readonly subnet: string
   readonly device: string
-  /** Absent if the subnet is on the link itself. */
+  /** The next hop. Absent if the subnet is on the link itself. */
   readonly gateway?: string
   readonly metric: number
 }
@@ -55,7 +55,9 @@ export function readRoutes(): ReadonlyArray<HostRoute> {
 
 const reported_max = 64
 
-/** The subnets that a node reports to the allocator. If there are too many, the smallest are merged into larger ones. */
+/**
+ * The subnets that a node reports to the allocator. If there are too many, the smallest are merged into larger ones.
+ */
 export function reportedSubnets(routes: ReadonlyArray<HostRoute>): ReadonlyArray<string> {
   const subnets = routes.flatMap(({ subnet }) => parseCidr(subnet) ?? []).filter(({ prefix }) => prefix > 0)
   for (let longest = 32; ; longest--) {

@@ -1,5 +1,5 @@
-// A fork blocks the daemon's event loop, and with it Raft and the API, for longer the larger the daemon is. So the host's
-// programs are started by small shells, which stay while commands keep coming.
+// A fork blocks the daemon's event loop, and with it Raft and the API, for longer the larger the daemon is. So the
+// host's programs are started by small shells, which stay while commands keep coming.
 import { spawn } from "node:child_process"
 import { randomUUID } from "node:crypto"
 import { Socket } from "node:net"

@@ -19,7 +19,10 @@ export interface Device {
   readonly learnt: ReadonlyMap<string, string>
 }
 
-/** What the driver has made in the network namespace of a host. Texts are as the host's own programs take and print them. */
+/**
+ * What the driver has made in the network namespace of a host. Texts are as the host's own programs take and print
+ * them.
+ */
 export interface HostState {
   /**
    * Set if the state was not read, but follows from an earlier state and the changes since. It lacks the newest
@@ -36,7 +39,9 @@ export interface HostState {
   readonly hostRoutes: ReadonlyArray<HostRoute>
   /** Permanent neighbour entries on the ingress network: "10.0.0.5 lladdr 02:42:0a:00:00:05 dev dd-ingress". */
   readonly neighbours: ReadonlySet<string>
-  /** The engine's firewall, as far as it decides about the ingress network: `iptables -S` of FORWARD and DOCKER-USER. */
+  /**
+   * The engine's firewall, as far as it decides about the ingress network: `iptables -S` of FORWARD and DOCKER-USER.
+   */
   readonly firewall: ReadonlyArray<string>
   /** nftables tables as `nft list` shows them, by name: see `withFamily`. */
   readonly tables: ReadonlyMap<string, string>

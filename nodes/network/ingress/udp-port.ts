@@ -19,7 +19,9 @@ interface Flow {
   last: number
 }
 
-/** A published UDP port of this node: a client keeps its task until it has been silent for a while, or the task is gone. */
+/**
+ * A published UDP port of this node: a client keeps its task until it has been silent for a while, or the task is gone.
+ */
 export class UdpPort implements PublishedPort {
   readonly #reach: TaskDialer
   readonly #balancer: Balancer

@@ -25,7 +25,7 @@ export interface Greeting {
 }
 
 export type NameServerMessage =
-  /** `nameServers` are used for outside names, instead of the host's. */
+  /** The daemon's settings. `nameServers`, if there are any, resolve outside names instead of the host's. */
   | { readonly type: "settings"; readonly nodeId: string; readonly nameServers: ReadonlyArray<string> }
   | { readonly type: "records"; readonly changes: RecordChanges; readonly complete: boolean }
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }

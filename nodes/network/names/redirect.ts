@@ -55,7 +55,7 @@ function redirectResolver(
 ): Effect.Effect<void, HostNetworkError> {
   const asked = former.length > 0 ? `{ ${[engineResolver, ...former].join(", ")} }` : engineResolver
   const both = "meta l4proto { tcp, udp } th dport 53"
-  // Only what is redirected here may come to the container's loopback addresses.
+  // `route_localnet` would let other hosts and containers reach this container's loopback, so such packets are dropped.
   const guard = "chain guard { type filter hook prerouting priority -300; iifname != lo ip daddr 127.0.0.0/8 drop; }"
   const rules = tableRules([
     guard,

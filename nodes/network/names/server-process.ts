@@ -89,7 +89,8 @@ const launch = (dataDir: string, [file = "", ...args]: ReadonlyArray<string>): E
     } catch (error) {
       return resume(Effect.fail(failure(String(error))))
     }
-    // The server needs no TLS. With extra certificates, Node parses all of its roots at the start, while containers wait.
+    // The server needs no TLS. With extra certificates, Node parses all of its roots at the start, while containers
+    // wait.
     const env = { ...process.env, NOTIFY_SOCKET: undefined, NODE_EXTRA_CA_CERTS: undefined }
     const child = spawn(file, args, { cwd: "/", env, detached: true, stdio: ["ignore", "pipe", "pipe"] })
     const hung = setTimeout(() => child.kill("SIGKILL"), 3 * answer_ms)

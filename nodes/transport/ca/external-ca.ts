@@ -10,7 +10,7 @@ import { wireLimits } from "../limits.ts"
  * A request to an external CA, as cfssl's API has it. Fields that are left out are taken from the certificate request.
  */
 export interface SigningRequest {
-  /** PKCS #10, PEM. */
+  /** The certificate request (PKCS #10, PEM). */
   readonly certificate_request: string
   readonly subject?: { readonly CN: string; readonly names: ReadonlyArray<{ readonly O: string; readonly OU: string }> }
   readonly hosts?: ReadonlyArray<string>

@@ -72,7 +72,7 @@ export async function isTrustedBy(
   const isByKnown = (signed: X509Certificate) => [...known.values()].some((key) => signed.verify(key))
   for (const pem of splitCertificates(certificate).slice(1)) {
     const cross = new X509Certificate(pem)
-    // Only a CA certificate adds trust. Node certificates are signed by the root too, and must not.
+    // Only a CA certificate adds trust, because ordinary node certificates are signed by the root too.
     if (cross.ca && isByKnown(cross)) known.set(...keyOf(cross))
   }
   const roots = splitCertificates(trust).map((pem) => keyOf(new X509Certificate(pem)))

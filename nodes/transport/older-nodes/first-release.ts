@@ -47,7 +47,8 @@ export class FirstRelease {
 
   #toLeader(message: AgentMessage): ReadonlyArray<AgentMessage> {
     if (message.type === "draining") this.#draining = message
-    // Only a later leader gives addresses to standalone containers. Agents repeat their request.
+    // A leader of 0.1.0 knows neither message, so both are dropped. Agents repeat their request for attachments, and a
+    // later leader answers it.
     if (message.type === "draining" || message.type === "attachments") return []
     if (message.type === "heartbeat") return [withFields(message, { routes: this.#fromLeader.number })]
     if (message.type !== "assigned") return [message]

@@ -58,7 +58,9 @@ export const namesNetworks = (method: string, url: string): boolean => {
   return method === "POST" && (path === "/containers/create" || connecting.test(path) || starting.test(path))
 }
 
-/** Replaces the names of swarm networks by the names of the engine's bridges for them, and adds the swarm's addresses. */
+/**
+ * Replaces the names of swarm networks by the names of the engine's bridges for them, and adds the swarm's addresses.
+ */
 export const withEngineNames =
   (options: AttachOptions) =>
   ({ url, body }: NamedRequest): Effect.Effect<TranslatedRequest, ApiError> => {

@@ -7,8 +7,9 @@ const { port1: closedPort } = new MessageChannel()
 closedPort.close()
 
 /**
- * Streams a request's body to the engine. Node allocates each chunk outside the heap, and a large upload would cause one
- * full garbage collection after the other. So each chunk is freed as soon as it is sent: nothing else may read the body.
+ * Streams a request's body to the engine. Node allocates each chunk outside the heap, and a large upload would cause
+ * one full garbage collection after the other. So each chunk is freed as soon as it is sent: nothing else may read the
+ * body.
  */
 export function upload(request: IncomingMessage, upstream: ClientRequest): void {
   const sink = new Writable({
