@@ -9,8 +9,9 @@ export type CopyAside = Extract<VolumeCommand, { readonly op: "copy-aside" }>
 const folder = "/drydock-copy"
 
 /**
- * Makes a rollback's copy where an export would not work: without root or rsync, or with the engine in a virtual machine.
- * The engine reads and writes through containers that never start. The copy is incomplete while its container exists.
+ * Makes a rollback's copy where an export would not work: without root or rsync, or with the engine in a virtual
+ * machine. The engine reads and writes through containers that never start. The copy is incomplete while its container
+ * exists.
  */
 export class EngineCopier {
   readonly #address: UnixAddress
@@ -31,7 +32,8 @@ export class EngineCopier {
 
     try {
       await create(writerOf(name), name)
-      // The job may mount only a part of the volume. The writer cannot read it too: an open archive locks its container.
+      // The job may mount only a part of the volume, so a reader container mounts all of it. The writer container
+      // cannot serve for that, because an open archive locks its container.
       if (volume !== undefined) await create(readerOf(name), volume)
       const archive = volume
         ? this.#volumes.readMount(readerOf(name), folder)

@@ -8,7 +8,10 @@ import { atPath, hasVanished, remove } from "./tree.ts"
 
 const hashesPerMessage_bytes = 512 * 1024
 
-/** The target's large files. It remembers their hashes, 0.2 % of their size, so that it need not read them in every pass. */
+/**
+ * The target's large files. It remembers their hashes, 0.2 % of their size, so that it need not read them in every
+ * pass.
+ */
 export class LargeFiles {
   readonly #folder: IncomingFolder
   /** The size and hashes of each file, by inode. */
@@ -57,7 +60,8 @@ export class LargeFiles {
           writeBlocks(file, size, hashes, message)
           continue
         }
-        // With the same size and time, rsync leaves its content alone. Node cannot set nanoseconds.
+        // With the source's size and time, rsync leaves the file's content alone. Node cannot set nanoseconds, but
+        // `touch` can.
         await run("touch", "-d", `@${message.mtime}`, path)
         this.#known.set(inode, { size, hashes })
         return await channel.send({ type: "digest", digest: digestOfHashes(hashes) })

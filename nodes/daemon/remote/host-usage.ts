@@ -16,7 +16,9 @@ const interval_ms_min = 250
 /** The longest interval of a measurement. An average over a longer time says little about the present. */
 const interval_ms_max = 30_000
 
-/** Measures what the whole host uses, tasks or not. It reads two files when it is asked, and does nothing in between. */
+/**
+ * Measures what the whole host uses, tasks or not. It reads two files when it is asked, and does nothing in between.
+ */
 export class HostUsage {
   readonly #read: (path: string) => string
   #last: CpuSample | undefined
@@ -25,7 +27,10 @@ export class HostUsage {
     this.#read = read
   }
 
-  /** Measures the host. CPU use is the average since the last call. Without /proc, both values are absent. */
+  /**
+   * Measures the host. CPU use is the average since the last call, or over a short new interval if that call was more
+   * than `interval_ms_max` ago. Without /proc, both values are absent.
+   */
   readonly measure: Effect.Effect<NodeUsage> = Effect.gen({ self: this }, function* () {
     const isRecent = this.#last !== undefined && performance.now() - this.#last.at_ms <= interval_ms_max
     const before = isRecent && this.#last ? this.#last : this.#sample()

@@ -1,5 +1,5 @@
-// The thread that owns a manager's database. SQLite blocks in every flush and checkpoint, and here no heartbeat waits for it.
-// Each module that it loads is in memory a second time, so it imports little.
+// The thread that owns a manager's database. SQLite blocks in every flush and checkpoint, and here no heartbeat waits
+// for it. Each module that it loads is in memory a second time, so it imports little.
 import { setImmediate } from "node:timers/promises"
 import { parentPort } from "node:worker_threads"
 import { ManagerStorage } from "../../manager/storage/manager-storage.ts"
@@ -59,7 +59,7 @@ function save(opened: ManagerStorage, { saves, prepared }: Requests["save"]): Re
   return { took_ms: performance.now() - started, hasRowsLeft: opened.hasRowsLeft }
 }
 
-/** Takes steps until one returns false. Saves that have arrived meanwhile go first. */
+/** Calls `step` until it returns false or the database is closed. Saves that arrive meanwhile run between the steps. */
 async function repeat(step: () => boolean): Promise<null> {
   do await setImmediate()
   while (storage !== undefined && step())

@@ -10,8 +10,8 @@ import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 
 /**
- * The sockets of the engine and the operator, and the daemon's socket that tasks get in their place, which is alone in
- * its folder.
+ * The API sockets for tasks. A mount of one in `replaced` (the engine's and the operator's) gets the socket `daemon`
+ * instead, which is alone in its folder.
  */
 export interface ApiSockets {
   readonly replaced: ReadonlyArray<string>
@@ -61,8 +61,9 @@ export const hasDeadSocket = ({ State, Mounts }: ContainerInspect, sockets: ApiS
   (Mounts ?? []).some(({ Source }) => Source === sockets.daemon)
 
 /**
- * Writes a link to the daemon's socket into a container. It is unpacked in the nearest folder that exists, because Docker
- * 29.7.0 follows an absolute link such as /var/run only in the destination, and not in the name of an archive's entry.
+ * Writes a link to the daemon's socket into a container. It is unpacked in the nearest folder that exists, because
+ * Docker 29.7.0 follows an absolute link such as /var/run only in the destination, and not in the name of an archive's
+ * entry.
  */
 export function writeSocketLink(
   docker: DockerClient,

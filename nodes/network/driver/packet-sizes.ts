@@ -18,7 +18,10 @@ const ethernetMtu = 1_500
 /** The size of the IPv4 and TCP headers. */
 const headers_bytes = 40
 
-/** The largest TCP packet that a host forwards over VXLAN. A user who has asked for jumbo frames knows the links. */
+/**
+ * The largest TCP packet that a host forwards over VXLAN. An MTU above 1,500 is not lowered, because a user who asks
+ * for jumbo frames knows the links.
+ */
 export function forwardedMtu(network: Network): number {
   const mtu = mtuOf(network)
   return mtu > ethernetMtu ? mtu : Math.min(mtu, safeMtu)
@@ -30,5 +33,7 @@ export function limitSegments(mtu: number): string {
   return `tcp flags & syn == syn tcp option maxseg size > ${size} tcp option maxseg size set ${size}`
 }
 
-/** The kernel setting by which a host refuses or fragments what it forwards, once it has learnt that a path is narrow. */
+/**
+ * The kernel setting by which a host refuses or fragments what it forwards, once it has learnt that a path is narrow.
+ */
 export const forwardsByPathMtu = "net/ipv4/ip_forward_use_pmtu"

@@ -1,11 +1,13 @@
 import type { NetworkView } from "../view.ts"
 
-/** The name of every nftables table that the daemon makes. */
+/**
+ * The name of the daemon's main nftables table, in containers and on the host. Its other tables begin with this name.
+ */
 export const tableName = "drydock"
 
 /**
- * The nftables rules of a container on these networks: a new connection to a virtual IP goes to one of the service's active endpoints, in
- * turn. Connections that are open keep their endpoint. A service without endpoints refuses.
+ * The nftables rules of a container on these networks: a new connection to a virtual IP goes to one of the service's
+ * active endpoints, in turn. Connections that are open keep their endpoint. A service without endpoints refuses.
  */
 export const virtualIpRules = (view: NetworkView, networkIds: ReadonlyArray<string>): string =>
   [
@@ -16,7 +18,7 @@ export const virtualIpRules = (view: NetworkView, networkIds: ReadonlyArray<stri
     "set refused { type ipv4_addr; }",
     "chain output { type nat hook output priority -100; ip daddr vmap @services; }",
     "chain refuse { type filter hook output priority 0; ip daddr @refused reject with icmp type port-unreachable; }",
-    // For packets that the container forwards, as a VPN gateway does.
+    // The next two chains are for packets that the container forwards, as a VPN gateway does.
     "chain prerouting { type nat hook prerouting priority -100; ip daddr vmap @services; }",
     "chain forward { type filter hook forward priority 0; ip daddr @refused reject with icmp type port-unreachable; }",
     "}",

@@ -19,7 +19,10 @@ export class HostKeeper {
   #tables = new Map<string, { readonly rules: string; readonly shown: string }>()
   /** The wanted state that was last applied. */
   #kept: WantedHost | undefined
-  /** The host's state, unless other programs have changed it. Undefined if it has to be read. */
+  /**
+   * The state that the host should have after the last change, unless other programs have interfered. Undefined if it
+   * has to be read.
+   */
   #expected: HostState | undefined
 
   constructor(options: KeeperOptions) {
@@ -56,7 +59,9 @@ export class HostKeeper {
       return yield* Effect.catch(this.#apply(have, want, changes), () => this.keep(wanted))
     })
 
-  /** Assumes that a VXLAN device has learnt these MAC addresses at a wrong host, so that the next update removes them. */
+  /**
+   * Assumes that a VXLAN device has learnt these MAC addresses at a wrong host, so that the next update removes them.
+   */
   distrust(name: string, macs: Iterable<string>): void {
     const device = this.#expected?.devices.get(name)
     if (this.#expected === undefined || device === undefined) return

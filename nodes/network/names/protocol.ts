@@ -18,14 +18,14 @@ export interface NamedNetwork {
 /** The server's only message, when a daemon connects. */
 export interface Greeting {
   readonly release: string
-  /** The file of the network namespace in which it listens. */
+  /** The file of the network namespace in which the server listens. */
   readonly namespace: string
   /** The networks to which a daemon has connected that namespace. */
   readonly networks: ReadonlyArray<NamedNetwork>
 }
 
 export type NameServerMessage =
-  /** `nameServers` are used for outside names, instead of the host's. */
+  /** The daemon's settings. `nameServers`, if there are any, resolve outside names instead of the host's. */
   | { readonly type: "settings"; readonly nodeId: string; readonly nameServers: ReadonlyArray<string> }
   | { readonly type: "records"; readonly changes: RecordChanges; readonly complete: boolean }
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }

@@ -4,14 +4,14 @@ import { orReport } from "../../../core/or-report.ts"
 import { reporting } from "../../../core/unexpected.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "../driver/commands.ts"
 
-/** Where the engine answers a container's questions for names. */
+/** The address of the engine's embedded DNS server inside a container. */
 export const engineResolver = "127.0.0.11"
 const table = "drydock-names"
 
 export interface NameServerAddresses {
-  /** Where containers on the network ask. */
+  /** The address of the cluster's name server on the network. */
   readonly server: string
-  /** The node's own, from which questions for the engine come. */
+  /** The node's own address on the network, from which queries for the engine's DNS server come. */
   readonly node: string
 }
 
@@ -39,7 +39,7 @@ export const redirectNames = (
 
 /**
  * Lets a container ask the cluster's name server in place of its engine, which would answer some names by itself.
- * `former` is like `from` in `redirectServers`.
+ * Queries to the `former` name server addresses are redirected too.
  */
 export const askClusterFirst = (
   pid: number,
@@ -55,7 +55,7 @@ function redirectResolver(
 ): Effect.Effect<void, HostNetworkError> {
   const asked = former.length > 0 ? `{ ${[engineResolver, ...former].join(", ")} }` : engineResolver
   const both = "meta l4proto { tcp, udp } th dport 53"
-  // Only what is redirected here may come to the container's loopback addresses.
+  // `route_localnet` would let other hosts and containers reach this container's loopback, so such packets are dropped.
   const guard = "chain guard { type filter hook prerouting priority -300; iifname != lo ip daddr 127.0.0.0/8 drop; }"
   const rules = tableRules([
     guard,
@@ -63,7 +63,7 @@ function redirectResolver(
     `chain leave { type nat hook postrouting priority 99; ip saddr 127.0.0.0/8 ip daddr ${server} masquerade; }`,
     ...more,
   ])
-  // In this order no query fails: one that is redirected cannot leave the loopback without the setting.
+  // The redirection comes last, because a redirected query cannot leave the loopback until `route_localnet` is set.
   const script = `nft 'table ip ${table} { ${guard}; }' && echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet && nft -f -`
   return Effect.asVoid(hostCommand("sh", ["-c", script], { input: rules, pid }))
 }
