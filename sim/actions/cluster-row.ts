@@ -15,7 +15,7 @@ export interface OnHost {
 /** The inputs that carry an action out, or why it is not possible now. */
 export type Planned = ReadonlyArray<Input> | { readonly skipped: string }
 
-/** What the two numbers of a seed's step select in the world as it is at that step. */
+/** The hosts, service and network that a drawn step's random numbers, `n` and `m`, select when the step runs. */
 export interface Choice {
   readonly world: World
   readonly n: number
@@ -29,7 +29,7 @@ export interface Choice {
   readonly spec: () => ServiceSpec
 }
 
-/** The groups of draws. A seed uses some of them. */
+/** The groups into which the draws of actions are sorted. Each seed draws its steps from some of the groups. */
 export const drawGroups = ["machines", "engines", "users", "membership", "conditions"] as const
 export type DrawGroup = (typeof drawGroups)[number]
 

@@ -14,7 +14,7 @@ export interface Scope {
 
 /** One argument of an action. */
 export interface Field {
-  /** Throws a TypeError that begins with `what`. */
+  /** Throws a TypeError if the value is invalid. Its message names the field with `what`. */
   readonly check: (value: unknown, what: string, scope: Scope) => void
   readonly isOptional?: boolean
   /** The kind of thing that the field names. Property tests draw such fields from the existing hosts or members. */

@@ -82,7 +82,7 @@ export const hostRows: ClusterRows<HostActions> = {
     draws: { freeze: draw("conditions", 2, ({ host }) => ({ do: "freeze", host })) },
     ending: ({ host }) => ({ do: "thaw", host }),
   },
-  // This row needs no undo, because that of "freeze" ends the fault too.
+  // This row needs no undo, because the undo of "freeze" also ends this fault.
   "kill-daemon": {
     fields: { host },
     apply: ({ host }) => [{ type: "freeze", host, isKilled: true }],

@@ -83,7 +83,7 @@ export interface MemberActions {
   "crash-leader": NoArguments
   crash: OnMember
   start: OnMember
-  /** A crash and an immediate start: memory is lost, and no other member notices. */
+  /** A crash and an immediate start, so the member loses its memory but is never down. */
   restart: OnMember
   "start-all": NoArguments
   "restart-all": NoArguments

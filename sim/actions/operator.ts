@@ -83,7 +83,9 @@ function attachmentsOn(world: World, nodeId: string): ReadonlyArray<AttachmentRe
   }))
 }
 
-/** Creates a network, and also attaches a standalone container to one of the existing networks. */
+/**
+ * The actions that create a network and, if an attachable one exists already, attach a standalone container to that.
+ */
 function pickNewNetwork({ world, n, m, network: Name }: Choice): ReadonlyArray<Action> {
   const create: Action = {
     do: "request",
@@ -101,7 +103,7 @@ function pickNewNetwork({ world, n, m, network: Name }: Choice): ReadonlyArray<A
   return [{ do: "attach", host: host.name, attachments }, create]
 }
 
-/** Removes a network, after detaching its standalone containers. */
+/** The actions that remove a network, after detaching its standalone containers. */
 function pickRemovalOfNetwork({ world, network: name }: Choice): ReadonlyArray<Action> {
   const id = world.bestStore()?.find("networks", "name", name)[0]?.ID
   if (id === undefined) return []

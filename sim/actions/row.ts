@@ -17,7 +17,10 @@ export const faultKinds = [
 /** The kinds of routines, each of which is a sequence of steps. */
 export const routineKinds = ["create", "maintenance", "replace-node"] as const
 
-/** The kinds that change what the user has deployed. A cluster's schedules have them only if `faults` lists them. */
+/**
+ * The kinds that are an operator's actions on nodes, services and stacks. A cluster's schedules have them only if
+ * `faults` lists them.
+ */
 export const operatorKinds = [
   "drain",
   "pause",
@@ -32,8 +35,9 @@ export const operatorKinds = [
 ] as const
 
 /**
- * `partition`: isolated hosts, and cut links in one or both directions. `link`: latency and loss. `disk`: slow, full, torn.
- * `message`: single Raft messages. `trigger`: steps wait for protocol events. `partial-partition`: a majority must go on.
+ * A kind of step that property tests draw. `partition`: isolated hosts, and cut links in one or both directions.
+ * `link`: latency and loss. `disk`: slow, full, torn. `message`: single Raft messages. `trigger`: steps wait for
+ * protocol events. `partial-partition`: a majority must go on.
  */
 export type FaultKind = (typeof faultKinds | typeof operatorKinds)[number]
 
@@ -49,7 +53,10 @@ export interface Row<A> {
    * 0.
    */
   readonly weight?: number
-  /** The values that are drawn, the simplest first. Fields that name a host or member need none. */
+  /**
+   * For each field, the values that property tests draw, the simplest first. Fields that name a host or member need
+   * none.
+   */
   readonly samples?: { readonly [Name in keyof A]?: ReadonlyArray<A[Name]> }
 }
 

@@ -40,7 +40,10 @@ export const versionOf = (spec: ServiceSpec | undefined): string | undefined =>
 export const isBroken = ({ TaskTemplate }: ServiceSpec): boolean =>
   TaskTemplate.ContainerSpec?.Command?.join() === brokenCommand.join()
 
-/** The release that a `deploy-stack` starts from: the user's own last deploy, for as long as the cluster keeps it. */
+/**
+ * The release that a `deploy-stack` starts from: the user's own last deploy, or else the oldest release that the
+ * cluster still has and that is not broken.
+ */
 export function baseRelease(reader: Reader, stack: string): ReleaseRecord | undefined {
   const usable = releasesOf(reader, stack).filter(({ Services }) => !Services.some(isBroken))
   return (

@@ -46,7 +46,10 @@ const rowFor = (action: Action) => clusterRows[action.do] as unknown as ClusterR
 export const clusterEnding = (step: { readonly do: string }): Action | undefined =>
   step.do in clusterRows ? rowFor(step as Action).ending?.(step) : undefined
 
-/** The row's fields, with "leader" replaced by that host's name. Undefined if no manager leads. */
+/**
+ * The action's arguments, with "leader" replaced by that host's name. Undefined if one is "leader" and no manager
+ * leads.
+ */
 function resolveArguments(world: World, action: Action): Arguments | undefined {
   const resolved: Arguments = {}
   for (const [name, { names }] of Object.entries(rowFor(action).fields)) {

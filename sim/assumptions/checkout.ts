@@ -47,17 +47,19 @@ interface DeclaredService {
   readonly configs?: ReadonlyArray<{ readonly source?: string; readonly target?: string }>
 }
 
-/** A checkout in which every variable and file exists. It never changes one that does. */
+/** A checkout with stand-ins for its unset variables and its missing or empty files. Other values stay as they are. */
 export class AssumedCheckout {
   /** Reads a secret, config or environment file, or its stand-in. */
   readonly readFile: ReadFile
   readonly #input: CheckoutInput
   readonly #files: StandInFiles
-  /** The compose files so far, also those that others include, by path. */
+  /** The compose files that have been read so far, including the included and extended ones, by path. */
   readonly #documents = new Map<string, Document>()
   /** The variables that only a `.env` sets. */
   readonly #dotEnv = new Map<string, string>()
-  /** The variables that an included project sets for itself. A value from here would override them. */
+  /**
+   * The variables that the `.env` of an included project sets. They get no made-up value, which would override them.
+   */
   readonly #included = new Map<string, string>()
   #madeUp: Environment = {}
   /** By path, the settings that a missing environment file is assumed to have. */

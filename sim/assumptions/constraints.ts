@@ -19,7 +19,7 @@ export interface AssumedNodes {
 
 /** What `satisfyConstraints` must leave as it is. */
 export interface FixedParts {
-  /** The hosts exist already, so only their node labels can change. */
+  /** Whether the hosts exist already, so that only their node labels can change. */
   readonly hosts?: boolean
   /** The nodes that keep their names. */
   readonly names?: ReadonlyArray<string>
@@ -48,7 +48,8 @@ export function satisfyConstraints(
     })
     const lackOf = (node: PlannedNode) => wanted.filter(({ key, value }) => valueFor(node, key) !== value)
     const names = new Set(result.map(({ name }) => name))
-    // One node must meet all of a service's constraints. Those of another service are probably met by another node.
+    // A single node must meet all of a service's constraints. Nodes with few labels are preferred, because the
+    // constraints of different services probably mean different nodes.
     const candidates = result
       .filter((node) => !isManagers || node.role === role)
       .filter(({ availability = "active" }) => !fixed.hosts || availability === "active")

@@ -46,7 +46,7 @@ export function assumeMounts(
   return { project, answers, assumed }
 }
 
-/** Whether a path in a container has an extension, other than the ".d" of a folder of settings. */
+/** Whether a path in a container ends in "file", or in an extension other than the ".d" of a folder of settings. */
 const looksLikeFile = (target = ""): boolean => /(\.(?!d$)\w+|file)$/.test(target)
 
 function withoutBinds(loaded: DeployableProject, absent: ReadonlyArray<Bind>): DeployableProject {

@@ -19,7 +19,7 @@ export const nodesOf = (managers: number, workers: number): ReadonlyArray<Planne
   ...Array.from({ length: workers }, (_, i) => ({ name: `worker${i + 1}`, role: "worker" as const })),
 ]
 
-/** The world that has these nodes. */
+/** The options for a simulated world with these nodes. */
 export function worldOf(nodes: ReadonlyArray<PlannedNode>) {
   const managers = nodes.filter(({ role }) => role === "manager").length
   return {

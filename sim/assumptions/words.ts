@@ -5,7 +5,7 @@ export type Assumptions = ReadonlyArray<ReadonlyArray<string>>
 export const assumptionLines = (groups: Assumptions): ReadonlyArray<string> =>
   groups.flatMap((group) => (group.length === 0 ? [] : `Assumed: ${group.join("; ")}`))
 
-/** Says something of one thing or of several, and names them all. Nothing if there is none. */
+/** A list with one statement about all the names, such as "a and b exist". The list is empty if there are no names. */
 export function statement(names: ReadonlyArray<string>, ofOne: string, ofMany = ofOne): ReadonlyArray<string> {
   if (names.length <= 1) return names.map((name) => `${name} ${ofOne}`)
   return [`${names.slice(0, -1).join(", ")} and ${names.at(-1)} ${ofMany}`]

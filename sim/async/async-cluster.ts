@@ -238,7 +238,7 @@ export class AsyncCluster extends Cluster {
 
   /**
    * A hash of the cluster's state and of every byte that tools sent or received, with its time. Two runs with the same
-   * seed have the same. With the option `trace`, it also covers every message between the hosts.
+   * seed have the same digest. With the option `trace`, it also covers every message between the hosts.
    */
   digest(): string {
     this.#checkNotWaiting()

@@ -36,8 +36,8 @@ export interface CommandResult {
 const think_ms: Millis = 100
 
 /**
- * The limit on virtual time per unit of wall-clock time. A process may send more while a request is open, as
- * `docker run` does.
+ * How many times faster than the wall clock virtual time may run. The process needs real time to send further requests
+ * while one is open, as `docker run` does.
  */
 const speed_max = 20
 

@@ -7,7 +7,7 @@ import { outside, wrap, type Zone } from "./zone.ts"
  * for replacing its transport differs between releases.
  */
 
-/** The limits of Node's `fetch`. */
+/** How long Node's `fetch` waits for a silent server. The next two limits are also those of Node's `fetch`. */
 const silence_ms: Millis = 300_000
 const keepAlive_ms: Millis = 4_000
 const redirects_max = 20

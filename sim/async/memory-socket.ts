@@ -88,7 +88,7 @@ export class MemorySocket extends Duplex {
   }
 
   #inScope(act: () => void): void {
-    // The server's end has no zone, and must not get that of its client.
+    // A socket that was created outside any zone must not inherit the zone of its caller.
     if (!this.destroyed) outside(() => this.#scope.runInAsyncScope(act))
   }
 

@@ -42,7 +42,10 @@ export class Timeline implements ZoneClock {
   readonly #queue: EventQueue
   readonly #allow: ReadonlyArray<Unrepeatable>
   readonly #explain: (what: string) => string
-  /** Creates the error later, between events, where a recording can be saved. */
+  /**
+   * The first failure since the last `throwFailure`. It is a function, so that the error is created between events,
+   * where a recording can be saved.
+   */
   #failure: (() => Error) | undefined
   /** True between two turns, when all microtasks and jobs have ended. Only the real world can wake a tool then. */
   #isAtRest = false
@@ -107,7 +110,7 @@ export class Timeline implements ZoneClock {
     this.#failure ??= () => new ToolError(this.#explain(message), { cause })
   }
 
-  /** Throws what was reported since the last call. */
+  /** Throws the first failure that was reported since the last call, if any. */
   throwFailure(): void {
     const failure = this.#failure
     this.#failure = undefined

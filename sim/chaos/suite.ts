@@ -6,7 +6,10 @@ export interface ChaosPlan {
 }
 
 export interface Failure {
-  /** The name of the checker that found it; "assertion" for an InvariantViolation; "error" for other exceptions. */
+  /**
+   * The name of the check that failed, or "event limit", "assertion" for an InvariantViolation, or "error" for another
+   * exception.
+   */
   readonly kind: string
   readonly at_ms: number
   readonly what: string

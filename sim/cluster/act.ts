@@ -40,7 +40,10 @@ export function actInSequence(cluster: Driven, next: () => Action): void {
   }
 }
 
-/** Applies an input of an action, and lets time pass until it is answered. Returns a manager's refusal. */
+/**
+ * Applies an input of an action. For a request or a swarm command, it lets time pass until the answer. Returns a
+ * manager's refusal.
+ */
 function complete(cluster: Driven, input: Input): ApiError | undefined {
   const [host] = hostsIn(input).map((name) => hostNamed(cluster.world, name))
   switch (input.type) {

@@ -93,8 +93,9 @@ const describeLink = ({
 }): string => (oneWay ? `link from ${a} to ${b}` : `link between ${a} and ${b}`)
 
 /**
- * What an input changes, in a few words. Undefined for those that only read. With the world as it is before the input,
- * it names the service of a container.
+ * What an input changes, in a few words. Undefined for reads and for inputs that a log leaves out, such as uploads,
+ * connections to ports, and engine requests other than faults. Given the world as it is before the input, it names the
+ * service of a container.
  */
 export function describeInput(input: Input, world?: World): string | undefined {
   switch (input.type) {

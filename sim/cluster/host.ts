@@ -49,7 +49,9 @@ export interface HostOptions {
   /** An IP address. */
   readonly addr: string
   readonly random: Random
-  /** The source of its secrets. It is separate, so that drawing them does not change other random choices. */
+  /**
+   * The random source of the host's secrets. It is separate, so that drawing them does not change other random choices.
+   */
   readonly secrets: Random
   readonly size: HostSize
   readonly raftLimits?: Partial<Limits> | undefined
@@ -98,7 +100,7 @@ export class Host {
   readonly conditions = new HostConditions()
   readonly volumes: HostVolumes
   readonly dataPlane: DataPlane
-  /** The gzipped chunks of shipped images on its disk, by hash. */
+  /** The gzipped chunks of shipped images on the host's disk, by hash. */
   readonly chunks = new Map<string, Uint8Array>()
   /** The hashes of the chunks whose reads fail. */
   readonly unreadableChunks = new Set<string>()
@@ -114,12 +116,12 @@ export class Host {
   #engine: SimulatedEngine
   #running: Running | undefined
   #stopping: Running | undefined
-  /** Its engine after a clean stop of the node, while the tasks exit. `startsAgain`: a start has to wait for that. */
+  /** The engine while its tasks exit after a clean stop of the node. `startsAgain`: the host starts once they have. */
   #exiting: { readonly engine: EngineProcess; startsAgain: boolean } | undefined
   /** Whether Docker's node has announced its stop, and has not got its networks from the managers since. */
   #hasLeftGossip = false
   #awaitsNetworks = false
-  /** The fault of its engine that has also stopped its node. */
+  /** The engine's fault, if it has also stopped or frozen the node, as in Docker's swarm. */
   #engineFault: "stopped" | "hangs" | undefined
   /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
   #hasAttached = false
@@ -152,42 +154,42 @@ export class Host {
     return this.#running !== undefined
   }
 
-  /** Whether it was told to shut down and has not finished. */
+  /** Whether the host was told to shut down and has not finished. */
   get isStopping(): boolean {
     return this.#exiting !== undefined || (this.#running !== undefined && this.#running === this.#stopping)
   }
 
-  /** Whether the other nodes find it alive, if the network lets them. */
+  /** Whether the other nodes find the host alive, if the network lets them. */
   get answersProbes(): boolean {
     return this.running && !this.#hasLeftGossip
   }
 
-  /** Whether its node has restarted, and has not got its networks from the managers since. */
+  /** Whether the host's node has restarted, and has not got its networks from the managers since. */
   get awaitsNetworks(): boolean {
     return this.#awaitsNetworks
   }
 
-  /** Its swarm node; undefined while it is down. */
+  /** The host's swarm node, or undefined while the host is down. */
   get node(): SwarmNode | undefined {
     return this.#running?.node
   }
 
-  /** The IDs of the containers that its agent has told its engine to start. */
+  /** The IDs of the containers that the agent has told the engine to start, with no answer yet. */
   get starting(): ReadonlyArray<string> {
     return this.#running?.engine.starting ?? []
   }
 
-  /** Its identity in the swarm, also while it is down. */
+  /** The host's identity in the swarm, also while it is down. */
   get identity(): Identity | undefined {
     return this.#running?.node.identity ?? this.#identity.identity
   }
 
-  /** Its node's ID, or "" for a host that belongs to no swarm. */
+  /** The node's ID, or "" for a host that belongs to no swarm. */
   get nodeId(): string {
     return this.identity?.nodeId ?? ""
   }
 
-  /** Its node's role, or undefined for a host that belongs to no swarm. */
+  /** The node's role, or undefined for a host that belongs to no swarm. */
   get role(): Role | undefined {
     return this.identity?.role
   }
@@ -197,7 +199,7 @@ export class Host {
     return this.#running?.node.manager
   }
 
-  /** Its node's view of its networks. */
+  /** The node's view of its networks. */
   get view(): NetworkView | undefined {
     return this.#networks?.view
   }
@@ -220,22 +222,22 @@ export class Host {
     return (this.#running ?? this.#exiting)?.engine
   }
 
-  /** What a crash would leave of its Raft log. */
+  /** What a crash would leave of the host's Raft log. */
   get raftStorage(): MemoryLogStorage {
     return this.#disk.storage
   }
 
-  /** Whether its engine responds. */
+  /** Whether the host's engine responds. */
   get hasEngine(): boolean {
     return this.#running?.engine.isAway === false
   }
 
-  /** Whether it is down only because its engine was stopped, as a node of Docker's swarm is. */
+  /** Whether the host is down only because its engine was stopped, as a node of Docker's swarm is. */
   get isDownWithEngine(): boolean {
     return this.#engineFault === "stopped"
   }
 
-  /** Its CPUs and memory. In NanoCPUs, 1e9 is one CPU. */
+  /** The host's CPUs and memory. In NanoCPUs, 1e9 is one CPU. */
   get size(): NodeDescription["Resources"] {
     return describeHost(this.name, this.#options.size).Resources
   }
@@ -244,7 +246,7 @@ export class Host {
     return describeHost(this.name, this.#options.size).Engine.EngineVersion
   }
 
-  /** Makes it a member of a swarm that existed before the simulation began. */
+  /** Makes the host a member of a swarm that existed before the simulation began. */
   presetIdentity(identity: Identity): void {
     this.#identity.preset(identity)
   }
@@ -290,7 +292,7 @@ export class Host {
     )
   }
 
-  /** Withdraws its tasks from traffic, as under systemd, and then stops. */
+  /** Withdraws the host's tasks from traffic, as under systemd, and then stops the host. */
   shutDown(timeout: Millis, clean?: CleanStop): void {
     if (!this.#world.policy.announcesStop) this.#switchOff(clean)
     if (this.isStopping) return
@@ -392,12 +394,12 @@ export class Host {
     this.conditions.deliver(() => this.node?.runtime.setDisk(this.conditions.diskReport))
   }
 
-  /** Replaces its Raft disk by an empty one, while it is down. Its identity stays. */
+  /** Replaces the host's Raft disk by an empty one. Call it while the host is down. Its identity stays. */
   loseRaftStorage(): void {
     this.#disk = this.#newDisk()
   }
 
-  /** Operates its engine, as `docker` on that host does. */
+  /** Sends a request to the host's engine, as `docker` on that host does. */
   engineRequest(request: EngineRequest, answer: (answer: Answer<Reply>) => void = () => {}): void {
     if (request.op === "fault") {
       this.injectEngineFault(request.fault)
@@ -416,7 +418,7 @@ export class Host {
     else reply(Result.fail(words.noManager))
   }
 
-  /** Makes its engine fail in some way, if the host is up. */
+  /** Gives the host's engine a fault, or ends one. */
   injectEngineFault(fault: EngineFault): void {
     const engine = this.#running?.engine
     if (fault.kind === "down") this.#stopEngine(fault.runs ?? false, fault.clean)
@@ -506,7 +508,8 @@ export class Host {
 
   #member(): MemberStorage {
     const { conditions } = this
-    // Set from a failed save until the manager has learned of it. A save in between would leave a gap in the log.
+    // `isRefusing` is true from a failed save until the manager has learned of it. A save in between would leave a gap
+    // in the log.
     let isRefusing = false
     const refuse = (done: (durable: boolean) => void): void => {
       if (isRefusing) return

@@ -48,7 +48,7 @@ export interface DiskOptions {
   readonly torn?: boolean
 }
 
-/** Everything but the seed has a default: 3 managers, 3 workers. */
+/** The options of a simulated cluster. Only the seed is required. By default there are 3 managers and 3 workers. */
 export interface SimulationOptions extends Partial<Omit<WorldOptions, "seed">>, Pick<WorldOptions, "seed"> {
   /**
    * Start before the first election, with no leader and no nodes. By default there is a leader, and every host has

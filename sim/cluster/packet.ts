@@ -10,9 +10,9 @@ export type Packet =
    * drops it.
    */
   | { readonly kind: "envelope"; readonly from: Peer; readonly to: string; readonly envelope: Envelope }
-  /** Another host with the same node ID has the link. */
+  /** The receiver is refused as a clone, because another host with the same node ID has the link. */
   | { readonly kind: "clone-refused" }
-  /** A leader has stopped, and closes its links to the other managers. */
+  /** A node's links have closed, because it was a leader and has stopped, or because its daemon was killed. */
   | { readonly kind: "closed"; readonly nodeId: string }
   /** A host asks the manager that listens on `port` for a certificate. */
   | { readonly kind: "ask"; readonly number: number; readonly port: string; readonly ask: CertificateCall }

@@ -57,8 +57,8 @@ export interface SimulatedPlatformOptions {
   /** By node ID, the hosts that have had a session. Like real ones, they keep a link to every manager that they know. */
   readonly dialling: Map<string, SimulatedPlatform>
   /**
-   * The address of `endpoint`, if another host that responds has the link of that node. `linked`: the last endpoint
-   * that had it.
+   * Detects a cloned node. Returns the IP address of `endpoint` if another host with the same node ID has the link and
+   * responds. `linked`: the last endpoint that had the link.
    */
   readonly cloneAddress?: (nodeId: string, endpoint: string, linked: string | undefined) => string | undefined
   readonly describe: () => NodeDescription

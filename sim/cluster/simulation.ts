@@ -244,7 +244,8 @@ export class Simulation {
   }
 
   /**
-   * Sends a request to a manager (the first one up, unless named), and lets time pass until it responds.
+   * Sends a request to a manager, and lets time pass until it responds. Unless `at` names one, it asks the first that
+   * is up, preferring one that reaches a majority.
    */
   ask<R extends ControlRequest>(request: R, options: RequestOptions = {}): Answer<AnswerTo<R>> {
     checkOptionNames("a request", options, ["at", "within"])

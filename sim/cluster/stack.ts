@@ -107,7 +107,10 @@ export function deploySpecs(
   throw first.Error && !isNewService ? new RequestError({ ...first.Error, message }) : new StackError(message)
 }
 
-/** Removes what carries the stack's label: services, secrets, configs, networks, in this order. */
+/**
+ * Removes what carries the stack's label: services, secrets, configs, networks, in this order. Returns whether there
+ * was anything.
+ */
 export function removeStack(stack: string, ask: ClusterRequest): boolean {
   const filters = { label: [`${namespaceLabel}=${stack}`] }
   const removed = [

@@ -6,8 +6,8 @@ import { statusOf } from "../../cluster/status.ts"
 import type { RunUntil } from "../property/target.ts"
 
 /**
- * Tries a write at every manager of a cluster that has settled. Returns how the screen's headline disagrees with the
- * result, if it does.
+ * Tries a write at every running manager of a cluster that has settled. Returns how the screen's headline disagrees
+ * with the result, if it does.
  */
 export function wrongHeadline(cluster: Cluster, runUntil: RunUntil): string | undefined {
   const { world, journal } = cluster

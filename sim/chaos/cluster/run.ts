@@ -86,12 +86,12 @@ const acceptedMessages: Check<ClusterRun> = {
 
 export interface RunOptions {
   readonly checkers?: ReadonlyArray<Checker>
-  /** Further checks of a suite, and its own kinds of steps. */
+  /** The checks that a suite adds to the usual ones. */
   readonly checks?: ReadonlyArray<Check<ClusterRun>>
   readonly operations?: Operations
   /** Ends the faults after the last step, and returns what does not settle. */
   readonly settle?: typeof checkEventually
-  /** Called once the cluster has formed. Plans with a load have their own. */
+  /** Prepares the cluster once it has formed. It is not called for a plan with a load. */
   readonly setup?: (cluster: Cluster, monitor: Monitor) => void
   /** Receives a line for each step and its result. */
   readonly log?: (at_ms: number, line: string) => void

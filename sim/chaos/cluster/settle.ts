@@ -30,9 +30,9 @@ const steady_ms = seconds(20)
 const quiet_ms = seconds(60)
 
 /**
- * Ends all faults, and checks what must then come about: replicas match and stay so, tasks that wait for room are
- * placed, updates and removals finish, the engines run exactly the wanted tasks, managers agree, and a change of leader
- * moves nothing. Returns what is wrong, if anything.
+ * Ends all faults except slow CPUs, and checks what must then come about: replicas match and stay so, tasks that wait
+ * for room are placed, updates and removals finish, the engines run exactly the wanted tasks, managers agree, and a
+ * change of leader moves nothing. Returns what is wrong, if anything.
  */
 export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunUntil): string | undefined {
   // A host can be started again only once it has stopped, and it cannot stop while it is frozen.
@@ -92,7 +92,8 @@ export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunU
 }
 
 /**
- * Checks that a settled cluster stays as it is, also under another leader, and its engines and managers agree on that.
+ * Checks that a settled cluster's tasks stay as they are, even under a new leader, and that its engines and managers
+ * agree with the log.
  */
 export function checkAtRest(cluster: Cluster, watch: Monitor, runUntil: RunUntil, span_ms: number): string | undefined {
   const before = tasksOf(watch.store)

@@ -2,7 +2,7 @@ import { millisToNanos, seconds } from "../../../core/instant.ts"
 import type { ServiceMode, ServiceSpec, UpdateConfig } from "../../../core/model/service.ts"
 import type { RestartPolicy } from "../../../core/model/task-spec.ts"
 
-/** The number of different names for services and for networks. */
+/** The number of different names for services. */
 const serviceNames = 6
 export const networkNames = 3
 

@@ -33,7 +33,7 @@ export class Deployer {
     this.#clients.push({ release, attempts: this.#clients.length, retryAt: 0 })
   }
 
-  /** Whether every client that deployed this release was told that nothing had changed. */
+  /** Whether every client that deployed this release got a refusal. False if no client has deployed it. */
   wasRefused(number: number): boolean {
     const clients = this.#clients.filter(({ release }) => release.number === number)
     return clients.length > 0 && clients.every(({ outcome }) => outcome === "refused")

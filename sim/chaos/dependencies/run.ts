@@ -75,7 +75,10 @@ const releasesInOrder = (deployer: Deployer, order: StartOrder): Check<ClusterRu
   },
 })
 
-/** Checks that, without faults, what has been released runs, held or not, and that a good release then goes through. */
+/**
+ * Ends the faults. Checks that the application gets all its replicas back, even while its update waits for a
+ * dependency, that all nodes become ready, and that a good release then goes through.
+ */
 function settle(cluster: Cluster, deployer: Deployer, runUntil: RunUntil): void {
   const { world } = cluster
   const find = (name: string): Service | undefined => world.bestStore()?.find("services", "name", name)[0]

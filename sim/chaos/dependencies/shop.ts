@@ -1,7 +1,9 @@
 import * as Result from "effect/Result"
 import { convertStack, loadProject, type StackSpecs, stackOf } from "../../../compose/index.ts"
 
-/** A state of the compose file. Both numbers only grow, and the containers have them in their environment. */
+/**
+ * A version of the compose file. `number` and `database` only grow, and the containers have them in their environment.
+ */
 export interface Release {
   readonly number: number
   readonly database: number

@@ -21,7 +21,7 @@ export class StartOrder {
   /** The releases to which the started containers belong. */
   readonly #releases = new Set<number>()
   readonly #migrated = new Set<number>()
-  /** The newest database that has been healthy, and the newest release of the application that has started. */
+  /** The newest version of the database that has been healthy. */
   #database = 0
   #application = 0
   migrations = 0

@@ -117,7 +117,7 @@ export class EventChecks {
     this.#lastLeaders = leaders
     if (hasHadFault && now < this.#calmFrom) return
 
-    // A run ends with a crash of the leader, so that its successor is tested too.
+    // A leader that a fault has hit may lose the lead. Each run ends with such a crash, to test the successor.
     const unharmed = former.find((id) => ![...active].some(({ host }) => host === id))
     if (unharmed) this.#world.fail("stability", `${unharmed} lost the lead, although no fault hit it`)
   }

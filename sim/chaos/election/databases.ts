@@ -173,7 +173,10 @@ export function releaseDatabases(dead: NodeProcess): void {
   for (const connection of ofCurrentRuns) if (connection.owner === dead) connection.release()
 }
 
-/** Releases a run's connections, and closes the oldest. Call it at the end of the run, after its checks. */
+/**
+ * Releases the locks of a run's connections, and closes the oldest connections of finished runs. Call it at the end of
+ * the run, after its checks.
+ */
 export function retireDatabases(world: NodeProcess["world"]): void {
   for (const connection of ofCurrentRuns) {
     if (connection.owner?.world !== world) continue

@@ -93,7 +93,7 @@ export interface Surroundings {
 
 const parse = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json))
 
-/** What Node raises for a rejection that has no listener. */
+/** The error that Node raises for a rejection that has no listener. */
 function asError(reason: unknown): unknown {
   if (types.isNativeError(reason) || reason instanceof Error) return reason
   return Object.assign(new Error(`a promise was rejected with ${inspect(reason)}`), { code: "ERR_UNHANDLED_REJECTION" })

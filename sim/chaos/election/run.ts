@@ -39,7 +39,10 @@ const partitions = ["isolate", "deafen", "mute"] as const
 
 const recoveryLimit = ({ timeout_ms, recover_ms = 20 * timeout_ms }: ElectionSpec): Millis => recover_ms
 
-/** How long steps wait for their origin. An election that promises to recover has no longer than that for its start. */
+/**
+ * How long steps wait for their origin. With the check "recovery", or without `waitsLong`, it is the limit for a
+ * recovery.
+ */
 function startLimit(spec: ElectionSpec, waitsLong: boolean): Millis {
   if (!waitsLong || spec.checks.includes("recovery")) return recoveryLimit(spec)
   return Math.max(recoveryLimit(spec), 1_000 * spec.timeout_ms, 600_000)
@@ -215,8 +218,8 @@ class Runner {
   }
 
   /**
-   * Gives a lasting fault to as many nodes as a majority can spare, and returns their IDs. With `sparesStale`, the
-   * followers in the highest terms are hit first.
+   * Gives a lasting fault to as many nodes as a majority can spare, but at least one, and returns their IDs. With
+   * `sparesStale`, the followers in the highest terms are hit first.
    */
   #hitMinority(fault: ElectionStep["do"], hasLeader: boolean, sparesStale = false): ReadonlyArray<string> {
     const { leaders, nodes, now } = this.#observer

@@ -12,7 +12,7 @@ import {
 } from "./steps.ts"
 import { storms } from "./storms.ts"
 
-/** The steps that need a particular moment, so that only schedules of their own draw them. */
+/** The steps that need a particular moment, and so are not drawn at random with the other faults. */
 const aimedSteps: ReadonlyArray<ElectionStep["do"]> = [
   "lapse",
   "slow",
@@ -145,7 +145,8 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
       }
     })
 
-  // Drift takes a hundredth off a lease. That shows only on fast links, and while no other fault is in the way.
+  // These schedules let leases lapse. By default, drift takes only a hundredth off a lease. That shows only on fast
+  // links, and while no other fault is in the way.
   const lapses = fc
     .record({ count: fc.integer({ min: 0, max: 6 }), size: fc.constantFrom(...sizes), seed: seeds(fc) })
     .map(({ count, size, seed }): ElectionSchedule => {
@@ -165,7 +166,7 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
     }),
   )
 
-  // This fault hits the first candidate after the boot, or after a restart of the leader.
+  // The fault "late-replies" hits the first candidate after the boot, or after a restart of the leader.
   const lateReplies = fc
     .record({ restarts: fc.boolean(), for_ms: timeouts(2, 4), size: fc.constantFrom(...sizes), seed: seeds(fc) })
     .map(({ restarts, for_ms, size, seed }): ElectionSchedule => {

@@ -16,7 +16,10 @@ function describeOwner(user: Process, owner: Process): string {
   return owner.id === user.id ? "its own earlier process" : owner.id
 }
 
-/** Warns if the call comes from Node's own undici. `fetch` does not use that here. */
+/**
+ * Whether the call comes from Node's global WebSocket, which adds a warning. Any frame of Node's undici means that,
+ * because the simulated `fetch` does not use undici.
+ */
 function isGlobalWebSocket({ id, world }: Process): boolean {
   const { inner } = stackFrames()
   if (!inner.some((frame) => frame.includes("deps/undici"))) return false

@@ -116,7 +116,7 @@ export interface ElectionSpec<Message = unknown> {
   readonly drift?: number
   /** The check "overlap" accepts two leaders for less than this. Default: 0. */
   readonly overlap_ms?: Millis
-  /** How long "recovery" and "failover" wait for a steady leader. Default: 20 timeouts. */
+  /** How long the checks "recovery", "failover" and "minority" wait for a steady leader. Default: 20 timeouts. */
   readonly recover_ms?: Millis
   /** The most timers and messages within one timeout. More fail the run. Default: 10,000. */
   readonly maxEvents?: number

@@ -54,7 +54,10 @@ type StepName =
 /** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop", "late-replies" and "vanish". */
 export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName | "default"
 
-/** A fault that ends by itself. Its time is absolute, so that shrinking can remove it without moving the others. */
+/**
+ * A fault that ends by itself. Its time counts from the schedule's `origin`, and not from the previous step, so that
+ * shrinking can remove it without moving the others.
+ */
 export interface ElectionStep {
   readonly at_ms: Millis
   readonly for_ms: Millis
@@ -64,12 +67,12 @@ export interface ElectionStep {
    * a leader's message.
    */
   readonly host?: string
-  /** How long after that event the fault begins. */
+  /** How long the fault is delayed after `at_ms`, or after the event that `host` waits for. */
   readonly after_ms?: Millis
-  /** The second node of a cut or a split. */
+  /** The second node of a "cut", "split", "duel" or "postpone". */
   readonly other?: string
   readonly step_ms?: Millis
-  /** The share of all messages that is hit. */
+  /** The share of all messages that a "drop", "duplicate" or "delay" hits. */
   readonly share?: number
   /** The longest time that a slow link or disk takes. */
   readonly latency_ms?: Millis
@@ -91,7 +94,7 @@ export interface ElectionSchedule {
   readonly steps: ReadonlyArray<ElectionStep>
 }
 
-/** What decides which steps an election can have. */
+/** The transport and store of an election, which decide the steps that it can have. */
 export interface Setup {
   readonly isStream: boolean
   readonly hasStore: boolean
@@ -192,7 +195,8 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     describe: ({ host }) => `replies to ${host} wait for its next term, and its later messages are held`,
   },
   vanish: { kind: "vanish", fields: ["host"], describe: ({ host }) => `${host} has no power`, cuts: cutsBothWays },
-  // The timers of the two run out together, and those of the others restart. So two campaign, and the others vote.
+  // In a duel, the timers of the two frozen nodes run out together, and those of the others restart. So the two
+  // campaign, and the others vote.
   duel: {
     kind: "duel",
     fields: ["host", "other"],

@@ -108,7 +108,7 @@ function variantsOf(
       // Only the first save is slow, so that later ones end right after it.
       return [one(second, 0.1), one(second, 0.1), one("new-term", calm)]
     case "postpone":
-      // The next election must be free of it.
+      // The fault lasts into the next election, which must not get one of its own, so the second variant is empty.
       return [one("new-term", untilNextElection + 0.3, voter), []]
     case "delay":
       return [[{ do: name, share: 0.2, for: calm }]]
@@ -122,7 +122,7 @@ function variantsOf(
       return [[{ do: name, host: "leader", step_ms, isEarly: true, for: untilNextElection }]]
     }
     default:
-      // What a rival is sent arrives in the next election.
+      // With "deafen", the messages that are held for a rival arrive in the next election.
       return [one(first, untilNextElection), []]
   }
 }

@@ -18,7 +18,10 @@ export interface Exchange {
   reply?: Trip
 }
 
-/** How long the slower of its trips has taken by `now`. A wait for a lock is no part of either. */
+/**
+ * How long an exchange's request or reply has been on its way by `now`, whichever is longer. The time between the two,
+ * such as a wait for a lock, does not count.
+ */
 export function delayOf({ request, reply = request }: Exchange, now: Millis): Millis {
   return Math.max((request.readAt ?? now) - request.sentAt, (reply.readAt ?? now) - reply.sentAt)
 }

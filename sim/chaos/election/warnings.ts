@@ -15,8 +15,8 @@ function placeOf(frame: string): string {
 }
 
 /**
- * The present call stack. `callers`: the places in the user's code and packages. `inner`: the frames of Node and
- * Drydock above them.
+ * The present call stack. `callers`: the places in the user's code and packages. `inner`: the frames of Node's own
+ * modules above them.
  */
 export function stackFrames(): { readonly inner: ReadonlyArray<string>; readonly callers: ReadonlyArray<string> } {
   const { stackTraceLimit } = Error

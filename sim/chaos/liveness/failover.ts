@@ -8,15 +8,15 @@ import type { RunUntil } from "../property/target.ts"
 import { missingReplica } from "./missing.ts"
 import { awaitScene, type Scene } from "./scene.ts"
 
-/** A host that does not come back. It is also the input that causes that. */
+/** A host that crashes or is cut off, and does not come back. A `Loss` is also the `Input` that causes it. */
 export interface Loss {
   readonly type: "crash" | "isolate"
   readonly host: string
 }
 
 /**
- * The first of these losses that a cluster can bear: fewer than half of the managers, and half of the workers, but at
- * least one.
+ * The first of these losses that a cluster can bear: fewer than half of the managers, and up to half of the workers.
+ * One worker may always be lost.
  */
 export function bearableLosses(world: World, losses: ReadonlyArray<Loss>): ReadonlyArray<Loss> {
   const distinct = losses.filter((loss, i) => losses.findIndex(({ host }) => host === loss.host) === i)
@@ -29,8 +29,9 @@ export function bearableLosses(world: World, losses: ReadonlyArray<Loss>): Reado
 }
 
 /**
- * Ends all faults but these losses, and waits until every replica runs on another host or has a reason not to.
- * Returns what is missing. If every host came back, a cluster without any failover would recover too.
+ * Ends all faults except these losses and slow CPUs, and waits until every replica runs on another host or has a reason
+ * not to. Returns what is missing. The hosts stay lost, because a cluster without any failover would also recover if
+ * they came back.
  */
 export function checkFailover(cluster: Cluster, losses: ReadonlyArray<Loss>, runUntil: RunUntil): string | undefined {
   const { world } = cluster

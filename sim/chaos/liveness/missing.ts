@@ -14,7 +14,10 @@ import { isWanted } from "../cluster/checkers/tasks.ts"
 import { eligibleNodes, nodeWithRoom } from "./room.ts"
 import { hasLongDelays, type Scene } from "./scene.ts"
 
-/** The services to judge: those that are not stopped, held back by a dependency, or ending by themselves. */
+/**
+ * The services to judge: those that are not stopped, held back by a dependency or waiting for a client, and whose tasks
+ * do not keep ending by themselves.
+ */
 export const judgedServices = ({ store, restless }: Scene): ReadonlyArray<Service> =>
   [...store.all("services")].filter(
     ({ ID, Spec, Hold }) => !restless.has(ID) && !Hold && !isStopped(Spec) && !awaitsClient(Spec),

@@ -1,4 +1,5 @@
-// The final checks for a user's stack. It is not fixed first, and may have reasons of its own never to come to rest.
+// The final checks for a user's stack. The stack is not repaired first, and may have reasons of its own never to come
+// to rest.
 import { nanosToMillis, seconds } from "../../../core/instant.ts"
 import { jobSizeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
@@ -65,7 +66,10 @@ export function checkRecovery(
   return ended() === before ? disturbance : undefined
 }
 
-/** Whether every member's host has a ready node, every node a host, and no task is still waiting for a deadline. */
+/**
+ * Whether every member's host has a ready node, every node has a host, no service is held, and no task is still waiting
+ * for a deadline.
+ */
 function isWhole({ hosts }: World, { store }: Monitor): boolean {
   const members = hosts.filter(({ nodeId }) => nodeId !== "")
   return (

@@ -8,7 +8,7 @@ import type { World } from "../../cluster/world.ts"
 import { runningContainers } from "../cluster/monitor.ts"
 import type { RunUntil } from "../property/target.ts"
 
-/** What the orchestrator's progress is judged by, at one moment. */
+/** The state of the store and the hosts at one moment, by which the orchestrator's progress is judged. */
 export interface Scene {
   readonly store: ClusterStore
   /** The IDs of the nodes whose hosts are up and not lost. */
@@ -21,7 +21,7 @@ export interface Scene {
 
 export const endedByItself = ({ Status }: Task): boolean => ["complete", "failed", "rejected"].includes(Status.State)
 
-/** The longest delay of a service that a run waits for. */
+/** The most that a service's configured delays may add up to, for a run to wait for them. */
 export const delay_ms_max = minutes(2)
 
 /** For how long a service's own settings may hold up the replacement of one task. */

@@ -45,7 +45,7 @@ import { SharedList } from "./shared-list.ts"
 import { StepNames } from "./step-names.ts"
 import { type ClusterRun, lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
 
-/** The options of `Cluster` that a schedule does not set. */
+/** The options of `Cluster` that a run accepts and passes on. */
 export const clusterOptionNames = [
   "orchestrator",
   "as",
@@ -76,7 +76,7 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly performed: Array<string> = []
   /** The faults that were neither skipped nor refused. */
   readonly effects = new Effects()
-  /** What the steps have asked of the managers. */
+  /** The requests that the operator's steps have sent to the managers. */
   readonly requests: Array<OperatorRequest> = []
   healedAt: Millis | undefined
   stall: string | undefined
@@ -236,8 +236,8 @@ export class ClusterTarget implements Target, ClusterRun {
   }
 
   /**
-   * Whether there is more to judge than Raft. It is false with autolock, since a locked manager stays down until
-   * somebody unlocks it.
+   * Whether the run has orchestration to judge: services, or workers in a run that is watched at rest. It is false with
+   * autolock, since a locked manager stays down until somebody unlocks it, and if a clock is off by over a day.
    */
   get hasOrchestration(): boolean {
     const [swarm] = this.cluster.world.bestStore()?.all("clusters") ?? []

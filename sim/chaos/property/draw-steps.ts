@@ -26,7 +26,7 @@ export interface StepSource<Action> {
   readonly ending: (action: Action) => Action | undefined
 }
 
-/** The events that need an election. A step of `unseating` starts one if it hits the leader. */
+/** The events that happen only in an election. A step in `unseating` starts an election if it hits the leader. */
 const electionEvents: ReadonlyArray<ProtocolEvent> = ["elected", "campaigns", "votes"]
 const unseating = ["transfer", "transfer", "transfer", "isolate", "crash"]
 

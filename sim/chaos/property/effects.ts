@@ -4,7 +4,10 @@ import type { FaultKind } from "../../actions/row.ts"
 /** The names under which `faults` can ask for one fault. */
 export type Effect = ReadonlyArray<string>
 
-/** The fault kinds of further steps, by name. A row of the table has a kind only if it is drawn by itself. */
+/**
+ * The fault kinds that a step counts for besides its row's `kind`, by the step's name. A row has a `kind` only if it is
+ * drawn straight from the table.
+ */
 const kindsOfSteps: Readonly<Record<string, ReadonlyArray<FaultKind>>> = {
   "partial-partition": ["partial-partition"],
   change: ["membership"],

@@ -19,7 +19,7 @@ export interface Step<Action> extends StepTiming {
   readonly wait_ms: Millis
 }
 
-/** What the steps of clusters and of groups do differently. */
+/** The operations with which `playSteps` acts on a cluster or on a Raft group. */
 export interface Stage<Action> {
   readonly events: ProtocolEvents
   now(): Millis

@@ -27,7 +27,8 @@ export type ClusterStep = ClusterAction & StepTiming & { readonly wait_ms: Milli
 export interface ClusterSchedule {
   readonly target: "cluster"
   /**
-   * The orchestrator to use if the run's options name none. A failure as Docker's swarm sets it. Default: "drydock".
+   * The orchestrator to use if the run's options name none. The schedule of a failure has it set if the run was as
+   * Docker's swarm. Default: "drydock".
    */
   readonly orchestrator?: Orchestrator
   readonly seed: number
@@ -49,7 +50,7 @@ export interface ClusterSchedule {
    * they cut the power, so that a schedule which was saved before 0.13.0 keeps its course.
    */
   readonly cleanStops?: boolean
-  /** Whether `invariants()` watches the recovered cluster for another minute. Default: true. */
+  /** Whether `invariants()` goes on watching the recovered cluster, and checks that no task moves. Default: true. */
   readonly atRest?: boolean
   /**
    * If true, steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed.

@@ -12,7 +12,10 @@ import { StatusLine } from "./status-line.ts"
 /** A check did not hold. The message has what is wrong, the shrunk schedule in words, and how to see it again. */
 export class ChaosError<S = Schedule> extends Error {
   override readonly name = "ChaosError"
-  /** The smallest schedule that fails; undefined if a `sometimes` was never reached. Give it to `assertSchedule`. */
+  /**
+   * The smallest schedule that fails; undefined if no run failed, as when a `sometimes` was never reached. Give it to
+   * `assertSchedule`.
+   */
   readonly schedule: S | undefined
 
   constructor(message: string, schedule?: S) {
@@ -64,7 +67,10 @@ export class Search<Outcome extends RunVerdict> {
     return this.#misuse !== undefined
   }
 
-  /** Whether so many runs have passed, none has failed, and every `sometimes` was reached. Progress then counts towards that number. */
+  /**
+   * Whether `enough` runs have passed, none has failed, and every `sometimes` was reached. From now on, the status line
+   * counts towards `enough`.
+   */
   mayStopAfter(enough: number): boolean {
     this.#expectedRuns = enough
     return this.#passed >= enough && this.failed === undefined && [...this.#reached.values()].every((runs) => runs > 0)

@@ -10,13 +10,13 @@ import { type Answer, type ClientMessage, serverEndpoint } from "./server.ts"
 export interface ClientPlan {
   readonly id: ClientId
   /**
-   * Whether the client repeats an action, under the same number, until it is answered. If not, it gives up, and the
-   * outcome is unknown.
+   * Whether the client repeats a write, under the same number, until it is answered. If not, it gives up, and the
+   * outcome is unknown. Reads are always repeated.
    */
   readonly persistent: boolean
   readonly patience_ms: number
   readonly think_ms_max: number
-  /** Relative frequencies of the three actions. */
+  /** How often the client reads, relative to `writes` and `swaps` (compare-and-sets). */
   readonly reads: number
   readonly writes: number
   readonly swaps: number
@@ -147,7 +147,7 @@ export class Client {
       return
     }
     pending.sent.delete(answer.id)
-    // Ignore a late answer, because the latest request is still in flight.
+    // Ignore the refusal of an earlier request, because the latest request is still in flight.
     if (answer.id !== this.#request) return
     this.#cancel(pending)
     this.#leader = answer.leader === from ? none : answer.leader

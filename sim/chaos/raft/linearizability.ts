@@ -34,8 +34,8 @@ export type CheckResult<Op extends Span = Operation> =
   /** `order` explains every result. Operations with unknown outcome that no other depends on are left out. */
   | { readonly outcome: "linearizable"; readonly order: ReadonlyArray<Op>; readonly steps: number }
   /**
-   * `order` is the longest one that was found; `stuck` are the operations that could have followed it, but for their
-   * results.
+   * No order explains all results. `order` is the longest one that was found. `stuck` are the operations that could
+   * have come next if their results had been possible.
    */
   | {
       readonly outcome: "not linearizable"
@@ -132,7 +132,7 @@ class Search<State, Op extends Span> {
   /** Returns false if the search failed in this situation before. */
   #enter(state: State, chosen: number): boolean {
     const { candidates, idle, end } = this.#next(state)
-    // These operations and `end` determine all that are left.
+    // The candidates, the idle operations and `end` together determine which operations are left.
     const situation = `${this.#model.key(state)} ${end} ${candidates.join()} ${idle.join()}`
     if (this.#seen.has(situation)) return false
     this.#seen.add(situation)

@@ -116,8 +116,8 @@ function hasOutsider(cluster: RaftCluster): boolean {
 }
 
 /**
- * Checks that the leader does not change without faults. Without pre-vote and check-quorum it may, for a member whose
- * addition was taken back asks for votes for ever (dissertation, §4.2.3).
+ * Checks that the leader does not change without faults. With neither pre-vote nor check-quorum it may change, because
+ * a member whose addition was taken back asks for votes for ever (dissertation, §4.2.3).
  */
 function checkSteady({ cluster, plan }: World): string | undefined {
   const { preVote, checkQuorum } = plan.behaviour

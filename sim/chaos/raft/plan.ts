@@ -86,7 +86,7 @@ function drawStorm(seed: number, random: Random): RaftPlan {
     limits: { ...defaultLimits, ...random.pick(limits) },
     network: random.chance(0.4) ? { ...network, loss: 0, duplication: 0, delay: 0 } : network,
     disk: drawDisk(random),
-    // TCP neither repeats nor reorders; clients repeat requests themselves.
+    // The clients' network duplicates nothing, as with TCP. Clients repeat requests themselves.
     clientNetwork: { ...drawConditions(random), duplication: 0 },
     clients: drawClients(random, [150, 600, 2500], [10, 50, 300]),
     steps: Array.from({ length: random.range(10, 150) }, () => ({ fault: faults.next(), run_ms: run_ms() })),

@@ -56,8 +56,8 @@ const liveness: Check = {
 }
 
 /**
- * Checks linearizability. Unlike `linearizable`, it only counts a search that gives up: seeds have far longer histories
- * than properties.
+ * Checks linearizability. Unlike `linearizable`, it counts a search that gives up instead of failing, because seeds
+ * have far longer histories than properties.
  */
 const linearizability: Check = {
   name: "linearizability",

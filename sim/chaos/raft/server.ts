@@ -154,8 +154,7 @@ export class Server {
   /** Answers the proposals that these entries decide. `results`: by index. */
   protected settle(entries: ReadonlyArray<Entry>, results: ReadonlyMap<number, Result>): void {
     for (const { context, index, term, outcome } of this.proposals.committed(entries)) {
-      // This is checked here because a client would not notice it where a new leader's empty entry has replaced its
-      // own.
+      // The term is checked here, because a client would not notice if a new leader's empty entry had replaced its own.
       if (outcome === "committed" && entries[index - (entries[0]?.index ?? 0)]?.term !== term)
         throw new InvariantViolation("a proposal that was overwritten counts as committed", { index, term })
       const result = results.get(index)

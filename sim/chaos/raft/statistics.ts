@@ -16,12 +16,12 @@ export class Statistics {
   operations = 0
   unknown = 0
   undecided = 0
-  /** Longest time from the healing of a quorum to its election of a leader. */
+  /** The longest time from the healing of a quorum until it had a leader and had applied a new write. */
   elected_ms_max = 0
-  /** For one run only: the kind of each fault, and the time of each election. */
+  /** The kind of each fault. Like `elections_ms`, it is kept for one run only, and `add` ignores it. */
   readonly kinds: Array<string> = []
   readonly elections_ms: Array<number> = []
-  /** For one run only: whether a read was answered, and whether a member was removed. */
+  /** Whether a read was answered. Like `hasRemoval`, it is kept for one run only, and `add` ignores it. */
   hasRead = false
   hasRemoval = false
   #committed = 0

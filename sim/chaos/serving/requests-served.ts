@@ -19,7 +19,7 @@ export class RequestsServed implements Checker {
   requestsToLostTasks = 0
   /** The IDs of the tasks that have had to give up their traffic. */
   readonly #relieved = new Set<string>()
-  /** The IDs of the tasks to which each host has last sent the requests for each site. */
+  /** The IDs of the tasks that the routing mesh last had as its targets, by host and port. */
   readonly #lastTargets = new Map<string, ReadonlyArray<string>>()
   #turn = 0
 

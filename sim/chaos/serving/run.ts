@@ -14,8 +14,8 @@ import { sites, specOfSite } from "./services.ts"
 type Count = "requests" | "requests to lost tasks"
 
 /**
- * The suite in which only a daemon or only an engine is down, for seconds or minutes. Its containers must go on
- * serving.
+ * The suite in which a host's daemon or engine is down for seconds or minutes, among other faults. The host's
+ * containers must go on serving meanwhile.
  */
 export const servingSuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos serving",

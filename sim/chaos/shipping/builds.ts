@@ -24,8 +24,8 @@ const base = "nginx:alpine"
 
 /**
  * Builds a version of the image. All versions share their base, and every third has the same libraries, so clean-up has
- * to tell chunks apart. Even versions have compressed layers on that plain base, so the same libraries also come in
- * both forms. A patch gives plain layers.
+ * to tell chunks apart. Even-numbered versions have compressed layers on that plain base, so the same libraries also
+ * come in both forms. A patch gives plain layers.
  */
 export function buildVersion(version: number, isPatched = false): Build {
   const chunks = new Map<string, Buffer>()

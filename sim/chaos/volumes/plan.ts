@@ -8,7 +8,7 @@ import { writerVolumes } from "./services.ts"
 
 type Kind = VolumeOperation | "heal" | "join as worker"
 
-/** Moves and their faults, by weight. Every seed draws these. */
+/** The steps that move volumes or disturb a move, with their weights. Unlike `themes`, every seed draws from them. */
 const moveWeights: ReadonlyArray<readonly [Kind, number]> = [
   ["deploy with label", 4],
   ["remove writer", 1],

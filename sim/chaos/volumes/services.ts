@@ -57,7 +57,7 @@ export const withPolicy = (spec: ServiceSpec, policy: VolumePolicy | undefined):
  */
 const slowToStop = { Image: toolImage, Command: ["sleep", "86400"], StopGracePeriod: millisToNanos(seconds(4)) }
 
-/** The spec of a writer, without a label. `n` selects the writer, and `m` its variant. */
+/** The spec of a writer, without the label `drydock.volume`. `n` selects the writer, and `m` its variant. */
 export function writerSpec(n: number, m: number): ServiceSpec {
   const sources = nth(writerVolumes, n) ?? []
   const { UpdateConfig, TaskTemplate } = specOf(0, m, [])

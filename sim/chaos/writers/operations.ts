@@ -147,7 +147,7 @@ const scale = (replicas: number): Aim => onDatabase(({ Spec }) => ({ do: "scale"
 
 export const recover = (world: World): ReadonlyArray<Action> => [...repairs(world), ...returns(world)]
 
-/** `n` selects a database or what a project has beside it, and `m` a host. */
+/** The steps of this suite. `n` selects a database or what a project has beside it, and `m` a host. */
 export const writerOperations = {
   deploy: deploy("shop"),
   "deploy with job": deploy("shop", { choices: ["job"] }),

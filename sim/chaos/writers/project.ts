@@ -17,7 +17,7 @@ export const dataTarget = "/var/lib/postgresql/data"
 /** An image that sets no PGDATA and declares no volume. Its users mount its home, and it keeps its data below that. */
 export const homeLayout = { image: "kartoza/postgis:17-3.5", target: "/var/lib/postgresql", data: "17/main" } as const
 
-/** Every host mounts one share here. */
+/** The folder at which every host mounts the same network share. */
 export const sharedFolder = "/mnt/db"
 
 const nfs = { type: "nfs", o: "addr=192.0.2.9,rw", device: ":/export/db" }
@@ -112,7 +112,8 @@ function servicesOf(site: Site, { name, database, version, extra }: ProjectFile)
       return { [database]: db, ...(!isShare && { app, "second-app": app }) }
     }
     case "label to share": {
-      // A rename leaves its mount and its constraint as they are.
+      // The sharing service always takes its mount and constraint from "db", so a rename of the database leaves them as
+      // they are.
       const own = server("db", site.directory)
       return { [database]: db, sharing: { ...own, deploy: { ...own.deploy, labels: { "drydock.share": "true" } } } }
     }

@@ -39,6 +39,8 @@ const sharesVolume = (a: Service, b: Service): boolean =>
   usesOf(a.Spec).some(({ isVolume, volume }) => isVolume && usesOf(b.Spec).some((other) => other.volume === volume))
 
 /**
+ * Checks three rules against what the engines really run:
+ *
  * - "one server": no agent starts a server beside another on the same files.
  * - "work waits": no job or step starts on the files for which a database of its project waits.
  * - "nothing else waits": on a cluster without faults, a database, a job or an app that nothing holds starts.
@@ -181,7 +183,10 @@ export class Referee {
     )
   }
 
-  /** At its first start on some files, a database also waits for a container that only has its mount point. */
+  /**
+   * Whether a cron container, or another project's app, mounts the service's files on this host. Jobs wait for such a
+   * container, and so does a database at its first start on those files.
+   */
   #mayMeetStranger(service: Service, host: Host, running: ReadonlyArray<Running>): boolean {
     const files = filesOf(specOf(service), host)
     if (!service.JobStatus && this.#served.has(`${service.ID} ${files}`)) return false

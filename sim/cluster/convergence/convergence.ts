@@ -27,7 +27,9 @@ const releaseKey = ({ ID, CreatedAt }: ReleaseRecord): string => `${ID} ${Create
 export class Convergence {
   readonly aftermath: Aftermath
   readonly #world: World
-  /** Rollbacks that were reported. Each fails one wait, as it fails one `stack deploy`. */
+  /**
+   * The keys of the rollbacks that a wait has already reported. Each fails one wait, as it fails one `stack deploy`.
+   */
   readonly #reported = new Set<string>()
   #verified: { readonly store: ClusterStore; readonly index: number; readonly at: Instant } | undefined
 

@@ -39,7 +39,10 @@ export function cutFromLeader(world: World): ReadonlyArray<string> {
     .map(({ name }) => name)
 }
 
-/** Says of each node that gets no tasks although its host has no fault why that is. */
+/**
+ * A sentence for each node that gets no tasks even without a fault: it has left the swarm, or is locked, drained or
+ * paused.
+ */
 export function unusableNodes(world: World): ReadonlyArray<string> {
   return [...(world.bestStore()?.all("nodes") ?? [])].flatMap((node) => {
     const host = world.host(node.ID)

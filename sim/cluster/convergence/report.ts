@@ -48,8 +48,8 @@ function endlessJob(world: World, store: Reader, service: Service): string | und
 }
 
 /**
- * Describes the task that a service without a problem waits for: the one that is not up, or the last one that has
- * ended.
+ * Describes the task that a service waits for, if the diagnosis has found nothing: the one that is not up, or the last
+ * one that has ended.
  */
 function awaitedTask(world: World, store: Reader, { ID }: Service): string | undefined {
   const tasks = store.find("tasks", "service", ID)

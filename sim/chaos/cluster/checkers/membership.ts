@@ -4,8 +4,8 @@ import type { MemberId } from "../../../../raft/index.ts"
 import type { Checker, CommittedEntry, ObservedRaftGroup } from "../observation.ts"
 
 /**
- * How long ago a manager may have been heard and still count as reachable. A manager does so for 2.4 s after its last
- * message, and the rest allows for latency and the sampling interval.
+ * How long ago a manager may have been heard and still count as reachable. The managers themselves count a member as
+ * reachable for 2.4 s after its last message, and the rest allows for latency and the sampling interval.
  */
 const lately_ms = seconds(4)
 

@@ -116,7 +116,7 @@ export class ReleasesAsRequested implements Checker {
     const version = failed?.Release.Action === "deploy" && versionOf(failed.Services[0])
     if (!failed || !version) return undefined
 
-    // A deploy without a version may have left this one in place.
+    // A deploy without a version also counts, because it may have left the failed release's version in place.
     const isAsked = this.#requests.some(
       ({ request }) =>
         request.op === "stack.deploy" &&
@@ -139,7 +139,7 @@ export class ReleasesAsRequested implements Checker {
   }
 }
 
-/** Checks that, without `--to`, a rollback returns to the last good release that differs. */
+/** Checks that, without `--to`, a rollback returns to the last good release that differs from the current one. */
 function judgeDefaultTarget(target: ReleaseRecord, earlier: ReadonlyArray<ReleaseRecord>): string | undefined {
   const last = earlier.at(-1) ?? target
   if (last.Release.Action === "rollback") return "although a second rollback needs --to"

@@ -20,10 +20,7 @@ const unrepeatable: ReadonlySet<ControlRequest["op"]> = new Set([
   "network.remove",
 ] as const)
 
-/**
- * Checks that a forwarded write that has succeeded gets the same answer when it is sent again, also from the next
- * leader.
- */
+/** Checks that a forwarded write that has succeeded is not refused when it is sent again, even by the next leader. */
 export class ExecutedOnce implements Checker {
   readonly name = "executed once"
   isTested = false

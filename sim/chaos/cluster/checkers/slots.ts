@@ -168,7 +168,7 @@ function wasRight(store: ClusterStore, service: Service, task: Task, made: Reado
   if (!isKept(store, task)) return false
   // A task is moved, or stopped if it is global, when its node no longer meets the constraints.
   if ((service.Spec.TaskTemplate.Placement?.Constraints?.length ?? 0) > 0) return false
-  // Of several that were wanted in one slot, one is kept.
+  // If a slot had several wanted tasks, all but one may be stopped.
   const others = store
     .find("tasks", "slot", slotKey(task))
     .filter((other) => other.ID !== task.ID && !made.has(other.ID))

@@ -32,7 +32,7 @@ export class ReplicasSpread implements Checker {
     const hasNewLeader = changes.some(({ table, after }) => table === "nodes" && after?.Status.State === "unknown")
     if (isFilled || hasNewLeader) this.#suspicion = undefined
 
-    // These nodes may have got their room only after the decision.
+    // Nodes that this entry changes are no alternative, because they may have got their room only after the decision.
     const changed = new Set<string | undefined>()
     for (const { table, id, before, after } of changes) {
       if (table === "nodes") changed.add(id)
@@ -53,7 +53,7 @@ export class ReplicasSpread implements Checker {
         .filter(({ ID }) => !changed.has(ID) && !overdue.includes(ID) && !this.#failed.has(`${task.ServiceID} ${ID}`))
         .filter((node) => isFreeFor(store, node, task) && kindOf(node) === kindOf(store.get("nodes", NodeID)))
       const better = nodeWithRoom({ store, alive: new Set(empty.map(({ ID }) => ID)) }, unplaced)
-      // A task that still waits may have a claim to that node.
+      // A task that still waits for a node may have a claim to the empty one.
       if (!better || [...store.all("tasks")].some((other) => isWanted(other) && !other.NodeID)) continue
       const what = `task ${task.ID} joins a replica on ${hostOf(store, NodeID)}, although ${hostOf(store, better.ID)} has none`
       this.#suspicion ??= { what, empty: better.ID }

@@ -162,7 +162,7 @@ export class StopFirst implements Checker {
         const node = after.get("nodes", other.NodeID ?? "")
         const told = this.#toldAt.get(other.ID) ?? now
         const waited = timeBetween(told, now)
-        // A task that is told to stop in this very entry ran beside it on purpose, as in a start-first update.
+        // A task that is told to stop in this very entry ran beside the new one on purpose, as in a start-first update.
         if (!node || isLostTo(node, other) || waited >= timeout_ms || now.decided === told.decided) continue
         return `task ${change.id} may run, though ${other.ID} of its slot is still ${other.Status.State} and was told to stop ${waited} ms ago${describeSlot(after, change.after)}`
       }

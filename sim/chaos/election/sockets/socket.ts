@@ -5,7 +5,7 @@ import { socketError } from "../../../async/errors.ts"
 /** What one end of a connection sends to the other. Bytes are latin1. */
 export type Segment = "accept" | "end" | "reset" | { readonly data: string }
 
-/** Where the writes of a socket go. "" ends the connection. */
+/** Sends what a socket writes to the other end. An empty string ends the connection. */
 export type Transmit = (data: string) => void
 
 /** The connection behind a socket. */
