@@ -27,8 +27,8 @@ export type HostSizes = Readonly<Record<string, HostSize>>
 
 export interface WorldOptions {
   /**
-   * The number of managers, 1 to 7. With 0, there is no swarm yet, only `workers` hosts that belong to none. Default:
-   * three of each.
+   * The number of managers. With 0, there is no swarm yet, only `workers` hosts that belong to none. By default there
+   * are 3 managers and 3 workers.
    */
   readonly managers: number
   readonly workers: number
@@ -36,7 +36,7 @@ export interface WorldOptions {
   readonly seed: string | number
   /** What the clock shows at first; milliseconds since the epoch. */
   readonly start?: Instant
-  /** Keeps the hash of everything that happens; slows the run down. */
+  /** Whether to keep a hash of everything that happens, which slows the run down. */
   readonly trace?: boolean
   /** The nodes by name, in place of `managers` and `workers`. */
   readonly nodes?: ReadonlyArray<{ readonly name: string; readonly role: Role }> | undefined
@@ -83,7 +83,10 @@ export class World {
   readonly movedPorts = new Map<number, number>()
   /** The databases that have started on an empty volume, each with a sentence about that. */
   readonly leftData = new Map<string, string>()
-  /** Set while published ports are opened on the user's machine. Resolves with the error that opening this one would give. */
+  /**
+   * Tries a port on the user's machine, and resolves with the error that opening it would give, if any. It is only set
+   * while published ports are opened there.
+   */
   tryPort: ((port: number) => Promise<string | undefined>) | undefined
   readonly #observers = new Set<(host: Host, output: ManagerOutput) => void>()
   readonly #listeners = new Set<(host: Host, message: EngineMessage) => void>()

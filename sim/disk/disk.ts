@@ -3,7 +3,7 @@ import type { LogStorage, PersistentState, Save } from "../../raft/index.ts"
 import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
 
 export interface DiskConditions {
-  /** How long one fsync takes, in milliseconds, both ends included. */
+  /** The shortest time that one fsync takes. Each takes from this to `fsync_ms_max`, both included. */
   readonly fsync_ms_min: number
   readonly fsync_ms_max: number
   /** Probability that a crash keeps a prefix of the writes that were not yet durable, rather than none of them. */
@@ -46,7 +46,7 @@ export class Disk<Stored> {
     this.conditions = { ...goodDisk, ...conditions }
   }
 
-  /** Records that a crash would lose now. */
+  /** The number of records that are not durable yet. */
   get unsynced(): number {
     return this.#syncing.length + this.#waiting.length
   }

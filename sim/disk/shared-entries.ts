@@ -1,7 +1,7 @@
 import { type ChangeSet, decodeChangeSet } from "../../core/store/change.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 
-/** How many decoded entries are kept for managers that may be down. */
+/** The most decoded entries that wait for a second manager to read them. That manager may be down, and never do so. */
 const kept_max = 8
 
 /**

@@ -31,8 +31,8 @@ interface Usage {
 }
 
 /**
- * GET /system/df. Docker 29 sends the lists beside the totals in all API versions, unless `verbose` shows that the
- * client knows the totals.
+ * GET /system/df. As in Docker 29, the response has the lists in every API version, and from 1.52 on also the totals. A
+ * client of 1.52 or later that sets `verbose` knows the totals, and gets only those.
  */
 export const diskUsage = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const level = yield* ApiLevel

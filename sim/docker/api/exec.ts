@@ -14,7 +14,7 @@ import type { ExecInstance, LocalEngine } from "./local-engine.ts"
 
 const instances_max = 100
 
-/** `docker exec` in simulated containers. attachment.ts starts them. */
+/** The routes of `docker exec` in simulated containers. The route that starts an exec is in attachment.ts. */
 export const execRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("POST", "/containers/:name/exec", (call) =>
     Effect.gen(function* () {

@@ -13,7 +13,7 @@ import { archivePieces, digestOf, sizeOf } from "../files/layer-archive.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { inTurns } from "./turns.ts"
 
-/** Changes an engine's images. Errors: 500 in the engine's words. */
+/** Sends a request that makes, loads, pushes or removes an image. Errors: 500 in the engine's words. */
 export const askImages = Effect.fnUntraced(function* (
   engine: LocalEngine,
   request: Exclude<ImageRequest, { readonly op: "pull" | "tag-image" }>,

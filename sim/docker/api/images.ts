@@ -112,7 +112,10 @@ const push = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   ])
 })
 
-/** `docker rmi`: removes one of an image's names. The image goes with its last name, unless a container uses it. */
+/**
+ * `docker rmi`: removes one of an image's names. The image goes with its last name. Without `force`, that is refused
+ * while a container uses the image.
+ */
 const remove = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const name = call.param("*")
   const { Id, References } = yield* findImage(engine, name)

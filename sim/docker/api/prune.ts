@@ -60,7 +60,7 @@ const pruneImages = Effect.fnUntraced(function* (gateway: Gateway, engine: Local
   return json({ ImagesDeleted: orNull(removed), SpaceReclaimed: before - layersSize(engine.images()) })
 })
 
-/** Removes unused volumes, except for the cluster's data. */
+/** Removes unused anonymous volumes, and with the filter `all` named ones too. The cluster's data is spared. */
 const pruneVolumes = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const { chosen, all } = yield* volumeChoiceOf(call, gateway.local().now)
   const used = new Set(engine.containers().flatMap(({ Volumes }) => Volumes))

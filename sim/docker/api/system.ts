@@ -9,7 +9,7 @@ import { diskUsage } from "./disk-usage.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { search } from "./registry.ts"
 
-/** The remaining routes that the docker command uses. */
+/** The routes of `docker system df`, `docker login` and `docker search`. */
 export const systemRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/system/df", (call) => diskUsage(gateway, engine, call)),
   route("POST", "/auth", (call) => login(engine, call)),

@@ -16,8 +16,8 @@ import { SealedSecrets, withoutSecrets } from "./sealed-secrets.ts"
 type Lists = ReadonlyArray<ReadonlyArray<unknown>>
 
 /**
- * The size from which the file is not written after every step, which would delay the daemon's heartbeats. Each such
- * amount adds a pause of a second.
+ * The size from which the file is not written after every step, which would delay the daemon's heartbeats. Saving then
+ * pauses for a second per `large_bytes` of the file.
  */
 const large_bytes = 8 * 1024 * 1024
 

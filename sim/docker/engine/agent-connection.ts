@@ -52,7 +52,10 @@ const slowDownload_ms = seconds(60)
  */
 export class AgentConnection {
   readonly projectFiles: ProjectFiles
-  /** The pulls in progress, by the number of their command. A download that is slow or has stalled has an end. */
+  /**
+   * The pulls in progress, by the number of their command. `until` is when the wait for a slow or stalled download
+   * ends.
+   */
   readonly pulls = new Map<number, { readonly image: string; readonly until?: Instant }>()
   readonly #engine: EngineParts
   /** The injected errors for the next commands of each kind. */

@@ -36,7 +36,7 @@ export interface HostSize {
   readonly GenericResources?: ReadonlyArray<GenericResource>
   /** Engine labels, for constraints such as engine.labels.disk==ssd. */
   readonly labels?: Readonly<Record<string, string>>
-  /** Plugins of its engine beside those that come with Docker. */
+  /** The plugins of the host's engine, besides those that come with Docker. */
   readonly plugins?: ReadonlyArray<Plugin>
 }
 

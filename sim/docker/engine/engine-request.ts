@@ -9,8 +9,8 @@ import type { InstalledPlugin } from "./plugin.ts"
 import type { LocalVolume } from "./volumes/mounts.ts"
 
 /**
- * A request to a simulated engine from its agent or an API client, as plain JSON. Each has one `Outcome`. The caller
- * chooses the IDs.
+ * A request to a simulated engine from its agent or an API client, as plain JSON. Each has one outcome, a
+ * `ReplyOrError`. The caller chooses the IDs of execs and connections, and may choose that of a container.
  */
 export type EngineRequest =
   /**

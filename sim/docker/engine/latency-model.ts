@@ -4,7 +4,10 @@ import type { EngineCommand } from "../../../nodes/engine/engine.ts"
 import type { ImageRequestHandler } from "./images/image-request-handler.ts"
 import { defaultLatencies, drawSpan, type Latencies } from "./latencies.ts"
 
-/** Commands that take time: all but `hook`, which takes as long as its program, `fence`, and those that pause or stop another. */
+/**
+ * The commands that take a drawn time. A `hook` takes as long as its program instead. `fence`, `activity` and the
+ * commands that pause or stop another command take no time.
+ */
 export type LaterCommand = Exclude<
   EngineCommand,
   { readonly op: "logs-pause" | "logs-stop" | "pull-stop" | "hook" | "fence" | "activity" }

@@ -3,7 +3,7 @@ export interface CommandLine {
   /** The options by letter or long name. One without a value has "". */
   readonly options: ReadonlyMap<string, string>
   readonly operands: ReadonlyArray<string>
-  /** The options in their order, also those that are repeated. */
+  /** The long options and the short ones with a value, in their order and with repetitions. */
   readonly given?: ReadonlyArray<readonly [name: string, value: string]>
 }
 

@@ -96,7 +96,7 @@ export interface SimulatedEngineOptions {
   readonly size?: HostSize
   /** The engine's share of the real computer's memory. By default, it shares that with no other engine. */
   readonly budget?: EngineBudget
-  /** The state on disk after a crash. Containers that were running have exited with 137. */
+  /** The state on disk to start from. Without `liveRestore`, the containers that were running have exited with 137. */
   readonly restored?: DurableEngine
   /** A container's network. Without one, network programs succeed silently. */
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
@@ -122,8 +122,8 @@ export interface SimulatedEngineOptions {
 type Due = RuntimeEvent | CommandDue | { readonly kind: "attach-timeout" }
 
 /**
- * A deterministic container engine that runs nothing: images, latencies, exit codes and errors are like a real engine's
- * and follow from a seed.
+ * A deterministic container engine that starts no real process. Its images, latencies, exit codes and errors are like a
+ * real engine's and follow from a seed.
  */
 export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> {
   readonly #registries: RegistryClient

@@ -37,12 +37,13 @@ interface Location {
   readonly entry: Entry | undefined
 }
 
-/** Linux's limits for the links followed in one path, and for the bytes of a path. */
+/** Linux's limit on the links that are followed in one path. */
 const links_max = 40
 const path_max = 4_096
 
 /**
- * The files of a container as its processes see them: mounts, symbolic links and permissions. All paths are absolute. Every method throws SystemError.
+ * The files of a container as its processes see them: mounts, symbolic links and permissions. All paths are absolute. A
+ * method that fails throws SystemError.
  *
  * @example new FileSystem([{ path: "/", tree: new FileTree() }], () => 0).write("/motd", "hello\n")
  */

@@ -23,7 +23,7 @@ const names = new Set(
   ),
 )
 
-/** The limits of a Dockerfile: its length, and the number of its instructions. */
+/** The most characters in a Dockerfile. */
 const text_max = 2 ** 20
 const instructions_max = 2_000
 
@@ -114,7 +114,7 @@ function flagError({ name, source }: Instruction, hasOwnSyntax: boolean): string
   return undefined
 }
 
-/** Checks the number of an instruction's arguments. */
+/** What an instruction requires, in Docker's words, if `count` arguments are too few for it. */
 function argumentsOf(name: string, count: number): string | undefined {
   if (/^(ADD|COPY)$/.test(name) && count < 2)
     return count === 0

@@ -80,7 +80,7 @@ export interface Command {
   readonly heard: (print: Print) => void
 }
 
-/** The prefix of the engine's error. */
+/** The prefix of the engine's error for a command that cannot be started. */
 const cannotStart =
   "failed to create task for container: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: "
 

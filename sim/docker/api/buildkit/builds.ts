@@ -13,7 +13,7 @@ import { sendArchive, sendFiles } from "./send-files.ts"
 import { check, type SolveFailure, solve } from "./solve.ts"
 import type { BuiltStage } from "./stage.ts"
 
-/** How many builds are remembered, and how many clients may offer their files. */
+/** How many builds are remembered. */
 const builds_max = 100
 const sessions_max = 200
 
@@ -129,7 +129,7 @@ export class Builds {
     )
   }
 
-  /** Runs the request's exporters on a result, and returns their response. */
+  /** Runs the request's first exporter on a result, and returns its response. */
   export(ref: string, result: string): Effect.Effect<ReadonlyMap<string, string>, GrpcFailure> {
     return Effect.gen({ self: this }, function* () {
       const { progress, results, request } = this.get(ref)

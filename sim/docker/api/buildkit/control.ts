@@ -60,7 +60,7 @@ export const controlMethods = (builds: Builds): Readonly<Record<string, Method>>
           return yield* Effect.fail({ message })
         }
         yield* Deferred.succeed(build.request, asked)
-        // Clients that name no frontend ask for one themselves, and return what it gives.
+        // A client that names no frontend calls one through the gateway, and then passes its result to `Return`.
         const result = yield* frontend ? builds.solve(ref, attributes) : Deferred.await(build.returned)
         return encode(SolveResponse, { exporterResponse: yield* builds.export(ref, result) })
       }).pipe(Effect.ensuring(Effect.suspend(() => endOf(builds, request)))),

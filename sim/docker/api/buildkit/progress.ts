@@ -3,7 +3,7 @@ import type { Print } from "../../engine/containers/program.ts"
 import { StatusResponse } from "./messages.ts"
 import { type Draft, encode } from "./protobuf.ts"
 
-/** Limit of the progress that is kept for clients that subscribe late. */
+/** The most bytes of progress that a build reports. All of it is kept for late subscribers, so the rest is dropped. */
 const told_max = 16 * 2 ** 20
 
 /** Converts milliseconds since 1970 to a protobuf timestamp. */

@@ -32,7 +32,7 @@ interface Arrival {
   readonly chunks: Array<Uint8Array>
 }
 
-/** Go's os.FileMode: the kind of a file in the upper bits. */
+/** Whether an entry is a folder. Go's os.FileMode has the kind of a file in its upper bits. */
 const isFolder = ({ mode }: Stat): boolean => mode >= 2 ** 31
 const isLink = ({ mode }: Stat): boolean => (mode & (2 ** 27)) !== 0
 /** Whether an entry is a regular file, and not a device, a pipe or a socket. */

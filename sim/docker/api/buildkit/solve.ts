@@ -19,7 +19,7 @@ const valuesOf = (attributes: ReadonlyMap<string, string>, prefix: string): Read
     [...attributes].flatMap(([key, value]) => (key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [])),
   )
 
-/** Builds the client's Dockerfile, and returns its last stage. */
+/** Builds the client's Dockerfile, and returns its target stage, which by default is the last one. */
 export const solve = (build: Solve): Effect.Effect<BuiltStage, SolveFailure> =>
   Effect.gen(function* () {
     const { attributes } = build

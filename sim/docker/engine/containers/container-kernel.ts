@@ -116,8 +116,8 @@ export function bootKernel(
 }
 
 /**
- * Whether all of a container's files are known, because its image has no application of its own. A stack's bare `node`
- * may stand for one, or mount it from a real host.
+ * Whether all of a container's files are known, because its image has no application of its own. That is not certain
+ * for a task, whose bare `node` image may stand for an application's image, or mount the application from a real host.
  */
 const hasAllFiles = (container: SimulatedContainer): boolean =>
   /^(node|python|alpine|debian|ubuntu)([:@]|$)/.test(baseOf(container)) && !isLoose(container)

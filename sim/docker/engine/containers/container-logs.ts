@@ -160,7 +160,10 @@ export class ContainerLogs {
   }
 }
 
-/** The longest line. Longer ones are split, as the json-file driver does. */
+/**
+ * The most bytes of an unfinished line that wait for its end. A longer one becomes an entry at once, as with the
+ * json-file driver.
+ */
 const line_max = 16_384
 
 const sizeOf = (entries: ReadonlyArray<LogEntry>): number =>

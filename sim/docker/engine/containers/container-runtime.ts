@@ -95,7 +95,10 @@ export class ContainerRuntime {
     return this.#pid
   }
 
-  /** Live restore: replays a container up to now, and keeps only its output. */
+  /**
+   * Resumes a container after a live restore, by replaying its program up to now. What the replay writes to files is
+   * undone.
+   */
   resume(now: Instant, container: SimulatedContainer): void {
     const { Id, State } = container
     this.#pid = Math.max(this.#pid, State.Pid)

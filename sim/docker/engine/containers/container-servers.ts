@@ -38,8 +38,9 @@ interface EngineParts {
 const gateway = "172.17.0.1"
 
 /**
- * A stand-in for a user's own program that cannot run, so that it does not pass for working. Only its container's own
- * health check passes, so that other services start.
+ * The application that responds in place of a user's own program that cannot run. It responds with 501, so that the
+ * program does not pass for working. Requests from loopback get 200, so that the container's health check passes and
+ * other services start.
  */
 const standIn = (
   { Base, Name }: SimulatedContainer,

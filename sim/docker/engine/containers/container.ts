@@ -31,7 +31,7 @@ export interface SimulatedContainer {
   readonly Volumes: ReadonlyArray<string>
   /** What the image's own server writes when it starts. */
   readonly Banner?: string
-  /** The image's startup time and defect, as in ImageBehaviour. */
+  /** The time from the container's start until it accepts connections: its image's `startup_ms`. */
   readonly StartupMillis?: Millis
   readonly Defect?: NonNullable<ImageBehaviour["defect"]>
   /** Whether the container is a task that fails where a real one would. */
@@ -69,7 +69,10 @@ export interface ContainerState {
   readonly RestartCount?: number
   /** Whether the container is connected to `fenceNetwork`. */
   readonly IsFenced?: true
-  /** The container's address in each network of the engine, and its ports on the host, while it runs. */
+  /**
+   * A standalone container's address in each of its networks. Like `Ports`, it is set at a start, and is still there
+   * after the exit, when the addresses are no longer in use.
+   */
   readonly Addresses?: ReadonlyArray<EndpointAddress>
   readonly Ports?: ReadonlyArray<PortConfig>
 }
@@ -163,7 +166,7 @@ export function shouldRestart({ Settings, State }: SimulatedContainer, exitCode:
 export const restartDelay = ({ State }: SimulatedContainer): Millis =>
   Math.min(60_000, 100 * 2 ** (State.RestartCount ?? 0))
 
-/** The registry image that determines its programs' behaviour, or "". */
+/** The registry image that determines how a container's programs behave, or "". */
 export const baseOf = ({ Base, Image }: Pick<SimulatedContainer, "Base" | "Image">): string => Base ?? Image
 
 /** A container's command line as clients see it, even for a server that is known only by its image. */

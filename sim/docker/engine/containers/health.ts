@@ -12,7 +12,7 @@ const defaultInterval_ms = 30_000
 const defaultStartInterval_ms = 5_000
 const defaultTimeout_ms = 30_000
 
-/** How many results are kept, and how many characters of each one's output. */
+/** How many results of a health check are kept. */
 const results_max = 5
 const output_max = 4_096
 

@@ -81,5 +81,7 @@ export function hasKnownPorts(container: SimulatedContainer): boolean {
   return isStock && !/PORT/.test(String(Env)) && known.test(repository)
 }
 
-/** From version 18 on, Postgres keeps its data in another folder than the catalogue's image declares. */
+/**
+ * Whether an image is Postgres 18 or later, which keeps its data in another folder than the catalogue's image declares.
+ */
 export const hasVersionedData = (base: string): boolean => /^postgres:(1[89]|latest|alpine)/.test(base)

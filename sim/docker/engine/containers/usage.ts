@@ -3,7 +3,7 @@ import type { Kernel } from "../../kernel/kernel.ts"
 
 /** What a container uses, as `docker stats` reports it. Programs that are not simulated use no CPU. */
 export interface Usage {
-  /** CPU time since it started. */
+  /** The CPU time since the container started. */
   readonly cpu_ms: Millis
   readonly memoryBytes: number
   readonly pids: number

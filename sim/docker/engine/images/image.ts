@@ -44,7 +44,7 @@ const ImageFile = Schema.Struct({
   config: Schema.optionalKey(ImageSettings),
   rootfs: Schema.Struct({ type: Schema.String, diff_ids: Schema.Array(Schema.String) }),
   history: Schema.optionalKey(Schema.Array(HistoryEntry)),
-  /** The base image, which determines its programs' behaviour. */
+  /** The base image, which determines how this image's programs behave. */
   "drydock.base": text,
   /** Whether the image is a step of a build, cached for the next build. */
   "drydock.cache": Schema.optionalKey(Schema.Boolean),
@@ -84,7 +84,7 @@ export interface SimulatedImage {
 
 export const sha256 = (data: string | Uint8Array): string => `sha256:${createHash("sha256").update(data).digest("hex")}`
 
-/** Longest description, and most layers, that an image may have; 127 is overlay2's limit, too. */
+/** The most characters in an image's description. The limit on its layers, below, is that of overlay2. */
 const text_max = 2 ** 20
 const layers_max = 127
 

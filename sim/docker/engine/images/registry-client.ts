@@ -194,7 +194,7 @@ interface Manifest {
   readonly layers?: ReadonlyArray<{ readonly digest: string }>
 }
 
-/** What official images are built on, and how: the words after the version in their tags. */
+/** A pattern for the words after the version in an official image's tag, such as "alpine" or "slim". */
 const variant =
   "alpine[\\d.]*|slim|bookworm|bullseye|buster|trixie|perl|otel|glibc|musl|uclibc|backports|trixie-slim|bookworm-slim|\\d{8}"
 
@@ -224,7 +224,11 @@ const isMisspeltWord = (word: string): boolean =>
 const farVersion =
   /^((node|python|golang|ruby|rust|php|mysql|mariadb|mongo|rabbitmq|memcached):([6-9]\d|\d{3})|python:3\.[5-9]\d)([.-]|$)/
 
-/** Whether a registry has a tag. Other repositories have every tag except misspelt ones and those starting with "nosuch". */
+/**
+ * Whether a registry has a tag. The repositories in `wellKnown` have only the tags that match their pattern, and the
+ * others have any tag. Three kinds never exist: tags that start with "nosuch", versions in `farVersion`, and misspelt
+ * tags of official images.
+ */
 const isTagOf = (repository: string, tag: string): boolean =>
   !/^no-?such/i.test(tag) &&
   !farVersion.test(`${repository}:${tag}`) &&

@@ -30,7 +30,10 @@ export interface DataPlaneOptions {
   readonly now: () => Instant
   readonly after: (delay_ms: Millis, act: () => void) => void
   readonly hosts: () => ReadonlyArray<DataPlaneHost>
-  /** Whether packets get from one host to another, and how long the next one takes (undefined if it is lost). */
+  /**
+   * Whether packets get from one host to another. `packet_ms` returns how long the next one takes, or undefined if it
+   * is lost.
+   */
   readonly passes: (from: string, to: string) => boolean
   readonly packet_ms: (from: string, to: string) => Millis | undefined
   /** Whether a stand-in's page says which server it stands for, because nothing else tells the user. */
@@ -229,7 +232,7 @@ export class DataPlane {
     return {
       passes: () => this.#passes(path),
       isCutOff() {
-        // The node that has chosen the task has the rules.
+        // Whether the task is cut off depends on the view of the node that has chosen it.
         const { via, from } = path
         const taskId = server?.Request.labels[taskIdLabel]
         if (taskId === undefined || (via ?? from) === to) return false

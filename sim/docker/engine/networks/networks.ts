@@ -163,7 +163,10 @@ export interface EndpointAddress {
   readonly AttachmentID?: string
 }
 
-/** The first free address after the gateway. Undefined if the subnet is full or there is none. */
+/**
+ * A new endpoint with the `wanted` address, or else the first free one. Undefined if the wanted address is taken or the
+ * range is full. On a network without a subnet, the endpoint has no address.
+ */
 export function newAddress(
   network: LocalNetwork,
   taken: ReadonlySet<string>,

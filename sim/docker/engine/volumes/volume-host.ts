@@ -71,7 +71,7 @@ export interface SimulatedVolumesOptions {
 type Emit = (event: VolumeEvent | MarksListed) => void
 type Command<Op> = Extract<VolumeCommand, { readonly op: Op }>
 
-/** The time of a pass apart from its bytes, and the bytes that a link carries in a millisecond. */
+/** The fixed time that each pass of a copy takes. The time for its bytes is added to that. */
 const pass_ms = 400
 const link_bytesPerMs = 25_000
 const command_ms = 5
