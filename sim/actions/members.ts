@@ -98,7 +98,7 @@ export interface MemberActions {
   /** The member's process is frozen until `resume`, as under a debugger. */
   pause: OnMember
   resume: OnMember
-  /** Conditions for one direction between two members, until everything is healed. */
+  /** Conditions for one direction between two members, until all faults end. `heal` does not end them. */
   link: OnLink & { readonly conditions: Partial<Conditions> }
   "disk-full": OnMember & { readonly full: boolean }
   disk: OnMember & { readonly conditions: Partial<DiskConditions> }

@@ -32,8 +32,7 @@ export interface Userland {
 let current: Userland | undefined
 
 /**
- * The userland, which is loaded when the first container runs a program. Containers that only serve or sleep never need
- * it.
+ * The userland, which is loaded at its first use, such as when a container runs a program or a client connects to one.
  */
 export function userland(): Userland {
   current ??= loadUserland<Userland>()

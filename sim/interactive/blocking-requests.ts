@@ -43,7 +43,10 @@ export class BlockingRequests extends ClusterRequests {
     }
   }
 
-  /** A builder waits for the end of a `RUN` without any request, so time has to pass for that here. */
+  /**
+   * Sends a request to a host's engine. After the start of a build step, it lets time pass, because a builder waits for
+   * the end of a `RUN` without any request.
+   */
   override engineRequest(host: Host, request: EngineRequest): Effect.Effect<Answer<unknown>> {
     const answer = super.engineRequest(host, request)
     if (request.op !== "start") return answer

@@ -15,7 +15,7 @@ import { HostGateways } from "./host-gateways.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 import { PastClusters } from "./past-clusters.ts"
 
-/** Longest step: a minute of virtual time takes well under a second to compute. */
+/** The most virtual time that one step may ask for. A minute takes well under a second to compute. */
 const longestStep_ms = 60_000
 
 /** Where the APIs of a simulated cluster's hosts can be reached. */

@@ -8,7 +8,7 @@ import { Sequel } from "../session/replay.ts"
 import type { Entry } from "../session/session.ts"
 import { ClusterRequests } from "./cluster-requests.ts"
 
-/** Longest sleep between events: the longest that a request waits for its first event. */
+/** The longest sleep between events. It bounds how long a new request waits for its first event. */
 const maxSleep_ms = 10
 
 /** Longest wall-clock time to catch up with. More than that is skipped, as after a laptop's sleep or a debugger. */
@@ -146,7 +146,7 @@ export class PacedCluster extends ClusterRequests {
     return Effect.flatMap(this.catchUp, () => (this.session.apply(input) ? Effect.void : Effect.never))
   }
 
-  /** Each event runs in an Effect of the pump, so a microtask comes after it. */
+  /** Runs `act` after the current event. A microtask is enough, because events run synchronously. */
   defer(act: () => void): void {
     queueMicrotask(act)
   }

@@ -7,7 +7,7 @@ export interface Conditions {
   readonly loss: number
   /** The probability that a message arrives twice. */
   readonly duplication: number
-  /** The probability that a message takes `extra_ms` longer. */
+  /** The probability that a message takes `extra_ms_min` to `extra_ms_max` longer. */
   readonly delay: number
   readonly extra_ms_min: number
   readonly extra_ms_max: number

@@ -2,7 +2,7 @@
 export class SkewedClock {
   readonly #now: () => number
   #rate = 1
-  /** Clock time at `#since`, as a fraction, so that rounding errors do not add up. */
+  /** What the clock showed at `#since`. It is not rounded, so that rounding errors do not add up. */
   #shown: number
   #since: number
 

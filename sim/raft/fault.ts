@@ -40,14 +40,17 @@ interface RaftActions extends MemberActions {
   "mute-leader": NoArguments
   /** The leader's messages are lost, and replies take `late_ms` to reach it, by when another member may lead. */
   "late-leader": { readonly late_ms: number }
-  /** The leader's clock almost stops, as on a suspended machine, so it sends no heartbeat. */
+  /** The leader is cut off, and its clock almost stops for `for_ms`, as on a suspended machine. */
   "stall-leader": { readonly for_ms: number }
   bridge: OnMember
   chain: NoArguments
   network: { readonly conditions: Partial<Conditions> }
-  /** Conditions for the disk of whichever member leads, until all is healed. */
+  /** Conditions for the disk of whichever member leads, until all faults end. */
   "leader-disk": { readonly conditions: Partial<DiskConditions> }
-  /** Until all is healed, some appends have only their first entries, or none: the paper lets a leader send as few as it likes. */
+  /**
+   * Until all faults end, some appends have only their first entries, or none: the paper lets a leader send as few as
+   * it likes.
+   */
   "short-appends": NoArguments
   /** Damages the member's disk. The member never starts again. */
   damage: OnMember & { readonly damage: Damage }

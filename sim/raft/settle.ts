@@ -51,7 +51,7 @@ export function settle(
   return Result.succeed({ elected_ms, written_ms: cluster.now - start - elected_ms })
 }
 
-/** The members that must follow, if all of them do. */
+/** The members that must follow the leader, including the leader itself. Undefined unless all of them do. */
 function followersOf(
   cluster: RaftCluster,
   core: ReadonlyArray<MemberId> | undefined,

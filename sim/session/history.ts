@@ -14,7 +14,7 @@ export interface HistoryOptions {
   readonly options: SessionOptions
   /** The session's inputs. The list may grow. */
   readonly entries: ReadonlyArray<Entry>
-  /** A replay to reuse, at any moment. */
+  /** An existing replay to reuse. It may stand at any moment. */
   readonly first?: Replay
   /** API addresses and speed, which a replay does not know. */
   readonly status: () => Omit<StatusExtra, "events_max">
@@ -59,8 +59,7 @@ export class History {
   }
 
   /**
-   * Replays up to a target. `backTo` is set if that is an event before the last one seen, and the states before it are
-   * then kept.
+   * Replays up to a target. When stepping back, `backTo` is the target's event, and the states just before it are kept.
    */
   *#seek(target: Target, backTo: number | undefined): Generator<void, PastCluster> {
     const first = backTo === undefined ? target : { event: Math.max(0, backTo - frames_max + 1) }

@@ -92,7 +92,7 @@ export class SessionLog {
     return this.#entries
   }
 
-  /** The moment of the first missing input; undefined if it is complete. */
+  /** The moment of the first input that was dropped. Undefined if the log is complete. */
   get fullAt(): Moment | undefined {
     return this.#fullAt
   }

@@ -65,7 +65,7 @@ export class Session extends Simulation {
     return { event: processed, at: now }
   }
 
-  /** The swarm as it was at the last input, also while no manager has it open. */
+  /** The swarm's object. While no manager has its store open, this is the last one that was seen. */
   get swarm(): SwarmObject | undefined {
     const [now] = this.world.bestStore()?.all("clusters") ?? []
     this.#swarm = now ?? this.#swarm

@@ -30,7 +30,10 @@ export interface SimulatedClient {
 /** The members' limits. They are small, so that short runs take, send and restore snapshots. */
 const limits = { snapshotInterval_entries: 3, tail_entries: 0, snapshotChunk_bytes: 512 }
 
-/** The members of a machine and their clients, in virtual time. Cuts separate members; clients reach all that run. */
+/**
+ * The members of a machine and their clients, in virtual time. Network faults affect only the links between members:
+ * clients reach every running member.
+ */
 export class Group {
   readonly queue = new EventQueue()
   readonly hosts: ReadonlyArray<Host>

@@ -11,8 +11,8 @@ import { shown } from "../cluster/arguments.ts"
 const faultKinds = ["crash", "partition", "freeze", "link", "disk", "clock", "answer"] as const
 
 /**
- * The kinds of faults: those of `drydock/chaos`, without `transfer`. With `answer`, a client's call takes effect, and
- * its answer is lost.
+ * The kinds of faults. All but `answer` are also kinds of `drydock/chaos`. With `answer`, a client's call takes effect,
+ * and its answer is lost.
  */
 export type MachineFaultKind = (typeof faultKinds)[number]
 

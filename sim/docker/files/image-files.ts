@@ -176,7 +176,7 @@ function skeleton({ id, name, version, shell }: Distribution): ReadonlyMap<strin
     file(users.map(([user, uid, home, sh]) => `${user}:x:${uid}:${uid}:${user}:${home}:${sh}\n`).join("")),
   )
   layer.set("/etc/group", file(users.map(([user, uid]) => `${user}:x:${uid}:\n`).join("")))
-  // What an engine mounts in every container.
+  // These empty files are the mount points of those that an engine mounts in every container.
   for (const name of ["hostname", "hosts", "resolv.conf"]) layer.set(`/etc/${name}`, file(""))
   layer.set("/etc/shadow", file(users.map(([user]) => `${user}:*:19000:0:99999:7:::\n`).join(""), { mode: 0o640 }))
   if (id === "") return layer

@@ -10,7 +10,7 @@ const shellImage = (repository: string, shell: string, size: number): ImageBehav
 
 const entrypoint = ["docker-entrypoint.sh"]
 
-/** The images whose behaviour is well known. All others exist, whatever their tag, and run until they are stopped. */
+/** The images whose behaviour is well known. Most others exist too, and run until they are stopped. */
 export const wellKnownImages: ReadonlyArray<ImageBehaviour> = [
   shellImage("busybox", "sh", 4_260_000),
   shellImage("alpine", "/bin/sh", 7_800_000),

@@ -5,7 +5,7 @@ export interface Distribution {
   /** The distribution's ID in /etc/os-release, or "" if it has no such file. */
   readonly id: string
   readonly name: string
-  /** Version numbers by code name. The first is that of a tag that names none. */
+  /** Version numbers by code name. The first one applies if an image's tag names no release. */
   readonly releases: Readonly<Record<string, string>>
   readonly shell: string
   /** The distribution's programs, by folder. */

@@ -5,7 +5,10 @@ import { builtOnPostgres } from "./table.ts"
 
 /** What is known about an image. A fact that is left out is unknown, not false. */
 export interface KnownImage {
-  /** "none": replicas are interchangeable. "own": each has its own data. "replicated": replicas can form a cluster. */
+  /**
+   * What state the server keeps. "none": replicas are interchangeable. "own": each has its own data. "replicated":
+   * replicas can form a cluster.
+   */
   readonly state?: "none" | "own" | "replicated" | undefined
   readonly role?: "proxy" | "cache" | "swarm tool"
   /** The folder with data that must outlive a container. */

@@ -18,7 +18,7 @@ export class Socket extends OpenFile {
   #isClosed = false
   /** Whether data was sent to this end during a partition. */
   #isStalled = false
-  /** Whether the other end's half-close and close have arrived. */
+  /** Whether the other end's half-close has arrived. `#isReset` says the same of its close. */
   #hasEnded = false
   #isReset = false
   #route: Route | undefined

@@ -11,7 +11,7 @@ import {
   StateMachineSafety,
 } from "./safety.ts"
 
-/** New instances of all checkers, for one run. */
+/** New instances of the default checkers, for one run. `ruleCheckers` has further ones. */
 export const allCheckers = (): ReadonlyArray<Checker> => [
   new ElectionSafety(),
   new LeaderAppendOnly(),

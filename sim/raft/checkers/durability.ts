@@ -10,7 +10,7 @@ import type {
 } from "../../../raft/index.ts"
 import type { Checker, MemberView, Observation } from "../observation.ts"
 
-/** A committed entry is durable on a quorum; in a joint configuration, on both. */
+/** A committed entry is durable on a quorum; in a joint configuration, on a quorum of each set of voters. */
 export class CommittedIsDurable implements Checker {
   readonly name = "committed is durable"
   /**

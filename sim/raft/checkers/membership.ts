@@ -10,7 +10,7 @@ import type { Checker, MemberView, Observation } from "../observation.ts"
 /** A removed ID is in no later configuration, and a stopped member has no outputs. */
 export class RemovedStaysRemoved implements Checker {
   readonly name = "removed stays removed"
-  /** Index of the first configuration without the member. */
+  /** For each removed member, the index of the first committed configuration that was seen without it. */
   readonly #removed = new Map<MemberId, Index>()
   readonly #stopped = new Set<MemberId>()
 
@@ -67,8 +67,8 @@ function isThere({ log }: MemberView, configuration: ConfigurationData, index: I
 }
 
 /**
- * A leader changes the members only after it has committed an entry of its term. Before, another leader's change may
- * still win, and their majorities need not overlap.
+ * A leader changes the members only after it has committed an entry of its term. Until then, another leader's change
+ * may still win, and the majorities of the two changes need not overlap.
  */
 export class ChangeAfterCommit implements Checker {
   readonly name = "change after a commit"

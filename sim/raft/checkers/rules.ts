@@ -141,7 +141,7 @@ export class ReadsAreConfirmed implements Checker {
   readonly name = "reads are confirmed"
   readonly #askedAt = new Map<ReadContext, number>()
   readonly #beatAt = new Map<MemberId, number>()
-  /** Until when each configuration was in use at a leader, by term and index. */
+  /** For each configuration, by term and index, the number of the last event in which a leader used it. */
   readonly #used = new Map<number, { until: number; readonly configuration: ConfigurationData }>()
   #events = 0
 
@@ -173,7 +173,10 @@ export class ReadsAreConfirmed implements Checker {
   }
 }
 
-/** Members change one step at a time, with quorums that overlap, and a member uses those of its log or snapshot (§6). */
+/**
+ * The configuration changes one step at a time, with quorums that overlap, and each member uses the configuration in
+ * its log or snapshot (§6).
+ */
 export class ChangeRules implements Checker {
   readonly name = "rules of membership changes"
   readonly #before = new Map<MemberId, RaftStatus>()
@@ -209,7 +212,7 @@ function checkInUse({ id, log }: MemberView, { configuration }: RaftStatus): str
   return `member ${id} uses other members than its snapshot and log have`
 }
 
-/** New instances of these checkers, for one run. */
+/** New instances of the checkers of Raft's rules, for one run. */
 export const ruleCheckers = (): ReadonlyArray<Checker> => [
   new VotingRules(),
   new ReplicationRules(),

@@ -18,7 +18,7 @@ export class ElectionSafety implements Checker {
 /** A leader never overwrites or deletes entries of its log; it only appends (figure 3, Leader Append-Only). */
 export class LeaderAppendOnly implements Checker {
   readonly name = "leader append-only"
-  /** Terms of the present leaders. */
+  /** The term of each member that leads at present. */
   readonly #leading = new Map<MemberId, Term>()
 
   observe(event: Observation): string | undefined {

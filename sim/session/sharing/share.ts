@@ -17,7 +17,7 @@ interface Fact {
 
 /**
  * A run without its secrets, for sharing. What is removed may have affected the run, so the cleaned inputs are applied
- * to a new session. That session is what is shared, and repeating it gives the same result.
+ * to a new session. The run of that session is shared, so repeating it gives the same result.
  */
 export function sharedRun(run: Run): Run {
   const { entries, acts, end, from } = run

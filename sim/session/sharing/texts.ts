@@ -66,8 +66,8 @@ export class Texts {
   #known: ReadonlyArray<string> = []
 
   /**
-   * Adds secrets that are then hidden everywhere. Short and ordinary words are skipped: they would hide half of the
-   * run.
+   * Adds secrets that are then hidden everywhere. Those that are short, or have only letters or only digits, are
+   * skipped: they would hide half of the run.
    */
   know(secrets: Iterable<string>): void {
     const more = [...secrets].filter((secret) => secret.length >= 6 && !/^([A-Za-z]+|\d+)$/.test(secret))

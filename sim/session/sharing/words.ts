@@ -24,7 +24,7 @@ export function isHarmless(word: string): boolean {
 }
 
 /**
- * Whether letters look like words: capitals only begin words, or make up all of it. `DNSConfig` and `HTTP` do, `qZKwVB`
+ * Whether letters look like words: either all or at most half of them are capitals. `DNSConfig` and `HTTP` do, `qZKwVB`
  * does not.
  */
 const isSpoken = (letters: string): boolean =>

@@ -143,7 +143,10 @@ export class ContainerRuntime {
     else this.#probed(now, id, run, undefined)
   }
 
-  /** Whether the container's program accepts connections by now, at a port of its own or those that its image is known for. */
+  /**
+   * Whether the container's program accepts connections by now: at this port or, with `true`, at the ports that its
+   * image is known for.
+   */
   serves(now: Instant, id: string, port: number | true = true): boolean {
     return this.#runs.get(id)?.serves(now, port) === true
   }
