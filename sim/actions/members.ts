@@ -83,7 +83,7 @@ export interface MemberActions {
   "crash-leader": NoArguments
   crash: OnMember
   start: OnMember
-  /** A crash and an immediate start: memory is lost, and no other member notices. */
+  /** A crash and an immediate start, so the member loses its memory but is never down. */
   restart: OnMember
   "start-all": NoArguments
   "restart-all": NoArguments
@@ -98,7 +98,7 @@ export interface MemberActions {
   /** The member's process is frozen until `resume`, as under a debugger. */
   pause: OnMember
   resume: OnMember
-  /** Conditions for one direction between two members, until everything is healed. */
+  /** Conditions for one direction between two members, until all faults end. `heal` does not end them. */
   link: OnLink & { readonly conditions: Partial<Conditions> }
   "disk-full": OnMember & { readonly full: boolean }
   disk: OnMember & { readonly conditions: Partial<DiskConditions> }

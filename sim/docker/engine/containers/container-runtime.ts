@@ -95,7 +95,10 @@ export class ContainerRuntime {
     return this.#pid
   }
 
-  /** Live restore: replays a container up to now, and keeps only its output. */
+  /**
+   * Resumes a container after a live restore, by replaying its program up to now. What the replay writes to files is
+   * undone.
+   */
   resume(now: Instant, container: SimulatedContainer): void {
     const { Id, State } = container
     this.#pid = Math.max(this.#pid, State.Pid)
@@ -140,7 +143,10 @@ export class ContainerRuntime {
     else this.#probed(now, id, run, undefined)
   }
 
-  /** Whether the container's program accepts connections by now, at a port of its own or those that its image is known for. */
+  /**
+   * Whether the container's program accepts connections by now: at this port or, with `true`, at the ports that its
+   * image is known for.
+   */
   serves(now: Instant, id: string, port: number | true = true): boolean {
     return this.#runs.get(id)?.serves(now, port) === true
   }
