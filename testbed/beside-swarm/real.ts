@@ -14,9 +14,13 @@ import { stackName } from "./stack-file.ts"
 
 /** Each scenario gets a new swarm, because a node remembers its failures. */
 export async function playOnDocker(scenario: Scenario): Promise<Outcome> {
-  // The engines inherit it. They have no registry.
-  process.env.DOCKER_SERVICE_PREFER_OFFLINE_IMAGE = "1"
-  const fleet = await startFleet({ as: "swarm", managers: scenario.managers, workers: 3 - scenario.managers })
+  const fleet = await startFleet({
+    as: "swarm",
+    managers: scenario.managers,
+    workers: 3 - scenario.managers,
+    // The engines have no registry.
+    engineEnv: { DOCKER_SERVICE_PREFER_OFFLINE_IMAGE: "1" },
+  })
   try {
     return await play(new RealSwarm(fleet), scenario)
   } finally {
