@@ -20,7 +20,7 @@ describe("nodes", () => {
     "GET /tasks": { body: [] },
   }
 
-  it("are listed by name, with a star at the one that answers", async () => {
+  it("are listed by name, with a star at the current node", async () => {
     expect((await drydock(["node", "ls"], routes)).stdout).toBe(
       "ID                            HOSTNAME   STATUS    AVAILABILITY   MANAGER STATUS   ENGINE VERSION\n" +
         "manager100000000000000000 *   manager1   Ready     Active         Leader           20.10.24\n" +
@@ -49,7 +49,7 @@ describe("nodes", () => {
     )
   })
 
-  it("are shown in words by inspect --pretty, `self` being the one that answers", async () => {
+  it("are described by inspect --pretty, where `self` is the current node", async () => {
     const { stdout } = await drydock(["node", "inspect", "--pretty", "self"], routes)
     expect(stdout).toContain("Hostname:              \tmanager1\n")
     expect(stdout).toContain("Joined at:             \t2026-01-01 11:00:00.000000001 +0000 utc\n")
@@ -70,7 +70,7 @@ describe("the other lists", () => {
     expect(stdout).toBe("NAME      SERVICES\nblog      1\nshop      2\n")
   })
 
-  it("says when a stack has nothing: ps fails, services and rm only say so", async () => {
+  it("reports an empty stack: ps fails, while services and rm succeed", async () => {
     const empty = {
       "GET /services": { body: [] },
       "GET /tasks": { body: [] },
@@ -123,7 +123,7 @@ describe("the other lists", () => {
     )
   })
 
-  it("creates a secret from stdin, and does not take nothing for one", async () => {
+  it("creates a secret from stdin, and refuses empty input", async () => {
     const routes = { "POST /secrets/create": { body: { ID: "id" } } }
     const { seen, stdout } = await drydock(["secret", "create", "-l", "a=b", "key", "-"], routes, {
       stdin: "swordfish",
@@ -183,7 +183,7 @@ describe("machines of a simulated cluster", () => {
     expect((await drydock(["machine", "heal"], routes)).exitCode).toBe(0)
   })
 
-  it("are not to be had from a real engine, which is told from a name that does not exist", async () => {
+  it("are unavailable on a real engine, with a different error than for an unknown machine", async () => {
     expect((await drydock(["machine", "ls"])).stderr).toMatch(/^tcp:\/\/127\.0\.0\.1:\d+ is not a simulated cluster/)
     const outcome = await drydock(["machine", "crash", "nosuch"], {
       "POST /drydock/machines/nosuch/crash": notFound("no such machine: nosuch"),
@@ -204,7 +204,7 @@ describe("version", () => {
     ],
   }
 
-  it("aligns what it knows of both sides", async () => {
+  it("prints the server's fields in aligned columns", async () => {
     const { stdout } = await drydock(["version"], { "GET /version": { body: server } })
     expect(stdout).toContain(
       "\nServer:\n Engine:\n  Version:          20.10\n  API version:      1.41 (minimum version 1.12)\n",
@@ -212,7 +212,7 @@ describe("version", () => {
     expect(stdout).toContain("  Built:            Thu May  4 09:31:00 2023\n")
   })
 
-  it("prints the client's part even when the server's cannot be had", async () => {
+  it("prints the client's version even when the server returns an error", async () => {
     const outcome = await drydock(["version"], { "GET /version": { status: 500, body: { message: "broken" } } })
     expect(outcome).toMatchObject({ exitCode: 1, stderr: "Error response from daemon: broken\n" })
     expect(outcome.stdout).toMatch(/^Client: Drydock\n Version: {11}\d/)

@@ -52,13 +52,13 @@ function holds(offered: Offer): void {
     expect(await offered("swarm", "join-t")).toEqual(["join-token"])
   })
 
-  it("offers names of what there is", async () => {
+  it("offers the names of existing services", async () => {
     expect(await offered("service", "ps", "we")).toEqual(["web", "web-admin"])
     expect(await offered("service", "inspect", "--pretty", "web-")).toEqual(["web-admin"])
     expect(await offered("service", "rm", "web-")).toEqual(["web-admin"])
   })
 
-  it("knows every command, whatever is added", async () => {
+  it("offers every top-level command", async () => {
     const commands = await offered("")
     for (const name of ["completion", "watch", "sim", "stack", "events", "swarm", "inspect", "volume"])
       expect(commands).toContain(name)
@@ -95,7 +95,7 @@ describe.skipIf(missing("fish"))("completion in fish", () => {
   }
   holds(async (...words) => (await asked(...words)).map((line) => line.split("\t")[0] ?? ""))
 
-  it("says what the words mean", async () => {
+  it("offers commands and options with their descriptions", async () => {
     expect(await asked("service", "roll")).toEqual(["rollback\tRevert changes to a service's configuration"])
     expect(await asked("service", "ps", "--no-t")).toEqual(["--no-trunc\tDo not truncate output"])
   })
@@ -149,7 +149,7 @@ describe.skipIf(missing("zsh") ?? missingTmux())("completion in zsh", () => {
     expect(await listed("sys")).not.toContain("drydock.zsh")
   })
 
-  it("completes what is the only choice", async () => {
+  it("completes a word that has only one match", async () => {
     await terminal.keys("C-u", "C-l")
     await terminal.write("drydock swarm join-t")
     await terminal.keys("Tab")
@@ -172,7 +172,7 @@ describe("completion", () => {
   })
 })
 
-it("the names that it offers are those that the cluster has, and no more than a line each", async () => {
+it("offers the names of the cluster's objects, except those with a line break", async () => {
   const { stdout: script } = await drydock(["completion", "bash"])
   const named = [{ Name: "mine" }, { Name: "two\nlines" }].map((one) => ({ ...one, Id: one.Name, Labels: {} }))
   const meta = { ID: "1", CreatedAt: "2026-01-01T11:00:00Z", UpdatedAt: "2026-01-01T11:00:00Z" }

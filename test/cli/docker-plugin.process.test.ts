@@ -56,7 +56,7 @@ describe.skipIf(lacksDocker)("beside the docker command", () => {
     rmSync(home, { recursive: true })
   })
 
-  it("the plugins stand in docker's help", async () => {
+  it("the plugins are listed in docker's help", async () => {
     expect(await sh("docker --help")).toMatch(/drydock\* +Docker Swarm that.*rehearse\* +\w/s)
   })
 
@@ -107,7 +107,7 @@ describe.skipIf(lacksDocker)("beside the docker command", () => {
   })
 
   // Node 20 pads the names of abstract sockets, and so cannot reach docker's.
-  it.skipIf(process.version.startsWith("v20."))("a plugin ends when docker is told to", async () => {
+  it.skipIf(process.version.startsWith("v20."))("a plugin exits when docker gets SIGTERM", async () => {
     const docker = spawn("docker", ["drydock", "events"], options)
     await once(docker.stdout, "data")
     docker.kill("SIGTERM")
@@ -125,7 +125,7 @@ describe.skipIf(lacksDocker)("beside the docker command", () => {
 })
 
 it.each(["ssh://", "ssh://-v", "ssh://me:secret@far.invalid", "ssh://far.invalid?x"])(
-  "%s is no address",
+  "%s is refused as an SSH address",
   async (host) => {
     await expect(addressOf(host)).rejects.toThrow("an SSH address is")
   },

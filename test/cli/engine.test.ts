@@ -63,7 +63,7 @@ describe("containers", () => {
     expect(await query("--latest")).toEqual({ limit: "1" })
   })
 
-  it("are stopped together, the failures told at the end", async () => {
+  it("are all stopped even if one of them fails, and the error is reported", async () => {
     const outcome = await drydock(["stop", "-t", "2", "b", "a"], routes)
     expect(outcome).toMatchObject({
       exitCode: 1,
@@ -142,7 +142,7 @@ describe("images and volumes", () => {
     expect(stdout).toBe(`nginx ${digest}\nregistry.example:5000/x/nginx <none>\nalone ${digest}\n<none> <none>\n`)
   })
 
-  it("are pulled by their full names, what went wrong being an error", async () => {
+  it("are pulled by their full names, and a failed pull is an error", async () => {
     const lines = (...messages: ReadonlyArray<object>) =>
       Buffer.from(messages.map((one) => `${JSON.stringify(one)}\r\n`).join(""))
     const routes = (raw: Uint8Array): Routes => ({ "POST /images/create": { raw } })
@@ -168,12 +168,12 @@ describe("images and volumes", () => {
     expect((await drydock(["pull", "-a", "nginx:1"])).stderr).toBe("tag can't be used with --all-tags/-a\n")
   })
 
-  it("are removed, with what was deleted", async () => {
+  it("are removed, and the untagged and deleted images are listed", async () => {
     const routes = { "DELETE /images/a/b%3A1": { body: [{ Untagged: "a/b:1" }, { Deleted: "sha256:1" }] } }
     expect((await drydock(["rmi", "a/b:1"], routes)).stdout).toBe("Untagged: a/b:1\nDeleted: sha256:1\n")
   })
 
-  it("of volumes the names are what quiet shows", async () => {
+  it("volume ls sorts by name, and prints only the names with --quiet", async () => {
     const volume = { Name: "data", Driver: "local", Scope: "local", Mountpoint: "/m", Labels: null }
     const routes = { "GET /volumes": { body: { Volumes: [{ ...volume, Name: "data10" }, volume], Warnings: null } } }
     expect((await drydock(["volume", "ls", "-q"], routes)).stdout).toBe("data\ndata10\n")
@@ -217,7 +217,7 @@ describe("logs of a service", () => {
     },
   }
 
-  it("say whose each line is, and go where it was written to", async () => {
+  it("prefix each line with its task and node, and keep stdout and stderr apart", async () => {
     const { stdout, stderr, seen } = await drydock(["service", "logs", "--tail", "3", "--since", "10m", "web"], routes)
     expect(stdout).toBe("web.1.web100000000@worker1     | one\nweb.1.web100000000@worker1     | \n")
     expect(stderr).toBe("web.1.web100000000@worker1     | two words\n")
@@ -232,14 +232,14 @@ describe("logs of a service", () => {
     expect(calls({ exitCode: 0, stdout, stderr, seen }).filter((call) => call.includes("/tasks/"))).toHaveLength(1)
   })
 
-  it("leave out and add what is asked for", async () => {
+  it("honour --no-task-ids, --no-resolve, --details and --no-trunc", async () => {
     const plain = await drydock(["service", "logs", "--no-task-ids", "--no-resolve", "web"], routes)
     expect(plain.stdout.split("\n")[0]).toBe(`${idOf("web")}.1@${idOf("node")}     | one`)
     const detailed = await drydock(["service", "logs", "--details", "--no-trunc", "web"], routes)
     expect(detailed.stdout.split("\n")[0]).toBe(`web.1.${idOf("web1")}@worker1     | team=a=b one`)
   })
 
-  it("are errors when the stream says so, and where there is nothing of that name", async () => {
+  it("fail on an error in the stream, and for an unknown service", async () => {
     const broken = { ...routes, "GET /services/web/logs": { raw: frame(3, "warning: incomplete") } }
     expect(await drydock(["service", "logs", "web"], broken)).toMatchObject({
       exitCode: 1,
@@ -248,7 +248,7 @@ describe("logs of a service", () => {
     expect((await drydock(["service", "logs", "none"])).stderr).toBe("no such task or service: none\n")
   })
 
-  it("of a terminal are its bytes, and only as such", async () => {
+  it("require --raw if the service has a TTY, and are then printed unchanged", async () => {
     const Spec = { ...web.Spec, TaskTemplate: { ContainerSpec: { Image: "x", TTY: true } } }
     const tty = {
       ...routes,
@@ -277,7 +277,7 @@ describe("events", () => {
     expect((await drydock(["events", "--until", "0m", "--format", format], routes)).stdout).toBe(`${line}\n`)
   })
 
-  it("are refused a template that is none, with docker's status, before anything is asked", async () => {
+  it("refuse an invalid --format template with docker's exit code, before any request", async () => {
     expect(await drydock(["events", "--format", "{{.Nope}}"], routes)).toMatchObject({
       exitCode: 64,
       seen: [],
@@ -286,7 +286,7 @@ describe("events", () => {
   })
 })
 
-describe("a moment", () => {
+describe("a time argument", () => {
   it.each([
     ["10m", `${now / 1000 - 600}.000000000`],
     ["1767268800", "1767268800"],
@@ -298,7 +298,7 @@ describe("a moment", () => {
     expect(timestamp(text, now)).toBe(seconds)
   })
 
-  it("that is none is refused with the name of its option", () => {
+  it("that is invalid is refused with the name of its option", () => {
     expect(() => timestamp("soon", now, "since")).toThrow(
       'invalid value for "since": failed to parse value as time or duration: "soon"',
     )

@@ -59,8 +59,8 @@ const outcome = (title: string): TestOutcome => ({
   },
 })
 
-describe("text of others", () => {
-  it("has no control characters where it is shown, and is otherwise itself", () => {
+describe("untrusted text", () => {
+  it("is displayed without control characters, and otherwise unchanged", () => {
     fc.assert(
       fc.property(text, (one) => {
         expect(shownLine(one)).not.toMatch(controls)
@@ -72,7 +72,7 @@ describe("text of others", () => {
     )
   })
 
-  it("is one word of a command, and the same when the command is copied into a shell", () => {
+  it("is quoted so that a shell reads it back as one unchanged word", () => {
     const words = [...odd, ...fc.sample(text, { numRuns: 300 })]
     const shell = spawnSync("sh", ["-c", `printf '%s\\0' ${words.map(shellWord).join(" ")}`], { encoding: "utf8" })
     expect(shell.stdout.split("\0").slice(0, -1)).toEqual(words)
@@ -93,7 +93,7 @@ describe("text of others", () => {
     }
   })
 
-  it("controls neither terminal nor Markdown in a report, and begins no line of it", () => {
+  it("cannot inject escape sequences, Markdown or lines into a report", () => {
     for (const name of odd) {
       const summary = testSummary([outcome(name)], name)
       expect(summary).not.toMatch(escapes)
@@ -112,7 +112,7 @@ describe("text of others", () => {
     }
   })
 
-  it("makes no element in HTML and JUnit, and no link in SARIF", () => {
+  it("cannot inject elements into HTML and JUnit, or links into SARIF", () => {
     const documentOf = (name: string) => testsDocument([outcome(name)], name)
     const markup = (page: string) => page.replace(/[^<>"]/g, "")
     for (const name of [...odd, '"><script>', "</title>", "]]>"])
@@ -126,7 +126,7 @@ describe("text of others", () => {
     }
   })
 
-  it("leaves a line of progress where it is", () => {
+  it("cannot move the cursor in a progress line", () => {
     for (const name of odd) {
       const shown = terminalDisplay(200).show({ id: name, text: name })
       const [start, end] = ["\n\u001b[1A\u001b[2K\r", "\r\u001b[1B"]
@@ -155,7 +155,7 @@ describe("a command", () => {
     Status: { State: "ready" },
   })
 
-  it("prints errors, tables and templates of whatever the cluster says as text", async () => {
+  it("prints no escape sequences from the cluster in errors, tables, or templates on a terminal", async () => {
     for (const name of odd) {
       const refused = await drydock(["node", "rm", "n1"], {
         "DELETE /nodes/n1": { status: 500, body: { message: name } },

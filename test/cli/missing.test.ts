@@ -12,9 +12,9 @@ const leaves = (group: Group, path: ReadonlyArray<string> = []): ReadonlyArray<R
     return isGroup(entry) ? leaves(entry, [...path, name]) : [[...path, name]]
   })
 
-describe("a name that nothing has", () => {
+describe("a missing or unknown argument", () => {
   it.each(leaves(root).map((path) => [path.join(" "), path] as const))(
-    "is an answer in words, not a stack trace, to drydock %s",
+    "causes no stack trace in drydock %s",
     async (_, path) => {
       for (const operands of [[], ["nope"], ["nope=1"], ["nope", "/nope"], ["-c", "/nope", "nope"], ["-f", "/nope"]]) {
         const { stdout, stderr } = await drydock([...path, ...operands], {}, { onSleep: (_, interrupt) => interrupt() })

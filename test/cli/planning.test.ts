@@ -79,7 +79,7 @@ describe("planning from the command line", () => {
     expect(await drydock("node", "ls", "--capacity")).toBe(text.replace(/28 more.*\n$/, ""))
   })
 
-  it("--dry-run tells what an update, a drain and a scaling would do, and does nothing", async () => {
+  it("--dry-run shows what an update, a drain and a scaling would do, and changes nothing", async () => {
     const before = places()
     const index = cluster.service("web").Version.Index
     const update = await drydock("service", "update", "--dry-run", "--image", "nginx:2", "--update-delay", "5s", "web")
@@ -96,7 +96,7 @@ describe("planning from the command line", () => {
     expect(cluster.service("web").Version.Index).toBe(index)
   })
 
-  it("rebalances only when asked to in earnest, and at most as many as it may", async () => {
+  it("rebalance moves nothing with --dry-run, and no more tasks than --moves allows", async () => {
     for (const node of ["worker1", "worker2"]) cluster.drain(node)
     cluster.runUntil(() => cluster.running("web").every((task) => !/worker[12]/.test(cluster.hostOf(task) ?? "")))
     cluster.run(seconds(10))

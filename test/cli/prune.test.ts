@@ -13,7 +13,7 @@ const routes: Routes = {
 }
 
 describe("a prune", () => {
-  it("asks first, and takes nothing but a yes for one", async () => {
+  it("asks for confirmation, and accepts only y or Y", async () => {
     for (const stdin of ["", "\n", "n\n", "yes\n", "no\ny\n"]) {
       const { exitCode, stdout, seen } = await drydock(["container", "prune"], routes, { stdin })
       expect(stdout).toBe(
@@ -28,7 +28,7 @@ describe("a prune", () => {
     }
   })
 
-  it("with --force hands its filters on, and says what is gone and how much that was", async () => {
+  it("with --force passes its filters on, and prints what was deleted and the reclaimed space", async () => {
     const { stdout, seen } = await drydock(
       ["system", "prune", "-f", "--all", "--volumes", "--filter", "label=a=b", "--filter", "label!=c"],
       routes,
@@ -49,7 +49,7 @@ describe("a prune", () => {
     }
   })
 
-  it("of volumes warns by what the engine's level takes along", async () => {
+  it("of volumes warns of what the engine's API version will remove", async () => {
     const old = { ...routes, "GET /version": { body: { ApiVersion: "1.41" } } }
     const warned = async (level: Routes, ...argv: ReadonlyArray<string>) =>
       (await drydock(["volume", "prune", ...argv], level)).stdout.split("\n")[0]

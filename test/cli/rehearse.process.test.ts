@@ -30,7 +30,7 @@ const small = ["--offline", "--managers", "1", "--workers", "1"]
 const stack = "services:\n  web:\n    image: nginx\n    ports: ['80:80']\n"
 
 describe("drydock rehearse", () => {
-  it("fails with what is wrong, fixes the file, and is content with it then", async () => {
+  it("fails on problems, fixes them with --fix, and then passes", async () => {
     writeFileSync(join(folder, "shop.yml"), stack)
     const before = await drydock("rehearse", "--fix", "--junit", "report.xml", "--html", "report.html", "shop.yml")
     expect(before).toMatchObject({ status: 1, stderr: progress })
@@ -86,7 +86,7 @@ describe("drydock rehearse", () => {
     )
   })
 
-  it("plays the tests of a file, and shows what happened in one that failed", async () => {
+  it("runs the tests of a file, and shows what happened in one that failed", async () => {
     writeFileSync(join(folder, "web.yml"), stack)
     const tests =
       "calm: [{ wait: 10s }, { expect: { web errors: 0% } }]\n  lost: [{ crash: node of web.1 }, { expect: { web: 1/1, within: 1s } }]"

@@ -16,7 +16,7 @@ it("a command runs if -H stands between its words", async () => {
   expect(exitCode).toBe(1)
 })
 
-describe("a command line that makes no sense", () => {
+describe("an invalid command line", () => {
   it.each([
     [["foo"], 1, "drydock: unknown command: drydock foo\n\nRun 'drydock --help' for more information\n"],
     [
@@ -54,7 +54,7 @@ describe("a command line that makes no sense", () => {
       125,
       "unknown flag: --bogus\n\nUsage:  drydock [OPTIONS] COMMAND\n\nRun 'drydock --help' for more information\n",
     ],
-  ])("%j is refused in docker's words", async (argv, exitCode, stderr) => {
+  ])("%j is refused with docker's error message", async (argv, exitCode, stderr) => {
     expect(await drydock(argv)).toMatchObject({ exitCode, stderr, stdout: "", seen: [] })
   })
 })
@@ -120,7 +120,7 @@ describe("the address of the cluster", () => {
     expect(() => parseHost(host)).toThrow()
   })
 
-  it("that nobody answers at gets an error which says what to do", async () => {
+  it("that is unreachable gets an error which says what to do", async () => {
     const directory = mkdtempSync(join(tmpdir(), "drydock-"))
     const host = `unix://${join(directory, "none.sock")}`
     await expect(httpEngine(host, "test").get("/info")).rejects.toThrow(
@@ -160,8 +160,8 @@ describe("an answer that is an error", () => {
   })
 })
 
-describe("an answer that makes no sense", () => {
-  it("is told apart from a cluster's", async () => {
+describe("a response that is not from the Docker API", () => {
+  it("gets an error which questions the address", async () => {
     const page = { "Content-Type": "text/html; charset=utf-8" }
     const server = createServer((_request, response) => response.writeHead(404, page).end("<html>Nothing here</html>"))
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve))

@@ -35,7 +35,7 @@ const routes: Routes = {
 }
 
 describe("swarm", () => {
-  it("init --force-new-cluster asks at a terminal, and names whose word is lost", async () => {
+  it("init --force-new-cluster asks for confirmation in a terminal, and lists the other managers", async () => {
     const RemoteManagers = [1, 2, 3].map((n) => ({ NodeID: `m${n}`, Addr: `10.0.0.${n}:2377` }))
     const info = (others: typeof RemoteManagers) => ({
       ...routes,
@@ -60,7 +60,7 @@ describe("swarm", () => {
     }
   })
 
-  it("init says how others join, and asks for what was said", async () => {
+  it("init sends its options, and prints the join command and the unlock key", async () => {
     const { stdout, seen } = await drydock(
       "swarm init --advertise-addr 10.0.0.1 --listen-addr :3000 --availability drain --autolock --task-history-limit 2 --default-addr-pool 10.20.0.0/16,10.30.0.0/16".split(
         " ",
@@ -81,7 +81,7 @@ describe("swarm", () => {
     })
   })
 
-  it("update keeps what nobody named, and explains itself when nothing is named", async () => {
+  it("update keeps the settings that no flag changes, and prints its usage without flags", async () => {
     const { stdout, seen } = await drydock(["swarm", "update", "--dispatcher-heartbeat", "10s"], routes)
     expect(stdout).toBe("Swarm updated.\n")
     expect(seen.at(-1)).toMatchObject({
@@ -99,7 +99,7 @@ describe("swarm", () => {
     expect(seen[1]?.query).toMatchObject({ rotateManagerToken: "true", rotateWorkerToken: "false" })
   })
 
-  it("unlock asks for no key where nothing is locked, and gives the one it reads where something is", async () => {
+  it("unlock fails if the swarm is not locked, and otherwise sends the key from stdin", async () => {
     expect(await drydock(["swarm", "unlock"], routes)).toMatchObject({
       exitCode: 1,
       stderr: "Error: swarm is not locked\n",
@@ -113,7 +113,7 @@ describe("swarm", () => {
     expect(seen.at(-1)?.body).toEqual({ UnlockKey: "SWMKEY-1-abc" })
   })
 
-  it("ca tells how far a rotation is until every node has a certificate of the new root", async () => {
+  it("ca shows a rotation's progress until every node has a certificate of the new root", async () => {
     const old = { TrustRoot: "old", CertIssuerSubject: "s", CertIssuerPublicKey: "old" }
     const fresh = { TrustRoot: "new", CertIssuerSubject: "s", CertIssuerPublicKey: "new" }
     let looks = 0
@@ -140,7 +140,7 @@ describe("swarm", () => {
     [["swarm", "join-token", "both"], "unknown role both\n"],
     [["swarm", "ca", "--cert-expiry", "1h"], "`--cert-expiry` flag requires the `--rotate` flag to update the CA\n"],
     [["swarm", "unlock-key", "--rotate"], "cannot rotate because autolock is not turned on\n"],
-  ])("%j is refused in docker's words", async (argv, stderr) => {
+  ])("%j is refused with docker's error message", async (argv, stderr) => {
     expect(await drydock(argv, routes)).toMatchObject({ exitCode: 1, stderr })
   })
 
@@ -190,7 +190,7 @@ describe("a swarm made with drydock alone", () => {
     return { code, ...ran }
   }
 
-  it("is made, joined, promoted, locked, unlocked, given a new root, and left", async () => {
+  it("is created, joined, autolocked, given a new root CA, and left", async () => {
     expect((await on(0, "swarm init")).stdout).toContain("Swarm initialized")
     const token = (await on(0, "swarm join-token -q worker")).stdout.trim()
     const line = /swarm join --token \S+ (\S+)/.exec((await on(0, "swarm join-token worker")).stdout)

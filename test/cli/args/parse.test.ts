@@ -28,7 +28,7 @@ function errorOf(...words: ReadonlyArray<string>) {
 }
 
 describe("a command line", () => {
-  it("gives every option its initial value when nothing is said", () => {
+  it("gives every option its default when no flag is passed", () => {
     expect(flagsOf()).toEqual({
       quiet: false,
       detach: true,
@@ -110,11 +110,11 @@ describe("a command line", () => {
     ],
     [["-f", "abc"], 'invalid argument "abc" for "-f, --filter" flag: bad format of filter (expected name=value)'],
     [["--delay", "5"], 'invalid argument "5" for "--delay" flag: time: missing unit in duration "5"'],
-  ])("refuses %j in docker's words", (words, error) => {
+  ])("refuses %j with docker's error message", (words, error) => {
     expect(errorOf(...words)).toBe(error)
   })
 
-  it("reads back whatever values it was given", () => {
+  it("parses arbitrary option values unchanged", () => {
     fc.assert(
       fc.property(fc.array(fc.string()), fc.string(), fc.nat(), (env, name, replicas) => {
         const words = [...env.map((value) => `--env=${value}`), "--name", name, "--replicas", String(replicas)]

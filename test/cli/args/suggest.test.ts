@@ -15,11 +15,11 @@ it.each([
   expect(suggestion(word, commands)).toBe(meant)
 })
 
-it.each(["frobnicate", "x", ""])("has no idea what %j should be", (word) => {
+it.each(["frobnicate", "x", ""])("suggests no command for %j", (word) => {
   expect(suggestion(word, commands)).toBeUndefined()
 })
 
-it("measures distance as a distance: none to itself, the same both ways, never more than the longer word", () => {
+it("the edit distance is zero for equal words, symmetric, and at most the longer word's length", () => {
   fc.assert(
     fc.property(fc.string(), fc.string(), (a, b) => {
       expect(editDistance(a, a)).toBe(0)

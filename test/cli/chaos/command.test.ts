@@ -5,7 +5,7 @@ import { raftSuite } from "../../../sim/chaos/raft/run.ts"
 import { drydock } from "../helper.ts"
 
 describe("drydock chaos", () => {
-  it("plays as many seeds as asked for, and says what was played", async () => {
+  it("runs as many seeds as --seeds gives, and reports the number of runs", async () => {
     const { exitCode, stdout } = await drydock(["chaos", "--seeds", "3"])
     expect(exitCode).toBe(0)
     expect(stdout).toMatch(/no violation\. .*runs 3,/)
@@ -47,7 +47,7 @@ describe("drydock chaos", () => {
     expect([...names].filter((name) => !manual.includes(`\`${name}\``))).toEqual([])
   })
 
-  it("plays the one seed that is named, event by event when that is wanted", async () => {
+  it("runs one seed with --seed, and prints its events with --log", async () => {
     const quiet = await drydock(["chaos", "--seed", "7"])
     const told = await drydock(["chaos", "--seed", "7", "--log"])
     expect(quiet.stdout).toMatch(/runs 1,/)
@@ -69,7 +69,7 @@ describe("drydock chaos", () => {
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining(`seed 7 was not run: ${message}`)])
   })
 
-  it("refuses what makes no sense, before anything is played", async () => {
+  it("refuses invalid options before it runs anything", async () => {
     expect(await drydock(["chaos", "--minutes", "0"])).toMatchObject({
       exitCode: 125,
       stdout: "",

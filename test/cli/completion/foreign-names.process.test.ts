@@ -65,7 +65,7 @@ describe.each([
     quotes: ["", "'", '"'],
   },
 ])("names in $shell", ({ shell, start, quotes }) => {
-  it.skipIf(isMissing(shell))("are completed as text, whatever they say", async () => {
+  it.skipIf(isMissing(shell))("are completed literally, whatever special characters they contain", async () => {
     const terminal = new Tmux()
     try {
       await terminal.start(200, 50)
@@ -126,7 +126,7 @@ describe.skipIf(isMissing("bash"))("names in bash", () => {
     expect(readdirSync(work)).toEqual(["file"])
   })
 
-  it("are found by what was typed of them", () => {
+  it("are matched by a prefix that is quoted or escaped", () => {
     expect(completed(["we b", "we c", "x"], "we ", "'")).toEqual(["we b", "we c"])
     expect(completed(["$HOME", "$(x)"], "\\$H", "")).toEqual(["$HOME"])
   })

@@ -14,7 +14,7 @@ afterAll(() => rmSync(cwd, { recursive: true }))
 it.each([
   ["build", "POST /build", "Building"],
   ["push", "POST /images/shop/web/push", "Pushing"],
-])("what ctrl-C ends is not said to be done: %s", async (command, interruptedAt, said) => {
+])("a command interrupted by ctrl-C is not reported as done: %s", async (command, interruptedAt, said) => {
   const { exitCode, stderr, seen } = await drydock(["compose", command], {}, { cwd, interruptedAt })
   expect({ exitCode, last: stderr.trim().split("\n").at(-1)?.trim() }).toEqual({ exitCode: 130, last: `web ${said}` })
   expect(seen).toHaveLength(1)

@@ -27,7 +27,7 @@ const config = (flags: Partial<DaemonFlags>, env: Record<string, string> = {}) =
   daemonConfig({ ...none, ...flags }, env)
 
 describe("the options of drydock daemon", () => {
-  it("are what they usually are when nobody says anything", () => {
+  it("have their defaults when no flag is passed", () => {
     expect(config({})).toMatchObject({
       engine: { type: "docker", socketPath: "/var/run/docker.sock" },
       listenAddr: { host: "0.0.0.0", port: 2377 },
@@ -76,7 +76,7 @@ describe("the options of drydock daemon", () => {
     })
   })
 
-  it("let nobody listen to the network who does not look at clients' certificates, but who insists", () => {
+  it("refuse a non-loopback TCP address without --tlsverify, unless --insecure is passed", () => {
     for (const host of ["tcp://0.0.0.0:2375", "tcp://10.0.0.1", "tcp://[::]:2375"]) {
       expect(() => config({ host: [host] })).toThrow(/allows remote access without authentication/)
       expect(config({ host: [host], insecure: true }).apiHosts).toHaveLength(1)

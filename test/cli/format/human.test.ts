@@ -12,7 +12,7 @@ const minute = 60 * second
 const hour = 60 * minute
 const day = 24 * hour
 
-describe("what people read", () => {
+describe("human-readable formatting", () => {
   it.each([
     [0, "Less than a second"],
     [second, "1 second"],
@@ -106,7 +106,7 @@ describe("the order of names", () => {
     ])
   })
 
-  it("is an order", () => {
+  it("is a total order", () => {
     const name = fc.stringMatching(/^[a-b0-2-]{0,6}$/)
     fc.assert(
       fc.property(name, name, name, (a, b, c) => {

@@ -38,7 +38,7 @@ describe("a migration", () => {
     expect([...faults]).toEqual([])
   })
 
-  it("may be killed after any request and turned round, and never gives a volume two writers or a port none", async () => {
+  it("can be killed after any request and reversed, and never leaves a volume with two writers or a port unserved", async () => {
     const legs = fc.array(fc.record({ writes: fc.integer({ min: 1, max: 60 }), isBack: fc.boolean() }), {
       minLength: 2,
       maxLength: 5,
@@ -125,7 +125,7 @@ describe("a migration", () => {
     expect(site.new.tasks().map(({ Status }) => Status.State)).toEqual(["complete"])
   })
 
-  it("goes neither way if that would lose what has been deployed meanwhile", async () => {
+  it("refuses --finish and --back if they would lose what has been deployed meanwhile", async () => {
     const site = new TwoSwarms({ small })
     await site.migrate()
     site.deploy("late", stack({ web: "" }))

@@ -39,7 +39,7 @@ describe("a database that has moved", () => {
     expect(specsOf(site)).toEqual(before)
   })
 
-  it("is stopped in the old swarm if something has started it there all the same", async () => {
+  it("is stopped in the old swarm if something has started it there anyway", async () => {
     const site = new TwoSwarms({ bank, later })
     const { Spec } = site.old.service("bank_db")
     await site.migrate("--until", "bank")

@@ -77,7 +77,7 @@ describe("the plan", () => {
     expect((await site.migrate()).output).toMatch(/no active host is reachable.*Nothing was changed/s)
   })
 
-  it("refuses hosts that are mixed up or away, and names that are misspelt", async () => {
+  it("refuses mismatched or unreachable hosts, and unknown service or stack names", async () => {
     const site = new TwoSwarms({ small })
     const said = async (...args: ReadonlyArray<string>) => (await site.migrate(...args)).output
     expect(await said("--node", "node2=old://node1")).toContain("node2: old://node1 is the engine of another host")
@@ -88,7 +88,7 @@ describe("the plan", () => {
     expect(site.writes).toBe(0)
   })
 
-  it("refuses what finds no room in the simulation", async () => {
+  it("refuses a service for which the simulation finds no suitable node", async () => {
     const reserves = (memory: string, more: string) =>
       stack({ web: `deploy: { resources: { reservations: { memory: ${memory} } }, ${more} }` })
     // The small ones came last and share a host. Coming first, they spread.

@@ -29,7 +29,7 @@ afterAll(() => {
   api.close()
 })
 
-it("passes requests on to the cluster for whoever has the token", async () => {
+it("forwards requests with the token to the cluster", async () => {
   const headers = { "X-Drydock-Token": token, Origin: address }
   const response = await fetch(`${address}/api/drydock/status?a=1`, { headers })
   expect(await response.json()).toEqual({ now: 1 })
@@ -43,12 +43,12 @@ it("serves on the port that is asked for, or says that it is taken", async () =>
   )
 })
 
-it("breaks off where the cluster does", async () => {
+it("aborts a response when the cluster aborts it", async () => {
   const response = await fetch(`${address}/api/broken`, { headers: { "X-Drydock-Token": token } })
   await expect(response.text()).rejects.toThrow("terminated")
 })
 
-it("passes on nothing without it", async () => {
+it("refuses requests without the right token, and does not forward them", async () => {
   asked.length = 0
   expect((await fetch(`${address}/api/info`)).status).toBe(403)
   expect((await fetch(`${address}/api/info`, { headers: { "X-Drydock-Token": "0".repeat(32) } })).status).toBe(403)
@@ -64,7 +64,7 @@ it.each(["/../../package.json", "/%2e%2e/%2e%2e/package.json", "/..%2f..%2fpacka
   },
 )
 
-it("ends what has no end when it is closed", async () => {
+it("aborts open streams when the server is closed", async () => {
   const response = await fetch(`${address}/api/events`, { headers: { "X-Drydock-Token": token } })
   page.close()
   await expect(response.text()).rejects.toThrow("terminated")

@@ -16,13 +16,13 @@ function script(text: string): string {
 }
 
 describe("drydock raft play", () => {
-  it("prints the script with what the members say", async () => {
+  it("prints the script with its transcripts", async () => {
     const { exitCode, stdout } = await drydock(["raft", "play", golden])
     expect(exitCode).toBe(0)
     expect(stdout).toBe(readFileSync(golden, "utf8"))
   })
 
-  it("tells a script without transcripts as it goes", async () => {
+  it("prints transcripts for a script that has none", async () => {
     const { stdout } = await drydock(["raft", "play", script("add-members 1\nstatus\n")])
     expect(stdout).toContain("----\n1 wakes at 0ms\n  1 becomes candidate in term 1\n")
   })

@@ -35,7 +35,7 @@ describe("--with-registry-auth", () => {
     })
   })
 
-  it("is what it takes: without it nothing is sent", async () => {
+  it("is required: without it no credentials are sent", async () => {
     expect((await create("registry.example:5000/team/app:1")).seen.at(-1)).not.toHaveProperty("registryAuth")
   })
 

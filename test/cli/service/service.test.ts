@@ -87,7 +87,7 @@ describe("service ps", () => {
     expect(seen).toHaveLength(3)
   })
 
-  it("shows what there is and then what is missing, with exit code 1", async () => {
+  it("lists the tasks of existing services, reports the missing ones, and exits with 1", async () => {
     const { stdout, stderr, exitCode } = await drydock(["service", "ps", "web", "nosuch"], routes)
     expect(stdout).toContain("web.1")
     expect([stderr, exitCode]).toEqual(["no such service: nosuch\n", 1])
@@ -169,7 +169,7 @@ describe("service create", () => {
     return seen.at(-1)?.body
   }
 
-  it("sends what docker sends for the least there can be", async () => {
+  it("sends the same spec as docker when only an image is given", async () => {
     expect(await body("busybox")).toEqual({
       Name: "",
       Labels: {},
@@ -280,7 +280,7 @@ describe("service update", () => {
     [`POST /services/${base.ID}/update`]: { body: { Warnings: null } },
   }
 
-  it("changes what it is told and leaves the rest", async () => {
+  it("changes only the fields that its flags name", async () => {
     const argv = [
       "service",
       "update",

@@ -64,7 +64,7 @@ describe("a simulation without a screen", () => {
     return { shell, said: () => said }
   }
 
-  it("that npm started ends when npm's shell does, which tells it nothing", async () => {
+  it("that npm started exits when npm's shell is killed, although it gets no signal", async () => {
     const { shell, said } = started(
       { npm_lifecycle_event: "npx" },
       `node "${main}" sim --port 0 --no-screen & echo "pid $!"; wait`,

@@ -11,7 +11,7 @@ const given = (...texts: ReadonlyArray<string>) =>
   })
 
 describe("--node", () => {
-  it("says what one machine has, or all of a kind, the last word counting", () => {
+  it("sets the resources and labels of one machine or of all of a role, and later options win", () => {
     const options = given(
       "workers,memory=64G",
       "worker2,cpus=1.5,memory=1G,label=disk=ssd,label=zone=a",
@@ -42,7 +42,7 @@ describe("--node", () => {
     expect(Result.isSuccess(parsed) ? "" : parsed.failure).toContain(why)
   })
 
-  it("knows machines by name only, and labels only nodes", () => {
+  it("refuses an unknown machine, and labels without a swarm", () => {
     expect(nodeSetup(given("worker9,cpus=1"), 1, 1)).toMatchObject({
       failure: expect.stringContaining("manager1, worker1"),
     })

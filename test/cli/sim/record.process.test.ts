@@ -106,7 +106,7 @@ describe("a session that drydock sim records", () => {
   })
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-  it("replays to the picture that it had at its end", async () => {
+  it("replays to the same final status and screen", async () => {
     const { end } = await replayFile(path)
     expect(comparable(end.status)).toEqual(comparable(status))
     const stdout = succeeded(await drydock("watch", "--replay", path, "--once"))
@@ -114,7 +114,7 @@ describe("a session that drydock sim records", () => {
     expect(stdout).toContain("recorded")
   })
 
-  it("replays to what the simulation itself told of an earlier moment", async () => {
+  it("replays to the status that the simulation reported at an earlier time", async () => {
     const { readHistory } = await replayFile(path)
     const then = await readHistory({ at: past.at })
     expect(comparable(then.status)).toEqual(comparable(past.status))
@@ -134,7 +134,7 @@ describe("a session that drydock sim records", () => {
     expect(nowhere.stderr).toMatch(/^cannot record to .*no\/such: ENOENT\n$/)
   })
 
-  it("that is damaged or none at all is refused with its line", async () => {
+  it("is refused if it is damaged or not a recording, with the line number", async () => {
     writeFileSync(join(folder, "damaged"), readFileSync(path, "utf8").replace('"host":"spare"', '"host":"spate"'))
     const damaged = await drydock("watch", "--replay", join(folder, "damaged"), "--once")
     expect(damaged).toMatchObject({ status: 1, stdout: "" })
@@ -146,53 +146,56 @@ describe("a session that drydock sim records", () => {
     expect(piped.stderr).toMatch(/^replaying a recording requires a terminal/)
   })
 
-  it.skipIf(noDocker)("in which docker makes a swarm of bare machines, changes it and breaks it", async () => {
-    const swarm = join(folder, "swarm.jsonl")
-    const flags = ["--managers", "0", "--workers", "4", "--seed", "swarm", "--speed", "10", "--record", swarm]
-    const sim = await Simulation.start(...flags)
-    try {
-      const machines = await sim.engine.get<ReadonlyArray<{ Name: string; Port: number }>>("/drydock/machines")
-      const host = (name: string) => `tcp://127.0.0.1:${machines.find(({ Name }) => Name === name)?.Port}`
-      const docker = async (name: string, ...args: ReadonlyArray<string>) => {
-        const { stdout } = await promisify(execFile)("docker", ["-H", host(name), ...args])
-        return stdout.trim()
+  it.skipIf(noDocker)(
+    "replays to the same status after docker has created and changed a swarm of bare machines",
+    async () => {
+      const swarm = join(folder, "swarm.jsonl")
+      const flags = ["--managers", "0", "--workers", "4", "--seed", "swarm", "--speed", "10", "--record", swarm]
+      const sim = await Simulation.start(...flags)
+      try {
+        const machines = await sim.engine.get<ReadonlyArray<{ Name: string; Port: number }>>("/drydock/machines")
+        const host = (name: string) => `tcp://127.0.0.1:${machines.find(({ Name }) => Name === name)?.Port}`
+        const docker = async (name: string, ...args: ReadonlyArray<string>) => {
+          const { stdout } = await promisify(execFile)("docker", ["-H", host(name), ...args])
+          return stdout.trim()
+        }
+        await docker("node1", "swarm", "init")
+        const address = `${await docker("node1", "info", "--format", "{{.Swarm.NodeAddr}}")}:2377`
+        for (const [name, role] of [
+          ["node2", "manager"],
+          ["node3", "manager"],
+          ["node4", "worker"],
+        ] as const) {
+          await docker(
+            name,
+            "swarm",
+            "join",
+            "--token",
+            await docker("node1", "swarm", "join-token", "-q", role),
+            address,
+          )
+        }
+        await docker("node1", "service", "create", "-d", "--name", "web", "--replicas", "5", "nginx")
+        await docker("node2", "swarm", "join-token", "--rotate", "-q", "worker")
+        await docker("node1", "node", "demote", "node3")
+        await docker("node4", "swarm", "leave")
+        await docker("node1", "volume", "create", "data")
+        await docker("node1", "pull", "redis")
+        await docker("node1", "swarm", "update", "--autolock=true")
+        await docker("node2", "service", "scale", "-d", "web=7")
+        await pause(500)
+        await sim.engine.post("/drydock/time", { body: { Paused: true } })
+        status = await fetchStatus(sim.engine, sim.host)
+      } finally {
+        await sim.end("SIGTERM")
       }
-      await docker("node1", "swarm", "init")
-      const address = `${await docker("node1", "info", "--format", "{{.Swarm.NodeAddr}}")}:2377`
-      for (const [name, role] of [
-        ["node2", "manager"],
-        ["node3", "manager"],
-        ["node4", "worker"],
-      ] as const) {
-        await docker(
-          name,
-          "swarm",
-          "join",
-          "--token",
-          await docker("node1", "swarm", "join-token", "-q", role),
-          address,
-        )
-      }
-      await docker("node1", "service", "create", "-d", "--name", "web", "--replicas", "5", "nginx")
-      await docker("node2", "swarm", "join-token", "--rotate", "-q", "worker")
-      await docker("node1", "node", "demote", "node3")
-      await docker("node4", "swarm", "leave")
-      await docker("node1", "volume", "create", "data")
-      await docker("node1", "pull", "redis")
-      await docker("node1", "swarm", "update", "--autolock=true")
-      await docker("node2", "service", "scale", "-d", "web=7")
-      await pause(500)
-      await sim.engine.post("/drydock/time", { body: { Paused: true } })
-      status = await fetchStatus(sim.engine, sim.host)
-    } finally {
-      await sim.end("SIGTERM")
-    }
-    const { end } = await replayFile(swarm)
-    expect(comparable(end.status)).toEqual(comparable(status))
-    expect(end.status.nodes).toHaveLength(4)
-  })
+      const { end } = await replayFile(swarm)
+      expect(comparable(end.status)).toEqual(comparable(status))
+      expect(end.status.nodes).toHaveLength(4)
+    },
+  )
 
-  it("has all that was answered when the process is killed", async () => {
+  it("keeps every acknowledged request when the process is killed", async () => {
     const killed = join(folder, "killed.jsonl")
     const sim = await Simulation.start("--seed", "killed", "--workers", "1", "--speed", "5", "--record", killed)
     await sim.engine.post("/services/create", { body: service("last", 1) })

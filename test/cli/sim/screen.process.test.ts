@@ -21,7 +21,7 @@ describe.skipIf(missingTmux() !== undefined)("the screen of the demo, on a runni
     expect(screen).toMatch(/▸● manager\d +leader ◆/)
   })
 
-  it("crashes the leader on c, says what came of it, and starts it again on s", async () => {
+  it("crashes the leader on c, reports the new leader, and restarts the old one on s", async () => {
     const leader = /(manager\d) +leader ◆/.exec(await terminal.screen())?.[1]
     await terminal.keys("c", "y")
     const screen = await shows(`▸✗ ${leader}`, "1 node crashed", "became the leader", "s: start it again")

@@ -47,7 +47,7 @@ describe("stack wait", () => {
   it.each([
     [5, crashing],
     [2, { ...crashing, deploy: { restart_policy: { condition: "none" } } }],
-  ])("exits with %d and the cause if the stack does not get well", async (code, app) => {
+  ])("exits with %d and the cause if the stack does not become healthy", async (code, app) => {
     const shop = await deployed({ app }, "--detach")
     expect(await wait(shop)).toMatchObject({ code, text: expect.stringContaining("no database") })
   })

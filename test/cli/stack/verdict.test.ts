@@ -58,7 +58,7 @@ const failed = task("failed", { Err: "task: non-zero exit (3)", ContainerStatus:
 const frame = (line: string): string => `\x01\0\0\0\0\0\0${String.fromCharCode(line.length)}${line}`
 
 describe("a deploy that is waited for", () => {
-  it("ends with converged when all runs and goes on running", async () => {
+  it("reports converged when all tasks keep running", async () => {
     const outcome = await deploy(cluster(web, [task("running")]))
     expect(outcome.exitCode).toBe(0)
     expect(outcome.stdout).toMatch(/shop_web: 1 out of 1 tasks\nshop_web: converged\nstack shop: converged \(1 of 1/)
@@ -78,7 +78,7 @@ describe("a deploy that is waited for", () => {
     expect(stdout).toMatch(/shop_web: 0 out of 1 tasks: (no suitable node \(insufficient|task: non-zero exit \(3\))/)
   })
 
-  it("says once of all images that no registry told their digests", async () => {
+  it("prints a short warning for an image whose digest could not be resolved", async () => {
     const { stderr } = await drydock(["stack", "deploy", "-d", "-c", file, "shop"], cluster(web, []))
     expect(stderr).toMatch(/^could not resolve the digest of nginx:latest: .*$/m)
     expect(stderr).not.toContain("could not be accessed")
@@ -92,7 +92,7 @@ describe("a deploy that is waited for", () => {
     ["paused", 3, "update paused due to failure"],
     ["rollback_completed", 4, "rollback completed"],
   ] as const)(
-    "whose update ends %s exits with %i and tells of the task, its exit code and its last words",
+    "whose update ends %s exits with %i and reports the task, its exit code and its last log lines",
     async (State, status, Message) => {
       const tasks =
         State === "rollback_completed" ? [task("running"), { ...failed, DesiredState: "shutdown" }] : [failed]
@@ -121,14 +121,14 @@ describe("a deploy that is waited for", () => {
     )
   })
 
-  it("times out when it does not get there, and says that there are no logs where none can be had", async () => {
+  it("times out if the stack does not converge, and says so if a task has no logs", async () => {
     const outcome = await deploy(cluster(web, [failed]), ["--timeout", "5s"])
     expect(outcome.exitCode).toBe(5)
     expect(outcome.stdout).toContain("stack shop: timed out (0 of 1 services converged)")
     expect(outcome.stderr).toContain("  | (no logs)")
   })
 
-  it("of a job is completed when its tasks are, and failed when they failed and none is started", async () => {
+  it("reports a job as completed when its tasks are, and as failed when they fail and are not restarted", async () => {
     const job = {
       ...web,
       Spec: { ...web.Spec, Mode: { ReplicatedJob: { TotalCompletions: 1 } } },
@@ -142,7 +142,7 @@ describe("a deploy that is waited for", () => {
     expect(outcome.stderr).toContain("failed: its tasks failed and are not restarted")
   })
 
-  it("is left on SIGINT, and the cluster goes on", async () => {
+  it("stops waiting on SIGINT with exit code 130, and says how to follow the deploy", async () => {
     const onSleep = (count: number, interrupt: () => void) => {
       if (count === 2) interrupt()
     }
@@ -203,7 +203,7 @@ describe("stack diff", () => {
     })
   })
 
-  it("tells what restarts nothing, and what is created", async () => {
+  it("lists changes that restart no task, and objects that would be created", async () => {
     const scaled = { ...deployed, Spec: { ...deployed.Spec, Mode: { Replicated: { Replicas: 5 } } } }
     expect((await diff(scaled, networks)).stdout).toContain(
       "Mode.Replicated.Replicas: 5 -> 1\n    no task is restarted",
@@ -272,7 +272,7 @@ describe("stack deploy --rotate", () => {
     expect(calls(outcome).filter((call) => call.startsWith("DELETE"))).toEqual([])
   })
 
-  it("leaves alone what holds the same", async () => {
+  it("creates no new version if the content is unchanged", async () => {
     const outcome = await run({
       "GET /configs": { body: [config("shop_c", "new")] },
     })
@@ -280,7 +280,7 @@ describe("stack deploy --rotate", () => {
     expect(calls(outcome)).not.toContain("POST /configs/create")
   })
 
-  it("is named as the way out where a changed content was refused", async () => {
+  it("is suggested when a config's changed content is refused", async () => {
     const outcome = await drydock(["stack", "deploy", "-d", "-c", rotating, "shop"], {
       ...cluster(web, []),
       "GET /configs": { body: [config("shop_c", "old")] },

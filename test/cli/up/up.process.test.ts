@@ -77,14 +77,14 @@ describe("drydock up and down, with processes and simulated engines", () => {
     ])
   })
 
-  it("find it running, and do not make it another", async () => {
+  it("report a cluster that is already running, and refuse to change its size", async () => {
     expect((await drydock("up", ...here)).stdout).toContain("The cluster is already running.")
     const other = await drydock("up", "--managers", "5", ...here)
     expect(other.status).toBe(1)
     expect(other.stderr).toContain("a cluster of 3 managers and 1 workers on sim: already exists")
   })
 
-  it("bring back what was killed: what was answered is still there", async () => {
+  it("restart a killed leader, which keeps its tasks and every acknowledged write", async () => {
     const first = (await leader("manager1")) ?? ""
     const [second = "", third = ""] = ["manager1", "manager2", "manager3"].filter((name) => name !== first)
     // On a slow host the daemon is away for longer than a node may be before its tasks are replaced.
@@ -120,7 +120,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
     expect(configs.map(({ Spec }) => Spec.Name).sort()).toEqual(["after", "before"])
   })
 
-  it("lose no moment when the leader is told to end", async () => {
+  it("hand over leadership when the leader gets SIGTERM, without failing a write", async () => {
     const first = (await leader("manager1")) ?? ""
     const [second = ""] = ["manager1", "manager2", "manager3"].filter((name) => name !== first)
     const { pid } = machine(first)
@@ -152,7 +152,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
     expect((await drydock("up", ...here)).status).toBe(0)
   })
 
-  it("end it all, and leave nothing behind", async () => {
+  it("stop all daemons, and remove the state folder", async () => {
     const pids = (folder.read()?.machines ?? []).flatMap(({ pid }) => pid ?? [])
     const { status, stdout } = await drydock("down", ...here)
     expect({ status, stdout }).toEqual({ status: 0, stdout: "Removed a cluster of 4 nodes\n" })
@@ -161,7 +161,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
     expect((await drydock("down", ...here)).stdout).toContain("No cluster found in")
   })
 
-  it("start nothing where there is no engine, and name the way out", async () => {
+  it("start nothing without an engine, and suggest --engine sim:", async () => {
     const { status, stderr } = await drydock("up", "--engine", `unix://${parent}/none.sock`, ...here)
     expect(status).toBe(1)
     expect(stderr).toContain("drydock up --engine sim:")
@@ -185,7 +185,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
     rmSync(path, { recursive: true })
   })
 
-  it("say what is wrong before anything is made: the engine's name, a folder that is in use or too deep, a port that is taken", async () => {
+  it("refuse an invalid engine, a non-empty or too long state folder, and a taken port, before creating anything", async () => {
     const refused = async (words: string, ...args: ReadonlyArray<string>) => {
       const { status, stderr } = await drydock("up", ...args)
       expect(stderr).toContain(words)
@@ -211,7 +211,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
     holder.close()
   })
 
-  it("end what was started when they are interrupted, and remove it", async () => {
+  it("stop and remove the partly started cluster when they are interrupted", async () => {
     const inner = new StateFolder(join(parent, "outer", "inner"))
     for (const [signal, expected] of [
       ["SIGINT", 130],

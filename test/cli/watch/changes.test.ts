@@ -16,7 +16,7 @@ describe("the changes between two statuses", () => {
     expect(changesBetween(before, before)).toEqual([])
   })
 
-  it("are found in windows over a growing list, whatever repeats in it", () => {
+  it("are found in a sliding window of events, even if their texts repeat", () => {
     const list = fc.array(fc.nat(3), { maxLength: 40 })
     fc.assert(
       fc.property(list, fc.nat(40), fc.integer({ min: 1, max: 20 }), (list, cut, size) => {
@@ -36,11 +36,11 @@ describe("the changes between two statuses", () => {
     expect(newEvents([same, same], [same, same])).toEqual([])
   })
 
-  it("do not tell again what another manager remembers from before", () => {
+  it("leave out older events that another manager still lists", () => {
     expect(newEvents([event(10)], [event(3), event(4), event(12)])).toEqual([event(12)])
   })
 
-  it("are told by what differs where a cluster tells no events", () => {
+  it("are derived from the differences if the cluster reports no events", () => {
     const before = votingApp({ events: [] })
     const after = votingApp({
       events: [],

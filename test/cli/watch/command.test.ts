@@ -75,7 +75,7 @@ describe("drydock watch", () => {
     })
   })
 
-  it("says so when something else answers", async () => {
+  it("reports a server that is not a Drydock manager", async () => {
     const stranger = `${host} answers, but not as a Drydock manager: it has no /drydock/status\n`
     answer = () => ({ status: 404, body: { message: "page not found" } })
     expect(await watch({})).toMatchObject({ code: 1, err: stranger })

@@ -58,7 +58,7 @@ describe("the screen in a terminal", () => {
     }
   }
 
-  it("shows every view by its key, and each as if one had begun with it", async () => {
+  it("shows the same view after its key as when it starts in that view", async () => {
     const { terminal, keyboard } = await open(120, 40, "cluster")
     for (const [i, view] of views.entries()) {
       keyboard.write(String(i + 1))

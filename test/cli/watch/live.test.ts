@@ -67,7 +67,7 @@ describe("the live screen", () => {
     expect(title()).not.toContain("old")
   })
 
-  it("looks at most ten times a second, and nothing when nothing changed", async () => {
+  it("redraws at most ten times a second, and not at all when nothing changed", async () => {
     await start()
     const drawn = io.stdout.writes.length
     await vi.advanceTimersByTimeAsync(2_000)
@@ -119,7 +119,7 @@ describe("the live screen", () => {
     })
   }
 
-  it("is left by stop() without calling it the user's wish", async () => {
+  it("is closed by stop() without calling onQuit", async () => {
     const onQuit = vi.fn()
     const { done, stop } = await start({ onQuit })
     stop()

@@ -64,7 +64,7 @@ describe("the picture of a large cluster", () => {
   })
 })
 
-describe("what the picture tells", () => {
+describe("the picture", () => {
   it("marks the leader, and says when there is none", () => {
     expect(text(votingApp(), 100, 30).join("\n")).toContain("◆ manager1  leader")
     const leaderless = votingApp({ managers: [manager("manager1", "candidate"), manager("manager2", "follower")] })
@@ -86,14 +86,14 @@ describe("what the picture tells", () => {
     expect(lineWith(text(votingApp({ tasks: waiting }), 100, 60), "no suitable")).toContain("vote ×5")
   })
 
-  it("keeps a failure in sight until something runs in its place again", () => {
+  it("shows a failed task until its replacement runs", () => {
     const failed = task("db", 1, "worker1", "failed", { desired: "shutdown" })
     const next = (state: "starting" | "running") => votingApp({ tasks: [failed, task("db", 1, "manager1", state)] })
     expect(text(next("starting"), 100, 30).join("\n")).toContain("✗db.1")
     expect(text(next("running"), 100, 30).join("\n")).not.toContain("✗db.1")
   })
 
-  it("forgets a failure when its place is no longer wanted", () => {
+  it("hides a failed task that has no replacement", () => {
     const failed = task("db", 1, "worker1", "failed", { desired: "shutdown" })
     expect(text(votingApp({ tasks: [failed] }), 100, 30).join("\n")).not.toContain("db.1")
   })
@@ -137,7 +137,7 @@ describe("what the picture tells", () => {
     expect(lineWith(lines, "worker1 ")).toContain("●one_web.1")
   })
 
-  it("shows what is in trouble before what is not, when there is too little room", () => {
+  it("shows nodes with problems first when there is too little room", () => {
     const nodes = [...Array.from({ length: 50 }, (_, i) => node(`n${i + 1}`)), node("sick", { state: "down" })]
     const lines = text(votingApp({ nodes, tasks: [] }), 80, 24)
     expect(lines.join("\n")).toContain("✗ sick")

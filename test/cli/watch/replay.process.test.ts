@@ -58,7 +58,7 @@ describe.skipIf(cannot !== undefined)("drydock watch --replay in a real terminal
     await says("paused")
   })
 
-  it("goes to any moment: the leader before it was cut off, the two leaders after, the one at the end", async () => {
+  it("jumps to any time: before, during and after the leader's partition", async () => {
     await watch.keys("2", "t")
     await watch.type("19")
     await says("REPLAY 19.0 s", "leads in term 1")
@@ -70,7 +70,7 @@ describe.skipIf(cannot !== undefined)("drydock watch --replay in a real terminal
     expect(await watch.screen()).not.toContain("CUT OFF")
   })
 
-  it("goes event by event, forth and back, and shows each message on its way", async () => {
+  it("steps backward and forward by event, and shows messages in flight", async () => {
     await watch.keys("t")
     await watch.type("20.5")
     await says("REPLAY 20.5 s")

@@ -5,8 +5,8 @@ import { isTerminal, stateRank, taskStates } from "../../../core/model/task.ts"
 import { anyStatus } from "./arbitrary.ts"
 import { node, task, votingApp } from "./fixture.ts"
 
-describe("the survey of tasks", () => {
-  it("takes the same states for ends, and for wishes to end, as the model does", () => {
+describe("countTasks", () => {
+  it("agrees with the model on which states are terminal and which are desired to run", () => {
     for (const state of taskStates) {
       expect(hasEnded(task("db", 1, "n", state))).toBe(isTerminal(state))
       const wished = task("db", 1, "n", "running", { desired: state })
@@ -14,7 +14,7 @@ describe("the survey of tasks", () => {
     }
   })
 
-  it("shows every task that is there, once", () => {
+  it("lists every live task on its node, and no task twice", () => {
     fc.assert(
       fc.property(anyStatus, (status) => {
         const { onNode, waiting } = countTasks(status)
@@ -28,7 +28,7 @@ describe("the survey of tasks", () => {
     )
   })
 
-  it("shows of several failures in one place the last", () => {
+  it("lists only the latest of several failures in one slot", () => {
     const failure = (id: string, CreatedAt: string) => ({
       ...task("db", 1, "worker1", "failed", { desired: "shutdown", id }),
       CreatedAt,

@@ -34,7 +34,7 @@ describe("repainting", () => {
 })
 
 describe("leaving", () => {
-  it("takes back everything that entering did", () => {
+  it("restores the terminal modes that entering changed", () => {
     const screen = new ScreenModel()
     screen.write(enterScreen)
     expect(screen.modes()).toEqual({ alternate: true, cursor: false, wrap: false })

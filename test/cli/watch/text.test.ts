@@ -55,7 +55,7 @@ describe("widths", () => {
     expect(takeWidth("日本語", 5)).toBe("日本")
   })
 
-  it("leave nothing but ASCII for terminals that show no more", () => {
+  it("are reduced to ASCII for terminals without Unicode", () => {
     fc.assert(
       fc.property(nasty, (text) => {
         expect(printable(text, false)).toMatch(/^[\x20-\x7e]*$/)
@@ -67,7 +67,7 @@ describe("widths", () => {
 describe("rows", () => {
   const demands = fc.array(fc.record({ min: fc.nat(10), preferred: fc.nat(60) }), { maxLength: 6 })
 
-  it("are never given out twice, and nobody gets more than wanted", () => {
+  it("are shared without exceeding the total or any section's preferred height", () => {
     fc.assert(
       fc.property(fc.nat(100), demands, (total, demands) => {
         const shares = shareRows(total, demands)
@@ -77,7 +77,7 @@ describe("rows", () => {
     )
   })
 
-  it("go first to those who are named first, then evenly", () => {
+  it("go to each section's minimum in order, and the rest is shared evenly", () => {
     expect(
       shareRows(10, [
         { min: 4, preferred: 4 },
@@ -101,8 +101,8 @@ describe("rows", () => {
   })
 })
 
-describe("the terminal's surroundings", () => {
-  it("say how many colours there are, NO_COLOR before everything", () => {
+describe("the terminal's environment variables", () => {
+  it("decide the colour depth, and NO_COLOR takes precedence", () => {
     expect(colourDepth({ TERM: "xterm-256color" }, true)).toBe(256)
     expect(colourDepth({ TERM: "xterm" }, true)).toBe(16)
     expect(colourDepth({ TERM: "xterm-256color" }, false)).toBe(0)
@@ -112,7 +112,7 @@ describe("the terminal's surroundings", () => {
     expect(colourDepth({ NO_COLOR: "", COLORTERM: "truecolor" }, true)).toBe(256)
   })
 
-  it("say whether it shows more than ASCII: the first locale variable that is set decides", () => {
+  it("decide on Unicode by the first locale variable that is set", () => {
     expect(showsUnicode({ LANG: "en_GB.UTF-8" })).toBe(true)
     expect(showsUnicode({ LANG: "en_GB.UTF-8", LC_ALL: "C" })).toBe(false)
     expect(showsUnicode({ LANG: "C.utf8", LC_ALL: "" })).toBe(true)

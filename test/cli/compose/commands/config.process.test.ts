@@ -103,7 +103,7 @@ describe("compose config", () => {
     expect(named.stdout).toContain("image: b\n")
   })
 
-  it("says what is wrong, to people and to editors", async () => {
+  it("reports an invalid file as text, and as JSON with the error's position", async () => {
     const bad = folder("bad", { "compose.yaml": "services: {web: {imagee: x}}\n" })
     const said = await drydock(["compose", "config"], {}, { cwd: bad })
     expect(said).toMatchObject({ exitCode: 1, stdout: "" })
@@ -116,7 +116,7 @@ describe("compose config", () => {
   })
 })
 
-describe("what is no compose file", () => {
+describe("a path that is not a readable compose file", () => {
   const here = folder("hostile", { "bad.yml": "" })
   writeFileSync(join(here, "bad.yml"), Buffer.from([0x61, 0x3a, 0xff]))
   spawnSync("mkfifo", [join(here, "pipe")])

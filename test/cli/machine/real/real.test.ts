@@ -171,7 +171,7 @@ describe("an upgrade", () => {
     expect([..."Lwfu"].sort((a, b) => upgradeRank(node(a)) - upgradeRank(node(b))).join("")).toBe("uwfL")
   })
 
-  it("restarts no manager that the quorum needs while another is away", () => {
+  it("restarts no manager that the quorum needs while another is down", () => {
     for (const kinds of ["fLu", "Lffu", "fLfuu"]) expect(restartFirst(kinds), kinds).toThrow("lose the quorum")
     for (const kinds of ["L", "fL", "fLf", "uLf", "wLfu", "fLffu"]) expect(restartFirst(kinds), kinds).not.toThrow()
   })

@@ -24,7 +24,7 @@ describe("the cause of a failed scenario", () => {
     expect(causeOf({ ...clues, testimonies })).toEqual({ cause: "app logs: closed", blamed: "app" })
   })
 
-  it("is no error that was also logged while the project worked without a stuck service", () => {
+  it("is not an error that was also logged while the project worked without a stuck service", () => {
     const testimonies = [logging("api", "ERROR no tick for 95 s")]
     const usualErrors = new Set([shapeOf("ERROR no tick for 7 s")])
     expect(causeOf({ ...clues, testimonies, usualErrors })).toEqual({ cause: "check fails: 500" })
@@ -67,7 +67,7 @@ it("a task that the rehearsal has killed counts as no crash once its service run
   expect(withoutKilled([killed], new Set("1"))).toEqual([killed])
 })
 
-it("the progress of a real rehearsal counts scenarios, breaks a silence, and prints a cause once", () => {
+it("the progress of a real rehearsal counts scenarios, reports a long wait, and prints a cause once", () => {
   let [now, output] = [0, ""]
   const progress = new Progress({
     now: () => now,

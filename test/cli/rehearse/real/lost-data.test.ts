@@ -53,7 +53,7 @@ describe("the files that a restart loses", () => {
   )
 })
 
-describe("a check that remembers", () => {
+describe("a check that writes and verifies data", () => {
   const result = (passes: boolean): RunResult => ({ verdict: passes ? "passed" : "failed", output: ["no row"] })
 
   it("writes once, reports a loss after three failures, and then writes again", async () => {

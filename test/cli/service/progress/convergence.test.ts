@@ -61,7 +61,7 @@ describe("a replicated service", () => {
     )
   })
 
-  it("begins to wait anew when a task fails in between", () => {
+  it("restarts the monitoring period when a task fails", () => {
     const broken = [task("web", 1), task("web", 2, { Status: failed, DesiredState: "shutdown" })]
     const looks = [
       { at: 0, tasks: up },
@@ -88,7 +88,7 @@ describe("a replicated service", () => {
     expect(outcome).toBeUndefined()
   })
 
-  it("judges a slot by the task that is wanted, not by the one it replaces", () => {
+  it("judges a slot by its desired task, not by the one it replaces", () => {
     const old = task("web", 1, { ID: idOf("old"), Status: starting, DesiredState: "shutdown" })
     expect(follow([{ at: 0, tasks: [old, ...up] }]).text).toContain("2 out of 2")
     expect(follow([{ at: 0, tasks: [...up, old] }]).text).toContain("2 out of 2")
@@ -101,7 +101,7 @@ describe("a replicated service", () => {
     )
   })
 
-  it("draws no line a task for more than twenty", () => {
+  it("shows only the overall progress for more than twenty tasks", () => {
     expect(follow([{ at: 0, tasks: [] }], service("web", { replicas: 21 })).text).toBe(
       "overall progress: 0 out of 21 tasks\noverall progress: 0 out of 21 tasks\n",
     )
@@ -179,7 +179,7 @@ describe("other modes", () => {
   })
 })
 
-it("never converges while fewer tasks run than wanted, whatever the looks", () => {
+it("never converges while fewer tasks run than desired, for any sequence of task states", () => {
   const states = fc.constantFrom("pending", "starting", "running", "failed", "shutdown" as const)
   const look = fc.record({ gap: fc.integer({ min: 0, max: 6000 }), states: fc.array(states, { maxLength: 3 }) })
   fc.assert(

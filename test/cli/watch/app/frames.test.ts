@@ -61,7 +61,7 @@ describe("the screen", () => {
     })
   }
 
-  it("is ASCII where the terminal shows no more", async () => {
+  it("is ASCII on a terminal without Unicode", async () => {
     for (const view of views) {
       const state = opening({ size: { columns: 80, rows: 24 }, unicode: false, status: troubled(), view })
       expect(text(state)).toMatch(/^[\x20-\x7e\n]*$/)
@@ -77,7 +77,7 @@ describe("the screen", () => {
     }
   })
 
-  it("has at most rows - 1 lines, none wider than the terminal, whatever it shows and whoever types", () => {
+  it("has at most rows - 1 lines, none wider than the terminal, for any status and keys", () => {
     const key = fc.constantFrom(
       "1",
       "2",
@@ -120,7 +120,7 @@ describe("the screen", () => {
     )
   })
 
-  it("shows what is chosen, wherever it is in a long list", () => {
+  it("keeps the selection visible anywhere in a long list", () => {
     const status = largeCluster(1_000, 20_000)
     const first = opening({ size: { columns: 80, rows: 24 }, unicode: true, status })
     const frames = [["G"], ["pagedown", "pagedown"], ["3", "G"], ["3", "enter", "G"]].map((keys) =>

@@ -37,7 +37,7 @@ const message = (more: Partial<MessageView>): MessageView => ({
 })
 
 describe("the Raft view", () => {
-  it("shows how long until a manager stands for election, as a bar and a number", () => {
+  it("shows the time left on a manager's timer, as a bar and a number", () => {
     const lines = shown(
       status(
         {},
@@ -49,7 +49,7 @@ describe("the Raft view", () => {
     expect(lineWith(lines, "✗ manager3")).not.toContain("▱")
   })
 
-  it("shows the votes of one who stands, and who is cut off from whom", () => {
+  it("shows a candidate's votes, and which managers are cut off from each other", () => {
     const lines = shown(
       status(
         {},
@@ -70,7 +70,7 @@ describe("the Raft view", () => {
     expect(lineWith(lines, "✗ manager3")).toMatch(/ \? +30s ago/)
   })
 
-  it("shows each message: where it is between whom, when it arrives, its type, its term and what it says", () => {
+  it("shows each message in flight with its sender, receiver, arrival time, type, term and content", () => {
     const messages = [
       message({ arrivesAt: now + 1, sentAt: now - 3 }),
       message({ from: "manager2", to: "manager1", type: "vote-reply", text: "granted", sentAt: now }),
@@ -154,7 +154,7 @@ describe("the Raft view", () => {
     expect(lineWith(shown(status({ messages: [] })), "no messages in flight")).not.toBe("")
   })
 
-  it("tells of a real cluster, whose messages nobody sees, how many are sent a second", () => {
+  it("shows message rates for a real cluster, whose single messages are not visible", () => {
     const sent = (appends: number, heartbeats: number) => ({ appends, heartbeats, entries: appends * 2, snapshots: 0 })
     const { simulation: _, ...first } = status({}, { manager1: { sent: sent(10, 100) } })
     const state = opening({ size, unicode: true, status: first, view: "raft" })
@@ -166,7 +166,7 @@ describe("the Raft view", () => {
     )
   })
 
-  it("takes no rate from a moment too short, nor from a process that began anew", () => {
+  it("computes no rate from too short an interval, or after a process has restarted", () => {
     const counting = (at: number, heartbeats: number) =>
       status({ now: at }, { manager1: { sent: { appends: 0, entries: 0, heartbeats, snapshots: 0 } } })
     const first = measured(undefined, counting(now, 50))

@@ -31,7 +31,7 @@ const name = (state: State): string | undefined => {
   return item?.type === "service" ? item.service.name : item?.words
 }
 
-describe("moving about", () => {
+describe("navigation", () => {
   it("1 to 5 and tab go through the views", () => {
     expect(["1", "2", "3", "4", "5"].map((key) => press(start(), [key]).view)).toEqual([
       "cluster",
@@ -70,13 +70,13 @@ describe("moving about", () => {
     expect(name(press(start(), ["3", "G", "j", "g", "k"]))).toBe("voting_db")
   })
 
-  it("what was chosen stays chosen when others come before it", () => {
+  it("the selection stays on its item when the rows above it change", () => {
     const chosen = press(start(), ["3", "G", "k"])
     const status = votingApp({ services: votingApp().services.filter(({ Spec }) => Spec.Name !== "voting_db") })
     expect(name(reduce(chosen, { type: "status", status }).state)).toBe("voting_worker")
   })
 
-  it("when what was chosen has gone, something near it is", () => {
+  it("the selection moves to a nearby item when its own is removed", () => {
     const chosen = press(start(), ["3", "G"])
     const status = votingApp({ services: votingApp().services.slice(0, 2) })
     expect(name(reduce(chosen, { type: "status", status }).state)).toBe("voting_redis")
@@ -92,7 +92,7 @@ describe("moving about", () => {
     expect(press(deeper, ["esc", "esc"]).pages).toEqual([])
   })
 
-  it("y shows the object as YAML, d as one line for each thing it says", () => {
+  it("y shows the object as YAML, and d as one line per field", () => {
     expect(itemsOf(press(start(), ["y"])).map(({ words }) => words)).toContain("  Availability: active")
     expect(itemsOf(press(start(), ["d"])).map(({ words }) => words.replace(/\s+/, " "))).toContain(
       "Spec.Availability active",
@@ -253,7 +253,7 @@ describe("acting", () => {
 describe("the palette", () => {
   const type = (text: string) => [":", ...text, "enter"]
 
-  it("does what the keys do, by name", () => {
+  it("offers the keys' actions as named commands", () => {
     expect(press(start(), type("raft")).view).toBe("raft")
     expect(effectsOf(start(), ...type("drain worker1"))).toMatchObject([{ change: { name: "worker1", to: "drain" } }])
     expect(effectsOf(start(), ...type("scale voting_vote 9"))).toMatchObject([{ replicas: 9 }])
@@ -266,7 +266,7 @@ describe("the palette", () => {
     expect(completed.prompt).toMatchObject({ text: "drain worker1" })
   })
 
-  it("says what it does not know", () => {
+  it("reports an unknown command, an unknown node and an invalid value", () => {
     expect(press(start(), type("dance")).message).toMatchObject({
       text: expect.stringContaining("unknown command dance"),
     })
@@ -287,8 +287,8 @@ describe("logs", () => {
   })
 })
 
-describe("what happens", () => {
-  it("events are remembered beyond what a status tells, and leaders apart", () => {
+describe("the screen's state", () => {
+  it("keeps events that a later status no longer lists, and records leader changes separately", () => {
     const event = { at: 1, index: 400, kind: "raft", text: "manager2 leads in term 5" } as const
     const before = start()
     const status = votingApp({ events: [...before.status.events.slice(3), event] })
@@ -297,20 +297,20 @@ describe("what happens", () => {
     expect(state.leadership.at(-1)).toEqual(event)
   })
 
-  it("silence shows until there is an answer", () => {
+  it("shows a notice while the cluster does not respond, until the next status", () => {
     const silent = reduce(start(), { type: "silent", notice: "no answer for 3s" }).state
     expect(silent.notice).toBe("no answer for 3s")
     expect(reduce(silent, { type: "status", status: votingApp() }).state.notice).toBeUndefined()
   })
 
-  it("ctrl-C quits and ctrl-Z suspends whatever is asked", () => {
+  it("quits on ctrl-C and suspends on ctrl-Z, also while a prompt or the help is open", () => {
     for (const keys of [[], [":"], ["D"], ["?"]]) {
       expect(effectsOf(start(), ...keys, "ctrl-c")).toEqual([{ type: "quit" }])
       expect(effectsOf(start(), ...keys, "ctrl-z")).toEqual([{ type: "suspend" }])
     }
   })
 
-  it("a manager that is no node can be chosen all the same", () => {
+  it("lets the user select a manager that is not a node of the cluster, and says so", () => {
     const status = votingApp({ nodes: [], managers: [manager("lonely", "candidate")] })
     const state = press(opening({ size, unicode: true, status }), ["2", "enter"])
     expect(state.message?.text).toBe("lonely is not a node of the cluster")

@@ -31,7 +31,7 @@ describe("the services view", () => {
     expect(at("no stack")).toBeLessThan(at("agent"))
   })
 
-  it("says on 80 columns what troubles a service, whatever else there would be to say", () => {
+  it("shows a service's problem at 80 columns, even with a long name and many ports", () => {
     const web = checked(service("a-service-with-a-long-name", "web", { replicas: 4 }))
     const status = votingApp({
       services: [
@@ -61,7 +61,7 @@ describe("the services view", () => {
     expect(drawn.join("\n")).not.toContain("no stack")
   })
 
-  it("counts the tasks that are healthy, that are not yet, and those whose last container was not", () => {
+  it("counts the healthy, starting and unhealthy tasks of a service", () => {
     const status = votingApp({
       services: [checked(service("web", "web", { replicas: 4 })), service("plain", "x")],
       tasks: [

@@ -49,7 +49,7 @@ const lines = (state: State): ReadonlyArray<string> => render(state).map(plainTe
 const inThePast = (at = now - 40_000): State => having(press(live(), ["<"]), lookAt(at))
 
 describe("going back in time", () => {
-  it("asks for the moment before: by events, by lines of what happened, by ten seconds", () => {
+  it("steps back by one event, by one line of the history, by ten seconds, or to a typed time", () => {
     const looks = (keys: ReadonlyArray<string>, last: string) => effects(press(live(), keys), last)
     expect(looks([], "[")).toEqual([{ type: "look back", ask: { event: 999 } }])
     expect(looks(["[", "["], "[")).toEqual([{ type: "look back", ask: { event: 997 } }])
@@ -63,7 +63,7 @@ describe("going back in time", () => {
     expect(looks([..."t900"], "enter")).toEqual([])
   })
 
-  it("shows that moment and says so in every view, with what came after in the Time view", () => {
+  it("marks every view as past, and shows later events in the Time view", () => {
     const past = inThePast(started + 45_000)
     for (const view of ["1", "2", "3", "4", "5"]) {
       expect(lines(press(past, [view]))[0]).toContain("PAST 45.0 s of 1m40.0s paused")
@@ -74,7 +74,7 @@ describe("going back in time", () => {
     expect(has("5", "■")).toBe(true)
   })
 
-  it("goes on from there, and back to now: with T, with esc, and with whatever goes beyond the end", () => {
+  it("steps forward, and returns to the present with T, esc or a jump to the end", () => {
     const past = inThePast()
     expect(effects(past, "]")).toEqual([{ type: "look back", ask: { event: 601 } }])
     expect(effects(past, ">")).toEqual([{ type: "look back", ask: { at: now - 30_000 } }])
@@ -93,7 +93,7 @@ describe("going back in time", () => {
     expect(effects(inThePast(started), "[")).toEqual([{ type: "look back", ask: { event: 0 } }])
   })
 
-  it("refuses to act on what was, and says how to get back", () => {
+  it("refuses actions in the past, and says how to return to the present", () => {
     const past = inThePast()
     for (const key of ["D", "P", "A", "S", "R", "i", "U", "X", "c", "s", "x", "h", "l"]) {
       const { state, effects } = reduce(past, { type: "key", key })
@@ -107,14 +107,14 @@ describe("going back in time", () => {
     }
   })
 
-  it("goes on hearing of what is now while it shows what was", () => {
+  it("keeps receiving the current status while it shows the past", () => {
     const later = { ...statusAt(now), now: now + 2_000, simulation: { seed: "42", speed: 1, started, event: 1_020 } }
     const past = having(inThePast(), { type: "status", status: later })
     expect(lines(past)[0]).toContain("PAST 1m00.0s of 1m42.0s")
     expect(press(past, ["T"]).status.now).toBe(now + 2_000)
   })
 
-  it("plays on from an earlier moment, at any speed, and stops", () => {
+  it("plays forward from an earlier moment at the chosen speed, and can be paused", () => {
     const playing = press(inThePast(), [" ", "+", "+"])
     expect(lines(playing)[0]).toContain("×4")
     const { state, effects } = reduce(playing, { type: "passed", passed_ms: 100 })
@@ -125,7 +125,7 @@ describe("going back in time", () => {
     expect(reduce(arrived, { type: "passed", passed_ms: 100 }).state.past).toBeUndefined()
   })
 
-  it("stays where it was when a moment cannot be had", () => {
+  it("stays where it was when a moment is unavailable", () => {
     const text = "too much has come in"
     const first = having(press(live(), ["<"]), { type: "no past", text })
     expect([first.past, first.status.now, first.message?.text]).toEqual([undefined, now, text])
@@ -133,7 +133,7 @@ describe("going back in time", () => {
     expect([later.past?.moment?.at, later.past?.requested]).toEqual([now - 40_000, undefined])
   })
 
-  it("is not offered where nobody remembers: a real cluster", () => {
+  it("is not offered for a real cluster", () => {
     const { simulation: _, ...real } = troubled()
     const state = opening({ size, unicode: true, status: real })
     for (const key of ["[", "<", "{", "t"])
@@ -143,7 +143,7 @@ describe("going back in time", () => {
     for (const text of ["HISTORY", "T esc", "COMMANDS"]) expect(help).toContain(text)
   })
 
-  it("shows what it shows whoever types, and never acts on the cluster from the past", () => {
+  it("never acts on the cluster from the past, for any sequence of keys", () => {
     const keys = [..."[]{}<>tT+-.,12345jkDPASRiUXwycsxhl: 0/", "enter", "esc", "tab", "backspace"]
     const happening = fc.oneof(
       { weight: 8, arbitrary: fc.constantFrom(...keys).map((key): ScreenEvent => ({ type: "key", key })) },
@@ -186,7 +186,7 @@ describe("a recording on the screen", () => {
     expect(effects(stopped, " ")).toEqual([{ type: "look back", ask: { at: started } }])
   })
 
-  it("has no now: T and what goes beyond its end go to its end", () => {
+  it("has no present: T and a jump past its end go to its end", () => {
     const state = recording(false)
     expect(effects(state, "T")).toEqual([{ type: "look back", ask: { at: now } }])
     expect(effects(press(state, [..."t500"]), "enter")).toEqual([{ type: "look back", ask: { at: now } }])
