@@ -103,7 +103,7 @@ describe.skipIf(!hasSshd())("with a real sshd", () => {
     expect(sshd.logins()).toBe(4)
   })
 
-  it("an unknown host key is refused in ssh's words", async () => {
+  it("an unknown host key is refused with ssh's error message", async () => {
     const { sshd, engine } = await start()
     writeFileSync(join(sshd.folder, "known_hosts"), "")
     await expect(engine.get("/info")).rejects.toThrow("Host key verification failed")

@@ -17,7 +17,7 @@ describe("the docker context", () => {
   writeFileSync(join(folder, "contexts", "meta", hash, "meta.json"), JSON.stringify(meta))
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-  it("is asked for where neither --host nor DOCKER_HOST says anything", () => {
+  it("is used when neither --host nor DOCKER_HOST is set", () => {
     writeFileSync(join(folder, "config.json"), JSON.stringify({ currentContext: "lab" }))
     expect(chooseEndpoint("", env).host).toBe("tcp://lab:2375")
     expect(chooseEndpoint("", { ...env, DOCKER_HOST: "tcp://b" }).host).toBe("tcp://b")
@@ -31,7 +31,7 @@ describe("the docker context", () => {
     expect(chooseEndpoint("", { ...env, DOCKER_CONTEXT: "lab" }).host).toBe("tcp://lab:2375")
   })
 
-  it("says what to do when there is none of that name", () => {
+  it("gets an error with advice if it does not exist", () => {
     expect(() => chooseEndpoint("", { ...env, DOCKER_CONTEXT: "moon" })).toThrow(
       'context "moon": context not found. try: docker context ls',
     )
@@ -60,7 +60,7 @@ describe("machine env", () => {
     expect(shell.stdout).toBe("tcp://127.0.0.1:2376\n")
   })
 
-  it("names the machines that there are when there is no such one", async () => {
+  it("lists the existing machines when the name is unknown", async () => {
     const { exitCode, stderr } = await drydock(["machine", "env", "moon"], routes)
     expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: "no such machine: moon (there are manager2)\n" })
   })
@@ -91,7 +91,7 @@ describe("events", () => {
     expect(JSON.parse(stdout)).toEqual(event)
   })
 
-  it("an error is the engine's word, and a time that is none is refused", async () => {
+  it("fail with the engine's error, and refuse an invalid --since", async () => {
     const refused = await drydock(["events"], { "GET /events": { status: 400, body: { message: "invalid filter" } } })
     expect(refused.stderr).toBe("Error response from daemon: invalid filter\n")
     expect((await drydock(["events", "--since", "soon"])).stderr).toContain(

@@ -58,7 +58,7 @@ describe("an engine that asks for client certificates", () => {
     expect(await info({ DOCKER_TLS_VERIFY: "1", ...env })).toEqual({ Name: "secured" })
   })
 
-  it("is not reached without TLS, as a stranger, or if its own certificate is not trusted", async () => {
+  it("is not reached without TLS, with an untrusted client certificate, or if its own certificate is not trusted", async () => {
     await expect(info({})).rejects.toThrow()
     await expect(info({ DOCKER_TLS_VERIFY: "1", DOCKER_CERT_PATH: join(home, "stranger") })).rejects.toThrow()
     await expect(info({ DOCKER_TLS_VERIFY: "1", DOCKER_CERT_PATH: join(home, "distrustful") })).rejects.toThrow()

@@ -30,7 +30,7 @@ describe("a tunnel to a node", () => {
     await closed
   })
 
-  it("is not used up by connections that end in good order", async () => {
+  it("is not used up by connections that close cleanly", async () => {
     const { tunnel } = await tunnelToEcho()
     for (let i = 0; i < 1_000; i++) await text((await tunnel.dial(80)).end("hello"))
     expect(tunnel.isSpent).toBe(false)

@@ -61,7 +61,7 @@ describe("a replica that turns unhealthy during a command", () => {
     expect(runs()).toBe(false)
   })
 
-  it("is spared right after a restart, which is no release", async () => {
+  it("is spared right after a restart, which does not count as a release", async () => {
     const shop = await deployed({ ...app, deploy: { update_config: { monitor: "90s" } } })
     expect((await shop.run("compose", "restart")).code).toBe(0)
     const runs = maintain(shop, "sleep 1d")

@@ -20,7 +20,7 @@ async function finishedOnce(): Promise<Scripted> {
 
 const waiting = "waiting for it to finish, as it did last time"
 
-describe("a service that is no job and finished last time", () => {
+describe("a service that is not a job, and finished last time", () => {
   it("has finished again when the deploy succeeds", async () => {
     const shop = await finishedOnce()
     expect(await shop.push("sleep 30")).toContain(waiting)

@@ -25,7 +25,7 @@ it.each([
   expect(names).toEqual([".dockerignore", ...expected])
 })
 
-it("a link is packed as a link, without what it leads to", async () => {
+it("a symlink is packed as a link, without its target", async () => {
   const linking = mkdtempSync(join(tmpdir(), "linking-"))
   onTestFinished(() => rmSync(linking, { recursive: true }))
   symlinkSync(context, join(linking, "out"))

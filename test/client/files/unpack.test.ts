@@ -133,7 +133,7 @@ describe("an archive from a container", () => {
     expect(listed(outside)).toEqual(["old=old"])
   })
 
-  it("goes into a folder, or takes the name of what is not there yet", async () => {
+  it("is unpacked into an existing folder, or under the destination's name if that does not exist", async () => {
     expect(await unpack([folder("t"), file("t/x")], { to: "/n" })).toBe("ok")
     expect(await unpack([folder("."), file("./y")], { to: "/n", isContent: true })).toBe("ok")
     expect(await unpack([file("t")], { to: "/f" })).toBe("ok")
@@ -143,7 +143,7 @@ describe("an archive from a container", () => {
     expect(listed(target)).toEqual(["f=new", "n/", "n/x=new", "n/y=new"])
   })
 
-  it("follows a link that the user names, and none that lies in the folder", async () => {
+  it("follows a symlink that is the destination, but none inside the destination", async () => {
     symlinkSync(join(outside, "old"), join(target, "mine"))
     expect(await unpack([file("t")], { to: "/mine" })).toBe("ok")
     expect(listed(outside)).toEqual(["old=new"])
@@ -153,7 +153,7 @@ describe("an archive from a container", () => {
     expect(listed(outside)).toEqual(["old=new"])
   })
 
-  it("keeps modes and times, of folders too that may not be written", async () => {
+  it("keeps modes and times, also of read-only folders", async () => {
     const mtime = new Date("2020-01-02T03:04:05Z")
     await unpack([folder("t"), { ...folder("t/a"), mode: 0o500, mtime }, { ...file("t/a/x"), mode: 0o751, mtime }])
     // Only root could empty it.

@@ -69,7 +69,7 @@ test("old configurations name registries by their addresses", () => {
   expect(credentialsFor(cli, "nginx")).toBeUndefined()
 })
 
-test("names, passwords and tokens stand in the file in every way that docker reads", () => {
+test("credentials are read from config.json in every form that docker accepts", () => {
   const auths = {
     "a.example": login("ann", "s:e:cret"),
     "b.example": { username: "bob", password: "plain" },
@@ -91,7 +91,7 @@ test("names, passwords and tokens stand in the file in every way that docker rea
   ])
 })
 
-test("helpers are asked instead of the file: a registry's own one first", () => {
+test("credential helpers take precedence over the file, a registry's own helper first", () => {
   const cli = user(
     {
       auths: { "a.example": {}, "b.example": login("old", "old"), "c.example": login("old", "old") },
@@ -120,7 +120,7 @@ test("helpers are asked instead of the file: a registry's own one first", () => 
   expect(cli.said).toEqual([])
 })
 
-test("a helper that is not there is told of once, and what the file has is used, as docker does", () => {
+test("a missing credential helper gets one warning, and the file's credentials are used, as in docker", () => {
   const cli = user({ auths: { "a.example": login("ann", "pw") }, credsStore: "gone" })
   expect(credentialsFor(cli, "a.example/app")).toMatchObject({ username: "ann", password: "pw" })
   credentialsFor(cli, "a.example/other")
@@ -142,7 +142,7 @@ test("the warning about a configuration has none of its text", () => {
   expect(broken.said).toEqual([expect.stringMatching(/config\.json: it is not valid JSON\n$/)])
 })
 
-test("a configuration that cannot be read is told of, and one that is not there is not", () => {
+test("an unreadable config.json gets a warning, and a missing one does not", () => {
   const broken = user("{")
   expect(credentialsFor(broken, "a.example/app")).toBeUndefined()
   expect(broken.said).toEqual([expect.stringMatching(/^WARNING: Error loading config file .*config\.json: /)])
@@ -161,7 +161,7 @@ test.each([
   ['{"auths":{"a.example":{"auth":5}}}', undefined, 1],
   ['{"auths":["a.example"]}', undefined, 1],
   ['{"auths":"a.example"}', undefined, 1],
-])("a configuration like %j keeps nobody from going on", (text, password, warnings) => {
+])("the configuration %j causes at most a warning", (text, password, warnings) => {
   const cli = user(text)
   expect(credentialsFor(cli, "a.example/app")?.password).toBe(password)
   allCredentials(cli)

@@ -59,7 +59,7 @@ describe("the volume that an image declares", () => {
     await shop.does(command ?? expect.unreachable())
   })
 
-  it("is named to whoever exports its path", async () => {
+  it("is named in the error of an export by its path", async () => {
     const shop = await deployed(redis)
     const [, name] =
       /\/data of shop_app is in the volume (\S+)/.exec(await shop.does("volume export -o a.tar /data", 1)) ?? []
