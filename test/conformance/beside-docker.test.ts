@@ -192,11 +192,11 @@ describe.skipIf(cannot !== undefined)(`beside docker, against ${target.name}`, (
     it.each(onWorker)("%s", (line) => expectSame(words(line), words(line), worker))
   })
 
-  it("task: what docker has under other names", async () => {
+  it("the task commands match their docker equivalents", async () => {
     for (const [ours, theirs] of asOther) await expectSame(words(ours), words(theirs))
   })
 
-  describe("acts with the same words", () => {
+  describe("commands that change something print the same output", () => {
     const own = (line: string, whose: "theirs" | "ours"): ReadonlyArray<string> =>
       words(line).map((word) =>
         word.replace("NEW", `new-${whose}`).replace("SUBNET", whose === "ours" ? "10.78.0.0/24" : "10.77.0.0/24"),
@@ -213,7 +213,7 @@ describe.skipIf(cannot !== undefined)(`beside docker, against ${target.name}`, (
       expect(common(await drydock(own(line, "ours")))).toEqual(common(theirs))
     })
 
-    it("prunes, and says what is gone", async () => {
+    it("prunes, and lists what was deleted", async () => {
       await docker(["image", "prune", "--all", "--force"])
       for (const [prune, ...made] of [
         ["volume prune --all --force --filter label=gone", "volume create --label gone one"],
@@ -252,7 +252,7 @@ describe.skipIf(cannot !== undefined)(`beside docker, against ${target.name}`, (
       }
     })
 
-    it("explains a change that changes nothing", async () => {
+    it("prints the usage for swarm update without options", async () => {
       const [theirs, ours] = [await docker(["swarm", "update"]), await drydock(["swarm", "update"])]
       expect(ours.code).toBe(theirs.code)
       for (const { stdout } of [theirs, ours]) expect(stdout).toContain("Usage:  docker swarm update [OPTIONS]")

@@ -33,7 +33,7 @@ test("arbitrary nodes are hidden, shuffled ones are kept as a set", () => {
   expect(lines(table, { nodes: "shuffled" })).toEqual(["ID | NAME | NODE", "<id> | a | manager1", "<id> | b | worker1"])
 })
 
-test("of the progress, the last count of each service and the verdict stay", () => {
+test("progress output is reduced to each service's last count and the verdict", () => {
   const printed = [
     "lyz0qqh8845vhtyisxlcx9m1q",
     "overall progress: 0 out of 2 tasks",
@@ -48,7 +48,7 @@ test("of the progress, the last count of each service and the verdict stay", () 
   expect(lines(printed)).toEqual(["<id>", "overall progress: 2 out of 2 tasks", "verify: Service <id> converged"])
 })
 
-test("words of twelve letters in running text are no identifiers", () => {
+test("a twelve-letter word in running text is not masked as an ID", () => {
   expect(lines("invalid availability\n")).toEqual(["invalid availability"])
   expect(lines("0zs2h21k9ya8\n")).toEqual(["<id>"])
 })
