@@ -81,7 +81,7 @@ describe.runIf(installed)("the course", () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it("shows what is seen", async () => {
+  it("shows what its commands print", async () => {
     const text = readFileSync(page, "utf8")
     const port = (given: string): string => machines[Number(given) - 2375] ?? given
     let recorded = ""

@@ -124,7 +124,7 @@ function followTutorial(preparation: string): void {
   })
 
   for (const { heading, blocks } of chapters) {
-    it(`${heading}: what it says happens`, async () => {
+    it(`${heading}: its commands print the expected output`, async () => {
       let printed = ""
       for (const block of blocks) printed += await type(block)
       for (const outcome of outcomes[heading] ?? []) expect(printed).toMatch(outcome)
