@@ -110,7 +110,7 @@ describe("the action", () => {
     expect(await run({})).toMatchObject({ status: 1, stdout: expect.stringMatching(/::error::.*checksum/) })
   })
 
-  it("builds, once for a job, where the release is another commit's or cannot be had", async () => {
+  it("builds once per job if the release is another commit's or is unavailable", async () => {
     const { stdout, summary } = await run({}, "0".repeat(40), { NODE_ENV: "production" })
     expect(stdout).toContain("Building Drydock")
     expect(summary).toMatch(/stack\.yml.*web/s)
