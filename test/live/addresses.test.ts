@@ -6,7 +6,7 @@ import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
-describe.skipIf(missingDockerd() !== undefined)("an address on a network is one machine's alone", () => {
+describe.skipIf(missingDockerd() !== undefined)("an address on an overlay network belongs to one host only", () => {
   let fleet: Fleet
   let networkId = ""
 
@@ -89,7 +89,7 @@ describe.skipIf(missingDockerd() !== undefined)("an address on a network is one 
     await isSettled()
   })
 
-  it("and a container's MAC addresses follow from its addresses, on all of its networks", async () => {
+  it("and a container's MAC address is derived from its IP address, on each of its networks", async () => {
     await create(
       "both",
       ...quick,

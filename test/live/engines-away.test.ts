@@ -55,7 +55,7 @@ describe.skipIf(missingDockerd() !== undefined)(
       expect((await settled()).map(({ ID }) => ID).sort()).toEqual(before.map(({ ID }) => ID).sort())
     })
 
-    it("end the containers of the node that they were before they lost their data", async () => {
+    it("stop the containers of their former node after they rejoin without their data", async () => {
       const worker = fleet.cluster.nodes[1] ?? expect.unreachable("there is no worker")
       const engine = fleet.engines[1] ?? expect.unreachable("there is no engine")
       await rejoinWithoutData(worker, manager())

@@ -87,7 +87,7 @@ describe.skipIf(cannot !== undefined)("five machines, each with a real engine an
     await answersOn(fleet.cluster.nodes)
   })
 
-  it("replace what ran on a machine that is cut off, and end it there once it is back", async () => {
+  it("replace the tasks of a partitioned machine, and stop the old ones once it is back", async () => {
     const lost = at(4)
     const rest = fleet.cluster.nodes.slice(0, 4)
     const pairs = rest.flatMap((node) =>

@@ -43,7 +43,7 @@ describe.skipIf((missingDockerd() ?? missingForSetups("firewalld")) !== undefine
   const doctor = () =>
     runDrydock(["network", "doctor"], { env: { ...process.env, DOCKER_HOST: `unix://${nodeAt(0).socketPath}` } })
 
-  it("a published port leads to a task on another node, also after a reload", async () => {
+  it("a published port forwards to a task on another node, also after a reload", async () => {
     await eventually("the port answers", visit)
     await firewallCmd("--reload")
     await eventually("the bridge is in Docker's zone again", async () => expect(await zone()).toBe("docker"))

@@ -35,7 +35,7 @@ describe("the history of a shared object", () => {
     expect(judge(inTurn([create("a"), "ok"], [remove, "?"], [read, "?"], [read, "a"]))).toBeUndefined()
   })
 
-  it("is no pass if the search gives up", () => {
+  it("does not pass if the search gives up", () => {
     expect(judge(inTurn([create("a"), "ok"], [read, "a"]), 1)).toContain("undecided")
   })
 

@@ -114,7 +114,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
     expect(await inside(0, "vault", `${urls.map((url) => `${fetch(url)} &`).join(" ")} wait`)).toBe("")
   })
 
-  it("a host in the subnet of an overlay reaches the manager's port before anybody knows of it", async () => {
+  it("a host in the subnet of an overlay reaches the manager's port before it has joined", async () => {
     await eventually("it connects", () => shell(outside(), "busybox nc -w 5 10.0.1.11 2377 -e true"))
     await swarm("service", "rm", "vault")
     await eventually("the hosts have their route to it again", async () => {
@@ -154,7 +154,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
     await eventually("both tasks answer", async () => expect(await ask()).not.toBe(await ask()))
   })
 
-  it("while a target port changes, old and new tasks are each asked on their own", async () => {
+  it("while a target port changes, old and new tasks each get traffic on their own port", async () => {
     const options = ["--replicas", "2", "-p", "7000:80", "--update-order", "start-first", "--update-delay", "1h"]
     const serve = "echo $PORT >/index.html; exec httpd -f -p $PORT -h /"
     await create("port", ...quick, ...options, "--env", "PORT=80", "busybox", "sh", "-c", serve)
@@ -224,7 +224,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
     })
   })
 
-  it("names are found while the daemon is paused or stopped, where no other node could answer", async () => {
+  it("DNS names resolve while the daemon is paused or stopped, where no other node could answer", async () => {
     const lookUp = () => inside(0, "queue", "nslookup -type=a queue")
     const found = `Address: ${await virtualIp("queue")}`
     const servers = async () => {

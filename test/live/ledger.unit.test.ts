@@ -15,7 +15,7 @@ const mayBe = (one: Entry, found: Exclude<Content, "gone"> | undefined): boolean
   allowed(one).some((content) => agrees(content, found))
 
 describe("what live chaos expects of the store", () => {
-  it("is what was acknowledged last, and nothing else", () => {
+  it("is the last acknowledged write, and nothing else", () => {
     const one = entry()
     const ledger = new Ledger(0)
     ledger.note(one, first, well, 0)
@@ -26,7 +26,7 @@ describe("what live chaos expects of the store", () => {
     expect(mayBe(one, { ...second, replicas: 2 })).toBe(false)
   })
 
-  it("is either of both where there was no answer, or a server's error, until another change is acknowledged", () => {
+  it("is the old or the new value after no response or a server error, until another write is acknowledged", () => {
     for (const answer of [nothing, noLeader]) {
       const one = entry()
       const ledger = new Ledger(0)
@@ -40,7 +40,7 @@ describe("what live chaos expects of the store", () => {
     }
   })
 
-  it("is as before what was refused", () => {
+  it("is unchanged by a refused write", () => {
     const one = entry()
     const ledger = new Ledger(0)
     ledger.note(one, first, well, 0)
@@ -50,7 +50,7 @@ describe("what live chaos expects of the store", () => {
     expect([...ledger.refusals.values()]).toEqual([1])
   })
 
-  it("is nothing where something was removed", () => {
+  it("is no object after an acknowledged removal", () => {
     const one = entry()
     const ledger = new Ledger(0)
     ledger.note(one, first, well, 0)

@@ -12,7 +12,7 @@ const late = "data:text/javascript,while (process.connected) await new Promise((
 
 // Network namespaces need root.
 it.runIf(hasRequirement("root", process.getuid?.() === 0))(
-  "who opens a name server's sockets ends with the daemon, however early",
+  "the helper that opens a name server's sockets exits when the daemon disconnects, however early",
   async () => {
     for (const before of [[], ["--import", late]]) {
       const child = spawn("unshare", ["--net", process.execPath, ...before, program], {

@@ -64,7 +64,7 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
     expect(await ask("request", "web")).not.toBe("")
   })
 
-  it("a container that asks where an earlier release answered is led to the name server", async () => {
+  it("a container that queries the DNS address of an earlier release reaches the name server", async () => {
     const [first = expect.unreachable("there is no engine")] = fleet.engines
     const id = await first.docker("network", "ls", "-q", "--filter", "name=front")
     const node = await first.docker("network", "inspect", id, "--format", "{{(index .IPAM.Config 0).Gateway}}")

@@ -11,7 +11,7 @@ import { managerCli, quick } from "./manager-cli.ts"
 
 const cannot = missingDockerd()
 
-describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", () => {
+describe.skipIf(cannot !== undefined)("networks between hosts repair themselves", () => {
   let fleet: Fleet
 
   beforeAll(async () => {
@@ -75,7 +75,7 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
     expect(shown).not.toMatch(/dst 10\.77|dstport 4789/)
   })
 
-  it("or it is said what is wrong: the doctor names a port that is blocked", async () => {
+  it("except for a blocked port, which the doctor reports", async () => {
     const doctor = async () => {
       const id = await swarm("network", "inspect", "--format", "{{.ID}}", "front")
       return (await fleet.cluster.nodes[0]?.get(`/drydock/networks/${id}/doctor`)) as {

@@ -77,7 +77,7 @@ describe.skipIf(cannot !== undefined)(
       expect(await fleet.engines[2]?.inNamespace("nft", "list", "ruleset")).toContain('dport 4789 iifname != "lo" drop')
     })
 
-    it("a published port of such a node leads to containers elsewhere, and they see the client's own address", async () => {
+    it("a published port of a tunnel node forwards to containers elsewhere, which see the client's address", async () => {
       const command = ["busybox", "chroot", "/host", process.execPath, "-e", mirrorScript]
       const mount = ["--mount", "type=bind,source=/,target=/host,readonly"]
       await create("mirror", ...quick, "--constraint", "node.role==manager", "-p", "5000:80", ...mount, ...command)

@@ -86,7 +86,7 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
     expect(new Set((await inside("client", "sh", "-c", sixTimes)).split("\n")).size).toBe(3)
   })
 
-  it("the first thing that a container does may be a request", async () => {
+  it("a container can reach a service as soon as it starts", async () => {
     const job = ["--mode", "replicated-job", "--replicas", "6", "--restart-condition", "none", "--network", "front"]
     await swarm("service", "create", "--detach", "--name", "early", ...job, "busybox", "request", "web")
     await eventually("every task has ended", async () => {

@@ -59,7 +59,7 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
     return (await promisify(execFile)(file, args)).stdout.trim()
   }
 
-  it("the first client of all is served by a task, which sees its address", async () => {
+  it("the very first connection is served by a task, which sees the client's address", async () => {
     for (let port = 6000; port < 6003; port++) {
       await swarm(
         "service",
@@ -83,7 +83,7 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
     }
   })
 
-  it("so is every later one, whatever is removed from the hosts", async () => {
+  it("connections are served again after rules, devices or forwarding are removed from the hosts", async () => {
     // As engines and ufw have it.
     for (const engine of fleet.engines) await engine.inNamespace("iptables", "-P", "FORWARD", "DROP")
     await create("mirror", ...quick, "--mode", "global", "-p", "5000:80", ...mirror)
@@ -107,7 +107,7 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
   it.each([
     ["50-1049", 80],
     ["20050-21049", 20_080],
-  ])("the kernel leads each port of the range %s to its own port of a task", async (range, port) => {
+  ])("the kernel maps a port of the range %s to the matching port of a task", async (range, port) => {
     const ports = ["-p", `${range}:50-1049`]
     await swarm(
       "service",

@@ -114,7 +114,7 @@ describe.skipIf(missingDockerd() !== undefined)("a worker's pinned task", () => 
     expect(await pidOf(1, "db")).toBe(pids.db)
   })
 
-  it("serves and resolves names while its engine is away, and is kept at its return", async () => {
+  it("serves and resolves names while its engine is down, and is kept when that returns", async () => {
     await resolves(pids.mixed, "neighbour")
     await engineAt(1).terminate()
     await becomes("down")

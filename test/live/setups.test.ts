@@ -20,7 +20,7 @@ describe.skipIf(missingDockerd() !== undefined)("a test host", () => {
   const sh = async (script: string): Promise<string> =>
     (await promisify(execFile)(...within(machine.namespace, "sh", ["-c", script]))).stdout
 
-  it("has what its set-ups make of it, and loses again and again what they remove", async () => {
+  it("applies its set-ups, and repeatedly removes the rules that they tidy", async () => {
     const host = new HostWithSetups("host", machine, setupsNamed("strict-sysctls,tidied-rules"))
     const kernels = await sh("ip rule")
     await host.boot()
