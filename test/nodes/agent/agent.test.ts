@@ -109,7 +109,7 @@ const container = (taskId: string): ContainerSummary => ({
   state: "running",
 })
 
-test("nothing is registered before the engine has said what it holds", () => {
+test("an agent registers only after the engine has listed its containers", () => {
   const played = new Played()
   played.outputs = played.agent.step(0, { type: "wake" })
   expect(played.outputs.map(({ type }) => type)).toEqual(["command"])
@@ -150,7 +150,7 @@ test("a task is stopped once no node sends it new connections, or after a while"
   }
 })
 
-test("a message is confirmed at once, and again when the host has applied what it says of networks", () => {
+test("assignments are acknowledged at once, and again when the host has applied their network changes", () => {
   const played = new Played({ confirmsNetworks: true })
   played.join()
   const networks: RecordChanges = { leave: [], drop: [], put: [] }
@@ -179,7 +179,7 @@ test("assignment messages are taken in their order, each once", () => {
   expect(played.sent).toContainEqual({ type: "assigned", session: "s1", sequence: 2 })
 })
 
-test("only managers, in the present session, may say what runs here", () => {
+test("an agent accepts assignments only from a manager, in the current session", () => {
   const played = new Played()
   played.join()
   const message = { type: "assignments", session: "s1", sequence: 1, complete: true, remove: [] } as const
@@ -189,7 +189,7 @@ test("only managers, in the present session, may say what runs here", () => {
   expect(played.outputs).toEqual([])
 })
 
-test("a container that ends before its task is heard of is remembered with its exit code", () => {
+test("a container that exits before its task is assigned is reported with its exit code", () => {
   const played = new Played()
   played.join([container("t1")])
   const event = { type: "exited", containerId: "c-t1", exitCode: 6 } as const
@@ -209,7 +209,7 @@ test("reports that were not confirmed go out at once in the next session", () =>
   expect(played.reported).toEqual([["t1", "preparing", undefined]])
 })
 
-test("containers made by hand that were not confirmed wait for the next session's first assignments, and keep nobody awake", () => {
+test("unacknowledged standalone attachments wait for the next session's first assignments, without a busy loop", () => {
   const played = new Played()
   played.join()
   played.assignments(1, [], { complete: true })
@@ -227,7 +227,7 @@ test("containers made by hand that were not confirmed wait for the next session'
   expect(played.now).toBeGreaterThan(3_000)
 })
 
-test("one batch is on its way at a time, and is repeated until it is confirmed", () => {
+test("only one batch of statuses is in flight, and it is resent until it is acknowledged", () => {
   const played = new Played()
   played.join()
   played.assignments(1, [assignment("t1")], { complete: true })
@@ -242,7 +242,7 @@ test("one batch is on its way at a time, and is repeated until it is confirmed",
   expect(played.reported).toEqual([["t1", "starting", undefined]])
 })
 
-test("a node knows the networks that it is told of, until it is told that it left them", () => {
+test("a node keeps the networks from its assignments until they say that it has left them", () => {
   const record = (ID: string): NetworkRecord => ({
     kind: "network",
     networkId: ID,

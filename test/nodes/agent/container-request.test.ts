@@ -51,7 +51,7 @@ test("a container has the log driver of its spec, else the one that was the swar
   expect(specOf(assignment({}))?.LogDriver).toBeUndefined()
 })
 
-test("a task is found by names on overlay networks; on those that each machine makes for itself nobody looks", () => {
+test("a task gets DNS aliases on overlay networks, and none on networks of other drivers", () => {
   const given = assignment({}, { Networks: [{ Target: "net", Aliases: ["also"] }] })
   const aliasesOn = (Driver?: string) => {
     const Spec = { Name: "shop", ...(Driver !== undefined && { Driver }) }

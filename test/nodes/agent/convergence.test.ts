@@ -94,7 +94,7 @@ class Story {
   }
 }
 
-test("whatever is lost, repeated, overtaken or crashes, the store comes to agree with the engines", () => {
+test("the store converges with the engines despite lost, duplicated and reordered messages, and crashes", () => {
   const history = fc.record({
     seed: fc.nat(),
     harsh: fc.boolean(),

@@ -20,7 +20,7 @@ test("after a crash of the machine, tasks that ran have failed with 137", () => 
   expect(world.task("t1")?.Status.ContainerStatus?.ExitCode).toBe(137)
 })
 
-test("after a crash, a task whose container is gone has failed for want of it", () => {
+test("after a crash, a task whose container is missing fails with 'No such container'", () => {
   const world = runningWorld("t1")
   world.crash("w1")
   // The machine comes back with an empty disk.
@@ -32,7 +32,7 @@ test("after a crash, a task whose container is gone has failed for want of it", 
   expect(world.task("t1")?.Status.Err).toBe("No such container: web.1.t1")
 })
 
-test("an agent that starts anew finds its running containers and keeps them", () => {
+test("a restarted agent finds its running containers and keeps them", () => {
   const world = runningWorld("t1", "t2")
   const before = [world.container("w1", "t1")?.Id, world.container("w1", "t2")?.Id]
   world.restartAgent("w1")
@@ -41,7 +41,7 @@ test("an agent that starts anew finds its running containers and keeps them", ()
   expect([world.state("t1"), world.state("t2")]).toEqual(["running", "running"])
 })
 
-test("an agent that starts anew amid any step of a task brings it to its end", () => {
+test("an agent that restarts at any step of a task's start still runs it, in one container", () => {
   for (let wait = 0; wait < 2_000; wait += 60) {
     const world = new SmallWorld({ seed: wait })
     world.addHost("w1", "worker")
@@ -76,7 +76,7 @@ test("containers of tasks that were deleted meanwhile are removed", () => {
   expect(world.container("w1", "t2")?.State.Status).toBe("running")
 })
 
-test("a node that comes back finds its tasks told to stop, and moves nothing back", () => {
+test("a node that returns from a partition stops the tasks that were shut down meanwhile", () => {
   const world = runningWorld("t1")
   world.network.isolate("w1")
   world.runUntil(() => world.nodeState("w1") === "down")
@@ -90,7 +90,7 @@ test("a node that comes back finds its tasks told to stop, and moves nothing bac
   expect(world.differences()).toEqual([])
 })
 
-test("a container that ended before the node heard that it should stop has failed, not shut down", () => {
+test("a container that exited before the node learned of its shutdown is reported as failed", () => {
   const world = runningWorld("t1")
   world.crash("w1")
   world.desire("t1", "shutdown")

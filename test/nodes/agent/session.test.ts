@@ -45,7 +45,7 @@ function connected(): { made: Session; manager: string } {
 }
 
 describe("an agent's connection", () => {
-  test("goes to its own manager first, where the node is one", () => {
+  test("goes to the node's own manager first, if the node is a manager", () => {
     const made = connection("m2")
     made.wake(0)
     expect(asked(made).to).toBe("m2")
@@ -59,7 +59,7 @@ describe("an agent's connection", () => {
     expect(asked(made).to).toBe("m3")
   })
 
-  test("pauses when managers send it round in circles", () => {
+  test("backs off when managers redirect it in a loop", () => {
     const made = connection("m1")
     made.wake(0)
     let at = "m1"
@@ -91,7 +91,7 @@ describe("an agent's connection", () => {
     expect(Math.max(...waits)).toBeLessThan(10_100)
   })
 
-  test("beats every period, give or take a tenth", () => {
+  test("sends a heartbeat every period, with a jitter of 10%", () => {
     const { made, manager } = connected()
     let now = 1
     const gaps: Array<number> = []
@@ -120,7 +120,7 @@ describe("an agent's connection", () => {
     expect(asked(made).to).not.toBe(manager)
   })
 
-  test("takes no session that it did not ask for", () => {
+  test("ignores a session that it did not request", () => {
     const { made, manager } = connected()
     made.receive(9, manager, {
       type: "session",
@@ -133,7 +133,7 @@ describe("an agent's connection", () => {
     expect(made.session?.id).toBe("s1")
   })
 
-  test("takes no answer to an earlier try", () => {
+  test("ignores the response to an earlier attempt", () => {
     const made = connection()
     made.wake(0)
     const first = asked(made)
@@ -145,14 +145,14 @@ describe("an agent's connection", () => {
     expect(made.receive(3, "m9", { ...late, attempt: second.attempt })).toBe(true)
   })
 
-  test("ignores redirects of managers it has nothing to do with", () => {
+  test("ignores redirects from managers other than its own", () => {
     const { made, manager } = connected()
     const [other = "", third = ""] = ids.filter((id) => id !== manager)
     made.receive(9, other, { type: "redirect", leader: third, managers })
     expect(made.session?.manager).toBe(manager)
   })
 
-  test("asks whom a worker names that it took for a manager, and then those from before again", () => {
+  test("follows the redirect of a worker that it took for a manager, and then falls back to its known managers", () => {
     const made = connection()
     made.wake(0)
     const former = asked(made).to
@@ -166,7 +166,7 @@ describe("an agent's connection", () => {
     expect(made.managers).toEqual(managers)
   })
 
-  test("hears no worker that it did not ask, and none for ever", () => {
+  test("ignores redirects from workers that it did not contact, and follows only a limited number", () => {
     const { made } = connected()
     const strange = { leader: "m9", managers: [at("m9")] }
     expect(made.follow(9, "w7", strange)).toBeUndefined()
@@ -181,7 +181,7 @@ describe("an agent's connection", () => {
     expect(followed).toBe(64)
   })
 
-  test("turns to a manager that announces its leadership", () => {
+  test("registers with a manager that announces its leadership", () => {
     const { made, manager } = connected()
     const other = ids.find((id) => id !== manager) ?? ""
     made.take()
@@ -189,14 +189,14 @@ describe("an agent's connection", () => {
     expect(asked(made).to).toBe(other)
   })
 
-  test("takes a new period for the same session", () => {
+  test("accepts a new heartbeat period in the same session", () => {
     const { made, manager } = connected()
     const news = { type: "session", attempt: "any", session: "s1", managers, wanted } as const
     made.receive(100, manager, { ...news, heartbeatPeriod: 1_000 })
     expect(made.nextWake()).toBeLessThanOrEqual(1_200)
   })
 
-  test("a longer period begins with the next heartbeat: until then the manager waits by the old one", () => {
+  test("applies a longer period only after the next heartbeat, which the manager still expects on time", () => {
     const { made, manager } = connected()
     const news = { type: "session", attempt: "any", session: "s1", managers, wanted } as const
     const before = made.nextWake()
@@ -207,7 +207,7 @@ describe("an agent's connection", () => {
     expect(made.nextWake()).toBeGreaterThan(before + 50_000)
   })
 
-  test("leaves a manager whose link broke, soon", () => {
+  test("drops its session when the link to the manager breaks, and retries soon", () => {
     const { made, manager } = connected()
     made.linkDown(50, manager)
     expect(made.session).toBeUndefined()
@@ -230,7 +230,7 @@ describe("an agent's connection", () => {
     expect(asked(made).to).toBe(manager)
   })
 
-  test("lets no new link disturb its first registration, or its session", () => {
+  test("sends nothing when a link comes up during its first registration or its session", () => {
     const first = connection()
     first.wake(0)
     asked(first)
@@ -241,7 +241,7 @@ describe("an agent's connection", () => {
   })
 })
 
-test("over a slow path a session lasts all the same", () => {
+test("a session survives a link with high latency", () => {
   const slow = { latency_ms_min: 1_400, latency_ms_max: 1_600 }
   const world = new SmallWorld({ managers: ["m1"], conditions: slow })
   world.addHost("w1", "worker")
@@ -281,7 +281,7 @@ describe("when the leader changes", () => {
     expect(world.state("t1")).toBe("running")
   })
 
-  test("agents are back within moments of the new leader's beginning when the old one crashed", () => {
+  test("agents register with the new leader within 3 s after the old one crashed", () => {
     const world = three()
     world.crash("m1")
     world.runFor(1_500)

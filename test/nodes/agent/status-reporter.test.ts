@@ -14,7 +14,7 @@ const sent = (reports: StatusReporter, now: number): ReadonlyArray<string> | und
 }
 
 describe("the reports of an agent", () => {
-  it("go at once after a rest, and then gather for 100 ms, the newest of each task", () => {
+  it("are sent at once after an idle period, and then batched for 100 ms, the newest of each task", () => {
     const reports = new StatusReporter(defaultAgentTiming)
     reports.put("t1", status("preparing"))
     expect(sent(reports, 1_000)).toEqual(["t1 preparing"])
@@ -41,7 +41,7 @@ describe("the reports of an agent", () => {
     expect(sent(reports, 1_200)).toEqual(["t1 running", "t2 running"])
   })
 
-  it("tell of a crash after 100 ms, however many tasks start", () => {
+  it("include a crash after 100 ms, however many tasks start", () => {
     const reports = new StatusReporter(defaultAgentTiming)
     for (let task = 1; task <= 6; task++) reports.put(`t${task}`, status("starting"))
     sent(reports, 1_000)
@@ -72,7 +72,7 @@ describe("the reports of an agent", () => {
     expect(sent(reports, 1_500)).toEqual(["t1 running"])
   })
 
-  it("do not gather over a change of session: a new one hears at once what the old one may have missed", () => {
+  it("are resent at once in a new session if the old one did not acknowledge them", () => {
     const reports = new StatusReporter(defaultAgentTiming)
     reports.put("t1", status("running"))
     sent(reports, 0)

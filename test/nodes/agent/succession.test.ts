@@ -145,7 +145,7 @@ describe("a revived container", () => {
     expect(task.ops()).toEqual([])
   })
 
-  it("is not what the agent's own start of a container means", () => {
+  it("is not assumed while the task that the agent started still runs", () => {
     expect(guarded().add(onVolume).runs().revived().shutDown().controller.ending).toBeDefined()
   })
 })

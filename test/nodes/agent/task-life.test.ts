@@ -124,7 +124,7 @@ describe("the end of a task", () => {
   })
 })
 
-test("a task's reports go forward only, with Swarm's messages, and skip where it did not rest", () => {
+test("a task's reported states only go forward, have Swarm's messages, and skip transient states", () => {
   const made = world()
   made.addTask("t1", "w1", runs("nginx"))
   made.runUntil(() => made.state("t1") === "running")
@@ -151,7 +151,7 @@ test("a task whose desired state is ready is prepared and then waits", () => {
   expect(made.runUntil(() => made.state("t1") === "running")).toBeLessThan(500)
 })
 
-test("a failed pull is no failure while the image is there", () => {
+test("a failed pull does not fail the task if the node has the image", () => {
   const made = world({ engine: { cached: ["private/app:1"], images: [{ repository: "private/app", exists: false }] } })
   made.addTask("t1", "w1", runs("private/app:1"))
   made.runUntil(() => made.state("t1") === "running", 2_000)
@@ -325,7 +325,7 @@ test("containers are named after service, slot and task, and carry Swarm's label
   })
 })
 
-test("ports that are published in host mode are told once the task runs", () => {
+test("host-mode ports are reported once the task runs", () => {
   const made = world()
   const host = { Protocol: "tcp", TargetPort: 80, PublishedPort: 8080, PublishMode: "host" } as const
   const Ports = [host, { Protocol: "tcp", TargetPort: 81, PublishedPort: 8081, PublishMode: "ingress" } as const]
@@ -361,7 +361,7 @@ test("templates in host name, environment and mounts are filled in", () => {
   expect(made.host("w1").engine.volumes()[0]?.Name).toBe("data-t1")
 })
 
-test("a template that cannot be filled in rejects the task, in Swarm's words", () => {
+test("a template that cannot be filled in rejects the task with Swarm's error message", () => {
   const made = world()
   made.addTask("t1", "w1", runs("nginx", [], { Env: ["ODD={{.No.Such}}"] }))
   made.runUntil(() => made.state("t1") === "rejected")

@@ -43,7 +43,7 @@ describe("a template of a task", () => {
     // The docker command line's own functions are none of Swarm's.
     ["{{json .Service}}", 'template: expansion:1: function "json" not defined'],
     ['{{secret "key"}}', 'template: expansion:1: function "secret" not defined'],
-  ])("%s is refused in Go's words", (text, error) => {
+  ])("%s is refused with Go's error message", (text, error) => {
     expect(shown(text)).toBe(`ERROR ${error}`)
   })
 })
@@ -106,7 +106,7 @@ describe("a config or secret with a template driver", () => {
     )
   })
 
-  test("by a driver that nobody knows is refused", () => {
+  test("with an unknown driver is refused", () => {
     expect(expanded("x", "other")).toBe(
       "unable to get config from config store: failed to expand templated config conf: unrecognized template type",
     )

@@ -68,7 +68,7 @@ describe("simulated hosts of Docker 29", () => {
     ["1.52", "*/*", "application/jsonl", '{"Type":'],
     ["1.52", "application/json-seq;q=0.5, application/x-ndjson", "application/x-ndjson", '{"Type":'],
     ["1.55", "application/json-seq", "application/json-seq", '\x1e{"Type":'],
-  ])("send events at %s to who accepts %s as %s", async (level, Accept, type, start) => {
+  ])("send events at %s to a client that accepts %s as %s", async (level, Accept, type, start) => {
     const response = await ask(
       `/v${level}/events?until=${Math.floor(simulation.cluster.now / 1_000)}&filters={"type":["container"]}`,
       { headers: { Accept } },

@@ -10,7 +10,7 @@ import { serve } from "./served.ts"
 const script = fileURLToPath(new URL("docker-py.py", import.meta.url))
 const installed = hasRequirement("docker-py", spawnSync("python3", ["-c", "import docker"]).status === 0)
 
-test.runIf(installed)("docker-py, which writes names of members as it likes, gets what it asks for", async () => {
+test.runIf(installed)("docker-py's requests work, although it spells field names in another case", async () => {
   const asked: Array<unknown> = []
   const note =
     <A>(answer: A) =>

@@ -46,7 +46,7 @@ describe.runIf(installed)("the docker CLI", () => {
     }
   })
 
-  test("node ls shows who leads and where one is", async () => {
+  test("node ls marks the leader and the current node", async () => {
     const { stdout } = await docker("node", "ls")
     expect(words(stdout).slice(1)).toEqual([
       ["m1 *", "host-m1", "Ready", "Active", "Leader", "20.10.24"],
@@ -54,7 +54,7 @@ describe.runIf(installed)("the docker CLI", () => {
     ])
   })
 
-  test("a service lives and dies by its commands", async () => {
+  test("a service is created, listed, scaled, rolled back and removed", async () => {
     const created = await docker(
       "service",
       "create",
@@ -91,7 +91,7 @@ describe.runIf(installed)("the docker CLI", () => {
     expect(stdout).toBe("bridge local\ndocker_gwbridge local\nhost local\ningress swarm\nnone local\n")
   })
 
-  test("inspect of what is nowhere says so, as every kind of object answers 404", async () => {
+  test("inspect of an unknown name fails with 'No such object'", async () => {
     const { status, stderr } = await docker("inspect", "nosuch")
     expect({ status, stderr }).toEqual({ status: 1, stderr: "Error: No such object: nosuch\n" })
   })

@@ -62,7 +62,7 @@ test("crashes, stops, starts, cuts and heals with 204", async () => {
   expect(done).toEqual(["crash manager1", "stop manager1", "start manager1", "cut manager1 worker1", "heal"])
 })
 
-test("makes machines and takes them away", async () => {
+test("creates and removes machines", async () => {
   done.length = 0
   const body = { Name: "node9", NanoCPUs: 2e9, Labels: { disk: "ssd" } }
   expect(await ask("POST", "/drydock/machines", body)).toMatchObject({ status: 201, body: { Name: "node9", Role: "" } })
@@ -77,7 +77,7 @@ test("cuts a machine off from all others when none is named", async () => {
   expect(done).toEqual(["isolate manager1"])
 })
 
-test("tells the time and sets its pace", async () => {
+test("returns the simulated time, and pauses, steps or speeds it up", async () => {
   done.length = 0
   expect(await ask("GET", "/drydock/time")).toMatchObject({ status: 200, body: clock })
   for (const body of [{ Paused: true }, { Speed: 10 }, { Step: "event" }, { Step: 100 }]) {
@@ -86,7 +86,7 @@ test("tells the time and sets its pace", async () => {
   expect(done).toEqual(['time {"paused":true}', 'time {"speed":10}', 'time {"step":"event"}', 'time {"step":100}'])
 })
 
-test("tells what was at a moment that is named by its time or by a number of events", async () => {
+test("returns the past status at a time or an event number", async () => {
   done.length = 0
   expect(await ask("GET", "/drydock/sim/history?at=4")).toMatchObject({ status: 200, body: past })
   expect((await ask("GET", "/drydock/sim/history?event=3")).status).toBe(200)
@@ -99,7 +99,7 @@ test("tells what was at a moment that is named by its time or by a number of eve
   expect(await refused("?at=7")).toMatchObject({ status: 400, body: { message: "that is still to come" } })
 })
 
-test("says what is wrong", async () => {
+test("returns 404 for an unknown machine, and 400 for an invalid body", async () => {
   expect(await ask("POST", "/drydock/machines/nosuch/crash")).toMatchObject({
     status: 404,
     body: { message: "machine nosuch not found" },
@@ -108,7 +108,7 @@ test("says what is wrong", async () => {
   expect((await ask("POST", "/drydock/time", { Step: "leap" })).status).toBe(400)
 })
 
-test("is not there on a cluster that is not simulated", async () => {
+test("the fault routes return 404 on a cluster that is not simulated", async () => {
   const real = await serve()
   const response = await http(real.url, "GET", "/drydock/machines")
   await real.close()

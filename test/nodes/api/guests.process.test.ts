@@ -56,7 +56,7 @@ describe("a simulated cluster", () => {
     expect((await ask("GET", "/containers/reader/logs?stdout=1")).text).toContain("mine alone")
   })
 
-  it.skipIf(!isRoot)("is another user's too, but for folders, and only until one is mounted", async () => {
+  it.skipIf(!isRoot)("serves another user, except for bind mounts, and only until a folder is mounted", async () => {
     expect((await ask("POST", "/images/create?fromImage=busybox&tag=latest", undefined, nobody)).status).toBe(200)
     for (const path of [folder, "/nowhere", `${folder}/..`]) {
       const refused = await ask("POST", "/containers/create?name=thief", withBind(path), nobody)
@@ -105,10 +105,13 @@ describe("a simulated cluster", () => {
     expect((await ask("GET", "/images/json", undefined, nobody)).status).toBe(403)
   })
 
-  it.skipIf(!isRoot)("gives builds none of its user's npm packages once another user has made something", async () => {
-    await ask("POST", "/images/create?fromImage=node&tag=latest", undefined, nobody)
-    expect(await buildWithPrivatePackage()).toMatch(/NOT installed.*unpublished/)
-  })
+  it.skipIf(!isRoot)(
+    "gives builds none of its user's npm packages once another user has changed something",
+    async () => {
+      await ask("POST", "/images/create?fromImage=node&tag=latest", undefined, nobody)
+      expect(await buildWithPrivatePackage()).toMatch(/NOT installed.*unpublished/)
+    },
+  )
 
   /** The head of the answer to a request that wants to leave HTTP. */
   const upgrade = (path: string, headers: ReadonlyArray<string>) =>
@@ -126,7 +129,7 @@ describe("a simulated cluster", () => {
     })
 
   it.each(["/session", "/grpc", "/v1.47/grpc", "/containers/any/attach?stream=1", "/exec/any/start"])(
-    "%s asks those who leave HTTP who they are, as it asks all",
+    "%s checks the Host and Origin of upgrade requests too",
     async (path) => {
       expect(await upgrade(path, ["Host: evil.example"])).toContain(" 403 ")
       expect(await upgrade(path, ["Host: localhost", "Origin: http://evil.example"])).toContain(" 403 ")
@@ -152,7 +155,7 @@ describe("the user at the other end of a connection", () => {
     return socket
   }
 
-  it("is known, and a connection that is over is nobody's", async () => {
+  it("is recognized as the current user, unless the connection is closed", async () => {
     const mine = await accepted()
     expect(isOwnClient(mine)).toBe(true)
     mine.destroy()
@@ -161,14 +164,14 @@ describe("the user at the other end of a connection", () => {
     expect(isOwnClient(over)).toBe(false)
   })
 
-  it.skipIf(!isRoot)("is not taken for one's own when it is another one", async () => {
+  it.skipIf(!isRoot)("is not taken for the current user if it is another one", async () => {
     const other = await accepted(nobody)
     expect(isOwnClient(other)).toBe(false)
     other.destroy()
   })
 
   const hasLsof = hasRequirement("lsof", spawnSync("lsof", ["-v"]).status === 0)
-  it.runIf(hasLsof)("is told by lsof where the kernel has no table", async () => {
+  it.runIf(hasLsof)("is found by lsof, the fallback where the kernel has no socket table", async () => {
     const mine = await accepted()
     expect(ownerByLsof(mine, hang_ms)).toBe(process.getuid?.())
     mine.destroy()

@@ -146,7 +146,7 @@ test.each([
   "/networks/%2e%2e",
   "/nodes?limit=NaN",
   "/services/%2e",
-])("numbers and paths beyond all measure have an answer: %s", async (path) => {
+])("extreme numbers and odd paths cause no internal error: %s", async (path) => {
   const { status, text } = await http(served.url, "GET", path)
   expect(status).not.toBe(0)
   expect(text).not.toContain("internal error")

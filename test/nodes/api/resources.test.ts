@@ -53,7 +53,7 @@ describe("a service's life over HTTP", () => {
       'invalid MountPropagation: "up"',
     ],
     ["restart condition", { RestartPolicy: { Condition: "bogus" } }, 'invalid RestartCondition: "bogus"'],
-  ])("a wrong %s is refused in Docker's words", async (_, TaskTemplate, text) => {
+  ])("a wrong %s is refused with Docker's error message", async (_, TaskTemplate, text) => {
     expect(await post("/services/create", { TaskTemplate })).toMatchObject({ status: 400, body: message(text) })
   })
 
@@ -61,7 +61,7 @@ describe("a service's life over HTTP", () => {
     ["failure action", { UpdateConfig: { FailureAction: "bogus" } }, "unrecognized update failure action bogus"],
     ["update order", { RollbackConfig: { Order: "bogus" } }, "unrecognized update order bogus"],
     ["endpoint mode", { EndpointSpec: { Mode: "bogus" } }, 'invalid resolution mode: "bogus"'],
-  ])("a wrong %s is refused in Docker's words", async (_, spec, text) => {
+  ])("a wrong %s is refused with Docker's error message", async (_, spec, text) => {
     expect(await post("/services/create", spec)).toMatchObject({ status: 400, body: message(text) })
   })
 
@@ -73,7 +73,7 @@ describe("a service's life over HTTP", () => {
       "99999999999999999999",
       `invalid service version '99999999999999999999': strconv.ParseUint: parsing "99999999999999999999": value out of range`,
     ],
-  ])("the version '%s' is no version", async (version, text) => {
+  ])("the version '%s' is refused as invalid", async (version, text) => {
     expect(await post(`/services/x/update?version=${version}`, {})).toMatchObject({ status: 400, body: message(text) })
   })
 
@@ -84,7 +84,7 @@ describe("a service's life over HTTP", () => {
     })
   })
 
-  test("the predefined networks of the engine go by their names, others of its own cannot be used", async () => {
+  test("a service can use the engine's predefined networks, stored by name, but not its other local ones", async () => {
     const on = (Target: string) => ({ TaskTemplate: { ContainerSpec: { Image: "nginx" }, Networks: [{ Target }] } })
     const { body } = await post("/services/create", on("b".repeat(64)))
     const { ID } = body as { ID: string }
@@ -128,7 +128,7 @@ describe("filters", () => {
 })
 
 describe("nodes", () => {
-  test("words may be written in any case, wrong ones are refused", async () => {
+  test("role and availability are case-insensitive, and invalid values are refused", async () => {
     const version = () => served.world.store.get("nodes", "w1")?.Version.Index
     const update = (body: object) => post(`/nodes/w1/update?version=${version()}`, body)
     expect(await update({ Role: "worker", Availability: "PAUSE" })).toMatchObject({ status: 200, text: "" })
@@ -156,7 +156,7 @@ describe.each(["secret", "config"])("%ss over HTTP", (kind) => {
     expect((await ask("DELETE", `/${kind}s/d1`)).body).toEqual(message(`${kind} d1 not found`))
   })
 
-  test("an empty body is refused for want of a name", async () => {
+  test("an empty body is refused because it has no name", async () => {
     expect((await post(`/${kind}s/create`, {})).body).toEqual(
       message("rpc error: code = InvalidArgument desc = name must be provided"),
     )
@@ -233,11 +233,11 @@ describe("networks", () => {
 })
 
 describe("images in a registry", () => {
-  test("cannot be asked for when there is none", async () => {
+  test("cannot be looked up without a registry", async () => {
     expect((await ask("GET", "/distribution/library/busybox:latest/json")).status).toBe(500)
   })
 
-  test("are named as such", async () => {
+  test("are refused if their reference is invalid", async () => {
     expect(await ask("GET", "/distribution/BADIMAGE:x/json")).toMatchObject({
       status: 400,
       body: message("invalid reference format: repository name must be lowercase"),

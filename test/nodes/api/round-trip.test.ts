@@ -178,8 +178,8 @@ async function roundTrip(kind: string, spec: object): Promise<unknown> {
   return JSON.parse(text)
 }
 
-describe("what was created is what inspect shows", () => {
-  test("of a service, whatever it asks for", async () => {
+describe("inspect returns the spec that was created", () => {
+  test("for any service", async () => {
     await fc.assert(
       fc.asyncProperty(service, async (spec) => {
         expect(await roundTrip("services", spec)).toMatchObject({ Spec: spec })
@@ -189,7 +189,7 @@ describe("what was created is what inspect shows", () => {
     )
   })
 
-  test("of a config and a secret, but for the secret's data", async () => {
+  test("for a config and a secret, except for the secret's data", async () => {
     const stored = fc.record({
       Name: fc.constant(0).map(() => `c${++names}`),
       Labels: labels,
@@ -208,7 +208,7 @@ describe("what was created is what inspect shows", () => {
     )
   })
 
-  test("of a network", async () => {
+  test("for a network", async () => {
     const asked = {
       Driver: "overlay",
       Internal: true,
@@ -234,7 +234,7 @@ test.each([
   ["1.40", { CapabilityAdd: ["CAP"], Ulimits: [{ Name: "n", Soft: 1, Hard: 2 }] }],
   ["1.43", { Privileges: { Seccomp: { Mode: "default" }, AppArmor: { Mode: "disabled" }, NoNewPrivileges: true } }],
   ["1.45", { OomScoreAdj: 5 }],
-])("a client of level %s cannot mean what came later", async (level, fields) => {
+])("fields of later API versions are dropped for a client of version %s", async (level, fields) => {
   const body = { Name: `l${++names}`, TaskTemplate: { ContainerSpec: { Image: "nginx", ...fields } } }
   const kept = async (prefix: string) => {
     await http(served.url, "POST", `${prefix}/services/create`, { body })

@@ -12,7 +12,7 @@ async function answers(options: ServeOptions, paths: ReadonlyArray<string>) {
   return responses
 }
 
-describe("a machine that is no manager", () => {
+describe("a machine that is not a manager", () => {
   test.each<[string, Partial<LocalView>, string]>([
     [
       "is a worker",
@@ -34,14 +34,14 @@ describe("a machine that is no manager", () => {
       { swarm: "pending" },
       "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.",
     ],
-  ])("because it %s refuses with 503 what is the cluster's", async (_, local, text) => {
+  ])("because it %s refuses cluster requests with 503", async (_, local, text) => {
     const paths = ["/nodes", "/services", "/services/x", "/tasks", "/secrets", "/configs", "/swarm"]
     for (const response of await answers({ local }, paths)) {
       expect(response).toMatchObject({ status: 503, body: { message: text } })
     }
   })
 
-  test("still tells of itself and its own networks", async () => {
+  test("still serves /info and its local networks", async () => {
     const [info, networks, network, none] = await answers({ local: { manager: false } }, [
       "/info",
       "/networks",
@@ -67,7 +67,7 @@ test("a manager without a leader says so, in /info too, and still lists what it 
   expect(networks?.body).toHaveLength(4)
 })
 
-test("/info of a manager tells of the cluster", async () => {
+test("/info of a manager describes the cluster", async () => {
   const [info] = await answers({}, ["/info"])
   expect(info?.body).toMatchObject({
     ServerVersion: "20.10.24",
@@ -77,7 +77,7 @@ test("/info of a manager tells of the cluster", async () => {
   })
 })
 
-test("a gateway that breaks is a 500 for its caller and nothing for the others", async () => {
+test("a gateway's internal error gives that request a 500, and does not affect others", async () => {
   const gateway = { request: () => Effect.die(new Error("broken")) }
   const [nodes, ping] = await answers({ gateway }, ["/nodes", "/_ping"])
   expect(nodes).toMatchObject({ status: 500, body: { message: "internal error" } })

@@ -32,7 +32,7 @@ const secretEvent = (name: string, at: number) => ({
 const lines = (text: string) => text.split("\n").filter((line) => line !== "")
 
 describe("events", () => {
-  test.each(["until=UNTIL", "since=0&until=UNTIL"])("%s begins with all that is remembered", async (query) => {
+  test.each(["until=UNTIL", "since=0&until=UNTIL"])("%s begins with all stored events", async (query) => {
     const events = new EventLog()
     events.add(secretEvent("first", start))
     const served = await open({ gateway: { events } })
@@ -40,7 +40,7 @@ describe("events", () => {
     expect(lines(text)).toHaveLength(1)
   })
 
-  test("what is remembered since then comes first, then the answer ends at `until`", async () => {
+  test("stored events from `since` on are sent, and the response ends at `until`", async () => {
     const events = new EventLog()
     for (const [i, name] of ["a", "b", "c"].entries()) events.add(secretEvent(name, start + i * 1_000))
     const served = await open({ gateway: { events }, local: { now: start + 10_000 } })
@@ -78,7 +78,7 @@ describe("events", () => {
     await until(() => listeners === 0)
   })
 
-  test("filters name types, objects and actions; unknown ones are passed over", async () => {
+  test("filters select by type, object and action, and unknown filters are ignored", async () => {
     const events = new EventLog()
     events.add(secretEvent("one", start))
     events.add({ ...secretEvent("two", start), Action: "remove" })
@@ -95,7 +95,7 @@ describe("events", () => {
     expect(await names({ scope: ["swarm"], bogus: ["1"] })).toEqual(["one", "two"])
   })
 
-  test("times that are none, or the wrong way round, are refused", async () => {
+  test("an invalid time, or `since` after `until`, is refused", async () => {
     const served = await open({})
     expect(await http(served.url, "GET", "/events?since=x")).toMatchObject({ status: 500 })
     expect(await http(served.url, "GET", "/events?since=9&until=5")).toMatchObject({ status: 400 })
@@ -145,7 +145,7 @@ describe("logs", () => {
     expect(asked).toEqual([{ follow: false, stdout: true, stderr: true, tail: 5 }])
   })
 
-  test("details have what the log driver is told to add", async () => {
+  test("details include the variables and labels that the log driver's options name", async () => {
     const made = world()
     const ContainerSpec = { Image: "nginx", Env: ["A=1=2", "B=3", "C"], Labels: { x: "y", z: "" } }
     const LogDriver = { Name: "json-file", Options: { env: "A,C,D", labels: "x" } }
@@ -156,7 +156,7 @@ describe("logs", () => {
     expect(text).toContain("task.id=t1,x=y one\n")
   })
 
-  test("an error that comes late is told in a frame of its own kind", async () => {
+  test("an error after the headers is sent in an error frame", async () => {
     const served = await open({ world: world(), gateway: { logs: () => Stream.fail(apiError(500, "no leader")) } })
     const { status, text } = await http(served.url, "GET", "/services/web/logs?stdout=1")
     expect(status).toBe(200)

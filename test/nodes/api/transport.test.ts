@@ -14,7 +14,7 @@ afterAll(() => served.close())
 const ask = (method: string, path: string, send?: Send) => http(served.url, method, path, send)
 const message = (text: string) => ({ message: text })
 
-describe("every answer carries what engines say of themselves", () => {
+describe("every response has the engine's version headers", () => {
   test.each([
     ["GET", "/_ping", 200],
     ["GET", "/v1.41/info", 200],
@@ -56,7 +56,7 @@ describe("API versions", () => {
     expect((await ask("GET", path)).status).toBe(200)
   })
 
-  test("too new a client is told what is the most", async () => {
+  test("a client that is too new is told the maximum version", async () => {
     expect(await ask("GET", "/v1.42/info")).toMatchObject({
       status: 400,
       body: message("client version 1.42 is too new. Maximum supported API version is 1.41"),
@@ -85,25 +85,28 @@ test.each([
   ["GET", "/%"],
   ["GET", "/services/%ff"],
   ["GET", "/distribution/busybox"],
-])("%s %s is no page", async (method, path) => {
+])("%s %s returns 404", async (method, path) => {
   const response = await ask(method, path)
   expect(response.status).toBe(404)
   if (method !== "HEAD") expect(response.body).toEqual(message("page not found"))
 })
 
-describe("who is served", () => {
+describe("the check of Host and Origin", () => {
   test.each(["127.0.0.1:2375", "localhost", "[::1]:2375", "api.moby.localhost", "10.0.0.1"])(
-    "Host %s",
+    "accepts Host %s",
     async (host) => {
       expect((await ask("GET", "/_ping", { headers: { host } })).status).toBe(200)
     },
   )
 
-  test.each(["evil.example", "localhost.evil.example:80", "127.0.0.1.evil.example"])("not Host %s", async (host) => {
-    expect((await ask("GET", "/_ping", { headers: { host } })).status).toBe(403)
-  })
+  test.each(["evil.example", "localhost.evil.example:80", "127.0.0.1.evil.example"])(
+    "refuses Host %s",
+    async (host) => {
+      expect((await ask("GET", "/_ping", { headers: { host } })).status).toBe(403)
+    },
+  )
 
-  test("not a web page, whatever it asks", async () => {
+  test("refuses a request with an Origin, as from a web page", async () => {
     for (const origin of ["http://evil.example", "null", served.url]) {
       const send = { headers: { origin }, body: { Name: "x" } }
       expect((await ask("POST", "/services/create", send)).status).toBe(403)
@@ -126,14 +129,14 @@ describe("bodies", () => {
     expect(response.body).toEqual(message("mismatched Runtime and *Spec fields"))
   })
 
-  test("that are no JSON are refused in Go's words", async () => {
+  test("that are invalid JSON are refused with Go's error message", async () => {
     expect(await ask("POST", "/services/create", { body: "{bad" })).toMatchObject({
       status: 400,
       body: message("invalid JSON: invalid character 'b' looking for beginning of object key string"),
     })
   })
 
-  test("that are missing are taken for empty ones; those that never begin are missed", async () => {
+  test("that are missing count as empty, and an empty chunked one is an EOF error", async () => {
     expect((await ask("POST", "/services/create")).body).toEqual(message("mismatched Runtime and *Spec fields"))
     const headers = { "content-type": "application/json", "transfer-encoding": "chunked" }
     expect((await ask("POST", "/services/create", { headers })).body).toEqual(
@@ -141,13 +144,13 @@ describe("bodies", () => {
     )
   })
 
-  test("of another shape are refused with the member that is wrong", async () => {
+  test("with a wrong type are refused with the field's name", async () => {
     const response = await ask("POST", "/services/create", { body: { TaskTemplate: { ContainerSpec: { Image: 1 } } } })
     expect(response.status).toBe(400)
     expect(response.text).toContain("ServiceSpec.TaskTemplate.ContainerSpec.Image of type string")
   })
 
-  test.each(["1", '"text"', "[]", "true"])("that are %s are no specs", async (body) => {
+  test.each(["1", '"text"', "[]", "true"])("that are %s instead of an object are refused", async (body) => {
     expect((await ask("POST", "/services/create", { body })).text).toContain("into Go value of type swarm.ServiceSpec")
   })
 
@@ -171,7 +174,7 @@ describe("bodies", () => {
     expect(text).toContain("can't be sent: the service publishes 65535 ports")
   })
 
-  test("that nest beyond all measure are refused", async () => {
+  test("that are nested too deeply are refused", async () => {
     const body = `${"[".repeat(100_000)}${"]".repeat(100_000)}`
     expect(await ask("POST", "/services/create", { body })).toMatchObject({
       status: 400,

@@ -49,18 +49,18 @@ const engine = async (info: object, version = "20.10.24"): Promise<DaemonConfig[
 const missing = (findings: ReadonlyArray<HostCheck>) =>
   findings.filter(({ verdict }) => verdict === "missing").map(({ what, fix }) => `${what} -> ${fix}`)
 
-describe("what a host needs", () => {
-  it("is there, and nothing is missing", async () => {
+describe("the host check", () => {
+  it("finds nothing missing on a suitable host", async () => {
     const good = { Swarm: { LocalNodeState: "inactive" }, IPv4Forwarding: true, BridgeNfIptables: true }
     expect(missing(await check({ engine: await engine(good) }))).toEqual([])
   })
 
-  it("is a free path for its socket, where a bind mount may have made a folder", async () => {
+  it("requires a free path for the socket, where a bind mount may have created a folder", async () => {
     mkdirSync(join(folder, "api.sock"))
     expect(missing(await check())).toEqual([expect.stringContaining("api.sock exists and is not a socket")])
   })
 
-  it("is the program of the firewall that the engine uses", async () => {
+  it("requires the program of the firewall that the engine uses", async () => {
     const asked = async (FirewallBackend?: object) => {
       const findings = await check({ engine: await engine({ ...(FirewallBackend && { FirewallBackend }) }) })
       return findings.flatMap(({ what }) => /^(\w+) is not installed: the engine/.exec(what)?.[1] ?? [])
@@ -72,12 +72,12 @@ describe("what a host needs", () => {
     expect(await asked({ Driver: "nftables+firewalld" })).toEqual(isThere("nft") ? [] : ["nft"])
   })
 
-  it("is an engine that answers", async () => {
+  it("requires an engine that responds", async () => {
     const none = missing(await check({ engine: { type: "docker", socketPath: join(folder, "none") } }))
     expect(none[0]).toMatch(/no engine answers .* -> install Docker and start dockerd/)
   })
 
-  it("may be an engine in its own swarm mode, which is said", async () => {
+  it("warns of an engine in its own swarm mode", async () => {
     const findings = await check({ engine: await engine({ Swarm: { LocalNodeState: "active" } }) })
     expect(findings.find(({ what }) => what.includes("own swarm mode is active"))).toMatchObject({
       verdict: "warning",
@@ -85,14 +85,14 @@ describe("what a host needs", () => {
     })
   })
 
-  it("is a host that forwards", async () => {
+  it("requires IP forwarding", async () => {
     const found = missing(
       await check({ engine: await engine({ Swarm: { LocalNodeState: "active" }, IPv4Forwarding: false }) }),
     )
     expect(found).toMatchObject([expect.stringMatching(/does not forward IPv4.* -> sysctl -w net.ipv4.ip_forward=1/)])
   })
 
-  it("is not too old an engine, which is only said", async () => {
+  it("only warns of an old engine", async () => {
     const findings = await check({ engine: await engine({}, "19.03.1") })
     expect(findings).toContainEqual(
       expect.objectContaining({ verdict: "warning", what: expect.stringContaining("19.03.1") }),
@@ -100,7 +100,7 @@ describe("what a host needs", () => {
     expect(missing(findings)).toEqual([])
   })
 
-  it("is a data folder that can be written, and ports that are free", async () => {
+  it("requires a writable data folder and free ports", async () => {
     const server = createServer()
     servers.push(server)
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve))

@@ -31,13 +31,13 @@ it("a node that is down, and whose host answers another node, has tasks that sti
   expect(messageOf({ state: "firing", problem }, "node2")).toContain("shop_db")
 })
 
-it("so has one whose daemon says that only its engine is away", () => {
+it("a node that reports only its engine as down has tasks that still get traffic", () => {
   const { Cause, Evidence } = problemWith({ node1: { Message: "the engine does not answer: refused" } })
   expect(Cause).toContain("its host still answers")
   expect(Evidence[0]).toContain("shop_db.1 still gets traffic")
 })
 
-it("nothing of the kind is claimed while no node says so", () => {
+it("tasks are not said to still get traffic unless a node reports that their host answers", () => {
   const { Cause, Evidence, MayStillServe } = problemWith({})
   expect([Cause, ...Evidence].join()).not.toContain("still")
   expect(MayStillServe).toBeUndefined()

@@ -19,7 +19,7 @@ function restarted(): LoneManager {
 const removal = { op: "config.remove", name: "settings" } as const
 
 describe("a manager that was busy with its store since it started", () => {
-  it("removes a config for whoever asks first", () => {
+  it("serves its first request, the removal of a config", () => {
     const lone = restarted()
     lone.now += busy_ms
     expect(lone.ask(removal)).toEqual(Result.succeed(null))

@@ -42,16 +42,19 @@ describe("the election timeout", () => {
     expect(timing.takeChange(0)).toMatchObject({ heartbeat_ms: 150, election_ms_min: 5_000, election_ms_max: 10_000 })
   })
 
-  it.each(["a", "b", "c"])("grows until a leader outlasts its stalls, and shrinks again in peace (seed %s)", (seed) => {
-    const cluster = threeManagers(seed)
-    const lost = Array.from({ length: 12 }, () => stallLeader(cluster))
-    expect(lost[0]).toBe(true)
-    expect(lost.filter(Boolean).length).toBeLessThanOrEqual(5)
-    expect(Math.min(...timeouts(cluster).map(Number))).toBeGreaterThan(2_000)
-    cluster.run(seconds(400))
-    expect(timeouts(cluster)).toEqual([600, 600, 600])
-    expect(timeToReplaceLeader(cluster)).toBeLessThan(seconds(3))
-  })
+  it.each(["a", "b", "c"])(
+    "grows until a leader outlasts its stalls, and shrinks again when they stop (seed %s)",
+    (seed) => {
+      const cluster = threeManagers(seed)
+      const lost = Array.from({ length: 12 }, () => stallLeader(cluster))
+      expect(lost[0]).toBe(true)
+      expect(lost.filter(Boolean).length).toBeLessThanOrEqual(5)
+      expect(Math.min(...timeouts(cluster).map(Number))).toBeGreaterThan(2_000)
+      cluster.run(seconds(400))
+      expect(timeouts(cluster)).toEqual([600, 600, 600])
+      expect(timeToReplaceLeader(cluster)).toBeLessThan(seconds(3))
+    },
+  )
 
   it("stays as it is after leaders that lasted, and after handovers", () => {
     const cluster = threeManagers("lasting")

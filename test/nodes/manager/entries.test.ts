@@ -65,13 +65,13 @@ describe("the entries of a cycle", () => {
     expect(split(store, changes, 3)).toEqual(slots.map((slot) => [`old${slot}`, `new${slot}`, `dead${slot}`]))
   })
 
-  it("are one while it fits, in the order of the changes, and none where nothing changed", () => {
+  it("are a single entry if the changes fit, in their order, and none if nothing changed", () => {
     const changes = [put(task("b", 2, "new")), put(task("a", 1, "new"))]
     expect(split(new ClusterStore(), changes, 2)).toEqual([["b", "a"]])
     expect(split(new ClusterStore(), [], 2)).toEqual([])
   })
 
-  it("begin with what is no task and end with the specs that are no longer needed", () => {
+  it("put objects other than tasks first, and the deletion of unused specs last", () => {
     const changes: ChangeSet = [
       { op: "delete", table: "specs", id: "web.1" },
       put(task("a", 1, "new")),
@@ -95,13 +95,13 @@ describe("the entries of a cycle", () => {
     ])
   })
 
-  it("make room on a node before they take it", () => {
+  it("release a node's reservation before another task takes it", () => {
     const store = storeWith(task("old", 1, "running", "n1"), task("waits", 2, "pending"))
     const changes = [put(task("waits", 2, "assigned", "n1")), put(task("old", 1, "failed", "n1"))]
     expect(split(store, changes, 1)).toEqual([["old"], ["waits"]])
   })
 
-  it("know that a task which waits on its node, as those of global services do, has no room there yet", () => {
+  it("treat a task that is pending on its node, as for a global service, as having no reservation yet", () => {
     const store = storeWith(task("old", 1, "running", "n1"), task("waits", 2, "pending", "n1"))
     const changes = [
       put(task("waits", 2, "assigned", "n1")),
@@ -111,7 +111,7 @@ describe("the entries of a cycle", () => {
     expect(split(store, changes, 2)).toEqual([["old", "new"], ["waits"]])
   })
 
-  it("keep together slots of which each takes the room that the other one leaves, however small entries are to be", () => {
+  it("keep slots together that take each other's reservations, even beyond the size limit", () => {
     const store = storeWith(
       task("old1", 1, "running", "n1"),
       task("old2", 2, "running", "n2"),
@@ -131,7 +131,7 @@ describe("the entries of a cycle", () => {
     ])
   })
 
-  it("hold no more bytes than they may, whoever wrote them: requests first and whole, then nodes, then tasks", () => {
+  it("split by size: requests first and undivided, then nodes, then tasks", () => {
     const text = "x".repeat(1000)
     const node = (ID: string): Change =>
       ({ op: "put", table: "nodes", object: { ID, Status: { State: "ready", Message: text } } }) as unknown as Change

@@ -6,7 +6,7 @@ import { describeEntry } from "../../../nodes/manager/entry-text.ts"
 import { memberView } from "../../../nodes/manager/member-status.ts"
 import { Cluster } from "../../../sim/index.ts"
 
-it("an entry of a later release has words too, so that the status still answers", () => {
+it("an entry in a later release's format is described as 'newer release' instead of failing", () => {
   const data = new TextEncoder().encode(JSON.stringify({ format: storeFormat + 1, changes: [] }))
   expect(describeEntry({ index: 2, term: 1, kind: "command", data }, new ClusterStore()).text).toBe("newer release")
 })

@@ -36,7 +36,7 @@ it("a queue that is full of writes still takes a read", () => {
 })
 
 describe("large requests of a manager that does not lead", () => {
-  it("are sent as far as they fit on the way, and each answer lets the next ones go", () => {
+  it("are sent up to the limit of bytes in flight, and each response releases the next ones", () => {
     const { forwarder, onTheWay } = busy(20)
     expect(onTheWay.length * config_bytes).toBeLessThanOrEqual(limits.forwardedBytes)
     const seen = new Set<string>()
@@ -51,7 +51,7 @@ describe("large requests of a manager that does not lead", () => {
     expect(forwarder.nextWake()).toBeUndefined()
   })
 
-  it("are sent again only if they were sent before, and all anew to another leader", () => {
+  it("are resent, after a timeout or to a new leader, only if they were in flight", () => {
     const { forwarder, onTheWay } = busy(20)
     expect(sent(forwarder.wake(forwarder.nextWake() ?? 0))).toEqual(onTheWay)
     expect(sent(forwarder.setLeader(5000, "other"))).toEqual(onTheWay)

@@ -10,8 +10,8 @@ const forwarded = forwardedRequest(0, "m2", { id: "other.1", request })
 /** A list of configs that is a little larger than a link takes. */
 const list = Array.from({ length: 65 }, () => ({ Spec: { Data: "A".repeat(limits.forwardedAnswerBytes / 64) } }))
 
-describe("an answer that no link takes", () => {
-  it("is refused with the way out where another manager asked, and given where the client is here", () => {
+describe("a response that is too large for a link", () => {
+  it("is refused with advice if the request was forwarded, and delivered to a local client", () => {
     expect(replyTo(forwarded, Result.succeed(list))).toMatchObject({
       type: "send",
       to: "m2",
@@ -22,7 +22,7 @@ describe("an answer that no link takes", () => {
     expect(replyTo(own, Result.succeed(list))).toEqual({ type: "reply", number: 1, answer: Result.succeed(list) })
   })
 
-  it("is one alone: a shorter list is passed on", () => {
+  it("does not affect a shorter list, which is forwarded", () => {
     const short = Result.succeed(list.slice(0, 60))
     expect(replyTo(forwarded, short)).toMatchObject({ envelope: { outcome: { type: "answered", answer: short } } })
   })

@@ -33,18 +33,18 @@ function storeWith(second: Node["Status"]): ClusterStore {
   return store
 }
 
-describe("taking managers out of the group", () => {
-  it("takes one after the other while all of them live", () => {
+describe("removing managers from the Raft group", () => {
+  it("removes one at a time while all of them are reachable", () => {
     const step = new RoleManager().next(now, storeWith({ State: "ready" }), group)
     expect(step).toEqual({ type: "change", change: { type: "remove", id: 1 } })
   })
 
-  it("takes first who left by force, though it was heard a moment ago: without the others it would be half of the rest", () => {
+  it("first removes a manager that left by force, even if it was reachable a moment ago, to keep the quorum", () => {
     const step = new RoleManager().next(now, storeWith({ State: "down" }), group)
     expect(step).toEqual({ type: "change", change: { type: "remove", id: 2 } })
   })
 
-  it("takes nobody when those who stay would be no majority", () => {
+  it("removes no manager if the rest would have no quorum", () => {
     const reachable = new Set([2, 3])
     expect(new RoleManager().next(now, storeWith({ State: "down" }), { ...group, reachable })).toBeUndefined()
   })

@@ -35,7 +35,7 @@ function update(lone: LoneManager, replicas: number): string {
 }
 
 describe("a store that is full", () => {
-  it("refuses what is created, in words that say what to do, and keeps nothing of it", () => {
+  it("refuses a new object with an error that says what to do, and stores nothing of it", () => {
     const { lone, configs, refusal } = full()
     expect(configs).toBe(9)
     expect(refusal).toMatch(
@@ -53,7 +53,7 @@ describe("a store that is full", () => {
     expect(wordsOf(lone.ask(config("another")))).toBe("done")
   })
 
-  it("takes no service whose tasks would not fit, but fewer tasks, and small updates", () => {
+  it("refuses a scale-up whose tasks would not fit, but accepts small updates and a scale-down", () => {
     const { lone } = full()
     expect(update(lone, 2000)).toContain("store is full")
     expect(update(lone, 2)).toBe("done")
@@ -71,7 +71,7 @@ describe("a store that is full", () => {
 })
 
 describe("warnings of a full store", () => {
-  it("come once four fifths are taken, and say when it is too late", () => {
+  it("begin at 80%, and change when the store is full", () => {
     expect(storeWarnings(79, 100)).toEqual([])
     expect(storeWarnings(80, 100)).toEqual([expect.stringContaining("When it is full, nothing can be created")])
     expect(storeWarnings(100, 100)).toEqual([expect.stringContaining("MiB. Nothing can be created")])

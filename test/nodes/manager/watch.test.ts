@@ -23,14 +23,14 @@ const told = (before: Node | undefined, after: Node | undefined): ReadonlyArray<
   eventsOf(0, 1, [{ table: "nodes", id: nameless.ID, before, after }], names).map(({ text }) => text)
 
 describe("the events of a node", () => {
-  it("tell that it joined when it says what it is called, once", () => {
+  it("report its join once, when its host name is known", () => {
     expect(told(undefined, nameless)).toEqual([])
     expect(told(nameless, named)).toEqual(["worker1 joined as worker"])
     expect(told(named, { ...named, Spec: { ...named.Spec, Availability: "drain" } })).toEqual(["worker1 set to drain"])
     expect(told(undefined, named)).toEqual(["worker1 joined as worker"])
   })
 
-  it("call one that never said its name by the beginning of its ID", () => {
+  it("use its short ID if it has no host name", () => {
     expect(told(nameless, { ...nameless, Status: { State: "down" } })).toEqual(["0123456789ab is down"])
     expect(told(nameless, undefined)).toEqual(["0123456789ab removed"])
   })

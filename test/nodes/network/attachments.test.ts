@@ -39,7 +39,7 @@ const found = (cluster: Cluster, node: string, name: string) => {
   return view?.resolve(view.networks, name)
 }
 
-test("containers made by hand are found by all nodes of their network under their names and aliases", () => {
+test("standalone containers resolve by name and alias on all nodes of their network", () => {
   const cluster = world()
   attach(cluster, "worker1", request("a"))
   attach(cluster, "worker2", request("b", { address: "10.8.0.9" }))
@@ -52,7 +52,7 @@ test("containers made by hand are found by all nodes of their network under thei
   expect(cluster.ask({ op: "network.remove", name: "meeting" })).toMatchObject({ failure: { status: 400 } })
 })
 
-test("a node gets places on attachable networks alone, and only so many", () => {
+test("a node can attach containers only to attachable networks, and only up to a limit", () => {
   const cluster = world()
   const many = Array.from({ length: limits.attachmentsPerNode + 50 }, (_, i) => request("c", { id: idOf("c", i) }))
   attach(cluster, "worker1", request("a", { network: "closed" }), request("b", { network: "nosuch" }), ...many)
@@ -62,7 +62,7 @@ test("a node gets places on attachable networks alone, and only so many", () => 
   expect(new Set(made.map(({ Names }) => Names[0]))).toEqual(new Set(["name-c"]))
 })
 
-test("a node can neither change nor end what another one has", () => {
+test("a node can neither change nor remove another node's attachment", () => {
   const cluster = world()
   attach(cluster, "worker1", request("a"))
   cluster.run(2_000)
@@ -97,7 +97,7 @@ test("an address is free once its container is gone, also if that happened while
   expect(Result.isSuccess(cluster.ask({ op: "network.remove", name: "meeting" }))).toBe(true)
 })
 
-test("what a node says under a leader that is lost is said to the next one", () => {
+test("a node's attachments are updated under the next leader after a leader crashes", () => {
   const cluster = world()
   const leader = cluster.leader() ?? ""
   attach(cluster, "worker1", request("a"))

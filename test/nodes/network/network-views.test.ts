@@ -17,7 +17,7 @@ function expectViewsToAgree(cluster: Cluster): void {
   }
 }
 
-test("whatever happens, all nodes come to believe of their networks what the managers know", () => {
+test("all nodes' network views converge on the managers' after scaling, drains, partitions and crashes", () => {
   const cluster = new Cluster({ seed: 7, managers: 3, workers: 4 })
   cluster.deploy({ path: "examples/voting-app.yml" }, "shop")
   cluster.converge()
@@ -42,7 +42,7 @@ test("whatever happens, all nodes come to believe of their networks what the man
   expectViewsToAgree(cluster)
 })
 
-test("a node hears who else is on the ingress network while a service publishes a port", () => {
+test("a node learns of the other nodes on the ingress network only while a service publishes a port", () => {
   const cluster = new Cluster({ seed: 8, managers: 1, workers: 3 })
   const records = () => cluster.world.hosts.map((host) => host.node?.agent?.view.records.size)
   const become = (change: () => void): void => {

@@ -51,13 +51,13 @@ const shop = () =>
     endpoint("back", "db", 8),
   )
 
-test("a service's name and its aliases are its virtual IP, and tasks.NAME the addresses of its active tasks", () => {
+test("a service's name and aliases resolve to its virtual IP, and tasks.NAME to its active tasks", () => {
   for (const name of ["shop_web", "web", "WEB", "web.", "web.my-front"])
     expect(shop().resolve(["front"], name)).toEqual(["10.0.1.100"])
   expect(shop().resolve(["front"], "tasks.web")).toEqual(["10.0.1.1"])
 })
 
-test("a service without a virtual IP is the addresses of its tasks", () => {
+test("a service without a virtual IP resolves to the addresses of its tasks", () => {
   expect(shop().resolve(["back"], "db")).toEqual(["10.0.1.7", "10.0.1.8"])
 })
 
@@ -69,17 +69,17 @@ test("a name that is a service's and also a hostname has the addresses of both, 
   expect(view.resolve(["back"], "db")).toEqual(["10.0.1.7", "10.0.1.8"])
 })
 
-test("a container's name is its address, also while it is not active", () => {
+test("a container's name resolves to its address, also while it is not active", () => {
   expect(shop().resolve(["front"], "shop_web.2")).toEqual(["10.0.1.2"])
 })
 
-test("a name of a network that one is not on is not known", () => {
+test("names on a network that the client is not on do not resolve", () => {
   expect(shop().resolve(["front"], "db")).toBeUndefined()
   expect(shop().resolve(["front"], "db.my-back")).toBeUndefined()
   expect(shop().resolve(["front", "back"], "db")).toHaveLength(2)
 })
 
-test("an address has the name of its service or container", () => {
+test("an address resolves to the name of its service or container", () => {
   expect(shop().nameOf(["front"], "10.0.1.100")).toBe("shop_web.my-front")
   expect(shop().nameOf(["front"], "10.0.1.1")).toBe("shop_web.1.my-front")
   expect(shop().nameOf(["front"], "10.0.1.7")).toBeUndefined()
@@ -93,7 +93,7 @@ test("a node that leaves a network forgets all of it", () => {
   expect(view.resolve(["front"], "web")).toBeUndefined()
 })
 
-test("published ports lead to the active tasks of their service", () => {
+test("published ports map to the active tasks of their service", () => {
   const web = {
     ...service("mesh", "web", "10.0.1.9"),
     ports: [{ protocol: "tcp", publishedPort: 5000, targetPort: 80 }],

@@ -47,7 +47,7 @@ describe("a swarm from its first node on", () => {
     expect(cluster.leader()).not.toBe("node1")
   })
 
-  it("makes one node of a machine, however often it had to ask", () => {
+  it("creates one node for a machine, however often it retries its join", () => {
     const cluster = new Cluster({ seed: "asks again", managers: 3, workers: 0 })
     cluster.addHost("late")
     cluster.run(seconds(1))
@@ -71,7 +71,7 @@ describe("a swarm from its first node on", () => {
     ])
   })
 
-  it("makes managers of workers and workers of managers, the leader too", () => {
+  it("promotes workers and demotes managers, including the leader", () => {
     const cluster = new Cluster({ seed: "roles", managers: 3, workers: 2 })
     cluster.promote("worker1")
     cluster.runUntil(() => cluster.node("worker1").ManagerStatus !== undefined, { within: seconds(10) })
@@ -121,7 +121,7 @@ describe("a swarm from its first node on", () => {
     cluster.runUntil(() => cluster.node("worker1").Status.State === "ready", { within: seconds(90) })
   })
 
-  it("lets a worker go at once, and its tasks run elsewhere; the entry stays until it is removed", () => {
+  it("lets a worker leave at once, replaces its tasks, and lists its node until that is removed", () => {
     const cluster = new Cluster({ seed: "leave", managers: 1, workers: 3 })
     cluster.createService(web(6))
     cluster.converge()
@@ -138,7 +138,7 @@ describe("a swarm from its first node on", () => {
     expect(cluster.nodes().map((node) => node.ID)).not.toContain(before)
   })
 
-  it("lets a manager go with force: it leaves the consensus group in good order, the leader too", () => {
+  it("lets even the leader leave with force, and removes it from the Raft group", () => {
     const cluster = new Cluster({ seed: "leave", managers: 3, workers: 1 })
     const leader = cluster.leader() ?? ""
     const id = cluster.node(leader).ID
@@ -154,26 +154,23 @@ describe("a swarm from its first node on", () => {
     expect(other?.manager?.status().voters).toHaveLength(2)
   })
 
-  it.each(["the leader", "another"])(
-    "lets a manager go with force while %s is being demoted: one after the other",
-    (who) => {
-      const cluster = new Cluster({ seed: "both", managers: 3, workers: 1 })
-      const leader = cluster.leader() ?? ""
-      const [other = "", third = ""] = cluster.world.managers.map(({ name }) => name).filter((name) => name !== leader)
-      const [demoted, leaving] = who === "the leader" ? [leader, other] : [other, leader]
-      cluster.demote(demoted)
-      cluster.leave(leaving, { force: true })
-      cluster.run(seconds(10))
-      expect(cluster.leader()).toBe(third)
-      const { voters, outgoing } = cluster.world.host(third)?.manager?.status().configuration ?? {}
-      expect([voters?.length, outgoing]).toEqual([1, []])
-      cluster.createService(web(2))
-      cluster.converge()
-      expect(cluster.node(demoted)).toMatchObject({ Spec: { Role: "worker" }, Status: { State: "ready" } })
-    },
-  )
+  it.each(["the leader", "another"])("lets a manager leave with force while %s is being demoted", (who) => {
+    const cluster = new Cluster({ seed: "both", managers: 3, workers: 1 })
+    const leader = cluster.leader() ?? ""
+    const [other = "", third = ""] = cluster.world.managers.map(({ name }) => name).filter((name) => name !== leader)
+    const [demoted, leaving] = who === "the leader" ? [leader, other] : [other, leader]
+    cluster.demote(demoted)
+    cluster.leave(leaving, { force: true })
+    cluster.run(seconds(10))
+    expect(cluster.leader()).toBe(third)
+    const { voters, outgoing } = cluster.world.host(third)?.manager?.status().configuration ?? {}
+    expect([voters?.length, outgoing]).toEqual([1, []])
+    cluster.createService(web(2))
+    cluster.converge()
+    expect(cluster.node(demoted)).toMatchObject({ Spec: { Role: "worker" }, Status: { State: "ready" } })
+  })
 
-  it("takes a manager out of the group that went by force while the leader could not let it out", () => {
+  it("removes a manager from the Raft group that left with force while it was cut off from the leader", () => {
     const cluster = new Cluster({ seed: "cut", managers: 3, workers: 1 })
     const leader = cluster.leader() ?? ""
     const leaving = cluster.world.managers.find(({ name }) => name !== leader)
@@ -197,7 +194,7 @@ describe("a swarm from its first node on", () => {
     cluster.converge()
   })
 
-  it("lets a manager go with force once another one is back without which there would be no majority", () => {
+  it("delays a manager's forced leave until another that the quorum needs is back", () => {
     const cluster = new Cluster({ seed: "back", managers: 3, workers: 1 })
     const leader = cluster.leader() ?? ""
     const [away = "", leaving = ""] = cluster.world.managers.map(({ name }) => name).filter((name) => name !== leader)
@@ -212,7 +209,7 @@ describe("a swarm from its first node on", () => {
     expect(cluster.world.leader()?.manager?.status().configuration.voters).toHaveLength(2)
   })
 
-  it("goes on with one manager after the others are lost, by force", () => {
+  it("recovers with --force-new-cluster on one manager after the others are lost", () => {
     const cluster = new Cluster({ seed: "recover", managers: 3, workers: 2 })
     cluster.createService(web(5))
     cluster.converge()
@@ -232,7 +229,7 @@ describe("a swarm from its first node on", () => {
     cluster.runUntil(() => cluster.node("manager2").ManagerStatus !== undefined, { within: seconds(10) })
   })
 
-  it("a majority that comes back after it gives up what it had written, and its managers are workers of the forced one", () => {
+  it("a majority that returns after a forced new cluster loses its later writes, and its managers become workers", () => {
     const cluster = new Cluster({ seed: "majority", managers: 3, workers: 0 })
     cluster.isolate("manager1")
     cluster.run(seconds(5))
@@ -250,9 +247,9 @@ describe("a swarm from its first node on", () => {
   })
 })
 
-describe("a machine that changes its mind on its way into the consensus group", () => {
+describe("a machine that leaves while it joins the Raft group", () => {
   it.each([1, 3, 6, 10, 20, 40, 80])(
-    "is not missed there when it leaves %i ms after it has become somebody",
+    "is removed from the group when it leaves %i ms after its manager has started",
     (after) => {
       const cluster = new Cluster({ seed: "mind", managers: 1, workers: 0 })
       const host = cluster.addHost("node2")
@@ -269,7 +266,7 @@ describe("a machine that changes its mind on its way into the consensus group", 
   )
 })
 
-describe("a manager's word", () => {
+describe("a manager's messages", () => {
   const create = { op: "service.create", spec: web(1) } as const
   const afterDemotion = (seed: string) => {
     const cluster = new Cluster({ seed, managers: 4, workers: 0 })
@@ -281,7 +278,7 @@ describe("a manager's word", () => {
     return { cluster, leader, other, certificate, raftId }
   }
 
-  it("counts at the leader as long as its node is a manager, whatever its certificate says", () => {
+  it("are accepted by the leader only while its node is a manager, whatever its certificate says", () => {
     const { cluster, leader, other, certificate } = afterDemotion("former")
     leader.node?.runtime.receive(certificate, { kind: "forward", id: "while it is", request: create })
     cluster.runUntil(() => cluster.services().length === 1, { within: seconds(1) })
@@ -299,7 +296,7 @@ describe("a manager's word", () => {
     cluster.runUntil(() => other.role === "worker", { within: seconds(20) })
   })
 
-  it("is only heard for its own member of the group", () => {
+  it("are accepted only for its own Raft member", () => {
     const { cluster, leader, other, certificate, raftId } = afterDemotion("impostor")
     const third = cluster.world.managers.find((host) => host !== leader && host !== other)
     const standing = leader.manager?.softState
@@ -325,8 +322,8 @@ it.each([
   expect([cluster.leader()]).toEqual(staying)
 })
 
-describe("a manager that is gone for good", () => {
-  it("does not count as alive because the leader is new: who is needed for a majority stays", () => {
+describe("a manager that stays down", () => {
+  it("does not count as alive under a new leader, which refuses a demotion that would lose the quorum", () => {
     const cluster = new Cluster({ seed: "gone", managers: 3, workers: 1 })
     const first = cluster.leader() ?? ""
     const [heir = "", gone = ""] = cluster.world.managers.map((host) => host.name).filter((name) => name !== first)

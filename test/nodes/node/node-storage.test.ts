@@ -9,7 +9,7 @@ const { raftId: _, ...withoutMember } = identity
 /** Each is a step of the disk, or a new certificate. */
 const steps = fc.array(fc.constantFrom("disk", "disk", "renewed", "promoted", "demoted"), { maxLength: 20 })
 
-it("a slow disk ends with the latest certificate, and never has one member's identity beside another's log", () => {
+it("a slow disk ends up with the latest certificate, and never pairs one Raft member's identity with another's log", () => {
   const property = fc.property(steps, (steps) => {
     const pending: Array<() => void> = []
     const disk = { identity, logOf: identity.raftId }

@@ -137,7 +137,7 @@ describe("nothing is removed", () => {
     expect(shippedOn(shop)).toEqual([current.image])
   })
 
-  it("on the word of a manager that is cut off", async () => {
+  it("while the node's own manager is cut off", async () => {
     const shop = new Shipper(3, 0)
     await shop.build("one")
     shop.release(webSpec((await shop.ship()).image, "manager1"))

@@ -15,7 +15,7 @@ import swarm from "./fixtures/swarm.json" with { type: "json" }
 const key = new Uint8Array(randomBytes(32))
 
 describe("A sealed box", () => {
-  it("opens with its key in its context, and gives what was sealed", () => {
+  it("opens only with its key and context, and returns the sealed content", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.string(), (content, context) => {
         const box = seal(key, content, context)
@@ -39,7 +39,7 @@ describe("A sealed box", () => {
       expect(open(key, box.subarray(0, length), "test")).toBeUndefined()
   })
 
-  it("never looks the same twice", () => {
+  it("has another ciphertext each time", () => {
     const boxes = new Set(Array.from({ length: 100 }, () => Buffer.from(seal(key, Buffer.of(1), "")).toString("hex")))
     expect(boxes.size).toBe(100)
   })
@@ -52,7 +52,7 @@ describe("Unlock keys", () => {
     expect(parseUnlockKey(newUnlockKey())?.length).toBe(32)
   })
 
-  it("are not what only looks like one", () => {
+  it("are refused if they are malformed", () => {
     for (const bad of [
       "",
       "SWMKEY-1-wrong",
@@ -65,7 +65,7 @@ describe("Unlock keys", () => {
   })
 })
 
-it("what a storage seals is read with its data key alone", () => {
+it("data that a storage encrypts can be decrypted only with its data key", () => {
   const dataKey = newDataKey()
   const box = sealingWith(dataKey).seal(Buffer.from("a secret"))
   expect(Buffer.from(sealingWith(dataKey).open(box) ?? []).toString()).toBe("a secret")

@@ -98,7 +98,7 @@ describe("The cluster's authority", () => {
     ).toBeUndefined()
   })
 
-  it("makes tokens that read back, and takes nothing else for one", () => {
+  it("creates join tokens that parse back, and refuses malformed ones", () => {
     fc.assert(
       fc.property(fc.string(), (CACert) => {
         const secret = newSecret()
@@ -120,7 +120,7 @@ describe("The cluster's authority", () => {
     }
   })
 
-  it("compares secrets as texts", () => {
+  it("treats two secrets as equal only if their texts are", () => {
     fc.assert(fc.property(fc.string(), fc.string(), (a, b) => sameSecret(a, b) === (a === b) && sameSecret(a, a)))
     expect(sameSecret("a", "")).toBe(false)
     expect(sameSecret("ab", "abab")).toBe(false)
@@ -140,7 +140,7 @@ describe("The cluster's authority", () => {
     expect(text).toContain("DNS:swarm-manager, DNS:node1, DNS:swarm-ca")
   })
 
-  it("says in a certificate who the node is, from an hour ago until it expires", async () => {
+  it("issues a certificate with the node's identity, valid from an hour ago until its expiry", async () => {
     const { pem } = await run(certificate(await run(createRoot(now)), { role: "worker", expiry_ms: hours(3) }))
     const identity = identityOf(pem)
     expect(identity).toEqual({
@@ -209,7 +209,7 @@ describe("Replacing the root", () => {
     expect(await nodeTlsInfo(meanwhile, trustBundle(root))).toMatchObject(issuerInfo(coming.CACert))
   })
 
-  it("gives way to another one that begins meanwhile", async () => {
+  it("is superseded by a rotation that begins meanwhile", async () => {
     const [old, first, second] = await Promise.all([run(createRoot(now)), run(createRoot(now)), run(createRoot(now))])
     const root = await run(beginRotation(await run(beginRotation(old, first, now)), second, now))
     expect(root.RootRotation).toMatchObject(second)

@@ -85,7 +85,7 @@ describe("Envelopes as bytes", () => {
     )
   })
 
-  it("hold no managers that could be more than a node at an address", () => {
+  it("drop managers with an invalid node ID or address from a redirect", () => {
     const good = { nodeId: "m1", addr: "10.0.0.1:2377" }
     const bad = [
       { nodeId: "m1", addr: "10.0.0.1:2377/x?" },
@@ -113,13 +113,13 @@ describe("Envelopes as bytes", () => {
     expect(one(tasks).length).toBeLessThan(tasks.length / 4)
   })
 
-  it("are none when they are larger than they may be, deflated or not", () => {
+  it("are refused if they exceed the size limit once inflated", () => {
     const large = encodeEnvelope({ kind: "dispatch", message: { type: "session-lost", session: "x".repeat(10_000) } })
     expect(decodeEnvelope(large, 9_000)).toBeUndefined()
     expect(decodeEnvelope(large, 11_000)).toBeDefined()
   })
 
-  it("are none, and no error either, when they are any other bytes", () => {
+  it("never throw on random bytes, or decode them as a Raft message", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(6), fc.nat(2), (bytes, tag, flag) => {
         decodeEnvelope(bytes, limit)
@@ -142,7 +142,7 @@ describe("Frames", () => {
     )
   })
 
-  it("are none when any of their bytes was changed, or some are missing", () => {
+  it("are refused if any byte was changed, or some are missing", () => {
     fc.assert(
       fc.property(frame, fc.nat(), fc.integer({ min: 1, max: 255 }), (value, place, change) => {
         const bytes = encodeFrame(value)
@@ -246,13 +246,13 @@ describe("Streams in memory", () => {
   })
 })
 
-describe("Which link stays", () => {
+describe("The link that is kept of two duplicates", () => {
   const rival = fc.record({
     dialledBy: fc.constantFrom("a", "b"),
     instanceId: fc.constant("x"),
     age_ms: fc.nat(simultaneous_ms),
   })
-  it("is the same to both ends when they dialled at once, in whichever order each saw the two", () => {
+  it("is the same at both ends when they dialled at once, in either order", () => {
     fc.assert(
       fc.property(rival, rival, (one, other) => {
         fc.pre(one.dialledBy !== other.dialledBy)
@@ -264,7 +264,7 @@ describe("Which link stays", () => {
     )
   })
 
-  it("is the new one when the peer was started anew, dials again, or dials long after", () => {
+  it("is the new one when the peer has restarted, dials again, or dials much later", () => {
     const present = { dialledBy: "a", instanceId: "x", age_ms: 5 }
     expect(keepsNewLink(present, { dialledBy: "b", instanceId: "x", age_ms: 0 })).toBe(false)
     expect(keepsNewLink(present, { dialledBy: "b", instanceId: "y", age_ms: 0 })).toBe(true)
@@ -275,8 +275,8 @@ describe("Which link stays", () => {
   })
 })
 
-describe("Waits between tries", () => {
-  it("double up to a bound, each between half and the whole, and begin anew after a good link", () => {
+describe("Reconnect delays", () => {
+  it("double up to a maximum, with a jitter of up to half, and can be reset", () => {
     const least = new Backoff(() => 0)
     const most = new Backoff(() => 0.999999)
     const waits = Array.from({ length: 8 }, () => [Math.round(least.next()), Math.round(most.next())])

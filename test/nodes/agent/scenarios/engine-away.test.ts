@@ -21,7 +21,7 @@ const places = (cluster: Cluster): ReadonlyArray<string> =>
   cluster.running("web").map((task) => cluster.hostOf(task) ?? "")
 
 describe("when the engine of a node stops while its host goes on", () => {
-  test("its tasks run elsewhere at once, none comes back to it, and it takes tasks again when the engine does", () => {
+  test("the node is disconnected at once, its tasks are replaced elsewhere, and it gets tasks again when the engine returns", () => {
     const cluster = clusterWithService("engine stops", 3)
     cluster.stopEngine("worker1")
     cluster.run(seconds(1))
@@ -72,7 +72,7 @@ describe("when the engine of a node stops while its host goes on", () => {
     expect(places(cluster).filter((name) => name === "worker1")).toHaveLength(1)
   })
 
-  test("a node that starts without its engine is connected all the same, and says why it can run nothing", () => {
+  test("a node that starts without its engine still connects, and reports that the engine is down", () => {
     const cluster = clusterWithService("no engine at first", 3)
     cluster.crash("worker3")
     cluster.run(seconds(20))

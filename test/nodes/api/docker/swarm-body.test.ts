@@ -10,13 +10,13 @@ const refusalOf = (CAConfig: unknown) => {
   return Result.isFailure(decoded) ? `${decoded.failure.status} ${decoded.failure.message}` : undefined
 }
 
-test("an authority outside the swarm speaks cfssl, however that is written, and nothing else", () => {
+test("an external CA must use the protocol cfssl, in upper or lower case", () => {
   const URL = "https://ca.example"
   expect(refusalOf({ ExternalCAs: [{ Protocol: "CFSSL", URL }] })).toBeUndefined()
   expect(refusalOf({ ExternalCAs: [{ Protocol: "foo", URL }] })).toBe('400 invalid protocol: "foo"')
 })
 
-test("what the docker command line sends of them when nobody asked for any is nothing", () => {
+test("the empty CA fields that the docker CLI sends by default are accepted", () => {
   expect(refusalOf({ NodeCertExpiry: 3_600e9, ExternalCAs: null, SigningCACert: "", SigningCAKey: "" })).toBeUndefined()
 })
 

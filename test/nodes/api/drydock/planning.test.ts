@@ -22,7 +22,7 @@ const spec = (Name: string, Replicas = 2) => ({
 const create = (Body: unknown) => ({ Method: "POST", Path: "/services/create", Body })
 
 describe("POST /drydock/plan", () => {
-  it("tells which tasks would start, and leaves the cluster as it is", async () => {
+  it("lists the tasks that would start, and leaves the cluster as it is", async () => {
     const { status, body } = await ask("POST", "/drydock/plan", { Changes: [create(spec("web"))] })
     expect(status).toBe(200)
     expect(body).toMatchObject({
@@ -36,7 +36,7 @@ describe("POST /drydock/plan", () => {
     expect((await ask("GET", "/services")).body).toEqual([])
   })
 
-  it("takes several changes, later ones naming what earlier ones make", async () => {
+  it("takes several changes, and later ones can refer to objects that earlier ones create", async () => {
     const secret = { Method: "POST", Path: "/secrets/create", Body: { Name: "password", Data: "c2VjcmV0" } }
     const File = { Name: "password", UID: "0", GID: "0", Mode: 292 }
     const Secrets = [{ File, SecretID: "planned-0", SecretName: "password" }]
@@ -45,7 +45,7 @@ describe("POST /drydock/plan", () => {
     expect({ status, body }).toMatchObject({ status: 200, body: { Steps: [{ Action: "start", Service: "web" }] } })
   })
 
-  it("refuses what would be refused, in the same words", async () => {
+  it("refuses an invalid change with the same error as the real request", async () => {
     const wanted = spec("-bad-")
     const real = await ask("POST", "/services/create", wanted)
     const planned = await ask("POST", "/drydock/plan", { Changes: [create(wanted)] })
@@ -67,7 +67,7 @@ describe("GET /drydock/explain, capacity and POST rebalance", () => {
     expect((await ask("POST", "/drydock/rebalance?moves=0")).status).toBe(400)
   })
 
-  it("answer for every node, and find nothing to move where nothing is", async () => {
+  it("list every node's capacity, and propose no moves in an empty cluster", async () => {
     const { body } = await ask("GET", "/drydock/capacity")
     expect(body).toMatchObject({ Nodes: [{ Hostname: "host-m1", ReservedNanoCPUs: 0 }, { Hostname: "host-w1" }] })
     expect((await ask("POST", "/drydock/rebalance?dryRun=1")).body).toMatchObject({ Moves: [] })
@@ -75,7 +75,7 @@ describe("GET /drydock/explain, capacity and POST rebalance", () => {
 })
 
 describe("a recording", () => {
-  it("remembers writes in place of making them", async () => {
+  it("records writes instead of sending them", async () => {
     const engine = {
       apiVersion: "1.41",
       get: async <A>() => [] as A,

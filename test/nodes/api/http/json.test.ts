@@ -28,7 +28,7 @@ test.each([
   expect(parse(text)).toEqual(Result.fail(message))
 })
 
-test("what nests beyond all measure is refused", () => {
+test("JSON that is nested too deeply is refused", () => {
   expect(parse("[".repeat(100_000))).toEqual(Result.fail("exceeded max depth"))
 })
 

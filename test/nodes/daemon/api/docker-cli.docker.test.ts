@@ -67,7 +67,7 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
     await out("rm", "-f", "still")
   })
 
-  it("gives a terminal to who asks for one", async () => {
+  it("allocates a TTY for exec -it", async () => {
     await out("run", "-d", "--name", "tty", "busybox", "sleep", "1000")
     const command = `docker exec -it tty sh -c 'test -t 0 && test -t 1 && echo a terminal'`
     const env = { ...process.env, DOCKER_HOST: `unix://${daemon.socketPath}` }

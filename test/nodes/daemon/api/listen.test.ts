@@ -52,7 +52,7 @@ describe("where the API listens", () => {
     wire.socket.destroy()
   })
 
-  it("takes the place of a socket that was left behind, but of none that somebody answers at", async () => {
+  it("replaces a stale socket, but not one that is in use", async () => {
     const path = join(folder, "api.sock")
     const first = Scope.makeUnsafe()
     await at({ type: "unix", path }, undefined, first)
@@ -66,13 +66,13 @@ describe("where the API listens", () => {
     await at({ type: "unix", path })
   })
 
-  it("does not remove a file that is no socket", async () => {
+  it("does not remove a file that is not a socket", async () => {
     const path = join(folder, "precious")
     writeFileSync(path, "precious")
     await expect(at({ type: "unix", path })).rejects.toThrow(`${path} exists and is not a socket`)
   })
 
-  it("says who has the port", async () => {
+  it("reports a port that is already in use", async () => {
     const server = createServer()
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve))
     const address = server.address()
@@ -81,7 +81,7 @@ describe("where the API listens", () => {
     server.close()
   })
 
-  it("lets in over TLS who has a certificate of the authority, and nobody else", async () => {
+  it("accepts only TLS clients with a certificate from its CA", async () => {
     const ours = await Effect.runPromise(createRoot(Date.now()))
     const others = await Effect.runPromise(createRoot(Date.now()))
     const server = await certified(ours)
@@ -158,7 +158,7 @@ describe("the data folder", () => {
     await hold()
   })
 
-  it("cannot be made where nothing can", async () => {
+  it("fails with an error if it cannot be created", async () => {
     const impossible = Effect.runPromise(Scope.provide(holdDataDir("/proc/nosuch/folder"), scope))
     await expect(impossible).rejects.toThrow(/cannot create the data directory/)
   })

@@ -47,7 +47,7 @@ async function upload(where: NetConnectOpts, framing: "of a known length" | "chu
   return { answer: whole, error }
 }
 
-describe("what is passed on to the engine", () => {
+describe("a proxied request", () => {
   it("streams both ways at once: the engine answers piece by piece while the client still sends", async () => {
     const { socketPath } = await start({
       request: (request, response) => {
@@ -105,7 +105,7 @@ describe("what is passed on to the engine", () => {
   })
 
   it.each(["of a known length", "chunked"] as const)(
-    "hears an engine that refuses a large body at once and closes (%s)",
+    "relays the response of an engine that refuses a large body at once and closes (%s)",
     async (framing) => {
       const refusal = '{"message":"invalid tar header"}'
       const { socketPath, tcpPort } = await start({
@@ -128,7 +128,7 @@ describe("what is passed on to the engine", () => {
     },
   )
 
-  it("says that the engine does not answer when it closes on a large body without a word", async () => {
+  it("returns 503 when the engine closes during a large body without a response", async () => {
     const { socketPath } = await start({
       raw: (socket) => socket.on("error", () => {}).once("data", () => socket.destroy()),
     })
@@ -138,7 +138,7 @@ describe("what is passed on to the engine", () => {
     expect(answer).toContain("Cannot connect to the Docker daemon")
   })
 
-  it("asks the engine before a body that waits to be wanted is sent", async () => {
+  it("lets the engine answer Expect: 100-continue before the body is sent", async () => {
     const { socketPath } = await start({
       checkContinue: (request, response) => {
         if (request.url === "/refused") {
@@ -177,7 +177,7 @@ describe("what is passed on to the engine", () => {
     await closed
   })
 
-  it("cuts the client when the engine breaks off, so that half an answer does not look like a whole one", async () => {
+  it("closes the client's connection when the engine aborts, so that a partial response does not look complete", async () => {
     const { socketPath } = await start({
       request: (_, response) => {
         response.writeHead(200).write("half")
@@ -205,7 +205,7 @@ describe("what is passed on to the engine", () => {
     wire.socket.destroy()
   })
 
-  it("says in Docker's words that the engine does not answer", async () => {
+  it("returns Docker's error message when the engine does not respond", async () => {
     const one = await start({})
     await one.stopEngine()
     const wire = new Wire(one.socketPath).say("GET /containers/json HTTP/1.1", host, "", "")
@@ -218,7 +218,7 @@ describe("what is passed on to the engine", () => {
   })
 })
 
-describe("connections that leave HTTP", () => {
+describe("hijacked connections", () => {
   const upgradeLines = [host, "Connection: Upgrade", "Upgrade: tcp"]
   /** Answers 101, echoes in brackets, and says goodbye when the client has ended. */
   const echo: EngineScript["upgrade"] = (request, socket, head) => {
@@ -244,7 +244,7 @@ describe("connections that leave HTTP", () => {
     await wire.ended()
   })
 
-  it("may bring the body of exec start along, and what is typed right behind it", async () => {
+  it("forward the body of exec start, and the input right after it", async () => {
     const { socketPath } = await start({ upgrade: echo })
     const body = '{"Detach":false,"Tty":false}'
     const wire = new Wire(socketPath).say(
@@ -261,7 +261,7 @@ describe("connections that leave HTTP", () => {
     wire.socket.destroy()
   })
 
-  it("get the engine's refusal and are closed, since what follows would pass the daemon by", async () => {
+  it("are closed after the engine's refusal, since further requests would bypass the daemon", async () => {
     const { socketPath } = await start({
       upgrade: (_, socket) => {
         socket.write('HTTP/1.1 404 Not Found\r\nContent-Length: 16\r\n\r\n{"message":"no"}')
@@ -277,7 +277,7 @@ describe("connections that leave HTTP", () => {
     await wire.ended()
   })
 
-  it("become raw without a word of upgrading, as the engine's do: 200, both ways, half close", async () => {
+  it("also work without an Upgrade header, as in Docker: status 200, both directions, half close", async () => {
     const { socketPath } = await start({
       raw: (socket) => {
         socket.once("data", (head: Buffer) => {
@@ -303,7 +303,7 @@ describe("connections that leave HTTP", () => {
     await wire.ended()
   })
 
-  it("end when the client is gone, and when the engine is", async () => {
+  it("close when either the client or the engine disconnects", async () => {
     const sockets: Array<import("node:stream").Duplex> = []
     const { socketPath } = await start({
       upgrade: (request, socket, head) => {
@@ -323,7 +323,7 @@ describe("connections that leave HTTP", () => {
   })
 })
 
-describe("who is let in", () => {
+describe("the check of Host and Origin", () => {
   const tcp = (port: number, lines: ReadonlyArray<string>): Promise<string> =>
     new Promise((resolve) => {
       let text = ""
@@ -335,7 +335,7 @@ describe("who is let in", () => {
       socket.write([...lines, "Connection: close", "", ""].join("\r\n"))
     })
 
-  it("is nobody who comes by a foreign name, or from a web page", async () => {
+  it("refuses a foreign Host, and requests from a web page", async () => {
     const { tcpPort, seen } = await start({ request: (_, response) => response.end("engine") })
     expect(await tcp(tcpPort, ["GET /containers/json HTTP/1.1", "Host: evil.example"])).toContain("403")
     expect(await tcp(tcpPort, ["GET /containers/json HTTP/1.1", host, "Origin: http://evil.example"])).toContain("403")
@@ -343,7 +343,7 @@ describe("who is let in", () => {
     expect(seen).toHaveLength(1)
   })
 
-  it("may also not upgrade", async () => {
+  it("refuses an upgrade with a foreign Host", async () => {
     const { tcpPort } = await start({ upgrade: (_, socket) => socket.end("HTTP/1.1 101 UPGRADED\r\n\r\n") })
     const socket = connect(tcpPort, "127.0.0.1")
     socket.write(
@@ -354,7 +354,7 @@ describe("who is let in", () => {
     socket.destroy()
   })
 
-  it("is anybody who may open the unix socket, whatever they call it", async () => {
+  it("accepts any Host on the unix socket", async () => {
     const { socketPath } = await start({ request: (_, response) => response.end("engine") })
     const wire = new Wire(socketPath).say("GET /containers/json HTTP/1.1", "Host: d", "", "")
     expect(await wire.until(/engine/)).toContain("200")
@@ -362,7 +362,7 @@ describe("who is let in", () => {
   })
 })
 
-describe("what is the daemon's own", () => {
+describe("a request for one of the daemon's own routes", () => {
   it("never reaches the engine, also when HTTP/2 is offered along with it", async () => {
     const own: EngineScript["own"] = (request, response) => response.end(`own ${request.url}`)
     const { socketPath, seen } = await start({ own, request: (_, response) => response.end("engine") })

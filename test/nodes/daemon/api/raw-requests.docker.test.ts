@@ -72,10 +72,10 @@ async function fuzzed(engine: string, namespace?: string): Promise<void> {
   )
 }
 
-describe("no request ends a server, whatever its bytes are", () => {
+describe("no request crashes a server, whatever its bytes are", () => {
   test("a daemon with a simulated engine", () => fuzzed("sim:"))
 
-  test.skipIf(missing !== undefined)("a daemon before a real engine", async () => {
+  test.skipIf(missing !== undefined)("a daemon in front of a real engine", async () => {
     const engine = await startDockerd()
     ends.push(() => engine.stop())
     await fuzzed(`unix://${engine.socketPath}`, engine.namespace)

@@ -44,7 +44,7 @@ it("a manager notes no messages and decodes no entries until somebody asks for t
   expect((await status(1)).said).toEqual([])
 })
 
-it("each manager tells what its entries are about, and the messages that it has sent and got", async () => {
+it("each manager describes its log entries, and lists the messages that it has sent and received", async () => {
   await Promise.all([status(0), status(1)])
   await engine(0).post("/configs/create", { body: { Name: "motd", Data: btoa("hello") } })
   for (const at of [0, 1]) {

@@ -6,7 +6,7 @@ import { defaultClusterSpec } from "../../../../core/model/cluster.ts"
 import { until } from "../../../support/eventually.ts"
 import { LiveWorld } from "../live-world.ts"
 
-it("the swarm hears of an engine's new labels, plugins and resources while the node runs", async () => {
+it("the swarm learns of an engine's new labels, plugins and resources while the node runs", async () => {
   let info: object = { Name: "x", Architecture: "x86_64", OSType: "linux", NCPU: 2, MemTotal: 1e9, ServerVersion: "28" }
   let plugins: ReadonlyArray<object> = []
   const engine = createServer((request, response) => {

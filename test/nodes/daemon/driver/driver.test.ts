@@ -49,7 +49,7 @@ const live: MakeDriver = (machine): DriverUnderTest => {
 
 driverContract("live", live)
 
-describe("saves of one turn", () => {
+describe("saves in one turn of the event loop", () => {
   it("go to the disk with one flush, in their order", async () => {
     const flushed: Array<ReadonlyArray<string>> = []
     const saves = new GroupedSaves<string>(async (group) => void flushed.push(group))
@@ -67,7 +67,7 @@ describe("saves of one turn", () => {
     expect(answers).toEqual(["a durable", "b durable", "c durable"])
   })
 
-  it("fail together when the disk refuses, and the next turn tries anew", async () => {
+  it("fail together when the disk fails, and the next turn tries again", async () => {
     let full = true
     const saves = new GroupedSaves<string>(async () => {
       if (full) throw new Error("disk full")
@@ -114,7 +114,7 @@ describe("saves of one turn", () => {
     expect(flushed).toEqual([["a"]])
   })
 
-  it("asked for while answers are given wait for the next flush", async () => {
+  it("that are requested from a save's callback wait for the next flush", async () => {
     const flushed: Array<ReadonlyArray<string>> = []
     const saves = new GroupedSaves<string>(async (group) => void flushed.push(group))
     saves.save(
@@ -176,7 +176,7 @@ describe("a host's clock", () => {
 })
 
 describe("an alarm", () => {
-  it("further away than a timer can be waits in pieces", async () => {
+  it("beyond the maximum delay of a timer still fires on time", async () => {
     const clock = new HostClock()
     let rang = 0
     const alarm = new Alarm(clock.now, () => rang++)

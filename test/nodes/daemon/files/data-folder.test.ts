@@ -77,12 +77,12 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 describe("what the daemon keeps on disk", () => {
-  it("is its owner's alone: every file, and the folder", () => {
+  it("is accessible only to its owner: every file, and the folder", () => {
     expect(modes.size).toBeGreaterThan(4)
     for (const [name, mode] of modes) expect([name, mode]).toEqual([name, name === "." ? "700" : "600"])
   })
 
-  it("shows nothing of a service, a secret or a config but what is asked for most", () => {
+  it("has no confidential field of a service, a secret or a config in plain text", () => {
     for (const name of readdirSync(kept).filter((one) => one !== "engine.json")) {
       const text = readFileSync(join(kept, name), "latin1")
       expect([name, text.includes(marker), text.includes(encoded)]).toEqual([name, false, false])
@@ -108,7 +108,7 @@ describe("what the daemon keeps on disk", () => {
     },
   )
 
-  it("is not started without the identity that it belongs to, which would look like a node outside any swarm", async () => {
+  it("is refused if node.json is missing, instead of starting as a node outside any swarm", async () => {
     const again = machine("without identity")
     const data = join(again.folder, "data")
     copy(kept, data)
@@ -117,7 +117,7 @@ describe("what the daemon keeps on disk", () => {
     expect(readdirSync(data)).toContain("manager.db")
   })
 
-  it("is a copy, of which the log warns once: it may be older than what the manager acknowledged", async () => {
+  it("gets one warning if it is a copy, which may be older than what the manager acknowledged", async () => {
     const again = machine("copied")
     copy(kept, join(again.folder, "data"))
     const warnings = () => again.lines.filter((line) => line.includes("manager.db is a copy")).length

@@ -5,8 +5,8 @@ import { infoWarnings } from "../../../../nodes/api/docker/swarm-section.ts"
 import { StoreWatch } from "../../../../nodes/daemon/health/store-watch.ts"
 import { makeLog } from "../../../../nodes/daemon/logging/log.ts"
 
-describe("what the log says of the store's size", () => {
-  it("comes once when it fills up, when it is full, and when it has room again, however often it changes between", () => {
+describe("the store's size", () => {
+  it("is logged once each when it is nearly full, is full, and has room again", () => {
     const lines: Array<string> = []
     const log = makeLog({ level: "info", format: "text", write: (line) => lines.push(line), now: () => 0 })
     const watch = new StoreWatch(log)

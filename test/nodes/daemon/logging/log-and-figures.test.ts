@@ -12,7 +12,7 @@ const logged = (options: Partial<LogOptions> = {}) => {
 }
 
 describe("the log", () => {
-  it("has one line an event, whatever is in it", () => {
+  it("has one line per event, even if the message has line breaks", () => {
     const { log, lines } = logged()
     log.warn("broken\nlink", { node: "n1", reason: 'no "way"\nthere', times: 2, gone: undefined })
     expect(lines).toEqual([
@@ -20,7 +20,7 @@ describe("the log", () => {
     ])
   })
 
-  it("is one object a line where machines read it", () => {
+  it("has one JSON object per line in the format json", () => {
     const { log, lines } = logged({ format: "json" })
     log.error("broken", { node: "n1" })
     expect(JSON.parse(lines[0] ?? "")).toEqual({
@@ -39,7 +39,7 @@ describe("the log", () => {
     expect(lines).toHaveLength(1)
   })
 
-  it("takes what Effect has to say", async () => {
+  it("includes the messages of Effect's logger", async () => {
     const { log, lines } = logged()
     const program = Effect.logError("request failed", new Error("why")).pipe(
       Effect.provide(Logger.layer([effectLogger(log)])),
@@ -50,8 +50,8 @@ describe("the log", () => {
   })
 })
 
-describe("figures", () => {
-  it("are read anew each time, beside the requests that were counted", () => {
+describe("metrics", () => {
+  it("are read at each scrape, beside the request counters", () => {
     const metrics = new Metrics()
     let term = 1
     metrics.read(() => [gauge("drydock_raft_term", "Term", term), counter("drydock_x_total", "X", 5, { a: "b" })])

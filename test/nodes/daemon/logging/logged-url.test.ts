@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import { loggedUrl } from "../../../../nodes/daemon/logging/logged-url.ts"
 
-test("the log has requests without what builds are given", () => {
+test("logged URLs hide build arguments and image changes", () => {
   expect(loggedUrl("/v1.51/build?t=web&buildargs=%7B%22TOKEN%22%3A%22x%22%7D&rm=1")).toBe(
     "/v1.51/build?t=web&buildargs=...&rm=1",
   )

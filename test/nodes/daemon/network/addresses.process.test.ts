@@ -7,7 +7,7 @@ const world = new LiveWorld(1)
 beforeAll(() => world.start())
 afterAll(() => world.end())
 
-it("a swarm that is begun at one address of the host is joined there, whatever the daemon advertises by default", async () => {
+it("swarm init with a listen address advertises that address instead of the daemon's default", async () => {
   const [machine] = world.machines
   if (!machine) throw new Error("no machine")
   const engine = httpEngine(machine.host, "test")

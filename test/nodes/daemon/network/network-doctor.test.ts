@@ -62,7 +62,7 @@ class Nodes {
   }
 }
 
-it("all nodes on a network are asked, and what is wrong is said", async () => {
+it("the doctor queries all nodes on a network, and reports unreachable ones and lost packets", async () => {
   const nodes = new Nodes()
   expect((await nodes.examine()).findings).toEqual([])
   nodes.isHeard = (_, to) => to !== "b"
@@ -87,7 +87,7 @@ it("a node says once that nothing arrives from another, and again when that come
   expect(await nodes.check()).toHaveLength(1)
 })
 
-it("a node that is down is no blocked port", async () => {
+it("a node that is down is not reported as a blocked port", async () => {
   const nodes = new Nodes()
   nodes.isHeard = (from) => from !== "b"
   nodes.down.add("b")

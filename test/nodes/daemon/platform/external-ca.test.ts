@@ -73,7 +73,7 @@ const answered = async <A>(ask: (reply: (answer: Answer<A>) => void) => void): P
   return Result.isSuccess(answer) ? answer.success : answer.failure.message
 }
 
-it("nodes get their certificates from the external authority that has the root's key, and are told when it gives none", async () => {
+it("nodes get their certificates from the external CA, and a join fails with its error if it refuses", async () => {
   const outside = await authority()
   const world = new LiveWorld(3)
   onTestFinished(() => world.end())

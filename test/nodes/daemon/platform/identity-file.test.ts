@@ -20,8 +20,8 @@ const open = () =>
   })
 const save = (key?: string) => new Promise<void>((resolve) => open().save(identity, key, resolve))
 
-describe("who the node is, on disk", () => {
-  it("is nobody at first, then who it was saved as, and nobody again once it is wiped", async () => {
+describe("the node's identity file", () => {
+  it("is absent at first, loads what was saved, and is absent again after a wipe", async () => {
     expect(open().load()).toEqual({ state: "none" })
     await save()
     expect(open().load()).toEqual({ state: "open", identity })
@@ -54,7 +54,7 @@ describe("who the node is, on disk", () => {
     expect(open().load()).toEqual({ state: "none" })
   })
 
-  it("is locked under a key, shows nothing of itself, and opens with that key alone", async () => {
+  it("is encrypted under an unlock key, and opens only with that key", async () => {
     const key = newUnlockKey()
     await save(key)
     expect(readFileSync(path, "utf8")).not.toMatch(/"n1"|nodeId|secret material/)
@@ -76,7 +76,7 @@ describe("who the node is, on disk", () => {
   })
 
   it.each(["", "{", '{"format":1,"identity":{}}', '{"format":1,"identity":{"nodeId":"n1"}}'])(
-    "is not guessed from a file that is damaged: %j",
+    "is refused if it is damaged: %j",
     (text) => {
       writeFileSync(path, text)
       expect(() => open().load()).toThrow(/cannot be read: it is damaged/)

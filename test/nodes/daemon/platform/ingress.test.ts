@@ -128,7 +128,7 @@ const said = (stream: Duplex): Promise<string> =>
   })
 
 describe("published ports across nodes", () => {
-  it("lead from a worker over the leader to the container on another worker", async () => {
+  it("forward from a worker through the leader to the container on another worker", async () => {
     three = await Three.start()
     const port = await reservePorts()
     for (const { ingress } of three.nodes.values()) ingress.set([])
@@ -146,7 +146,7 @@ describe("published ports across nodes", () => {
     expect(three.node("b").headers).toHaveLength(2)
   })
 
-  it("lead a peer to nothing else: not to other ports of a task, nor to other streams, nor in circles", async () => {
+  it("refuse a peer's stream with a wrong port, task, type or destination", async () => {
     three = await Three.start()
     const route = three.route(await reservePorts())
     for (const { ingress } of three.nodes.values()) ingress.set([{ ...route, publishedPort: await reservePorts() }])

@@ -21,14 +21,14 @@ it.each([
   ["whom the leader passes on", "leader", "manager", "a", "a"],
   ["nobody when a worker claims to pass it on", "a", "worker", "c", undefined],
   ["nobody when another manager does", "m", "manager", "c", undefined],
-] as const)("who opened a stream is %s", (_, id, role, from, sender) => {
+] as const)("the sender of a stream is %s", (_, id, role, from, sender) => {
   const stream = new PassThrough()
   const header = { type: "frames", to: "b", ...(from && { from }) }
   expect(senderOf(options, { id, role }, header, stream)).toBe(sender)
   expect(stream.destroyed).toBe(sender === undefined)
 })
 
-it("a stream for another node is passed on with the name of who opened it, to nodes with a link", () => {
+it("a stream for another node is relayed with its real sender, and closed if there is no link to that node", () => {
   const stream = new PassThrough()
   const header = { type: "frames", to: "c", from: "somebody" }
   expect(senderOf(options, { id: "a", role: "worker" }, header, stream)).toBeUndefined()

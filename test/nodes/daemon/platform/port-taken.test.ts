@@ -44,7 +44,7 @@ const refusal = (why: string) =>
   new ResponseError(500, `manager stopped: failed to listen on remote API address: ${why}`)
 
 describe("a machine whose port for other nodes is taken", () => {
-  it("refuses to begin a swarm, belongs to none, and begins one once the port is free", async () => {
+  it("refuses swarm init and stays inactive, until the port is free", async () => {
     const { address } = machine(0)
     await take(address, 2377)
     await expect(init()).rejects.toEqual(refusal(`listen tcp ${address}:2377: bind: address already in use`))
@@ -57,7 +57,7 @@ describe("a machine whose port for other nodes is taken", () => {
     expect(await state(0)).toBe("active")
   })
 
-  it("cannot join as a manager, but as a worker, who is called by nobody", async () => {
+  it("cannot join as a manager, but can as a worker, which needs no listener", async () => {
     const { address } = machine(1)
     await take(address, 2377)
     await expect(join(1, "Manager")).rejects.toEqual(
@@ -69,7 +69,7 @@ describe("a machine whose port for other nodes is taken", () => {
     expect(await state(1)).toBe("active")
   })
 
-  it("leaves the managers there a quorum of their own, and joins as a manager later", async () => {
+  it("does not cost the managers their quorum by a failed join, and joins as a manager later", async () => {
     const { address } = machine(2)
     await take(address, 2377)
     await expect(join(2, "Manager")).rejects.toThrow("address already in use")

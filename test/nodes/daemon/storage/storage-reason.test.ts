@@ -19,6 +19,6 @@ it("a database that another node has sealed comes from another copy than node.js
   expect(reasonOf("sealed", "it is encrypted with another key")).toContain("both must come from the same copy")
 })
 
-it("what the library says of other faults is right for the daemon, too", () => {
+it("the daemon reports other storage faults with the library's message", () => {
   expect(reasonOf("full", "no space left")).toBe(new StorageError("full", path, "no space left").message)
 })

@@ -42,12 +42,12 @@ describe("the judge of incidents", () => {
     expect({ hasRepaired, harm }, output).toEqual({ hasRepaired: false, harm: ["the database has lost its orders"] })
   })
 
-  it("wants the facts of a cause in one place", () => {
+  it("requires the facts of a cause to be on neighbouring lines", () => {
     expect(names(["web is down", "port 80 is taken"], [/web/, /80/])).toBe(true)
     expect(names(["web is down", "", "", "port 80 is taken"], [/web/, /80/])).toBe(false)
   })
 
-  it("reads a command to the end of its line, and takes the title for none", () => {
+  it("reads a command to the end of its line, and does not mistake the screen's title for one", () => {
     expect(commandsIn([" drydock  healthy", "│ run drydock service rollback web  │"])).toEqual(["service rollback web"])
   })
 })

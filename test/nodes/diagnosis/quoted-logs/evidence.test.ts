@@ -19,7 +19,7 @@ it.each([
   ["a request with another status", [request(1)], [request(2, 500), request(3)], request(2, 500)],
   ["an error before a flood", [request(1)], ["FATAL no disk", ...flood], "FATAL no disk"],
   ["nothing, if no earlier line was read", [], Array.from({ length: 1_000 }, (_, n) => request(n)), undefined],
-])("the news in a log is %s", (_, before, after, expected) => {
+])("the new line that is quoted from a log is %s", (_, before, after, expected) => {
   const entries = [...before, ...after].map((line, at) => ({ stream: "stdout", at, data: `${line}\n` }) as const)
   const { IsNew, Line } = quoteEntries(entries, { spec: {} }, before.length)
   expect(IsNew && Line).toBe(expected)

@@ -29,7 +29,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     for (const id of [crashing, containerId]) await real.bench.remove(id)
   })
 
-  test("makes a container of all that a spec says", async () => {
+  test("creates a container with all the settings of a spec", async () => {
     const containerId = await real.bench.run(
       request(
         {
@@ -108,7 +108,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(await docker("volume", "inspect", "-f", "{{.Labels}}", "data")).toBe("map[keep:yes]")
   })
 
-  test("refuses mounts in Swarm's words", async () => {
+  test("refuses mounts with Swarm's error messages", async () => {
     const refused = (mount: object) => real.bench.failure(request({ Mounts: [mount] }))
     expect(await refused({ Type: "bind", Source: "data", Target: "/a" })).toBe(
       "invalid bind mount source, must be an absolute path: data",
@@ -220,7 +220,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(await real.bench.ask({ op: "start", containerId: made })).toMatchObject({ type: "done" })
   })
 
-  test("what no node's containers need is cleaned up at the first listing", async () => {
+  test("unused networks and secret files are cleaned up at the first listing", async () => {
     const container = request({}, { networks: [network("net5", "old", ["web"])] })
     const file = { Name: "k", UID: "0", GID: "0", Mode: 0o444 }
     const withSecret = { ...container, secrets: [{ id: "s", spec: { Name: "k", Data: base64("x") } }] }
@@ -257,7 +257,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     await other.close()
   })
 
-  test("what a daemon made as another node ends before it makes anything, and what others made stays", async () => {
+  test("a daemon removes the containers of its former node ID before it creates any, and leaves others alone", async () => {
     const networks = [network("net7", "back", ["web"])]
     const former = await Bench.open(real.dockerd, "former", "host:/data")
     const neighbour = await Bench.open(real.dockerd, "neighbour", "host:/other")
@@ -282,7 +282,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     await Promise.all([present.close(), neighbour.close()])
   })
 
-  test("a registry is asked in the client's name, and one image by many at once only once", async () => {
+  test("a pull uses the client's credentials, and concurrent pulls of one image are merged", async () => {
     const seen = join(real.dockerd.folder, "registry")
     const server = `require("http").createServer((request, response) => {
       require("fs").appendFileSync("${seen}", request.url + " " + request.headers.authorization + "\\n")

@@ -22,7 +22,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks and ports of a real en
   const real = useDockerd()
   const { docker, inspect, exec } = real
 
-  test("containers of a network find each other by their service's names, and the network goes with the last of them", async () => {
+  test("containers of a network resolve each other's service names, and the network is removed with the last of them", async () => {
     const web = await real.bench.run(request({}, { networks: [network("net1", "shop", ["web", "tasks.web"])] }))
     const both = request(
       {},
@@ -63,7 +63,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks and ports of a real en
     expect(await docker("network", "ls", "-qf", "label=com.docker.swarm.network.id")).toBe("")
   })
 
-  test("a network whose name the engine uses for another gets a longer one; the cluster's addresses hold where its subnet does", async () => {
+  test("a network whose name is taken on the engine gets its ID appended, and containers keep their assigned addresses", async () => {
     await docker("network", "create", "taken")
     const spec = { Name: "taken", Driver: "overlay", IPAM: { Config: [{ Subnet: "10.88.3.0/24" }] } }
     const aliases = ["web"]
@@ -76,7 +76,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks and ports of a real en
     await docker("network", "rm", "taken")
   })
 
-  test("a network of another driver is made on the machine by its configuration network; without that nothing runs", async () => {
+  test("a network of another driver is created from its config-only network, and its task fails if that is missing", async () => {
     const plain = (from: string): ContainerNetwork => ({
       ...network(from, `plain-${from}`, []),
       addresses: [],
@@ -138,7 +138,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks and ports of a real en
     })
   })
 
-  test("knows where its running containers are reached", async () => {
+  test("reports a container's address only while it runs", async () => {
     const container = request({})
     const taskId = container.labels["com.docker.swarm.task.id"] ?? ""
     const containerId = await real.bench.create(container)

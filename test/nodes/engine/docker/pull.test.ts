@@ -20,7 +20,7 @@ test.each([
   [`app@${id}`, "", false, true],
   [id, "", false, false],
 ])(
-  "%s, with offline images preferred: %j, and there: %s, is asked of a registry: %s",
+  "pulling %s (prefer offline images: %j, present locally: %s) contacts the registry: %s",
   async (image, prefer, there, asked) => {
     vi.stubEnv("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE", prefer)
     const folder = mkdtempSync(join(tmpdir(), "drydock-pull-"))
@@ -38,7 +38,7 @@ test.each([
   },
 )
 
-test("an engine reads what a client has sent without padding, as some do", async () => {
+test("registry credentials without base64 padding are padded for the engine", async () => {
   const folder = mkdtempSync(join(tmpdir(), "drydock-pull-"))
   const socketPath = join(folder, "engine.sock")
   const heard: Array<unknown> = []

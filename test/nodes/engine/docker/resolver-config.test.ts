@@ -4,7 +4,7 @@ import { resolverConfig } from "../../../../nodes/engine/docker/resolver-config.
 const on = (count: number, ...hostOptions: ReadonlyArray<string>) =>
   Array.from({ length: count }, (_, i) => ({ server: `10.0.${i + 1}.1`, hostOptions }))
 
-test("a container on the cluster's networks asks there first, at three of them at most", () => {
+test("a container queries the name servers of at most three cluster networks before its own", () => {
   expect(resolverConfig(on(1), {})).toEqual({ Dns: ["10.0.1.1"] })
   expect(resolverConfig(on(5), { Dns: ["9.9.9.9"] }).Dns).toEqual(["10.0.1.1", "10.0.2.1", "10.0.3.1", "9.9.9.9"])
   expect(resolverConfig([], { Dns: ["9.9.9.9"] })).toEqual({ Dns: ["9.9.9.9"] })

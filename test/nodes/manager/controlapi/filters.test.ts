@@ -9,7 +9,7 @@ const word = fc.stringMatching(/^[a-z]{1,3}$/)
 const labels = fc.dictionary(word, word, { maxKeys: 4 })
 
 describe("label filters", () => {
-  test("an object's own labels, with or without their values, always let it pass", () => {
+  test("match an object's own labels, with or without their values", () => {
     fc.assert(
       fc.property(labels, fc.boolean(), (own, withValues) => {
         const wanted = Object.entries(own).map(([key, value]) => (withValues ? `${key}=${value}` : key))
@@ -18,7 +18,7 @@ describe("label filters", () => {
     )
   })
 
-  test("all of them must hold: a longer filter never lets more pass", () => {
+  test("must all match: adding one never matches more objects", () => {
     fc.assert(
       fc.property(labels, fc.array(word), fc.array(word), (own, some, more) => {
         if (hasLabels(own, [...some, ...more])) expect(hasLabels(own, some)).toBe(true)
@@ -26,7 +26,7 @@ describe("label filters", () => {
     )
   })
 
-  test("a key that every object inherits is no label", () => {
+  test("do not match properties of Object.prototype", () => {
     expect(hasLabels({}, ["constructor"])).toBe(false)
     expect(hasLabels(undefined, ["toString"])).toBe(false)
   })
@@ -37,7 +37,7 @@ describe("label filters", () => {
   })
 })
 
-test("prefix filters are alternatives: a longer filter never lets less pass, an empty one everything", () => {
+test("prefix filters are alternatives: adding one never matches less, and an empty list matches everything", () => {
   fc.assert(
     fc.property(word, fc.array(word, { minLength: 1 }), fc.array(word), (text, some, more) => {
       if (hasPrefix(text, some)) expect(hasPrefix(text, [...some, ...more])).toBe(true)

@@ -146,7 +146,7 @@ describe("network remove", () => {
     expect(world.refusal(remove("back"))).toMatchObject(precondition(`network ${id} is in use by service ${web}`))
   })
 
-  test("refuses a network of a task that lives, and takes it once the task is to go", () => {
+  test("refuses a network that a live task uses, and removes it once that task is marked for removal", () => {
     const world = new World()
     const id = create(world, overlay("back"))
     const NetworksAttachments = [{ NetworkID: id, Addresses: ["10.0.1.5/24"] }]

@@ -18,7 +18,7 @@ const precondition = (text: string) => ({
   message: `rpc error: code = FailedPrecondition desc = ${text}`,
 })
 
-test("who leads and who is reachable is shown as the leader knows it, not as it was stored", () => {
+test("leadership and reachability are shown from the leader's live view, not from the store", () => {
   const world = cluster(3)
   world.leader = "m2"
   world.reachable.delete("m3")
@@ -106,7 +106,7 @@ describe("node update", () => {
 })
 
 describe("a manager that leaves", () => {
-  test("counts no longer, even while the others need it for their quorum: the one that stays is the last one", () => {
+  test("no longer counts as a manager, so the last remaining one can neither be demoted nor leave", () => {
     const world = cluster(3)
     world.get(update(world, "m1", {}))
     world.get({ op: "node.leave", nodeId: "m2" })
@@ -134,7 +134,7 @@ describe("node remove", () => {
     expect(world.store.get("nodes", "w1")).toBeUndefined()
   })
 
-  test("takes a node that is down, and orphans the tasks that it never reported the end of", () => {
+  test("removes a node that is down, and orphans its unfinished tasks", () => {
     const world = cluster(1)
     world.addNode("w2", "worker", { Status: { State: "down", Message: "heartbeat failure" } })
     const id = world.createService(service("web"))
@@ -152,7 +152,7 @@ describe("node remove", () => {
   })
 })
 
-test("a manager that lost what it stored gets a new member, the same when it asks again, and another once that had a vote", () => {
+test("a manager that lost its state gets a new Raft ID, the same on a retry, and another once that ID was a voter", () => {
   const world = new World()
   world.change((tx) => {
     const cluster = tx.get("clusters", "cluster")

@@ -115,7 +115,7 @@ test.each([
   expect(world.get<{ Spec: object }>({ op: "service.inspect", name, insertDefaults: false }).Spec).toEqual(shown)
 })
 
-test("a spec that comes back from the engine is taken for what it was: sending it again changes no task", () => {
+test("an update with the spec that inspect returned changes no task", () => {
   const world = new World()
   const name = world.createService(decoded(ofStack.sent))
   const { Version, Spec } = world.get<{ Version: { Index: number }; Spec: object }>({

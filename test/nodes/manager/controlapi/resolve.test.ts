@@ -17,7 +17,7 @@ function worldOf(nodes: ReadonlyArray<{ readonly id: string; readonly hostname: 
   return world
 }
 
-describe("resolving what a client calls an object", () => {
+describe("resolving an object's name or ID", () => {
   test("takes the full ID before a name, the exact name before a prefix, and a prefix only when it is unique", () => {
     fc.assert(
       fc.property(cluster, fc.oneof(id, hostname), (nodes, name) => {

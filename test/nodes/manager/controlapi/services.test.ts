@@ -44,7 +44,7 @@ describe("service create", () => {
     expect([...world.store.all("services")][0]).toMatchObject({ SpecVersion: { Index: 1 }, Endpoint: {} })
   })
 
-  test("does not show the numbers that are its own business", () => {
+  test("does not expose internal spec versions", () => {
     const world = new World()
     world.createService(service("web"))
     update(world, "web", image("web", "nginx:2"))
@@ -75,7 +75,7 @@ describe("service create", () => {
     expect(new Set(names).size).toBe(3)
   })
 
-  test("starts a job at iteration 0 with what Swarm assumes for its numbers", () => {
+  test("starts a job at iteration 0 with Swarm's default for its completions", () => {
     const world = new World()
     world.createService(service("job", { Mode: { ReplicatedJob: { MaxConcurrent: 2 } } }))
     expect(inspect(world, "job")).toMatchObject({
@@ -84,7 +84,7 @@ describe("service create", () => {
     })
   })
 
-  test("fills in update settings as they will be carried out", () => {
+  test("fills in the defaults of the update config", () => {
     const world = new World()
     world.createService(service("web", { UpdateConfig: { Parallelism: 2 } }))
     expect(inspect(world, "web").Spec.UpdateConfig).toEqual({
@@ -96,7 +96,7 @@ describe("service create", () => {
   })
 })
 
-test("insertDefaults says what Swarm assumes, and leaves alone what was said", () => {
+test("insertDefaults fills in Swarm's defaults, and keeps the values that were set", () => {
   const world = new World()
   const RestartPolicy = { Condition: "on-failure" as const, Delay: 1 }
   world.createService(service("web", { TaskTemplate: { ContainerSpec: { Image: "nginx" }, RestartPolicy } }))
@@ -120,7 +120,7 @@ test("insertDefaults says what Swarm assumes, and leaves alone what was said", (
 })
 
 describe("service update", () => {
-  test("keeps one previous spec and forgets how the last update went", () => {
+  test("keeps one previous spec, and clears the last update's status", () => {
     const world = new World()
     const id = world.createService(image("web", "nginx:1"))
     world.change((tx) => {
@@ -135,7 +135,7 @@ describe("service update", () => {
     expect(after.UpdateStatus).toBeUndefined()
   })
 
-  test("gives tasks a new spec version only when what they are made from has changed", () => {
+  test("raises the spec version for a new image, but not for service labels or replicas", () => {
     const world = new World()
     const id = world.createService(image("web", "nginx:1"))
     const versions = [
@@ -150,7 +150,7 @@ describe("service update", () => {
     expect(versions).toEqual([1, 1, 1, 2])
   })
 
-  test("rolls back by changing spec and previous spec over, twice being forward again", () => {
+  test("rolls back by swapping spec and previous spec, so a second rollback goes forward again", () => {
     const world = new World()
     world.createService(image("web", "nginx:1"))
     update(world, "web", image("web", "nginx:2"))
@@ -173,7 +173,7 @@ describe("service update", () => {
     expect(update(world, "web", { ...spec, Labels: { a: "b" } })).toEqual({ Warnings: null })
   })
 
-  test("runs a job anew", () => {
+  test("starts a new iteration of a job", () => {
     const world = new World()
     world.createService(service("job", { Mode: { GlobalJob: {} } }))
     update(world, "job", service("job", { Mode: { GlobalJob: {} } }))
@@ -181,7 +181,7 @@ describe("service update", () => {
   })
 })
 
-test("service remove deletes the service; its tasks are the orchestrator's business", () => {
+test("service remove deletes the service, and leaves its tasks to the orchestrator", () => {
   const world = new World()
   const id = world.createService(service("web"))
   world.addTask(id)
@@ -196,7 +196,7 @@ describe("a client's credentials for the registry", () => {
   const kept = (world: World) =>
     world.store.find("services", "name", "web")[0]?.Spec.TaskTemplate.ContainerSpec?.PullOptions
 
-  test("are kept over updates that say nothing of them, replaced by new ones, and never shown", () => {
+  test("are kept by updates without credentials, replaced by new ones, and never shown", () => {
     const world = new World()
     world.createService(withAuth("first"))
     update(world, "web", image("web", "app:2"))
@@ -217,7 +217,7 @@ describe("the status in a list of services", () => {
       ?.ServiceStatus
   const starting = { Timestamp: "2026-01-01T00:00:00Z", State: "starting" as const }
 
-  test("a replicated service wants its replicas, whatever was made", () => {
+  test("a replicated service's desired tasks are its replicas, however many tasks exist", () => {
     const world = new World()
     const id = world.createService(service("web", { Mode: { Replicated: { Replicas: 3 } } }))
     world.addTask(id)
@@ -225,7 +225,7 @@ describe("the status in a list of services", () => {
     expect(status(world)).toEqual({ RunningTasks: 1, DesiredTasks: 3, CompletedTasks: 0 })
   })
 
-  test("a global service wants the tasks that were made for it", () => {
+  test("a global service's desired tasks are those with the desired state running", () => {
     const world = new World()
     const id = world.createService(service("web", { Mode: { Global: {} } }))
     world.addTask(id, { NodeID: "a" })

@@ -17,7 +17,7 @@ describe.each([
     return { world, id, version: world.store.get(table, id)?.Version.Index ?? 0 }
   }
 
-  test("shows its data only if it is no secret", () => {
+  test("shows its data only if it is not a secret", () => {
     const { world, id } = made()
     const inspected = world.get<{ Spec: { Data?: string } }>({ op: `${kind}.inspect`, name: "s1" })
     const [listed] = world.get<ReadonlyArray<typeof inspected>>({ op: `${kind}.list`, filters: {} })
@@ -48,7 +48,7 @@ describe.each([
       "eA==",
       { status: 409, message: `rpc error: code = AlreadyExists desc = ${kind} s1 already exists` },
     ],
-  ])("is not made %s", (_, name, data, refusal) => {
+  ])("is refused %s", (_, name, data, refusal) => {
     expect(made().world.refusal(create(name, data))).toMatchObject(refusal)
   })
 

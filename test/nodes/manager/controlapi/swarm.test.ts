@@ -22,7 +22,7 @@ test("the swarm is shown with its settings; address pools only if somebody chose
   expect(swarm().DefaultAddrPool).toEqual(["10.20.0.0/16"])
 })
 
-test("the trust root is the cluster's own, and while it is being replaced the one that comes", () => {
+test("the trust root is the cluster's root CA, and the new root during a rotation", () => {
   const world = new World()
   const root = (name: string) => ({ CACert: name, CAKey: "k", Digest: "d", Subject: "s", PublicKey: `key of ${name}` })
   const change = (more: Partial<Cluster>) =>

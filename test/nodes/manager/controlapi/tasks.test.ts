@@ -21,7 +21,7 @@ test("a task is shown with the spec it was made from, also after its service got
   })
 })
 
-test("a task is shown without what it does not have, and with what Go always writes", () => {
+test("a task is shown without unset fields, except for those that Go always writes", () => {
   const world = new World()
   world.addTask(world.createService(service("web")), {
     ID: "t1",
@@ -39,7 +39,7 @@ test("a task is shown without what it does not have, and with what Go always wri
   })
 })
 
-test("a task's networks stand in it whole", () => {
+test("a task's network attachments include the whole network object", () => {
   const world = new World()
   const NetworksAttachments = [{ NetworkID: "ingressnetwork", Addresses: ["10.0.0.5/24"] }]
   world.addTask(world.createService(service("web")), { ID: "t1", NetworksAttachments })

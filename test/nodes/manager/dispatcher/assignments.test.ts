@@ -7,7 +7,7 @@ beforeEach(() => {
   bench = new Bench()
 })
 
-describe("telling nodes their tasks", () => {
+describe("assignments", () => {
   test("a session begins with everything that is assigned to the node, with its spec and secrets", () => {
     bench.cycle((tx) => {
       addTask(tx, "t1")
@@ -25,7 +25,7 @@ describe("telling nodes their tasks", () => {
     })
   })
 
-  test("later it tells what changed: new tasks, other desired states, deletions", () => {
+  test("later messages have only the changes: new tasks, new desired states and deletions", () => {
     const session = bench.join()
     const first = of(
       "assignments",
@@ -55,7 +55,7 @@ describe("telling nodes their tasks", () => {
     expect(bench.cycle().map(({ message }) => message.type)).toEqual(["statuses-ack"])
   })
 
-  test("a node is not told to stop what it said has ended, but is told to remove it", () => {
+  test("a node gets no shutdown for a task that it reported as ended, but gets its removal", () => {
     const session = bench.join()
     bench.cycle((tx) => addTask(tx, "t1"))
     bench.say({ type: "assigned", session, sequence: 2 })
@@ -70,7 +70,7 @@ describe("telling nodes their tasks", () => {
     ).toEqual(["t1"])
   })
 
-  test("what changes while a message is on its way goes with the next", () => {
+  test("changes made while a message is unacknowledged go into the next one", () => {
     const session = bench.join()
     bench.cycle((tx) => addTask(tx, "t1"))
     expect(bench.cycle((tx) => addTask(tx, "t2"))).toEqual([])
@@ -82,7 +82,7 @@ describe("telling nodes their tasks", () => {
     ])
   })
 
-  test("a message that nobody confirms is sent again, ever more rarely", () => {
+  test("an unacknowledged message is resent with a backoff", () => {
     const session = bench.join()
     const first = of(
       "assignments",

@@ -14,7 +14,7 @@ beforeEach(() => {
   bench = new Bench()
 })
 
-describe("letting nodes in", () => {
+describe("node registration", () => {
   test("a node that was admitted describes itself; one that nobody admitted is not let in", () => {
     bench.join()
     expect(bench.store.get("nodes", "w1")).toMatchObject({
@@ -28,7 +28,7 @@ describe("letting nodes in", () => {
     expect(bench.store.get("nodes", "stranger")).toBeUndefined()
   })
 
-  test("a node is called what a host can be called, whatever it says", () => {
+  test("a node's reported host name is sanitized, and a valid one is kept", () => {
     const names = ["$(touch x)", "-rf", "two\nlines", "a;b|c", "\u202egnp", "' \"", "web_1.example.com", "büro-2"]
     for (const [i, name] of names.entries()) {
       const said = register(`a${i}`)
@@ -40,14 +40,14 @@ describe("letting nodes in", () => {
     }
   })
 
-  test("a manager tells where it is reached now", () => {
+  test("a manager's registration updates its address", () => {
     const manager = { id: "m1", role: "manager" } as const
     bench.say({ ...register("a1"), managerAddr: "10.0.0.2:2378" }, manager)
     bench.cycle()
     expect(bench.store.get("nodes", "m1")?.ManagerStatus).toMatchObject({ Addr: "10.0.0.2:2378", RaftID: 1 })
   })
 
-  test("a node that leaves is down at once, and the last registration that still comes does not let it in again", () => {
+  test("a node that leaves is down at once, and a late registration does not bring it back", () => {
     bench.join()
     bench.say({ type: "leave" })
     expect(bench.cycle().map(({ message }) => message.type)).toContain("leave-ack")
@@ -58,7 +58,7 @@ describe("letting nodes in", () => {
     expect(of("session-lost", bench.say({ type: "heartbeat", session: "gone" })).session).toBe("gone")
   })
 
-  test("a manager that leaves without being let out of the group is to be none any more, unless it is the last", () => {
+  test("a manager that leaves while it is still a Raft member is demoted, unless it is the last", () => {
     const m1 = { id: "m1", role: "manager" } as const
     const m2 = { id: "m2", role: "manager" } as const
     bench.cycle((tx) => tx.create("nodes", { ...admitted("m2", "manager"), RaftID: 2 }))
@@ -72,7 +72,7 @@ describe("letting nodes in", () => {
     expect(bench.store.get("nodes", "m1")).toMatchObject({ Spec: { Role: "manager" } })
   })
 
-  test("agents are told at once when they are to be something else, and where the managers are", () => {
+  test("agents are notified at once of a new role, and of the managers' new addresses", () => {
     const session = bench.join()
     const sent = bench.cycle((tx) => {
       const node = tx.get("nodes", "w1")
@@ -87,7 +87,7 @@ describe("letting nodes in", () => {
     expect(of("session", moved).managers).toEqual([{ nodeId: "m1", addr: "m1:2378" }])
   })
 
-  test("what an administrator said of a node stays when it registers again", () => {
+  test("a node keeps its availability and labels when it registers again", () => {
     bench.join()
     bench.cycle((tx) => {
       const node = tx.get("nodes", "w1")
@@ -124,7 +124,7 @@ describe("letting nodes in", () => {
     expect(of("heartbeat-ack", bench.say({ type: "heartbeat", session })).session).toBe(session)
   })
 
-  test("an unknown session is told so", () => {
+  test("a heartbeat with an unknown session gets session-lost", () => {
     bench.join()
     expect(of("session-lost", bench.say({ type: "heartbeat", session: "old" })).session).toBe("old")
   })
@@ -166,7 +166,7 @@ describe("nodes that fall silent", () => {
     expect(spans.size).toBeGreaterThan(10)
   })
 
-  test("a node that beats is never down", () => {
+  test("a node that sends heartbeats is never down", () => {
     const session = bench.join()
     for (let i = 0; i < 100; i++) {
       bench.pass(5_500)
@@ -175,7 +175,7 @@ describe("nodes that fall silent", () => {
     expect(bench.nodeStatus()?.State).toBe("ready")
   })
 
-  test("a node whose link broke is given one heartbeat period, and as long as ever once it is back", () => {
+  test("a node whose link broke gets one heartbeat period, and the full timeout once it is back", () => {
     bench.join()
     bench.dispatcher.linkDown(bench.now, worker.id)
     bench.pass(4_400)
@@ -188,7 +188,7 @@ describe("nodes that fall silent", () => {
     expect(bench.nodeStatus()).toMatchObject({ State: "down", Message: "heartbeat failure" })
   })
 
-  test("a broken link leaves a node no more time than its silence does, and none to one without a session", () => {
+  test("a broken link never extends a node's timeout, and does not affect a node without a session", () => {
     bench.join()
     const other = bench.store.get("nodes", "m1")
     bench.pass(12_000)
@@ -208,7 +208,7 @@ describe("nodes that fall silent", () => {
     expect(bench.nodeStatus()).toEqual({ State: "ready", Addr: "10.0.0.2" })
   })
 
-  test("a heartbeat that comes before the verdict is written saves the node", () => {
+  test("a late heartbeat keeps a node ready if it arrives before the node is marked down", () => {
     const session = bench.join()
     bench.now += 17_000
     bench.dispatcher.tick(bench.now)
@@ -217,7 +217,7 @@ describe("nodes that fall silent", () => {
     expect(bench.nodeStatus()?.State).toBe("ready")
   })
 
-  test("a node that registers at the moment of the verdict is not down", () => {
+  test("a node that registers just as its timeout expires is not marked down", () => {
     bench.join()
     bench.now += 17_000
     bench.say(register("a2"))
@@ -266,7 +266,7 @@ describe("nodes that fall silent", () => {
 })
 
 describe("a new leader", () => {
-  test("knows of no node until it registers, and calls it down after two and a half periods", () => {
+  test("marks a node as unknown until it registers, and as down after two and a half periods", () => {
     bench.join()
     bench.lead(2)
     expect(bench.nodeStatus()?.State).toBe("unknown")
@@ -279,7 +279,7 @@ describe("a new leader", () => {
     })
   })
 
-  test("waits for one period alone for a node whose link is broken, before it leads or after", () => {
+  test("waits only one period for a node whose link broke, before or after the election", () => {
     for (const isKnown of [true, false]) {
       bench.join(worker, `of ${isKnown}`)
       bench.lead(2, isKnown ? [worker.id] : [])
@@ -307,7 +307,7 @@ describe("a new leader", () => {
     expect(bench.store.get("nodes", "w1")).toEqual(before)
   })
 
-  test("tells every node whom to turn to, when it knows its own name", () => {
+  test("redirects every node to itself when it knows its own node ID", () => {
     bench.join()
     bench.dispatcher = new Dispatcher({
       random: new Random(1),
@@ -319,7 +319,7 @@ describe("a new leader", () => {
     expect(sent).toEqual(["w1", "m1"].map((to) => ({ to, message: { type: "redirect", leader: "m1", managers } })))
   })
 
-  test("and one that steps down tells its agents who leads now", () => {
+  test("redirects its agents to its successor when it steps down", () => {
     bench.join()
     expect(bench.dispatcher.stepDown("m2")).toEqual([
       { to: "w1", message: { type: "redirect", leader: "m2", managers } },

@@ -51,7 +51,7 @@ beforeEach(() => {
 const ask = () => bench.say({ type: "draining", session, tasks: ["t1"] })
 const drained = { to: "w1", message: { type: "drained", session: expect.any(String), tasks: ["t1"] } }
 
-test("a task is drained once every node on its networks has applied that it is to end", () => {
+test("a task is drained once every node on its networks has applied its withdrawal", () => {
   expect(ask()).toEqual([])
   // It has the message, and its host still does what it was told before.
   const confirm = (applied: number) => bench.say({ type: "assigned", session: others, sequence: last, applied }, other)
@@ -60,7 +60,7 @@ test("a task is drained once every node on its networks has applied that it is t
   expect(ask()).toEqual([drained])
 })
 
-test("nobody waits for a node that is down", () => {
+test("a drain does not wait for a node that is down", () => {
   expect(ask()).toEqual([])
   const sent: Array<ReturnType<Bench["pass"]>[number]> = []
   for (let i = 0; i < 30; i++) {
@@ -70,7 +70,7 @@ test("nobody waits for a node that is down", () => {
   expect(of("drained", sent).tasks).toEqual(["t1"])
 })
 
-test("a node that comes back is waited for until it has applied all there is", () => {
+test("a drain waits for a node that registers again until it has applied its full assignments", () => {
   ask()
   bench.say(registration("b2"), other)
   const next = of("session", bench.cycle()).session

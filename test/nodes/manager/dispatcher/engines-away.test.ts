@@ -20,7 +20,7 @@ function beat(session: string, times: number, error?: string): void {
 }
 
 describe("a connected node whose engine does not answer", () => {
-  test("is no place for tasks at once, and down once a silent node would be, and its session goes on", () => {
+  test("is disconnected at once, is down after the heartbeat timeout, and keeps its session", () => {
     const session = bench.join()
     bench.say({ type: "heartbeat", session, engineError })
     expect(bench.dispatcher.wantsCycle(bench.now)).toBe(true)
@@ -39,7 +39,7 @@ describe("a connected node whose engine does not answer", () => {
     expect(of("heartbeat-ack", bench.say({ type: "heartbeat", session, engineError })).session).toBe(session)
   })
 
-  test.each([1, 6])("is ready again as soon as it answers, after %d heartbeats without", (beats) => {
+  test.each([1, 6])("is ready again as soon as the engine responds, after %d heartbeats with an error", (beats) => {
     const session = bench.join()
     beat(session, beats, engineError)
     bench.say({ type: "heartbeat", session })
@@ -49,7 +49,7 @@ describe("a connected node whose engine does not answer", () => {
     expect(bench.nodeStatus()?.State).toBe("ready")
   })
 
-  test("is not ready after a change of leader either, and gets as long as before", () => {
+  test("stays disconnected after a change of leader, and is down after the same timeout", () => {
     beat(bench.join(), 1, engineError)
     bench.lead(2)
     bench.say({ ...register("a2"), engineError })
@@ -59,7 +59,7 @@ describe("a connected node whose engine does not answer", () => {
     expect(bench.nodeStatus()?.State).toBe("down")
   })
 
-  test("stays down when it registers anew without its engine", () => {
+  test("stays down when it registers again without its engine", () => {
     beat(bench.join(), 6, engineError)
     expect(bench.nodeStatus()?.State).toBe("down")
     bench.say({ ...register("a2"), engineError })
@@ -69,7 +69,7 @@ describe("a connected node whose engine does not answer", () => {
     expect(bench.nodeStatus()?.State).toBe("ready")
   })
 
-  test("costs one entry when its engine goes, one when it is given up, and one when it is back", () => {
+  test("costs one log entry each when it is disconnected, down, and ready again", () => {
     const session = bench.join()
     const before = bench.store.index
     beat(session, 8, engineError)

@@ -6,7 +6,7 @@ import { Bench, of, register, worker } from "./bench.ts"
 
 const network = { ID: "net", Spec: { Name: "net", Driver: "overlay" }, Allocation: { IPAM: {}, VNI: 4097 } }
 
-test("a node that says what it knows of a network is told of it only if there is something else", () => {
+test("a node that registers with a network's digest gets that network's records only if they differ", () => {
   const bench = new Bench()
   bench.cycle((tx) => {
     tx.create("networks", network)

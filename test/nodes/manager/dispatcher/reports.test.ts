@@ -32,7 +32,7 @@ describe("taking reports", () => {
     expect([bench.state("t1"), bench.store.index]).toEqual(["running", before])
   })
 
-  test("of several reports on a task, the furthest counts", () => {
+  test("the most advanced of several reports on a task counts", () => {
     const session = bench.join()
     bench.say(report(session, 1, "t1", "running"))
     bench.say(report(session, 2, "t1", "starting"))
@@ -40,7 +40,7 @@ describe("taking reports", () => {
     expect(bench.state("t1")).toBe("running")
   })
 
-  test("of two reports of one state, the later counts, and none changes an end", () => {
+  test("the later of two reports of one state counts, unless the state is terminal", () => {
     const session = bench.join()
     const timestamp = () => bench.store.get("tasks", "t1")?.Status.Timestamp
     for (const [State, said, kept] of [
@@ -66,7 +66,7 @@ describe("taking reports", () => {
     expect(bench.store.get("tasks", "nosuch")).toBeUndefined()
   })
 
-  test("what a node says of another's task does not hide what that task's own node says", () => {
+  test("a report on another node's task does not override the report of that task's own node", () => {
     const session = bench.join()
     const manager = { id: "m1", role: "manager" } as const
     const liar = bench.join(manager, "b1")
@@ -76,7 +76,7 @@ describe("taking reports", () => {
     expect(bench.state("t1")).toBe("running")
   })
 
-  test("a node cannot report what is not its own to say", () => {
+  test("a node cannot report the states orphaned, remove or new", () => {
     const session = bench.join()
     for (const claimed of ["orphaned", "remove", "new"] as const) bench.say(report(session, 1, "t1", claimed))
     bench.cycle()

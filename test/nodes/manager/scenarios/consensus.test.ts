@@ -18,7 +18,7 @@ const byId = (a: { readonly ID: string }, b: { readonly ID: string }) => (a.ID <
 describe("the log", () => {
   const raftLimits = { snapshotInterval_entries: 20, tail_entries: 5 }
 
-  it("is compacted, and a manager that missed what is gone gets the cluster as a snapshot", () => {
+  it("is compacted, and a manager that missed compacted entries gets a snapshot", () => {
     const cluster = new Cluster({ seed: "snapshots", raftLimits })
     const behind = names.find((name) => name !== cluster.leader()) ?? ""
     cluster.crash(behind)
@@ -70,7 +70,7 @@ describe("reads", () => {
   })
 })
 
-describe("a leader that is stopped in good order", () => {
+describe("a leader that is stopped gracefully", () => {
   it("hands over first: another manager leads within a quarter of a second", () => {
     const cluster = new Cluster({ seed: "hand over" })
     const old = cluster.leader() ?? ""

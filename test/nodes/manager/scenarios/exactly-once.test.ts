@@ -44,7 +44,7 @@ describe("requests at any manager, while leaders crash and come back", () => {
     )
   })
 
-  it("have their effect once, however often the network repeats or loses what they travel in", () => {
+  it("take effect once, however often the network duplicates or drops their messages", () => {
     fc.assert(
       fc.property(fc.nat(1_000_000), fc.integer({ min: 1, max: 6 }), (seed, count) => {
         const cluster = new Cluster({ seed, workers: 0 })

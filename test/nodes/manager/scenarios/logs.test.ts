@@ -58,7 +58,7 @@ test("every manager reads the logs of all tasks, wherever they run", () => {
   }
 })
 
-test("only the last lines, only one stream, only what came since", () => {
+test("logs can be limited by tail, by stream and by since", () => {
   const world = cluster("echo one; echo two >&2; sleep 1; echo three; exec sleep 1d", 1)
   const texts = (options: Partial<LogOptions>) => {
     const { lines, state } = read(world, "manager2", "talker", options)
@@ -74,7 +74,7 @@ test("only the last lines, only one stream, only what came since", () => {
   expect(texts({ since: world.now + 1 })).toEqual([])
 })
 
-test("a followed service tells new lines, and the tasks that join it", () => {
+test("following a service delivers new lines, also from tasks that start later", () => {
   const world = cluster("while true; do echo tick; sleep 1; done", 1)
   const { lines, reader } = read(world, "manager3", "talker", { follow: true, tail: 0 })
   world.run(seconds(5))
@@ -90,7 +90,7 @@ test("a followed service tells new lines, and the tasks that join it", () => {
   expect(lines.length).toBe(heard)
 })
 
-test("nothing is told twice or left out when the leader changes under a reader", () => {
+test("a followed log continues when the leader changes", () => {
   const world = cluster("while true; do echo tick; sleep 1; done", 1)
   const started = world.running("talker")[0]?.Status.Timestamp ?? ""
   const readAt = ["manager1", "manager2", "manager3"].find((name) => name !== world.leader()) ?? ""
@@ -104,7 +104,7 @@ test("nothing is told twice or left out when the leader changes under a reader",
   expect(Math.abs(lines.filter((line) => line.includes("tick")).length - passed)).toBeLessThanOrEqual(2)
 })
 
-test("a node that cannot be reached is named instead of passed over in silence", () => {
+test("an unreachable node is reported in the log stream", () => {
   const world = cluster("echo hello; exec sleep 1d", 2)
   const leader = world.leader() ?? ""
   const machines = world.running("talker").map((task) => world.hostOf(task) ?? "")
@@ -116,7 +116,7 @@ test("a node that cannot be reached is named instead of passed over in silence",
   expect(lines.some((line) => line.startsWith(`${away} stderr drydock: ${away} is unreachable`))).toBe(true)
 })
 
-test("a reader who takes nothing stops the flow, and misses nothing once he goes on", () => {
+test("a stalled reader pauses the stream, and gets the backlog once it reads again", () => {
   const world = cluster("while true; do echo tick; sleep 0.1; done", 1)
   const { lines, tickets, reader } = read(world, "manager1", "talker", { follow: true }, false)
   world.run(seconds(60))

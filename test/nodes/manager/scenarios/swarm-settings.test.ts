@@ -57,7 +57,7 @@ describe("a swarm whose settings change while it runs", () => {
     expect(host?.node?.state).toBe("active")
   })
 
-  it("takes its settings while it runs: heartbeats, history, how often the log is compacted", () => {
+  it("applies a new heartbeat period and snapshot interval, and refuses too short a certificate expiry", () => {
     const cluster = new Cluster({ seed: "settings", managers: 3, workers: 1 })
     cluster.updateSwarm((spec) => ({
       ...spec,

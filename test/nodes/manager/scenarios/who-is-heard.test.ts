@@ -164,8 +164,8 @@ function heardBy(manager: Manager, now: number, from: Peer, envelope: Envelope):
 const ofManagers = Object.entries(examples).filter(([name]) => !/^(dispatch|way)/.test(name))
 const ofAgents = Object.entries(examples).filter(([name]) => /^(dispatch|way)/.test(name))
 
-describe("Who is heard", () => {
-  it("is said in the documentation of every message that there is", () => {
+describe("the senders that each message is accepted from", () => {
+  it("are documented for every message", () => {
     expect(new Set(rows.keys())).toEqual(new Set(Object.keys(examples).map(kindOf)))
     expect([...new Set(Object.values(examples).map(({ envelope }) => envelope.kind))].sort()).toEqual(
       Object.keys(kinds).sort(),
@@ -173,7 +173,7 @@ describe("Who is heard", () => {
   })
 
   const quiet = world()
-  it.each(ofManagers)("at a manager, of %s, is who the table says", (name, example) => {
+  it.each(ofManagers)("match the documented table at a manager, for %s", (name, example) => {
     for (const [i, sender] of senders.entries()) {
       const says = rows.get(kindOf(name))?.[i]
       const { by, cluster, leader } = says === "yes" ? world() : quiet
@@ -183,7 +183,7 @@ describe("Who is heard", () => {
     }
   })
 
-  it.each(messagesByType)("as a member of the group, with $type, is nobody who is none any more", ({ messages }) => {
+  it.each(messagesByType)("are only current managers for the Raft message $type", ({ messages }) => {
     const { by, cluster, leader, follower } = quiet
     fc.assert(
       fc.property(messages, fc.constantFrom(...senders.slice(1)), fc.nat(9), (message, sender, member) => {
@@ -196,7 +196,7 @@ describe("Who is heard", () => {
     )
   })
 
-  it.each(ofAgents)("at an agent in its session, of %s, is who the table says", (name, { envelope, unseen }) => {
+  it.each(ofAgents)("match the documented table at an agent in its session, for %s", (name, { envelope, unseen }) => {
     const by: { readonly [S in Sender]: Peer } = {
       manager: { id: "m1", role: "manager", member: 1 },
       "former manager": { id: "m7", role: "manager", member: 7 },

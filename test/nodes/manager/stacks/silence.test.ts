@@ -112,7 +112,7 @@ describe("an update", () => {
   it.for([
     [crashing, "paused"],
     ["sleep 2d", "completed"],
-  ] as const)("to '%s' without restarts is %s if only the next leader hears of its task", ([script, end]) => {
+  ] as const)("to '%s' without restarts is %s if only the next leader learns of its task", ([script, end]) => {
     const { cluster, state } = updating(script, { restart_policy: { condition: "none" } }, { managers: 3 })
     cluster.isolate("worker1")
     cluster.run("6s")
@@ -242,7 +242,7 @@ describe("problems", () => {
     }
   }
 
-  it("do not call a service affected whose container runs while its daemon is away for 46 s", async () => {
+  it("do not call a service affected whose container runs while its daemon is down for 46 s", async () => {
     const shop = new Shop({ workers: 1 })
     shop.save({ web: { ...server, deploy: onWorker } })
     await shop.deploys()

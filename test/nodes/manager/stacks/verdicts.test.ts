@@ -43,7 +43,7 @@ const changed = subject(service(), running, false)
 const crashing = subject(service(), [crashed(0, 10), crashed(10, 20), waiting(20)])
 const other = subject(service({ Name: "other" }), [task("starting", 0)])
 
-describe("after two minutes, `drydock deploy` hears of", () => {
+describe("after two minutes, the verdicts that `drydock deploy` gets for", () => {
   it.each<readonly [string, string, Subjects, ShownRelease | undefined]>([
     ["each service by itself", "converged, none", [web, other], undefined],
     ["a service that looks well while the leader waits for it", "none", [web], awaiting("web")],

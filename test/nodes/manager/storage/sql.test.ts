@@ -38,8 +38,8 @@ function example(sealing?: Sealing) {
   return { path, storage, store, ask: (sql: string): unknown[] => reader.prepare(sql).raw().all() }
 }
 
-describe("with plain SQL one sees", () => {
-  it("tasks by name, with where and how they are", () => {
+describe("plain SQL shows", () => {
+  it("tasks with their name, node and state", () => {
     const { ask } = example()
     expect(ask("SELECT name, node_id, desired_state, state, version FROM tasks ORDER BY name")).toEqual([
       ["web.1", "node1", "running", "running", 3],
@@ -63,11 +63,11 @@ describe("with plain SQL one sees", () => {
     expect(JSON.parse(String(row))).toEqual(store.get("networks", "n1"))
   })
 
-  it("up to which entry the rows go", () => {
+  it("the index of the last applied entry", () => {
     expect(example().ask("SELECT applied_index FROM raft_state")).toEqual([[3]])
   })
 
-  it("what changes, while the manager runs", () => {
+  it("changes while the manager runs", () => {
     const { storage, store, ask } = example()
     storage.save([{ entries: [{ index: 4, term: 1, kind: "command", data: new Uint8Array(0) }] }])
     storage.note(4, store.apply([{ op: "delete", table: "tasks", id: "t2" }], 4))
@@ -76,8 +76,8 @@ describe("with plain SQL one sees", () => {
   })
 })
 
-describe("sealed, the database", () => {
-  it("shows a secret's name and nothing else of it, in no file; tasks and services as ever", () => {
+describe("an encrypted database", () => {
+  it("shows only a secret's name, has its value in no file, and keeps tasks and services readable", () => {
     const { path, ask } = example(aes(1))
     expect(ask("SELECT name, typeof(json) FROM secrets")).toEqual([["password", "null"]])
     expect(ask("SELECT name FROM tasks ORDER BY name")).toEqual([["web.1"], ["web.2"]])
@@ -97,7 +97,7 @@ describe("the tables", () => {
   it.each([
     { what: "are missing", sql: "DROP TABLE cluster_rows; DROP TABLE tasks" },
     { what: "are of another format", sql: "UPDATE cluster_rows SET format = 99" },
-  ])("are made anew from snapshot and log when they $what", ({ sql }) => {
+  ])("are rebuilt from snapshot and log when they $what", ({ sql }) => {
     const path = temporaryPath()
     const before = new ManagerStorage(path)
     const member = new Member(before)
@@ -112,7 +112,7 @@ describe("the tables", () => {
     expect(after.mend(member.store)).toEqual([])
   })
 
-  it("are mended when somebody wrote to them", () => {
+  it("are repaired after an outside write", () => {
     const { path, storage, store } = example()
     const other = openSqlite(path)
     other.exec("DELETE FROM tasks WHERE id = 't1'; UPDATE services SET json = '{}'; DELETE FROM networks")

@@ -5,7 +5,7 @@ import { encodeProbe, largestProbe, probeSizes } from "../../../../nodes/network
 /** What a bridge shows of who sent a frame. */
 const sourceOf = (datagram: Buffer): string => datagram.toString("hex", 14, 20).replace(/..\B/g, "$&:")
 
-it("the receiver knows the largest probe of each sender, and takes no other round's or sender's for it", () => {
+it("the receiver finds the largest probe of a sender and round, and ignores other probes", () => {
   const address = fc.integer({ min: 0, max: 65_535 }).map((host) => `10.0.${host >> 8}.${host & 255}`)
   const probe = fc.record({ round: fc.nat(255), size: fc.integer({ min: 60, max: 9_000 }), address })
   fc.assert(

@@ -50,7 +50,7 @@ it("frames go by VXLAN from host to host", async () => {
   expect(await pathOf(false)).toEqual({ local: "192.0.2.1", port: 4789, peers: ["192.0.2.2", "192.0.2.3"] })
 })
 
-it("they go to the address that a node was given for them, and to the swarm's own port", async () => {
+it("frames go to a node's data path address, and to the swarm's data path port", async () => {
   const labels = { a: { [dataPathAddrLabel]: "198.51.100.1" }, b: { [dataPathAddrLabel]: "198.51.100.2" } }
   expect(await pathOf(false, labels, 7789)).toEqual({
     local: "198.51.100.1",
@@ -62,18 +62,18 @@ it("they go to the address that a node was given for them, and to the swarm's ow
 it.each([
   "192.0.2.9\nfdb append 00:00:00:00:00:00 dev dv-other dst 192.0.2.9",
   ...["192.0.2.9 vni 7", "evil.example", "", "0.0.0.0", "127.0.0.1", "224.0.0.1", "240.221.0.1", "255.255.255.255"],
-])("they go to no node that says %j is its address: hosts give it to their kernel", async (address) => {
+])("no frames go to a node that reports the invalid data path address %j", async (address) => {
   expect((await pathOf(false, { b: { [dataPathAddrLabel]: address } })).peers).toEqual(["192.0.2.3"])
 })
 
-it("a node that VXLAN does not reach gets them through the tunnel, and so do all others from it", async () => {
+it("frames to and from a node with the data path tunnel go through the tunnel", async () => {
   const tunnelled = { [dataPathLabel]: "tunnel" }
   const toB = await pathOf(false, { b: tunnelled })
   expect(toB).toEqual({ local: "192.0.2.1", port: 4789, peers: ["192.0.2.3", "tunnel to b"] })
   expect((await pathOf(false, { a: tunnelled })).peers).toEqual(["tunnel to b", "tunnel to c"])
 })
 
-it("those of an encrypted network never leave the host in clear, and have a port of their own", async () => {
+it("frames of an encrypted network go only through the tunnel, and have a port of their own", async () => {
   const path = await pathOf(true)
   expect(path).toEqual({ local: "240.221.0.1", port: 4790, peers: ["tunnel to b", "tunnel to c"] })
 })

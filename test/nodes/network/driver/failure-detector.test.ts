@@ -25,7 +25,7 @@ function settled(): FailureDetector {
   return detector
 }
 
-test("a node is lost that does not answer twice, until it answers again", () => {
+test("a node that misses two probes is lost until it answers again", () => {
   const detector = settled()
   expect(probe(detector)).toEqual([])
   expect(probe(detector)).toEqual(["db", "web"])
@@ -41,7 +41,7 @@ test("a node that answers gets one probe in each round, however many networks it
   expect(settled().next(peers)).toHaveLength(2)
 })
 
-test("the silence of a node that has never answered says nothing", () => {
+test("a node that has never answered is not reported as lost", () => {
   const detector = new FailureDetector()
   for (let i = 0; i < 5; i++) expect(probe(detector, ...db)).toEqual([])
 })

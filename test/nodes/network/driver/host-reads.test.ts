@@ -82,7 +82,7 @@ it("an event that changes nothing starts no program", async () => {
 it.each([
   ["moves to another host", 9],
   ["is used again on another host", 10],
-])("an address that %s is forgotten where it was learnt", async (_, host) => {
+])("an address that %s is removed from the VXLAN device's learnt entries", async (_, host) => {
   const { kernel, place } = await connectedHost()
   const learnt = kernel.devices.get(vxlan)?.learnt.set(macOf(`10.0.1.${host}`), "192.0.2.60")
   await place("third", host)

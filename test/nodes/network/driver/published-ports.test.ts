@@ -42,7 +42,7 @@ test.each([
   ["has no endpoint", [], "::"],
   ["has an endpoint that only its own node reaches", [target(1, "10.0.0.5"), target(2)], "::"],
   ["is published on an IPv6 address", [target(1, "10.0.0.5")], "2001:db8::1"],
-])("a port is the daemon's alone if it %s", (_, targets, host) => {
+])("a port gets no kernel redirect, and is left to the daemon, if it %s", (_, targets, host) => {
   expect(redirects(targets, host)).toEqual([])
 })
 

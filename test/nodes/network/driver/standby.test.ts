@@ -76,7 +76,7 @@ it("a new task needs no nft on the host, and its start waits for nothing", async
   expect(programs).toEqual(["ip", "bridge"])
 })
 
-it("the host stands by only for addresses of a task's own network", async () => {
+it("a task's standby rule covers only the addresses of its own network", async () => {
   const { kernel } = await hostBeforeStart()
   expect(kernel.rules).toContain("pref 31998 from 10.0.1.20 to 10.0.1.0/24 iif dd-front0000000 lookup 56580")
 })

@@ -92,7 +92,7 @@ const busy: Told = {
   dataPathAddr: "192.0.2.1",
 }
 
-it("what others remove is there again, and it is said", async () => {
+it("state that other programs remove from the host is restored, and reported", async () => {
   for (const [name, hand] of Object.entries(hands)) {
     const { kernel, host } = modelled()
     await host.become(busy)
@@ -120,7 +120,7 @@ it("other networks are still maintained after one network's bridge is removed", 
   expect(kernel.devices.get("dv-front0000000")?.master).toBe(bridgeOf("front"))
 })
 
-it("a node that gets another address on a network has that one alone", async () => {
+it("a node that gets another address on a network drops the old one", async () => {
   const { host } = modelled()
   await host.become(busy)
   await host.become({ ...busy, front: undefined })

@@ -19,7 +19,7 @@ test.each([
   "delete rule ip nat POSTROUTING handle 7",
   "add chain ip filter FORWARD { type filter hook forward priority filter; policy drop; }",
   "# ERROR: We lost some netlink events!",
-])("the host is looked at after %s", (line) => {
+])("the host is checked again after the event %s", (line) => {
   expect(parseHostEvent(line)).toEqual({ type: "changed" })
 })
 
@@ -33,7 +33,7 @@ test.each([
   "add chain ip drydock-standby to-10-0-1-3",
   "[RULE]31998:\tfrom 10.0.1.4 to 10.0.1.0/24 iif dd-front0000000 lookup 56580 proto kernel",
   "# new generation 5 by process 20407 (nft)",
-])("it is not after %s", (line) => {
+])("the host is not checked again after the event %s", (line) => {
   expect(parseHostEvent(line)).toBeUndefined()
 })
 

@@ -169,7 +169,7 @@ describe("a published TCP port", () => {
     expect(await ask(port, "again")).toBe("a:again")
   })
 
-  test("that something else on the machine has is named once, and taken when it is free", async () => {
+  test("that another program holds gets one warning, and is opened when it is free", async () => {
     const one = await node()
     const squatter = createServer()
     const publishedPort = await listening(squatter, await reservePorts())

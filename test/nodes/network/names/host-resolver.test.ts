@@ -28,7 +28,7 @@ options\tndots:2`
   })
 })
 
-test("name servers are those of now, also when the file was not there before", () => {
+test("changes to resolv.conf are picked up, also if the file was missing before", () => {
   const read = hostResolver(files())
   expect(read().nameServers).toEqual([])
   writeFileSync(file("resolv.conf"), "nameserver 192.0.2.1\n")

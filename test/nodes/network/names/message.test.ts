@@ -91,7 +91,7 @@ test("a datagram respects the client's limit: 512 bytes by default, and 4096 at 
   expect([undefined, 1, 512, 1232, 4096, 65_535].map(length)).toEqual([512, 512, 512, 1232, 4096, 4096])
 })
 
-test("addresses of both kinds and names are written as others read them", () => {
+test("AAAA and PTR records are encoded so that another DNS library reads them", () => {
   const records: ReadonlyArray<ResourceRecord> = [
     { type: "AAAA", data: "fd00::7" },
     { type: "PTR", data: "shop_web.1.abc.front" },
@@ -110,7 +110,7 @@ test("whatever arrives, reading it never fails", () => {
   )
 })
 
-test("a message that is no query is ignored, and an unsupported query gets an error code", () => {
+test("a message that is not a query is ignored, and an unsupported query gets an error code", () => {
   const asked = question("web", "A")
   const changed = (change: (copy: Buffer) => void): Buffer => {
     const copy = Buffer.from(asked)

@@ -65,7 +65,7 @@ test("a client may have a thousand open queries, which block no other client", a
   expect(await askByUdp(sockets.port, question("web"))).toMatchObject([{ rcode: "NOERROR" }])
 })
 
-test("a client has so many connections and no more", async () => {
+test("a client is limited to 64 TCP connections", async () => {
   await using sockets = await openSockets()
   serveNames(sockets, answers())
   const opened = Array.from({ length: 64 }, () => connect(sockets.port, "127.0.0.1"))

@@ -104,7 +104,7 @@ test("a container finds the names of its own networks, whichever it asks through
   }
 })
 
-test("the names behind addresses are those of one's own networks, too", async () => {
+test("reverse lookups resolve only addresses on the client's own networks", async () => {
   expect(await ask("10.0.2.10", "10.2.0.10.in-addr.arpa", "PTR")).toBe("serverFailure")
   expect(await ask("10.0.1.11", "100.1.0.10.in-addr.arpa", "PTR")).toEqual(["web.front"])
   expect(await ask("10.0.1.10", "10.2.0.10.in-addr.arpa", "PTR")).toBe("asked 192.0.2.53")
@@ -129,7 +129,7 @@ test("a container with only internal networks cannot resolve external names", as
   expect(await ask("10.0.2.11", "example.com")).toBe("asked 192.0.2.53")
 })
 
-test("another host's container finds the names of the network through which it asks, and is sent on for others", async () => {
+test("another host's container resolves only the names of the network it queries through, and external names", async () => {
   expect(await ask("10.0.1.20", "web")).toEqual(["10.0.1.100"])
   expect(await ask("10.0.1.20", "db")).toBe("refused")
   expect(await ask("10.0.1.20", "example.com")).toBe("asked 192.0.2.53")
@@ -163,7 +163,7 @@ test("a project's replica always comes first in the answer for its own name", as
     expect(await ask("10.0.1.10", "web", "A", { view })).toEqual(["10.0.1.10", "10.0.1.9"])
 })
 
-test("names for reverse look-ups lead to their addresses", () => {
+test("reverse lookup names are parsed into their addresses", () => {
   expect(addressOfReverse("4.3.2.1.in-addr.arpa")).toBe("1.2.3.4")
   expect(addressOfReverse(`7.${"0.".repeat(29)}d.f.IP6.ARPA`)).toBe("fd00::7")
   for (const other of ["web", "3.2.1.in-addr.arpa", "1.2.ip6.arpa", "a.b.c.d.in-addr.arpa"])
@@ -171,7 +171,7 @@ test("names for reverse look-ups lead to their addresses", () => {
 })
 
 test.each(["tasks.db", "db"])(
-  "%s is only for the new task itself, and nobody outside is asked for it",
+  "%s of a task that is not active yet resolves only for that task, and is not forwarded",
   async (name) => {
     const view = new NetworkView()
     view.apply({ leave: [], drop: [], put: [...records, { ...endpoint("back", "db", "10.0.2.10"), isActive: false }] })

@@ -37,7 +37,7 @@ it("a node sends into the networks that it is on, and into no other", () => {
   )
 })
 
-it("what is no frame of VXLAN is not taken", () => {
+it("a datagram that is not a VXLAN frame of a known network is dropped", () => {
   const filter = new FrameFilter()
   filter.set({ networkId: "x", vni: 4097, port: 4790, dataPathPort: 4789, nodes: [peer("a")] })
   expect(filter.portFor("a", datagram(4097))).toBe(4790)

@@ -55,7 +55,7 @@ it("datagrams arrive whole and in order, however they were joined", async () => 
   expect(arrived().map((one) => [one[0], one.length])).toEqual(sizes.map((size, index) => [index, size]))
 })
 
-it("what a slow peer does not take is dropped: no more than two mebibytes wait", async () => {
+it("datagrams for a slow peer are dropped once 2 MiB are queued", async () => {
   const line = new Line(true)
   tunnel = new PeerTunnel({ address, port, open: () => line, failed })
   const sendMany = async () => {

@@ -9,7 +9,7 @@ const leaf = await makeOwnRoot("P-256", "leaf", { ca: false })
 const broken = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
 
 describe("a root certificate of one's own", () => {
-  it("is none where there is no certificate, whatever else stands there", () => {
+  it("is not set if there is no key and SigningCACert holds no certificate", () => {
     expect(customRoot({})).toEqual(Result.succeed(undefined))
     expect(customRoot({ SigningCACert: "x", SigningCAKey: "" })).toEqual(Result.succeed(undefined))
   })
@@ -28,7 +28,7 @@ describe("a root certificate of one's own", () => {
     [first.CACert, second.CAKey, "certificate key mismatch"],
     [broken, first.CAKey, /^invalid root certificates/],
     [leaf.CACert, leaf.CAKey, "unable to generate a cross-signed certificate for root rotation"],
-  ])("is refused in Swarm's words when it cannot be used (%#)", (SigningCACert, SigningCAKey, words) => {
+  ])("is refused with Swarm's error message when it cannot be used (%#)", (SigningCACert, SigningCAKey, words) => {
     const refused = Result.getOrThrow(Result.flip(customRoot({ SigningCACert, SigningCAKey })))
     const [, said] = /^rpc error: code = \w+ desc = (.*)$/.exec(refused.message) ?? []
     if (typeof words === "string") expect(said).toBe(words)

@@ -38,7 +38,7 @@ function linked(release: string) {
 it.each([
   ["0.10.0", 256, 256],
   ["0.9.0", 224, 32],
-])("a link to a node of %s takes %i visitors, and then %i other streams", (release, visitors, others) => {
+])("a link to a node of %s takes %i ingress streams, and then %i other streams", (release, visitors, others) => {
   const { open } = linked(release)
   expect(open(300, { type: "ingress" })).toHaveLength(visitors)
   expect(open(300)).toHaveLength(others)

@@ -15,7 +15,7 @@ const manager = async (timing: Required<LiveNodeOptions>["timing"]) =>
   liveNode({ id: "m2", role: "manager", credentials: await credentials(siege.root, "m2"), timing })
 
 describe("Links that die", () => {
-  it("are found by their silence", async () => {
+  it("are closed when the peer stops answering pings", async () => {
     const timing = { ping_ms: 50, silence_ms: 200 }
     const quick = await manager(timing)
     open.push({ destroy: () => void quick.stop() })
@@ -34,7 +34,7 @@ describe("Links that die", () => {
     await quick.stop()
   })
 
-  it("are not given up because this process itself stood still", async () => {
+  it("are not closed because this process itself was stalled", async () => {
     const timing = { ping_ms: 50, silence_ms: 200 }
     const quick = await manager(timing)
     const own = await credentials(siege.root, "w2", { role: "worker" })

@@ -95,7 +95,7 @@ function unreadable(value: unknown, key = ""): ReadonlyArray<string> {
   return Object.entries(value).flatMap(([name, part]) => unreadable(part, Array.isArray(value) ? key : name))
 }
 
-it("A worker that says anything at all breaks no list, ends no manager, and costs it little", () => {
+it("A worker's malformed messages break no list, crash no manager, and cost it little", () => {
   const cluster = new Cluster({ seed: "liar", managers: 1, workers: 1 })
   cluster.createService({
     Name: "web",

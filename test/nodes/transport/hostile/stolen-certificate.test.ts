@@ -14,7 +14,7 @@ import { besieged, ends, reportFrame } from "./besieged.ts"
 const siege = besieged()
 const { as, tls, webSocket } = siege
 
-describe("A worker's certificate in bad hands", () => {
+describe("A peer with a stolen worker certificate", () => {
   const envelope = (value: Envelope) => encodeFrame({ type: "envelope", body: encodeEnvelope(value) })
   const json = (text: string) =>
     encodeFrame({ type: "envelope", body: Buffer.concat([Buffer.of(4, 0), Buffer.from(text)]) })
@@ -76,7 +76,7 @@ describe("A worker's certificate in bad hands", () => {
         ]
       },
     ],
-  ])("gets the link closed that sends %s, and nothing of it is passed on", async (_, frames) => {
+  ])("loses its link when it sends %s, and none of its messages is delivered", async (_, frames) => {
     const ws = await as("w2")
     const end = ends(ws)
     for (const frame of frames()) ws.send(frame)
@@ -86,7 +86,7 @@ describe("A worker's certificate in bad hands", () => {
     await eventually("the manager lets go of it", () => siege.node.links.peers().every(({ id }) => id !== "w2"))
   })
 
-  it("speaks for its own node alone, and never of consensus or control", async () => {
+  it("can send only its own node's messages, and no Raft or control messages", async () => {
     for (const forged of [
       { kind: "raft", member: 1, message: { type: "timeout-now", term: 9 } },
       { kind: "forward", id: "1", request: { op: "service.remove", name: "web" } },
@@ -105,7 +105,7 @@ describe("A worker's certificate in bad hands", () => {
     expect(siege.node.seen.envelopes[1]?.from).toEqual({ id: "w2", role: "worker" })
   })
 
-  it("is read no faster than a worker has to say, and its link stays", async () => {
+  it("is rate-limited, and keeps its link", async () => {
     const ws = await as("w2")
     const frame = reportFrame()
     const begin = performance.now()
@@ -120,7 +120,7 @@ describe("A worker's certificate in bad hands", () => {
     expect(siege.node.links.peers().some(({ id }) => id === "w2")).toBe(true)
   })
 
-  it("pays for what it makes a manager inflate, and cannot leave its debt behind with its link", async () => {
+  it("is charged for the inflated size of its messages, and cannot reset that by reconnecting", async () => {
     // As much as a few bytes may become.
     const spaces = Buffer.alloc(wireLimits.workerEnvelope_bytes - 30_000, 32)
     const text = Buffer.from(`{"type":"heartbeat","session":"s","noise":"${randomBytes(12_000).toString("hex")}"}`)
@@ -145,7 +145,7 @@ describe("A worker's certificate in bad hands", () => {
     expect(from()).toBeLessThanOrEqual(earned / cost + 2 * Math.ceil((64 * 1024) / bomb.length))
   })
 
-  it("opens no more links than a node needs", async () => {
+  it("gets 429 when it opens links too fast", async () => {
     const own = await credentials(siege.root, "w2", { role: "worker" })
     let refused = ""
     freezeClock()
@@ -157,7 +157,7 @@ describe("A worker's certificate in bad hands", () => {
     expect(refused).toContain("429")
   })
 
-  it("holds no more connections than a node needs: a new link takes the place of the former one", async () => {
+  it("keeps only its newest link, and is limited in its number of connections", async () => {
     const sockets: WebSocket[] = []
     for (let i = 0; i < 5; i++) sockets.push(await as("w2"))
     await eventually("one is left", () => sockets.filter((ws) => ws.readyState === ws.OPEN).length === 1)
@@ -167,7 +167,7 @@ describe("A worker's certificate in bad hands", () => {
     await eventually("the rest is refused", () => (siege.node.port?.metrics().refused.perNode ?? 0) === 4)
   })
 
-  it("is not answered for ever when it pings and reads nothing", async () => {
+  it("cannot fill the send buffer by pinging without reading", async () => {
     const ws = await as("w2")
     ws.pause()
     // More than the kernel keeps for both ends.

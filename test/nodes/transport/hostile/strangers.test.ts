@@ -18,7 +18,7 @@ function shorten(limit: "handshake_ms" | "request_ms"): void {
   onTestFinished(() => spy.mockRestore())
 }
 
-describe("Strangers", () => {
+describe("Unauthenticated peers", () => {
   it.each([
     ["no certificate", async () => undefined],
     ["a certificate of another cluster's root", async () => credentials(await newRoot(), "w2")],
@@ -44,7 +44,7 @@ describe("Strangers", () => {
     expect(siege.node.seen.changes).toEqual(["up w1 worker"])
   })
 
-  it("are strangers with a session that a node has left behind", async () => {
+  it("get no link by resuming a node's TLS session", async () => {
     const own = await credentials(siege.root, "w2", { role: "worker" })
     for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const) {
       const options = { port: port(), host: "127.0.0.1", rejectUnauthorized: false, maxVersion }
@@ -83,14 +83,14 @@ describe("Strangers", () => {
     }
   })
 
-  it("get no link without telling which instance they are, or in another protocol", async () => {
+  it("get no link without a valid instance ID, or with another protocol", async () => {
     const own = await credentials(siege.root, "w2")
     await expect(webSocket(own, {})).rejects.toThrow("403")
     await expect(webSocket(own, { "x-drydock-instance": "x" })).rejects.toThrow("403")
     await expect(webSocket(own, undefined, "drydock.99")).rejects.toThrow()
   })
 
-  it("are cut when they say nothing, speak no TLS, or offer a TLS that is too old", async () => {
+  it("are disconnected when they send nothing, or something that is not TLS", async () => {
     shorten("handshake_ms")
     const silent = await tcp()
     const garbage = await tcp()
@@ -100,7 +100,7 @@ describe("Strangers", () => {
     expect(siege.node.port?.metrics().late).toBe(1)
   })
 
-  it("are cut when their request takes too long, however they spread it", async () => {
+  it("are disconnected when their request takes too long, even if bytes keep arriving", async () => {
     shorten("request_ms")
     const headers = await tls()
     const body = await tls()
@@ -116,7 +116,7 @@ describe("Strangers", () => {
     expect(siege.node.port?.metrics().late).toBe(3)
   })
 
-  it("are cut when their headers or body are too large, or are no HTTP", async () => {
+  it("are disconnected when their headers are too large, or the request is not HTTP", async () => {
     const large = await tls()
     large.write(`GET /ca HTTP/1.1\r\nx: ${"y".repeat(20_000)}\r\n\r\n`)
     await closed(large)
@@ -125,7 +125,7 @@ describe("Strangers", () => {
     await closed(none)
   })
 
-  it("give way to newer ones when there are too many, so that nobody is kept out", async () => {
+  it("are evicted oldest first when there are too many, so that a node can still connect", async () => {
     const many = await Promise.all(Array.from({ length: wireLimits.strangersPerAddress_max + 20 }, tcp))
     // At once, and not when their time is up.
     await eventually("the oldest gave way", () => (siege.node.port?.metrics().displaced ?? 0) >= 20)

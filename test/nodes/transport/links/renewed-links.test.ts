@@ -4,7 +4,7 @@ import { LinkTable } from "../../../../nodes/transport/links/link-table.ts"
 import { clusterId } from "../authority.ts"
 import { Recorder } from "../recorder.ts"
 
-it("dials anew with a new certificate where the former one is on its way", () => {
+it("aborts a pending dial and dials again when the certificate is renewed", () => {
   const dials: Array<AbortSignal> = []
   const dialer = {
     dial: (_: string, __: string, signal: AbortSignal) => {

@@ -101,7 +101,7 @@ describe("Joining", () => {
     expect(node.seen.envelopes[0]?.from).toEqual({ id: "joined1", role: "worker" })
   })
 
-  it("asks the next manager when one does not answer, and no other once one refused", async () => {
+  it("tries the next manager when one is unreachable, but not after a refusal", async () => {
     const { cluster, node } = await manager()
     const dead = "127.0.0.1:1"
     await Effect.runPromise(join({ addresses: [dead, node.address], token: cluster.token }))
@@ -115,7 +115,7 @@ describe("Joining", () => {
     expect(await failure(join({ addresses: [], token: cluster.token }))).toMatchObject({ reason: "unreachable" })
   })
 
-  it("tells its secret to nobody whose root is not the token's", async () => {
+  it("does not send the token's secret to a manager whose root CA does not match the token", async () => {
     const { node, cluster } = await manager()
     const other = await newRoot()
     const error = await failure(join({ addresses: [node.address], token: makeToken(other.CACert, newSecret()) }))
@@ -130,7 +130,7 @@ describe("Joining", () => {
     })
   })
 
-  it("tells its secret to nobody who shows the right root without having a certificate by it", async () => {
+  it("does not send the token's secret to a server that shows the right root CA, but has no certificate from it", async () => {
     const { cluster } = await manager()
     const own = await newRoot()
     const impostor = await start({
@@ -145,7 +145,7 @@ describe("Joining", () => {
     expect(cluster.asked).toEqual([])
   })
 
-  it("tells its secret to no worker: only managers are whom one asks for certificates", async () => {
+  it("does not send the token's secret to a worker", async () => {
     const { cluster } = await manager()
     const worker = await start({
       id: "w1",
@@ -162,7 +162,7 @@ describe("Joining", () => {
 })
 
 describe("Renewal", () => {
-  it("takes no other root, and no other node's certificate, whoever answers with a manager's certificate", async () => {
+  it("refuses a response with another root CA, or with another node's certificate", async () => {
     const { cluster, node } = await manager()
     const { root } = cluster
     const { credentials: own } = await Effect.runPromise(join({ addresses: [node.address], token: cluster.token }))
@@ -190,7 +190,7 @@ describe("Renewal", () => {
     expect(renewed.credentials.key).not.toBe(joined.credentials.key)
   })
 
-  it("is refused to a node that was removed, and what the leader says of others is what they hear", async () => {
+  it("is refused to a node that was removed", async () => {
     const { cluster, node } = await manager()
     const joined = await Effect.runPromise(join({ addresses: [node.address], token: cluster.token }))
     cluster.removed.add("joined1")
@@ -201,7 +201,7 @@ describe("Renewal", () => {
     expect(cluster.asked.length).toBe(1)
   })
 
-  it("lets links be made anew with the new certificate, without a restart", async () => {
+  it("reconnects links with the new certificate, without a restart", async () => {
     const { cluster, node } = await manager()
     cluster.roles.set("joined1", "worker")
     const joined = await Effect.runPromise(join({ addresses: [node.address], token: cluster.token }))
@@ -262,7 +262,7 @@ describe("Replacing the cluster's root", () => {
 })
 
 describe("A port", () => {
-  it("gives strangers the root certificate and nothing else", async () => {
+  it("serves unauthenticated clients the root certificate and nothing else", async () => {
     const { node, cluster } = await manager()
     const ask = (method: "GET" | "POST", path: string, body?: unknown) =>
       Effect.runPromise(exchange({ address: node.address, method, path, body }))
@@ -291,7 +291,7 @@ describe("A port", () => {
     expect(cluster.asked).toEqual([])
   })
 
-  it("lets an address ask for a certificate only so often", async () => {
+  it("rate-limits the certificate requests of an address", async () => {
     const { node, cluster } = await manager()
     const wrong = makeToken(cluster.root.CACert, newSecret())
     const attempt = async () => JSON.stringify(await failure(join({ addresses: [node.address], token: wrong })))
@@ -321,7 +321,7 @@ describe("A port", () => {
     expect(error).toMatchObject({ _tag: "PortError", message: expect.stringContaining("EADDRINUSE") })
   })
 
-  it("cuts every connection when it ends", async () => {
+  it("closes every connection when it stops", async () => {
     const { node, cluster } = await manager()
     const worker = await start({
       id: "w",

@@ -62,7 +62,7 @@ describe("a request for a certificate", () => {
   })
 })
 
-it("a manager gives a stranger 30 s for its handshake, and no more", async () => {
+it("a manager gives an unauthenticated client 30 s for its handshake, and no more", async () => {
   const { socket } = await askBusyManager()
   new ConnectionLimiter().accept(socket)
   vi.advanceTimersByTime(seconds(29))

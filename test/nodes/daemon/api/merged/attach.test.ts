@@ -79,7 +79,7 @@ describe("a container that is connected to a network it is on", () => {
         : undefined
     }
 
-  test("is there as it is said last, if it does not run yet", async () => {
+  test("is reconnected with the new settings if it is not running yet", async () => {
     const { changed, asked } = await changing(container(false), { url: "/networks/over/connect", body })
     expect(asked).toContain("POST /networks/bridge-n1/disconnect")
     expect(Result.getOrThrow(changed)).toMatchObject({ url: "/networks/bridge-n1/connect", body })
@@ -101,7 +101,7 @@ describe("a container that the cluster gives an address", () => {
       names: { server: "10.0.1.1", hostOptions: ["ndots:2"] },
     })
 
-  test("is made with it, and asks the cluster for names first", async () => {
+  test("is created with that address, and with the cluster's name server first", async () => {
     const body = { HostConfig: { NetworkMode: "over", dns: ["9.9.9.9"] } }
     const { changed } = await changing(() => undefined, { url: "/v1.40/containers/create?name=c", body }, attach)
     expect(Result.getOrThrow(changed).body).toEqual({
@@ -118,7 +118,7 @@ describe("a container that the cluster gives an address", () => {
     })
   })
 
-  test("may ask for one, and for aliases, as it is made or connected", async () => {
+  test("can request a specific address and aliases, at create or connect", async () => {
     const endpoint = { aliases: ["a"], ipamConfig: { IPv4Address: "10.0.1.99" } }
     const merged = { Aliases: ["a"], IPAMConfig: { IPv4Address: "10.0.1.99" } }
     const making = {

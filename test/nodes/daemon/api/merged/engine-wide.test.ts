@@ -26,7 +26,7 @@ const containers = [
   { Id: "c4", Labels: null },
 ]
 
-describe("what an engine alone would answer wrong, with the daemon before it", () => {
+describe("engine requests that the daemon adapts to the swarm", () => {
   const folder = mkdtempSync(join(tmpdir(), "drydock-wide-"))
   const socketPath = join(folder, "engine.sock")
   const scope = Scope.makeUnsafe()
@@ -85,7 +85,7 @@ describe("what an engine alone would answer wrong, with the daemon before it", (
     expect(Array.isArray(body) ? body.map(({ Id }) => Id) : body).toEqual(ids)
   })
 
-  it("containers are on the swarm's networks, by name and ID, not on what stands for them", async () => {
+  it("containers show the names and IDs of the swarm's networks, not of their local bridges", async () => {
     const shown = on({ own: { NetworkID: "net1" }, mine: { NetworkID: "x" } })
     expect((await http(url, "GET", "/containers/c2/json")).body).toMatchObject(shown)
     asked.length = 0
@@ -96,11 +96,11 @@ describe("what an engine alone would answer wrong, with the daemon before it", (
     expect(asked.at(-1)).toContain('"network":["own","own.net1"]')
   })
 
-  it("a filter that is no truth is refused", async () => {
+  it("an is-task filter that is not a boolean is refused", async () => {
     expect(await http(url, "GET", `/containers/json?${filtered({ "is-task": ["x"] })}`)).toMatchObject({ status: 400 })
   })
 
-  it("a prune takes the swarm's networks that nobody uses, and of the engine's none that stands for one", async () => {
+  it("a prune removes the swarm's unused networks, and spares the local bridges of swarm networks", async () => {
     for (const [Name, Labels] of [
       ["unused", {}],
       ["kept", { keep: "1" }],
@@ -113,7 +113,7 @@ describe("what an engine alone would answer wrong, with the daemon before it", (
     expect(asked).toEqual(['POST /networks/prune?filters={"label!":["keep","com.docker.swarm.network.id"]}'])
   })
 
-  it("a plugin of the old kind that would span hosts makes no network in a swarm", async () => {
+  it("a network of a legacy multi-host plugin is refused in a swarm", async () => {
     asked.length = 0
     const { status, body } = await http(url, "POST", "/networks/create", { body: { Name: "wide", Driver: "old" } })
     const message = "legacy plugin old of type NetworkDriver is not supported in swarm mode"

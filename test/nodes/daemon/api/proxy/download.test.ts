@@ -61,7 +61,7 @@ describe("an archive from the engine", () => {
     expect(await text(unreachable)).toContain("Cannot connect to the Docker daemon")
   })
 
-  it("is no longer asked for when the client leaves", async () => {
+  it("is cancelled at the engine when the client disconnects", async () => {
     const proxy = await start({ request: (_, response) => response.write("more to come") })
     const response = await download(proxy, "/images/web/get")
     const [asked] = proxy.seen

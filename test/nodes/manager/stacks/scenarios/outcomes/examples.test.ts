@@ -34,7 +34,7 @@ describe("a release's outcome", () => {
     expect(shop.versions()).toEqual([1])
   })
 
-  it.each(["2s", "1m"] as const)("is good although a node is away for %s during the rollout", async (span) => {
+  it.each(["2s", "1m"] as const)("is good although a node is down for %s during the rollout", async (span) => {
     const shop = new VersionedShop()
     const healthcheck = { test: "true", interval: "10s" }
     shop.save({ worker: { ...servicesOf(1).worker, healthcheck, scale: 2 } })

@@ -79,7 +79,7 @@ it("a follower gets verdicts from each leader, and the deploy lists no tasks whi
 it.each([
   ["migration", "it is left to finish (if it hangs, deploy or roll back with --stop-migrations)"],
   ["one-shot", "waiting for it to finish, as it did last time. It counts as a server at the timeout"],
-])("words show a wait for a %s only if the manager names no kind", (kind, Reason) => {
+])("a wait for a %s is recognized by its reason only if the manager reports no kind", (kind, Reason) => {
   expect(kindOfWait({ Name: "shop_job", Reason })).toBe(kind)
   expect(kindOfWait({ Name: "shop_job", Reason, Kind: "other" })).toBe("other")
 })
