@@ -38,7 +38,7 @@ it("Docker's answer to every case and probe is recorded", () => {
 })
 
 it.each(differences)(
-  "a known difference is one, and is in the manual: $difference",
+  "a known difference differs from Docker's recorded answer, and is in the manual: $difference",
   ({ difference, reason, drydock }) => {
     expect(readFileSync("docs/reference/compatibility.md", "utf8")).toContain(`| ${difference} | ${reason} |`)
     const recorded = readRecording().cases
