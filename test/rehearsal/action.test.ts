@@ -11,7 +11,7 @@ interface SettingsSchema {
   }
 }
 
-it("for every step that a file may have, it is known what it is done to", () => {
+it("every kind of step in the file's schema has a known target", () => {
   const { tests } = (settingsSchema as unknown as SettingsSchema).properties
   const kinds = Object.keys(tests.additionalProperties.items.properties).filter((kind) => kind !== "expect")
   expect(kinds).toHaveLength(22)
@@ -20,7 +20,7 @@ it("for every step that a file may have, it is known what it is done to", () => 
   expect(targetOf({ scale: { web: 3 } })).toEqual({ reach: "services", names: ["web"] })
 })
 
-it("a step of an unknown kind is an error, for whoever plays it or asks what it touches", () => {
+it("a step of an unknown kind is an error, both when it is run and when its target is looked up", () => {
   const step = { unplug: "worker1" } as unknown as Action
   const stack = { namespace: "a", networks: [], externalNetworks: [], secrets: [], configs: [], services: [] }
   const rehearsal = new Rehearsal({ seed: 1, nodes: nodesOf(1, 0), stack })
@@ -30,7 +30,7 @@ it("a step of an unknown kind is an error, for whoever plays it or asks what it 
   expect(() => isUntouched(scenario, calm, calm)).toThrow("unknown kind of step")
 })
 
-it("a scenario follows another one where the nodes that it touches are as they were", () => {
+it("a scenario can reuse the cluster of an earlier one if the nodes that it touches are unchanged", () => {
   const place = (tasks: Readonly<Record<string, number>>) => ({
     spec: "web",
     tasks: new Map(Object.entries(tasks)),
@@ -45,7 +45,7 @@ it("a scenario follows another one where the nodes that it touches are as they w
     expect(touched(step as Action)).toBe(true)
 })
 
-it("a node may be lost after others have driven a service to it, if that matters to no other", () => {
+it("a node's loss can reuse a cluster in which a service has moved to that node, if that affects no other service", () => {
   const at = (node: string) => ({ spec: "", tasks: new Map([[node, 1]]), data: undefined })
   const footprint = (db: string): Footprint => ({
     leader: "m",

@@ -72,7 +72,7 @@ describe("advice", () => {
     expect(asText(scenariosDocument(await rehearse(options), options), "")).toContain("Deploy those of api first")
   })
 
-  it("replaces no single task by itself of whose image nothing is known", async () => {
+  it("does not automatically replace the only task of an unknown image", async () => {
     const keys = "ports: [80], deploy: { restart_policy: { condition: on-failure } }"
     const text = `services: { wiki: { image: a/wiki, ${keys} }, api: { image: a/b, ${keys} } }`
     const { findings } = await diagnose(optionsOf(text))
@@ -115,7 +115,7 @@ describe("advice", () => {
     expect(caveats).toEqual([asked && expect.stringContaining(asked)])
   })
 
-  it("asks nothing of other nodes where there are none", async () => {
+  it("has no caveat about other nodes in a cluster of one node", async () => {
     const text = app(`${web}, volumes: ["/srv/site:/site:ro"]`)
     const { findings } = await diagnose(optionsOf(text, { managers: 1, workers: 0 }))
     const proposal = findings.find(({ id }) => id === "fails-in-updates")?.proposal
@@ -146,7 +146,7 @@ volumes: { one: {}, two: {} }`
     expect(mended.text).not.toContain("rollback")
   })
 
-  it("writes no rollback by itself for a task of which nothing says that it is meant to stay", async () => {
+  it("adds a rollback automatically only for a service that is known to be long-running", async () => {
     const { findings } = await diagnose(optionsOf("services: { submitter: { image: a/b }, worker: { image: a/b } }"))
     const rollbacks = findings.filter(({ id }) => id === "bad-release-stays")
     expect(Object.fromEntries(rollbacks.map(({ service, proposal }) => [service, proposal?.caveat]))).toEqual({
@@ -181,12 +181,15 @@ volumes: { one: {} }`
     ["", false],
     [reserving, true],
     ["deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } }", true],
-  ])("asks for places on managers when what has to go there has { %s }: %s", async (keys, isAsked) => {
-    const socket = 'volumes: ["/var/run/docker.sock:/var/run/docker.sock"]'
-    const { findings } = await diagnose(optionsOf(app(`image: crazymax/swarm-cronjob, ${socket}, ${keys}`)))
-    const caveats = findings.filter(({ id }) => id === "needs-manager").map(({ proposal }) => proposal?.caveat ?? "")
-    expect(caveats.map((caveat) => caveat.includes("your managers have room"))).toEqual([isAsked])
-  })
+  ])(
+    "has a caveat about room on the managers when a service that must run there has { %s }: %s",
+    async (keys, isAsked) => {
+      const socket = 'volumes: ["/var/run/docker.sock:/var/run/docker.sock"]'
+      const { findings } = await diagnose(optionsOf(app(`image: crazymax/swarm-cronjob, ${socket}, ${keys}`)))
+      const caveats = findings.filter(({ id }) => id === "needs-manager").map(({ proposal }) => proposal?.caveat ?? "")
+      expect(caveats.map((caveat) => caveat.includes("your managers have room"))).toEqual([isAsked])
+    },
+  )
 
   it("replaces no queue by itself that has no volume, unless its owner calls it stateless", async () => {
     const mended = async (rest: string) =>
@@ -209,12 +212,12 @@ volumes: { one: {} }`
     expect(mended.text).not.toContain("start-first")
   })
 
-  it("binds no node for a volume that is mounted beside the data", async () => {
+  it("does not pin a database to a node for a volume that is not at its data path", async () => {
     const { findings } = await diagnose(optionsOf(app('image: "mongo:7", volumes: ["data:/bitnami/mongodb"]')))
     expect(findings.map(({ id }) => id).filter((id) => id.includes("volume"))).toEqual(["has-no-volume"])
   })
 
-  it("asks for no second task of what nobody misses for some seconds", async () => {
+  it("proposes no second replica for a service whose short outage affects no user", async () => {
     const { findings } = await diagnose(
       optionsOf("services: { order-consumer: { image: a/b, ports: [80] } }", { managers: 3, workers: 0 }),
     )
@@ -242,7 +245,7 @@ volumes: { db: { driver_opts: { type: none, o: bind, device: /srv/db } } }`
     }
   })
 
-  it("tells of an update that hangs on a smaller cluster, unless the cluster is known", async () => {
+  it("warns of an update that hangs on a smaller cluster, unless the cluster is known", async () => {
     const text = app(
       "image: a/b, deploy: { replicas: 2, placement: { max_replicas_per_node: 1 }, update_config: { order: start-first } }",
     )

@@ -16,7 +16,7 @@ describe("a baseline or an acceptance", () => {
     .filter(({ level }) => level === "problem")
     .map((one) => ({ ...one, file: "", position: { line: 1, column: 1 } }))
 
-  it("lets an accepted finding pass until its date, and as long as it is there", () => {
+  it("lets an accepted finding pass until its date, and reports an expired or unused acceptance", () => {
     const judged = (findings: typeof found, today: string) =>
       withAcceptances(findings, options.accept ?? [], today).map((one) => `${one.id} ${verdictOf(one)}`)
     expect(judged(found, "2027-01-31")).toEqual(["listens-on-loopback accepted"])
@@ -24,7 +24,7 @@ describe("a baseline or an acceptance", () => {
     expect(judged([], "2027-01-01")).toEqual(["stale-acceptance problem"])
   })
 
-  it("refuses an acceptance without a reason, or of a finding that there is not", () => {
+  it("refuses an acceptance without a reason, or of an unknown finding", () => {
     const accepting = (keys: string) => () =>
       opened(app("image: a", `x-rehearsal: { accept: [{ service: app, ${keys} }] }`))
     expect(accepting("finding: one-node")).toThrow("reason")

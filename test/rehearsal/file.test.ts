@@ -10,7 +10,7 @@ const errorsOf = (text: string): string => {
 }
 
 describe("a rehearsal's file", () => {
-  it("says what happens and what is expected", () => {
+  it("is parsed into its cluster, images, load and tests", () => {
     const text = `
 stack: shop.yml
 cluster: { managers: 1, workers: 1, nodes: { worker1: { cpus: 2, memory: 4G, labels: { ssd: true } } } }
@@ -56,7 +56,7 @@ tests:
     })
   })
 
-  it("may stand in a stack file under x-rehearsal, and need not", () => {
+  it("can be embedded in a stack file under x-rehearsal, which is optional", () => {
     const stack = "services: { web: { image: nginx } }\n"
     expect(Result.getOrThrow(readSettings(stack, "s.yml"))).toBeUndefined()
     const plan = Result.getOrThrow(readSettings(`${stack}x-rehearsal: { tests: { calm: [{ wait: 5s }] } }\n`, "s.yml"))

@@ -111,7 +111,7 @@ it.each([
   ["image: mariadb:11.4, healthcheck: { test: mysqladmin ping }", ["outdated-setting"]],
   ["image: mariadb:10.11, healthcheck: { test: mysqladmin ping }", []],
   ['image: "mongo:8", volumes: ["data:/data/db"]', []],
-])("the file alone shows of { %s }: %j", (keys, ids) => {
+])("the static findings for { %s } are %j", (keys, ids) => {
   expect(
     subjectsOf(optionsOf(app(keys)), [])
       .flatMap(examine)
@@ -133,12 +133,15 @@ it.each([
   ["data", on("node.role == manager"), on("node.role == manager"), []],
   ["data", "deploy: { mode: global }", "", []],
   ["nas", "", "", []],
-])("of volume %s, with a writer { %s } and a reader { %s }, the file shows %j", (volume, writer, reader, found) => {
-  expect(
-    shown(`  api: { image: a/b, volumes: ["${volume}:/files"], ${writer} }
+])(
+  "the static findings for volume %s, with a writer { %s } and a reader { %s }, are %j",
+  (volume, writer, reader, found) => {
+    expect(
+      shown(`  api: { image: a/b, volumes: ["${volume}:/files"], ${writer} }
   web: { image: a/c, volumes: ["${volume}:/files:ro"], ${reader} }`),
-  ).toEqual(found)
-})
+    ).toEqual(found)
+  },
+)
 
 it.each([
   ["migrate: { image: a/b }", ["migrate job-repeats"]],
@@ -146,11 +149,11 @@ it.each([
   ["migrate: { image: a/b, deploy: { restart_policy: { condition: on-failure } } }", []],
   ["migrate: { image: a/b, deploy: { mode: replicated-job } }", []],
   ["init: { image: a/b, command: sh -c '/init; sleep infinity' }", []],
-])("of %s, the file shows %j", (service, found) => {
+])("the static findings for %s are %j", (service, found) => {
   expect(shown(`  ${service}`)).toEqual(found)
 })
 
-it("a queue without a volume is a note, and a cache is none until it is told to save", async () => {
+it("a queue without a volume gets a note, and a cache only if it is set to persist", async () => {
   const { findings } = await diagnose(
     optionsOf(`services:
   queue: { image: rabbitmq }
@@ -186,7 +189,7 @@ it.each(["1m", "290s"])("a task that is restarted after %s comes back", async (d
   expect(findings.map(({ id }) => id).filter((id) => /node|return/.test(id))).toEqual(["one-node"])
 })
 
-it("no other node takes over from a global service that fits one", async () => {
+it("a global service that fits only one node is reported as bound to it", async () => {
   const deploy = "deploy: { mode: global, placement: { constraints: [node.hostname == worker1] } }"
   const { findings } = await diagnose(optionsOf(app(`image: nginx, ports: [80], ${deploy}`)))
   expect(findings.map(({ id }) => id).filter((id) => id.includes("node"))).toEqual(["bound-to-node"])
@@ -228,7 +231,7 @@ describe("Traefik", () => {
   })
 })
 
-it("what is in an image or on a host is unknown, not absent", async () => {
+it("a file or user that may be in an image or on a host is not assumed to be missing", async () => {
   const { findings } = await diagnose(
     optionsOf(`services:
   a: { image: ours, user: app, command: 'bash -c "source /venv/bin/activate && exec celery"' }
@@ -248,14 +251,14 @@ describe("whether an image has a health check", () => {
     return findings.filter(({ id }) => id === "no-health-check" || id === "fails-in-updates")
   }
 
-  it("is unknown unless the image is well known, or somebody tells", async () => {
+  it("is unknown unless the image is well known, or x-rehearsal says so", async () => {
     expect((await levels("ours")).map(verdictOf)).toEqual(["note", "note"])
     expect((await levels("httpd")).map(verdictOf)).toEqual(["problem", "problem"])
     const told = await levels("ours", "x-rehearsal: { images: { ours: { healthcheck: false } } }")
     expect(told.map(verdictOf)).toEqual(["problem", "problem"])
   })
 
-  it("fails a change that takes the file's check from a service, and no new service", async () => {
+  it("fails a change that removes a service's health check, but not a new service without one", async () => {
     const found = await levels("ours")
     const judged = [withBaseline(found, [], ["app"]), withBaseline(found, [], []), withBaseline(found, found, ["app"])]
     expect(judged.map(([first]) => first?.level)).toEqual(["problem", "note", "note"])
@@ -267,7 +270,7 @@ describe("whether an image has a health check", () => {
   })
 })
 
-it("a reboot completes the task of a global service too, and hardly that of a JVM or of a loop in a shell", async () => {
+it("a task that a reboot completes is a problem for a global service too, but only a note for a JVM or a shell loop", async () => {
   const deploy = "deploy: { mode: global, restart_policy: { condition: on-failure } }"
   const text = `services: { web: { image: nginx, ${deploy} }, api: { image: a/b, command: java -jar a.jar, ${deploy} }, loop: { image: a/c, command: sh -c 'while :; do /run; done', ${deploy} } }`
   const { findings } = await diagnose(optionsOf(text))
@@ -289,14 +292,14 @@ it("attempts that run out are a problem without a window, or while a database is
   expect(told.sort()).toEqual(["admin note", "api problem", "mail problem", "web note"])
 })
 
-it("a bridge is no network for a swarm", () => {
+it("a service on a bridge network is refused in a stack", () => {
   expect(() => opened(app("image: a, networks: [back]", "networks: { back: { driver: bridge } }"), small)).toThrow(
     "stack.yml:3:21: Docker's managers refuse services on network back",
   )
 })
 
 it.each(["update_config: { failure_action: Rollback }", "restart_policy: { condition: always }", "endpoint_mode: dns"])(
-  "a word that Docker's managers refuse is an error: %s",
+  "a value that Docker's managers refuse is an error: %s",
   (keys) => {
     expect(() => opened(app(`image: a, deploy: { ${keys} }`))).toThrow(
       "stack.yml:1:13: Docker's managers refuse service app",

@@ -41,7 +41,7 @@ describe("the rehearsal of a project on one host", () => {
     expect(stdout).toMatch(/app +starts/)
   })
 
-  it("finds services that nobody starts again, after a failure and after the host's restart", async () => {
+  it("finds services that are not restarted after a crash or a reboot", async () => {
     const { stdout, exitCode } = await rehearse(`
   web: { image: nginx, depends_on: [db] }
   db: { image: redis, restart: unless-stopped }
@@ -51,7 +51,7 @@ describe("the rehearsal of a project on one host", () => {
     expect(stdout).not.toContain("db stays down")
   })
 
-  it("says that after a restart of the host nobody waits for anybody", async () => {
+  it("notes that depends_on is not honoured after a reboot", async () => {
     const { stdout, exitCode } = await rehearse(`
   web: { image: a/web, restart: always, depends_on: { db: { condition: service_healthy } } }
   db: { image: redis, restart: always, ${checked} }

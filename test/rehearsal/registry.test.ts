@@ -59,7 +59,7 @@ describe("a registry's answers are told apart", () => {
     expect(assumed).toEqual([`${host}/app:1 exists (${host} ${words})`])
   })
 
-  it("a token that anybody gets, and that opens nothing", async () => {
+  it("a 401 despite an anonymous token means that the image is missing or needs a login", async () => {
     const server = createServer(({ url = "", headers }, response) => {
       if (url.startsWith("/token")) return response.end('{"token":"t"}')
       const challenge = `Bearer realm="http://${headers.host}/token",service="r",error="insufficient_scope"`
@@ -72,7 +72,7 @@ describe("a registry's answers are told apart", () => {
   })
 })
 
-it("a registry that names two ways in is entered by the one that works", async () => {
+it("a registry that offers Basic and Bearer authentication is queried with the one that works", async () => {
   const server = createServer(({ url = "", headers }, response) => {
     if (url.startsWith("/token")) return response.writeHead(403).end()
     if (headers.authorization === `Basic ${Buffer.from("ann:pw").toString("base64")}`)
@@ -98,7 +98,7 @@ it.each([
       { digest: "sha256:a", platform: { os: "linux", architecture: "amd64" } },
     ],
   ],
-])("an index %s leads to the image", async (_, manifests) => {
+])("an index %s resolves to the image", async (_, manifests) => {
   const host = `127.0.0.1:${await listening(createServer(answers({ "/v2/app/manifests/1": { manifests }, ...own })))}`
   expect(await lookUpImages([`${host}/app:1`])).toEqual({
     images: [{ repository: `${host}/app`, healthcheck: Healthcheck }],
@@ -110,12 +110,12 @@ it.each([
   ["an index of nothing", { manifests: [] }],
   ["an index for another system", { manifests: [{ digest: "sha256:x", platform: { os: "windows" } }] }],
   ["a manifest without settings", { schemaVersion: 1 }],
-])("of %s one knows that it exists", async (_, manifest) => {
+])("an image with %s is known only to exist", async (_, manifest) => {
   const host = `127.0.0.1:${await listening(createServer(answers({ "/v2/app/manifests/1": manifest })))}`
   expect(await lookUpImages([`${host}/app:1`])).toEqual({ images: [{ repository: `${host}/app` }], assumed: [] })
 })
 
-describe("encrypted registries", () => {
+describe("registries over TLS", () => {
   const folder = mkdtempSync(join(tmpdir(), "drydock-registry-"))
   const asked: Array<string> = []
   let serverFor: (name: string, answer: RequestListener) => Promise<number>
@@ -153,7 +153,7 @@ describe("encrypted registries", () => {
     onTestFinished(() => void vi.unstubAllEnvs())
   }
 
-  it("are known by the authorities that the system trusts, not only by Node's", async () => {
+  it("are verified with the system's trusted CAs, not only Node's", async () => {
     await behindProxy("far.invalid", answers({}))
     expect((await lookUpImages(["far.invalid/app:1"])).assumed).toEqual([
       "all images exist (the certificate of far.invalid is not trusted)",
@@ -175,12 +175,12 @@ describe("encrypted registries", () => {
     ])
   })
 
-  it("on this machine need no certificate that anybody knows, as for docker", async () => {
+  it("on localhost need no trusted certificate, as in docker", async () => {
     const host = `localhost:${await serverFor("other", answers({}))}`
     expect((await lookUpImages([`${host}/app:1`])).images).toEqual([{ repository: `${host}/app:1`, exists: false }])
   })
 
-  it("do not lead to what is not encrypted", async () => {
+  it("are not followed when they redirect to plain HTTP", async () => {
     const reached: Array<string> = []
     const inside = await listening(
       createServer(({ url = "" }, response) => {
@@ -249,11 +249,11 @@ test.each([
     ],
   ],
   ["", []],
-])("%s has these ways in: %j", (header, expected) => {
+])("the header %s has the authentication challenges %j", (header, expected) => {
   expect(challengesIn(header).map(({ scheme, parameters }) => [scheme, parameters])).toEqual(expected)
 })
 
-test("names of the hosts file have its addresses", async () => {
+test("names in the hosts file resolve to its addresses", async () => {
   const hosts = "127.0.0.1 localhost\n# 10.0.0.1 registry\n10.0.0.2\tregistry.lan Registry # here\nfd00::2 registry\n"
   expect(addressesIn(hosts, "registry")).toEqual([
     { address: "10.0.0.2", family: 4 },
@@ -270,9 +270,6 @@ test.each([
   ["registry:5000", "10.0.0.5", ["registry:5000"], true],
   ["registry:5000", "10.0.0.5", ["10.0.0.0/8"], true],
   ["registry:5000", "10.0.0.5", ["registry"], false],
-])(
-  "%s at %s, with %j in docker's settings, may do without a known certificate: %s",
-  (host, address, named, expected) => {
-    expect(isInsecure(host, [{ address, family: 4 }], named)).toBe(expected)
-  },
-)
+])("%s at %s, with %j in docker's settings, counts as an insecure registry: %s", (host, address, named, expected) => {
+  expect(isInsecure(host, [{ address, family: 4 }], named)).toBe(expected)
+})

@@ -29,8 +29,8 @@ function stackFile(text: string): string {
   return join(folder, "stack.yml")
 }
 
-describe("a rehearsed stack", () => {
-  it("hears what goes wrong with the voting app, and after the safe changes only what its owner has to decide or write", async () => {
+describe("a rehearsal", () => {
+  it("finds the voting app's problems, and after the safe changes only those that its owner has to fix", async () => {
     const { problems, mended, findings } = await rehearsed("examples/voting-app.yml")
     expect(problems).toMatchInlineSnapshot(`
       [
@@ -52,7 +52,7 @@ describe("a rehearsed stack", () => {
     ])
   })
 
-  it("has started only when the managers have heard that its late health checks pass", () => {
+  it("counts a stack as started only when the managers know that its late health checks pass", () => {
     const { nodes, stack } = opened("services: {web: {image: a/b, healthcheck: {test: probe, interval: 30s}}}", {
       managers: 3,
       workers: 0,
@@ -64,14 +64,14 @@ describe("a rehearsed stack", () => {
     }
   })
 
-  it("finds no attempts used up by the scenarios that were played before", async () => {
+  it("does not count restart attempts that earlier scenarios have used", async () => {
     const deploy =
       "replicas: 3, restart_policy: { max_attempts: 2 }, placement: { constraints: [node.role == manager] }"
     const { problems } = await rehearsed(stackFile(`services: { web: { image: nginx, deploy: { ${deploy} } } }`))
     expect(problems.join()).not.toMatch(/stays down when (its node|all nodes)/)
   })
 
-  it("hears why a service does not start", async () => {
+  it("reports a service that does not start", async () => {
     const { problems } = await rehearsed(stackFile("services: {web: {image: nosuch/image}}"))
     expect(problems).toEqual(["web does not start"])
   })
@@ -88,14 +88,14 @@ describe("a rehearsed stack", () => {
     expect(problems.filter((text) => text.includes("not start"))).toEqual([])
   })
 
-  it("comes back after a power cut, however long its managers take to elect a leader", async () => {
+  it("sees a stack come back after a power cut, however long its managers take to elect a leader", async () => {
     const file = stackFile("services: {web: {image: nginx, deploy: {replicas: 3}}}")
     const report = await rehearse({ ...openRehearsal(file), seed: 1, player, as: "swarm" })
     const { services } = report.outcomes.find(({ scenario }) => scenario.kind === "power cut") ?? {}
     expect(services).toMatchObject([{ running: 3, desired: 3 }])
   })
 
-  it("is believed to have the plugins that its volumes and logs need", async () => {
+  it("assumes the plugins that the stack's volumes and logs need", async () => {
     const web = "{image: acme/web, volumes: ['data:/data'], logging: {driver: loki}}"
     const text = `services: {web: ${web}}\nvolumes: {data: {driver: rexray/ebs}}`
     const file = stackFile(text)
@@ -106,7 +106,7 @@ describe("a rehearsed stack", () => {
     expect((await rehearsed(file)).problems.filter((problem) => problem.includes("start"))).toEqual([])
   })
 
-  it("is refused with names in its rehearsal that mean nothing", () => {
+  it("refuses unknown nodes, images and services in x-rehearsal", () => {
     const plan = "{cluster: {nodes: {worker9: {cpus: 1}}}, images: {acme/api: {startup: 1s}}, calls: {web: [dbb]}}"
     const text = `services: {web: {image: acme/web}, db: {image: postgres}}\nx-rehearsal: ${plan}`
     const file = stackFile(text)
@@ -119,7 +119,7 @@ describe("a rehearsed stack", () => {
       expect(() => openRehearsal(file)).toThrow(words)
   })
 
-  it("is believed to have the nodes that it asks for: enough for each service, with all labels of that", () => {
+  it("assumes enough nodes with the labels that each service's constraints need", () => {
     const service = (replicas: number, ...constraints: ReadonlyArray<string>) =>
       `{image: shop/web, deploy: {replicas: ${replicas}, placement: {constraints: [${constraints.join(", ")}]}}}`
     const labels = ["node.labels.disk == ssd", "node.labels.zone == a"]

@@ -13,13 +13,13 @@ const traffic = (samples: ReadonlyArray<Sample>, more: Partial<Traffic> = {}): T
 })
 
 describe("requests to a service", () => {
-  it("fail as often as their node sends them to somebody who does not answer", () => {
+  it("fail in proportion to the share that is routed to unresponsive tasks", () => {
     const half = traffic([sample(0, 2, 1), sample(1_000, 1, 0.5), sample(3_000, 2, 1)])
     const { errors, outage_ms, p50 } = figuresOf("web", half, 0, 10_000)
     expect({ errors: errors.toFixed(3), outage_ms, p50 }).toEqual({ errors: "0.100", outage_ms: 0, p50: 20 })
   })
 
-  it("fail when a service does that they need", () => {
+  it("fail when a dependency of the service is down", () => {
     const samples = new Map([
       ["web", [sample(0, 2, 1)]],
       ["db", [sample(0, 2, 1), sample(4_000, 0, 0)]],
@@ -34,14 +34,14 @@ describe("requests to a service", () => {
     expect(figuresOf("web", chained, 0, 10_000)).toMatchObject({ errors: 0.6, outage_ms: 6_000 })
   })
 
-  it("wait and fail when there are more than the tasks can answer", () => {
+  it("slow down and then fail when the load exceeds the tasks' capacity", () => {
     const crowded = (capacity: number) => traffic([sample(0, 2, 1)], { loads: new Map([["web", load(capacity)]]) })
     expect(figuresOf("web", crowded(500), 0, 1_000).p95).toBeLessThan(80)
     expect(figuresOf("web", crowded(52), 0, 1_000).p95).toBeGreaterThan(500)
     expect(figuresOf("web", crowded(25), 0, 1_000).errors).toBeCloseTo(0.5)
   })
 
-  it("keep to what holds for every share and every time", () => {
+  it("have a valid error rate, outage and percentiles for any samples", () => {
     const states = fc.array(
       fc.record({ span: fc.integer({ min: 1, max: 9_999 }), answered: fc.double({ min: 0, max: 1, noNaN: true }) }),
       { minLength: 1, maxLength: 9 },

@@ -62,7 +62,7 @@ it("managers accept the services of a snapshot whose labels carried keys, hooks 
   expect(cluster.services().map(({ Spec }) => Spec.Labels)).toEqual([steering])
 })
 
-it("a snapshot has nothing of what a service may confide, and says what it lacks", () => {
+it("a snapshot has none of a service's confidential values, and marks where they were removed", () => {
   const told = `
 services:
   web:
@@ -122,7 +122,7 @@ networks: { inside: { driver: overlay, driver_opts: { key: hunter2 }, labels: { 
   expect(web?.Labels).toMatchObject({ "com.docker.stack.namespace": "shop", "traefik.enable": "" })
 })
 
-it("a stack takes the place of itself in a copy of the swarm", () => {
+it("a rehearsed stack replaces its deployed version in a copy of the swarm, and other stacks stay", () => {
   const { specs, lists: found } = lists()
   const snapshot = snapshotOf(found)
   expect(othersIn(snapshot, specs).services).toEqual([])
@@ -145,7 +145,7 @@ it("the tests of a rehearsal run on the copy, with everything else that runs the
   expect(names).toEqual(expect.arrayContaining(["shop_web", "stack_vote"]))
 })
 
-it("a snapshot says which release wrote it, and that of another one that cannot be read is refused with both", () => {
+it("a snapshot records the release that wrote it, and an unreadable one is refused with both versions", () => {
   const text = snapshotText(snapshotOf(lists().lists))
   expect(text).toContain(`drydock: ${drydockVersion}\n`)
   expect(Result.isSuccess(readSnapshot(text.replace(/^drydock: .*\n/m, "")))).toBe(true)

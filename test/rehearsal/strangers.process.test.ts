@@ -58,7 +58,7 @@ async function rehearse(text: string, name?: string, ...options: ReadonlyArray<s
   return stdout + stderr
 }
 
-it("no registry hears of the environment, unless the command line says so", async () => {
+it("an image name with an environment variable's value is sent to a registry only with --registry", async () => {
   const stack = `services:\n  web: { image: 'HOST/app:\${APP_KEY}' }\n  api: { image: 'HOST/api:\${TAG:-1}' }\n`
   await rehearse(stack)
   expect(heard).toEqual(["GET /v2/api/manifests/1"])
@@ -66,7 +66,7 @@ it("no registry hears of the environment, unless the command line says so", asyn
   expect(heard.slice(1).sort()).toEqual(["GET /v2/api/manifests/1", `GET /v2/app/manifests/${secret}`])
 })
 
-it("a report has nothing of the environment, and of the files that a stack names", () => {
+it("a report has no values from the environment, or from the files that a stack names", () => {
   const file = put(`
 services:
   web:
@@ -91,7 +91,7 @@ networks: { c: { external: true, name: "\${APP_KEY}" } }
   expect([stdout, stderr, ...written].join()).not.toContain(secret)
 })
 
-it("a docker context that is not there keeps nobody from rehearsing", () => {
+it("a missing docker context does not prevent a rehearsal", () => {
   const file = put("services: { web: { image: nginx, restart: always } }\n", "compose.yaml")
   const { stdout, stderr } = spawnSync(process.execPath, [main, "rehearse", file], { env, encoding: "utf8" })
   expect(stderr).toBe("")
@@ -100,7 +100,7 @@ it("a docker context that is not there keeps nobody from rehearsing", () => {
 })
 
 it.each([["tcp://HOST"], ["HOST"], ["http://HOST"], [`unix://${folder}/docker.sock`]])(
-  "a file does not make anybody connect to a swarm at %s",
+  "a file cannot make the rehearsal connect to a swarm at %s",
   async (like) => {
     const said = await rehearse(
       `services: { web: { image: HOST/app } }\nx-rehearsal: { cluster: { like: "${like}" } }\n`,
@@ -121,7 +121,7 @@ it.each([
   ["include", `include: [../it]\n${web}`, `root:$6$${secret}:19000:0:::`, "compose.yaml"],
   ["env_file of an include", `include: [{ path: it.yml, env_file: ../it }]\n${web}`, `!${secret}=1`, "compose.yaml"],
   ["extends", `${web}    extends: { file: ../it, service: a }\n`, `[default]\nkey=${secret} x`, "compose.yaml"],
-])("what stands in a file of this machine that %s names is not in an error", async (_, text, content, name) => {
+])("an error does not quote a local file that is named as %s", async (_, text, content, name) => {
   writeFileSync(join(folder, "it"), content)
   put("services: { a: { image: a } }", "it.yml")
   const said = await rehearse(text, name)
@@ -134,14 +134,14 @@ it.each([
   [".git/config", "include: [.git/config]\n", "compose.yaml"],
   ["credentials.json", `${web}    extends: { file: credentials.json, service: a }\n`, "compose.yaml"],
   ["../my keys (old)", `${web}    env_file: ../my keys (old)\n`, "stack.yml"],
-])("nor is what stands in %s", async (file, text, name) => {
+])("an error does not quote the content of %s", async (file, text, name) => {
   put(`{ key ${secret}`, file)
   const said = await rehearse(text, name)
   expect(said).toContain("invalid content")
   expect(said).not.toContain(secret)
 })
 
-it("a link is what it leads to, whatever it is called", async () => {
+it("a symlink with a .yml name does not get its target quoted in an error", async () => {
   symlinkSync(put(`KEY=${secret}\n`, ".env.linked"), join(folder, "stack", "linked.yml"))
   expect(await rehearse("stack: linked.yml\n")).toMatch(/^[^\n]*linked.yml:1:1: invalid content[^\n]*\n$/)
 })
@@ -178,14 +178,14 @@ it("a stack outside the repository is neither shown nor changed", () => {
   expect(readFileSync(outside, "utf8")).toBe(text)
 })
 
-it("a folder is no snapshot: a docker context may have its name", async () => {
+it("a folder is not taken for a snapshot, since a docker context may have its name", async () => {
   mkdirSync(join(folder, "stack", "production"))
   const like = (name: string) => rehearse(`${web}x-rehearsal: { cluster: { like: ${name} } }\n`)
   expect(await like("production")).toContain('context "production"')
   expect(await like("./production")).toContain("./production, which is not a regular file")
 })
 
-it("errors in files of one's own are shown with what is wrong", async () => {
+it("errors in the project's own files are shown in detail", async () => {
   const said = await rehearse(`include: [it.yml]\n${web}`, "compose.yaml")
   expect(said).not.toContain("invalid content")
   put("services: { a: { imagee: a } }", "it.yml")
@@ -203,7 +203,7 @@ it.each([
   expect(said).not.toContain(secret)
 })
 
-it("words of the file are no secrets, whatever variable has them too", () => {
+it("a value that is also written in the file is not hidden, even if a variable has it", () => {
   const hide = hidingValues([`a: \${MODE} \${KEY}, production`, "stack.staging1.yml"], {
     MODE: "production",
     KEY: "staging1",
@@ -212,14 +212,14 @@ it("words of the file are no secrets, whatever variable has them too", () => {
   expect(hide(`stack.staging1.yml in production: ${secret}`)).toBe(`stack.staging1.yml in production: \${APP_KEY}`)
 })
 
-it("files are called what they are called, wherever the shell stands", async () => {
+it("paths in errors are not hidden as values of PWD or OLDPWD", async () => {
   const cwd = join(folder, "stack")
   const argv = ["rehearse", "--only", "nothing", put("stack: ./gone.yml\n")]
   const { stderr } = await drydock(argv, {}, { env: { ...env, PWD: cwd, OLDPWD: folder }, cwd })
   expect(stderr).toContain(join(cwd, "gone.yml"))
 })
 
-it("images of a registry on this machine are there: no simulated machine is asked for them", () => {
+it("images of a registry on localhost are assumed to exist, instead of being pulled from a simulated host", () => {
   const file = put("services: { web: { image: 'localhost:1/team/app:1' } }\n", "local.yml")
   const { stdout } = spawnSync(process.execPath, [main, "rehearse", file], { env, encoding: "utf8" })
   expect(stdout).toContain("no rollback of a bad release (web)")

@@ -18,7 +18,7 @@ async function registry(answer: RequestListener): Promise<string> {
 
 const Healthcheck = { Test: ["CMD", "ready"] }
 
-it("a registry tells whether an image exists, and what it says of itself, to everybody with its token", async () => {
+it("an anonymous token is enough to look up whether an image exists, and its config", async () => {
   const host = await registry((request, response) => {
     const { url = "", headers } = request
     const say = (body: object) => response.end(JSON.stringify(body))
@@ -61,7 +61,7 @@ it.each(["Basic", "Bearer"])("a registry that wants a password (%s) gets the one
   expect((await lookUpImages(images)).images).toEqual([])
 })
 
-it("a registry is given the identity token of docker login for one of its own", async () => {
+it("the identity token of docker login is exchanged for an access token", async () => {
   const host = await registry(async (request, response) => {
     const { url = "", headers, method } = request
     if (url === "/token" && method === "POST") {
