@@ -77,7 +77,7 @@ describe.each([
     expect(read("worker1", "shop_db-data", "mark")).toBe("kept")
   })
 
-  it("its docker context has its servers, and leads to both managers", async () => {
+  it("its docker context has its servers, and the addresses of both managers", async () => {
     const env = { DOCKER_CONFIG: await unpacked(release, "context"), DOCKER_CONTEXT: "drydock" }
     const servers = serversIn(JSON.parse(readFileSync(contextFile(env, "drydock"), "utf8")))
     expect(servers.map(({ name, role }) => `${name} ${role}`)).toEqual([

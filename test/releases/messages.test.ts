@@ -135,7 +135,7 @@ async function listen(
 describe("a node of a later release that speaks another protocol", () => {
   const hello = { "x-drydock-instance": instanceId, "x-drydock-release": "9.1.0" }
 
-  it("refuses a link, and the reason names both releases and the way out", async () => {
+  it("refuses a link, and the reason names both releases and the fix", async () => {
     const root = await newRoot()
     const node = await start(root)
     node.links.setAddress("m2", await listen(root, "drydock.9", hello))
@@ -160,7 +160,7 @@ describe("a node of a later release that speaks another protocol", () => {
 })
 
 describe.each(releases)("a node of %s", (release) => {
-  it("is understood, whatever it says", () => {
+  it("has all its recorded messages understood", () => {
     for (const name of Object.keys(messagesOf(release))) heard(release, name)
     const [admit] = heard(release, "admit")
     expect(admit).toMatchObject({ request: { op: "node.admit", joinId: "attempt-1234567890" } })
@@ -227,7 +227,7 @@ describe("a node of 0.1.0", () => {
     member: 1,
     message: { type: "append", term: 3, prevIndex: 7, prevTerm: 3, commit: 7, entries },
   })
-  it("gets log entries as it has written them itself", () => {
+  it("gets log entries in the format that it writes itself", () => {
     const [heardAppend] = heard("0.1.0", "append")
     const stored =
       heardAppend?.kind === "raft" && heardAppend.message.type === "append" ? heardAppend.message : undefined
@@ -241,7 +241,7 @@ describe("a node of 0.1.0", () => {
     expect(changes(sentEntries[0]?.data)).toEqual(changes(entry.data))
   })
 
-  it("gets a snapshot in its own words, if that is one piece", () => {
+  it("gets a snapshot in its own format, if that fits into one message", () => {
     const record = { op: "put", table: "requests", object: { ID: "r1", Body: null, ...meta } } as const
     const data = Buffer.concat([Buffer.alloc(8, 1), encodeChangeSet([record])])
     const configuration = { voters: [1], outgoing: [], learners: [], joining: [], demoted: [], removed: [] }
@@ -273,13 +273,13 @@ describe("a node of 0.1.0", () => {
     expect(dialectOf("0.8.0")).toBeUndefined()
   })
 
-  it("is not sent entries with what it cannot hold: it would end over them, or lose them", () => {
+  it("is not sent entries that it cannot store, which it would crash on or lose", () => {
     const attachment = { ID: "c1", NodeID: "n1", Names: ["db"], NetworksAttachments: [], ...meta }
     const data = encodeChangeSet([{ op: "put", table: "attachments", object: attachment }])
     expect(dialectOf("0.1.0")?.send(append([entryOf(data)]))).toMatch(/standalone containers/)
   })
 
-  it("keeps entries as they are that say the same in both", () => {
+  it("gets entries unchanged that are the same in both formats", () => {
     const text = encodeChangeSet([{ op: "delete", table: "tasks", id: "t1" }])
     const entries = [entryOf(text), { index: 9, term: 3, kind: "configuration" as const, data: Buffer.from("{}") }]
     expect(dialectOf("0.1.0")?.send(append(entries))).toEqual([append(entries)])
@@ -288,7 +288,7 @@ describe("a node of 0.1.0", () => {
   const session = "s1"
   const say = (dialect: Dialect | undefined, message: AgentMessage) => dialect?.send({ kind: "agent", message })
 
-  it("hears nothing from an agent that its leader does not know: it would close the link", () => {
+  it("is not sent agent messages that it does not know as leader: it would close the link", () => {
     const dialect = dialectOf("0.1.0")
     expect(say(dialect, { type: "draining", session, tasks: ["t1"] })).toEqual([])
     expect(say(dialect, { type: "attachments", session, batch: 1, put: [], drop: [] })).toEqual([])
@@ -298,7 +298,7 @@ describe("a node of 0.1.0", () => {
     expect(dialect?.receive({ kind: "dispatch", message: ack })).toMatchObject([{ message: ack }])
   })
 
-  it("tells of published ports as leader, between its assignments, whose numbers it keeps", () => {
+  it("as leader has its routes translated into assignments, and keeps its own sequence numbers", () => {
     const dialect = dialectOf("0.1.0")
     expect(heard("0.1.0", "assignments", dialect)).toMatchObject([{ message: { sequence: 1, complete: true } }])
     expect(heard("0.1.0", "routes", dialect)).toMatchObject([
@@ -325,7 +325,7 @@ describe("a node of 0.1.0", () => {
     expect(say(dialect, { type: "assigned", session, sequence: 3 })).toMatchObject([{ message: { sequence: 2 } }])
   })
 
-  it("is told of published ports as agent in a message of its own, whenever they change", () => {
+  it("as agent gets published ports in a separate message, whenever they change", () => {
     const dialect = dialectOf("0.1.0")
     const networks = { leave: [], drop: [], put: routesIn(heard("0.1.0", "assignments", dialect), dialect) }
     const message = {

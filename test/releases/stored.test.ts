@@ -57,7 +57,7 @@ const lasting = (object: object): object =>
 describe.each(releases)("what a cluster of $release has stored", ({ release, day }) => {
   const now = Date.parse(day)
 
-  it("is whole: managers show what that release showed, and go on from there, in the same files", async () => {
+  it("is intact: managers show the same objects, and accept new writes in the same files", async () => {
     await unpack(release, folder)
     const folders = ["manager1", "manager2"].map((name) => join(folder, name))
     const shown: ReadonlyArray<Shown> = JSON.parse(readFileSync(`test/releases/${release}/inspect.json`, "utf8"))
