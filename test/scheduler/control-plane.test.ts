@@ -28,7 +28,7 @@ describe("the control plane", () => {
     }
   })
 
-  it("wants another cycle while a loop has not seen what a later one wrote, and none after that", () => {
+  it("requests another cycle until every loop has seen the writes of later loops", () => {
     const store = new ClusterStore()
     const plane = new ControlPlane({ random: new Random(1) })
     const tx = store.begin(0)

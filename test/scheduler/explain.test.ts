@@ -131,7 +131,7 @@ describe("the explanation of a pending task", () => {
 })
 
 describe("the explanation of a placed task", () => {
-  it("tells that no node has fewer tasks, the task itself not counted", () => {
+  it("says that no node has fewer tasks, not counting the task itself", () => {
     const world = new World()
     world.nodes(3)
     const id = world.create("web", replicas(3))
@@ -144,7 +144,7 @@ describe("the explanation of a placed task", () => {
     expect(NearestChange).toBeUndefined()
   })
 
-  it("tells when another node would be chosen today", () => {
+  it("says when another node would be chosen now", () => {
     const world = new World()
     world.node("node1")
     const id = world.create("web", replicas(2))
@@ -155,7 +155,7 @@ describe("the explanation of a placed task", () => {
     )
   })
 
-  it("of a global service speaks of its node alone", () => {
+  it("of a global service lists only its own node", () => {
     const world = new World()
     world.nodes(2)
     const id = world.create("g", globally)
@@ -166,7 +166,7 @@ describe("the explanation of a placed task", () => {
 })
 
 describe("capacity", () => {
-  it("is what nodes have, and what tasks that have not ended reserve", () => {
+  it("lists each node's resources, and the reservations of its unfinished tasks", () => {
     const world = new World()
     world.node("node1", { cpus: 4 })
     world.create("web", wanting(1.5, {}, 2))
@@ -187,7 +187,7 @@ describe("capacity", () => {
     expect(world.tasks(id).filter((task) => task.NodeID !== undefined)).toHaveLength(1 + room.Fit)
   })
 
-  it("is unlimited where nothing that the service takes up can run out", () => {
+  it("is unlimited for a service that reserves nothing", () => {
     const world = new World()
     world.nodes(1)
     const id = world.create("web")

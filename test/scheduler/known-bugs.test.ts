@@ -26,7 +26,7 @@ describe("known bugs of the real thing", () => {
     expect(world.running(id).some((task) => task.NodeID === "node3")).toBe(false)
   })
 
-  it("moby#43081: a rollback leaves tasks of the old spec alone that run", () => {
+  it("moby#43081: a rollback does not replace running tasks of the old spec", () => {
     const world = new World()
     world.nodes(3)
     world.behaviours.set("bad", { exit: { after: 200, code: 1 } })
@@ -79,7 +79,7 @@ describe("known bugs of the real thing", () => {
         }
       })
 
-    it("when tasks are replaced, though what was in their place stays as history", () => {
+    it("when tasks are replaced, although the old ones stay in the task history", () => {
       const world = small()
       const id = create(world, "web", 6, 8080)
       for (let round = 0; round < 15; round++) {
@@ -132,7 +132,7 @@ describe("known bugs of the real thing", () => {
     }
   })
 
-  it("docker/cli#5299: one-shot services come to rest, as jobs and under the restart conditions none and on-failure", () => {
+  it("docker/cli#5299: one-shot services complete, as jobs and under the restart conditions none and on-failure", () => {
     const world = new World()
     world.nodes(2)
     world.behaviours.set("once", { exit: { after: 500, code: 0 } })
@@ -164,7 +164,7 @@ describe("known bugs of the real thing", () => {
     expect(world.nextWake).toBeUndefined()
   })
 
-  it("moby#37165: a change of leader restarts no task, while nodes are unknown neither", () => {
+  it("moby#37165: a change of leader restarts no task, even while nodes are unknown", () => {
     const world = new World()
     world.nodes(3)
     const id = world.create("web", replicas(6))

@@ -74,7 +74,7 @@ describe("a change of leader by itself starts and stops no task", () => {
     )
   })
 
-  it("however often it happens, the cluster comes to the same in the end", () => {
+  it("the cluster reaches the same final state, however often the leader changes", () => {
     fc.assert(
       fc.property(fc.array(waits, { maxLength: 10 }), (moments) => {
         const world = busyWorld()

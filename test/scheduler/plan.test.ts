@@ -72,7 +72,7 @@ describe("a plan", () => {
     expect(turns).toBeLessThan(1_000)
   })
 
-  it("of a rolling update tells which tasks restart, one after the other, with the delays between", () => {
+  it("of a rolling update lists the tasks that restart, in order, with the delays between", () => {
     const world = new World()
     world.nodes(2)
     const id = world.create("web", { ...replicas(3), UpdateConfig: { Parallelism: 1, Delay: ms(10_000) } })
@@ -128,7 +128,7 @@ describe("a plan", () => {
     expect(world.running(id)).toHaveLength(3)
   })
 
-  it("does not count what waited before", () => {
+  it("does not list tasks that were already pending as unplaced", () => {
     const world = new World()
     world.nodes(1)
     world.create("homeless", {
@@ -139,7 +139,7 @@ describe("a plan", () => {
     expect(plan(world, image(id, "app:2")).Unplaced).toEqual([])
   })
 
-  it("of scaling down, and of a removal, tells which tasks stop", () => {
+  it("of scaling down, and of a removal, lists the tasks that stop", () => {
     const world = new World()
     world.nodes(2)
     const id = world.create("web", replicas(4))
@@ -223,7 +223,7 @@ describe("rebalancing", () => {
     expect(world.service(id).Spec).toEqual(spec)
   })
 
-  it("costs so much a task of the service, not so much a move and task", () => {
+  it("takes work in proportion to the number of tasks, not to moves times tasks", () => {
     const world = new World()
     world.nodes(8, { cpus: 1_000 })
     const id = world.create("web", replicas(400))

@@ -244,7 +244,7 @@ class Run {
 }
 
 describe("whatever happens to services and nodes", () => {
-  it("states go on, slots hold one wanted task, reservations fit, addresses differ; and in quiet all runs that should", () => {
+  it("states only advance, slots have one desired task, reservations fit, addresses are unique, and services converge", () => {
     fc.assert(
       fc.property(fc.array(op, { minLength: 1, maxLength: 30 }), (ops) => {
         const run = new Run()

@@ -13,7 +13,7 @@ import {
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 
 describe("the heap", () => {
-  it("gives its items in order, whenever they came", () => {
+  it("pops its items in order, for any sequence of pushes and pops", () => {
     fc.assert(
       fc.property(fc.array(fc.option(fc.integer(), { nil: undefined })), (steps) => {
         const heap = new Heap<number>((a, b) => a < b)
@@ -34,7 +34,7 @@ describe("the heap", () => {
 })
 
 describe("timers", () => {
-  it("go off once, at their last setting, in order", () => {
+  it("fire once, in order, at the time that was set last", () => {
     const timers = new Timers()
     timers.set("a", 30)
     timers.set("b", 10)
@@ -62,12 +62,15 @@ describe("addresses", () => {
     )
   })
 
-  it.each(["", "1.2.3", "1.2.3.4.5", "1.2.3.256", "01.2.3.4", "a.b.c.d", "::1"])("%j is none", (text) => {
-    expect(parseIpv4(text)).toBeUndefined()
-    expect(parseSubnet(`${text}/24`)).toBeUndefined()
-  })
+  it.each(["", "1.2.3", "1.2.3.4.5", "1.2.3.256", "01.2.3.4", "a.b.c.d", "::1"])(
+    "%j is not an IPv4 address",
+    (text) => {
+      expect(parseIpv4(text)).toBeUndefined()
+      expect(parseSubnet(`${text}/24`)).toBeUndefined()
+    },
+  )
 
-  it.each(["10.0.0.0", "10.0.0.0/33", "10.0.0.0/", "10.0.0.0/8/8", "10.0.0.0/x"])("%j is no subnet", (text) => {
+  it.each(["10.0.0.0", "10.0.0.0/33", "10.0.0.0/", "10.0.0.0/8/8", "10.0.0.0/x"])("%j is not a subnet", (text) => {
     expect(parseSubnet(text)).toBeUndefined()
   })
 
@@ -82,7 +85,7 @@ describe("addresses", () => {
   })
 })
 
-describe("specs say the same", () => {
+describe("the equivalence of specs", () => {
   it.each([
     [{ a: 1, b: { c: [1, 2] } }, { b: { c: [1, 2] }, a: 1 }, true],
     [{ a: 1 }, { a: 2 }, false],

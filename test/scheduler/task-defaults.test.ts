@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { replicas, World } from "./world.ts"
 
-it("new tasks get the swarm's default log driver where their spec names none; those that are there keep what they have", () => {
+it("new tasks get the swarm's default log driver unless their spec names one, and existing tasks are unchanged", () => {
   const world = new World()
   world.nodes(1)
   const before = world.create("before", replicas(1))

@@ -59,7 +59,7 @@ describe("data in local volumes", () => {
     expect(LeftBehind).toEqual([{ Service: "db", Slot: 1, Node: "node2", Volume: "data", Nodes: ["node1"] }])
   })
 
-  it("decides which change is proposed for a task that fits nowhere: one that leaves it its data", () => {
+  it("makes the advice for an unplaceable task name the node that has its data", () => {
     const cluster = new Cluster({ seed: "data", managers: 1, workers: 2 })
     cluster.createService({ Name: "db", TaskTemplate: {}, ...database() })
     cluster.converge()

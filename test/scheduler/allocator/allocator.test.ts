@@ -6,7 +6,7 @@ import { replicas, World } from "../world.ts"
 const subnet = (world: World, id: string) => world.store.get("networks", id)?.Allocation?.IPAM.Config?.[0]?.Subnet
 
 describe("networks", () => {
-  it("get the next free /24 and the next number, ingress first", () => {
+  it("get the next free /24 and the next VNI, ingress first", () => {
     const world = new World()
     world.network("front")
     world.network("back")
@@ -21,7 +21,7 @@ describe("networks", () => {
     })
   })
 
-  it("have subnets of the size that was chosen with the pools; without pools it changes nothing", () => {
+  it("get the configured subnet size, which is ignored without an address pool", () => {
     const subnetWith = (addressing: {
       readonly DefaultAddrPool: ReadonlyArray<string>
       readonly SubnetSize: number
@@ -47,7 +47,7 @@ describe("networks", () => {
     expect(subnet(world, "overlapping")).toBeUndefined()
   })
 
-  it("give addresses of the range they ask for, its first to the gateway, and all of them; the other subnets are taken too", () => {
+  it("allocate addresses from their IP range, the first to the gateway, and reserve all their subnets", () => {
     const world = new World()
     world.node("node1")
     const create = (ID: string, ...Config: ReadonlyArray<IpamConfig>) =>
@@ -70,7 +70,7 @@ describe("networks", () => {
     expect(["pair", "single"].map((id) => configs(id)?.[0]?.Gateway)).toEqual(["10.56.0.0", "10.57.0.5"])
   })
 
-  it("get the number they ask for, if it is one and no other has it", () => {
+  it("get the VNI that they request, if it is valid and free", () => {
     const world = new World()
     const numbers = ["5000,5001", "5000", "x", "20000000", "0"].map((ids, i) => {
       const Options = { "com.docker.network.driver.overlay.vxlanid_list": ids }
@@ -81,7 +81,7 @@ describe("networks", () => {
     expect(numbers).toEqual([5000, undefined, undefined, undefined, 4097])
   })
 
-  it("with IPv6 give everybody there the address at the same place in both subnets", () => {
+  it("with IPv6 give a task the same offset in both subnets", () => {
     const world = new World()
     world.node("node1")
     const create = (ID: string, Subnet?: string) =>
@@ -109,7 +109,7 @@ describe("networks", () => {
     expect(addresses("small")).toEqual(["10.0.3.3/24"])
   })
 
-  it("give back what they had", () => {
+  it("release their subnet when they are removed", () => {
     const world = new World()
     world.network("front")
     world.network("back")
@@ -120,7 +120,7 @@ describe("networks", () => {
     expect(subnet(world, "third")).toBe("10.0.3.0/24")
   })
 
-  it("keep their own under a new leader", () => {
+  it("keep their subnet under a new leader", () => {
     const world = new World()
     world.network("front")
     world.changeLeader()
@@ -130,7 +130,7 @@ describe("networks", () => {
 })
 
 describe("addresses", () => {
-  it("are one virtual IP a network and one a task", () => {
+  it("are allocated on each network: one virtual IP for the service, and one address per task", () => {
     const world = new World()
     world.nodes(1)
     world.network("front")
@@ -159,7 +159,7 @@ describe("addresses", () => {
     ])
   })
 
-  it("are none of the service's own under dnsrr, and none at all without networks", () => {
+  it("include no virtual IP under dnsrr, and none at all without networks", () => {
     const world = new World()
     world.nodes(1)
     world.network("front")
@@ -174,7 +174,7 @@ describe("addresses", () => {
     expect(world.tasks(plain)[0]?.NetworksAttachments).toBeUndefined()
   })
 
-  it("are waited for: a task stays new, and says why, while its network has no subnet", () => {
+  it("are not allocated while the network has no subnet: the task stays new, and says why", () => {
     const world = new World()
     world.nodes(1)
     world.network("overlapping", "10.0.0.0/16")
@@ -191,7 +191,7 @@ describe("addresses", () => {
     expect(world.service(id).Endpoint.VirtualIPs).toEqual([{ NetworkID: "overlapping", Addr: "10.0.0.2/16" }])
   })
 
-  it("are given again once a small network is full and its tasks have ended", () => {
+  it("of a full network are reused once its tasks have ended", () => {
     const world = new World()
     world.nodes(1)
     world.network("tiny", "10.9.0.0/29")
@@ -211,7 +211,7 @@ describe("addresses", () => {
     expect(world.running(other)).toHaveLength(1)
   })
 
-  it("are one for each node in each network on which it runs tasks, free again when the last one has ended", () => {
+  it("are allocated to a node on each network where it runs tasks, and released when the last task ends", () => {
     const world = new World()
     world.nodes(2)
     const [first = "", second = ""] = [...world.store.all("nodes")].map(({ ID }) => ID)
@@ -234,7 +234,7 @@ describe("addresses", () => {
     expect([own(first), own(second)]).toEqual([[], []])
   })
 
-  it("are one for each node in the ingress network, with or without tasks, until half of them are taken", () => {
+  it("on the ingress network go to every node, with or without tasks, until half of them are taken", () => {
     const world = new World()
     world.nodes(200)
     const given = [...world.store.all("nodes")].flatMap(({ Attachments = [] }) => Attachments)
@@ -242,7 +242,7 @@ describe("addresses", () => {
     expect(new Set(given.map(({ Addresses }) => Addresses[0])).size).toBe(126)
   })
 
-  it("that a node lacks are those of the task that came last: it is rejected, the others run", () => {
+  it("that run out for a node get its tasks rejected, while the others run", () => {
     const world = new World()
     world.nodes(2)
     world.network("tiny", "10.9.0.0/29")
@@ -258,30 +258,35 @@ describe("addresses", () => {
     )
   })
 
-  it.each([[["a"]], [["a", "b"]]])("are waited for quietly when %j has too few for tasks and their nodes", (names) => {
-    const world = new World()
-    world.nodes(40)
-    for (const [at, name] of names.entries()) world.network(name, `10.9.${at}.0/28`)
-    const TaskTemplate = { ContainerSpec: { Image: "app:1" }, Networks: names.map((Target) => ({ Target })) }
-    const ids = ["api", "web"].map((name) => world.create(name, { ...replicas(name === "web" ? 30 : 0), TaskTemplate }))
-    const tasks = () => [...world.store.all("tasks")]
-    world.run(30_000)
-    const settled = tasks()
-    // Eleven addresses are left for tasks and nodes. Five tasks give theirs to a node, and one finds the last useless.
-    expect(settled.filter(({ Status }) => Status.State === "rejected")).toHaveLength(6)
-    world.run(60_000)
-    expect(tasks()).toEqual(settled)
-    const reasons = tasks().flatMap(({ Status }) => (Status.State === "new" ? [Status.Err] : []))
-    expect(new Set(reasons)).toEqual(new Set(["network a has no free address in 10.9.0.0/28"]))
+  it.each([[["a"]], [["a", "b"]]])(
+    "that run out on %j for tasks and their nodes leave tasks waiting, without a restart loop",
+    (names) => {
+      const world = new World()
+      world.nodes(40)
+      for (const [at, name] of names.entries()) world.network(name, `10.9.${at}.0/28`)
+      const TaskTemplate = { ContainerSpec: { Image: "app:1" }, Networks: names.map((Target) => ({ Target })) }
+      const ids = ["api", "web"].map((name) =>
+        world.create(name, { ...replicas(name === "web" ? 30 : 0), TaskTemplate }),
+      )
+      const tasks = () => [...world.store.all("tasks")]
+      world.run(30_000)
+      const settled = tasks()
+      // Eleven addresses are left for tasks and nodes. Five tasks give theirs to a node, and one finds the last useless.
+      expect(settled.filter(({ Status }) => Status.State === "rejected")).toHaveLength(6)
+      world.run(60_000)
+      expect(tasks()).toEqual(settled)
+      const reasons = tasks().flatMap(({ Status }) => (Status.State === "new" ? [Status.Err] : []))
+      expect(new Set(reasons)).toEqual(new Set(["network a has no free address in 10.9.0.0/28"]))
 
-    const [api = "", web = ""] = ids
-    world.remove(web)
-    world.scale(api, 6)
-    world.run(60_000)
-    expect(world.running(api)).toHaveLength(6)
-  })
+      const [api = "", web = ""] = ids
+      world.remove(web)
+      world.scale(api, 6)
+      world.run(60_000)
+      expect(world.running(api)).toHaveLength(6)
+    },
+  )
 
-  it("are given to the last, if another service's task runs on a node that has its own", () => {
+  it("are used up to the last one by a task whose node already has an address", () => {
     const world = new World()
     world.nodes(2)
     world.network("a", "10.9.0.0/29")
@@ -298,7 +303,7 @@ describe("addresses", () => {
     expect(world.running(web)).toHaveLength(2)
   })
 
-  it("are waited for when a network that the task's version of the spec names is gone: nothing runs without it", () => {
+  it("are not allocated if a network in the task's spec was removed: the task stays new", () => {
     const world = new World()
     world.nodes(1)
     world.network("old")
@@ -321,7 +326,7 @@ describe("addresses", () => {
     })
   })
 
-  it("are none in a network of another driver, on which the tasks are all the same", () => {
+  it("are not allocated on a network of another driver, to which tasks are still attached", () => {
     const world = new World()
     world.nodes(1)
     world.network("plain", undefined, { Driver: "bridge" })
@@ -351,7 +356,7 @@ describe("published ports", () => {
   const publishing = (...Ports: ReadonlyArray<object>) => ({ EndpointSpec: { Ports } })
   const published = (world: World, id: string) => world.service(id).Endpoint.Ports?.map((port) => port.PublishedPort)
 
-  it("left open come from 30000 up, for each protocol on its own", () => {
+  it("without a number are allocated from 30000 up, separately for each protocol", () => {
     const world = new World()
     const a = world.create("a", publishing({ TargetPort: 80 }, { TargetPort: 53, Protocol: "udp" }, { TargetPort: 81 }))
     const b = world.create("b", publishing({ TargetPort: 80 }))
@@ -370,13 +375,13 @@ describe("published ports", () => {
     expect(published(world, b)).toEqual([30_000])
   })
 
-  it("step aside for numbers that are asked for", () => {
+  it("without a number skip the numbers that are requested", () => {
     const world = new World()
     const a = world.create("a", publishing({ TargetPort: 80, PublishedPort: 30_000 }, { TargetPort: 81 }))
     expect(published(world, a)).toEqual([30_000, 30_001])
   })
 
-  it("in host mode are the task's business", () => {
+  it("in host mode get neither an allocated number nor a virtual IP", () => {
     const world = new World()
     world.nodes(1)
     const a = world.create("a", publishing({ TargetPort: 80, PublishMode: "host" }))
@@ -410,7 +415,7 @@ describe("published ports", () => {
     ).toBeUndefined()
   })
 
-  it("in host mode do not conflict with each other, and open ones with nothing", () => {
+  it("in host mode do not conflict with each other, and those without a number conflict with nothing", () => {
     const world = new World()
     world.create("a", publishing({ TargetPort: 80, PublishedPort: 80, PublishMode: "host" }))
     world.create("b", publishing({ TargetPort: 80 }))

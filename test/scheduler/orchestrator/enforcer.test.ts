@@ -79,7 +79,7 @@ describe("the constraint enforcer", () => {
     expect(world.running(id)).toHaveLength(3)
   })
 
-  it("does not look at what a node's state alone changes", () => {
+  it("ignores a change of only a node's state", () => {
     const [world, id] = ssdWorld()
     const before = world.tasks(id)
     world.changeNode("a", (node) => ({ ...node, Status: { ...node.Status, State: "unknown" } }))

@@ -129,7 +129,7 @@ describe("a global service", () => {
     expect(nodesOf(world, id)).toEqual(["a", "b"])
   })
 
-  it("says bare what keeps a task pending on its node, and runs it when there is room", () => {
+  it("reports why a task is pending without the prefix 'no suitable node', and runs it when there is room", () => {
     const world = new World()
     world.node("small", { cpus: 1 })
     const id = world.create("agent", {
@@ -185,7 +185,7 @@ describe("a global service", () => {
     ])
   })
 
-  it("gets no task from an update on a node that was labelled away since it began, and one when the node is fit again", () => {
+  it("gets no new task on a node that stops meeting its constraints during an update, until it meets them again", () => {
     const world = new World()
     world.nodes(3)
     world.behaviours.set("app:2", { prepare: 1_000 })

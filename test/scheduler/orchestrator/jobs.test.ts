@@ -21,7 +21,7 @@ const failing = (MaxAttempts: number): ServiceSpec["TaskTemplate"] => ({
 const completed = (world: World, id: string) => world.tasks(id).filter((t) => t.Status.State === "complete")
 
 describe("a replicated job", () => {
-  it("completes so many tasks in slots that count from 0, no more at once than it may, each desired complete", () => {
+  it("runs its completions in slots from 0, at most MaxConcurrent at once, with the desired state complete", () => {
     const w = world()
     const id = w.create("job", { ...job(5, 2), TaskTemplate: work })
     expect(w.tasks(id).map((t) => [t.Slot, t.DesiredState])).toEqual([
@@ -51,7 +51,7 @@ describe("a replicated job", () => {
     expect((second ?? 0) - (first ?? 0)).toBeGreaterThanOrEqual(500)
   })
 
-  it("does without a slot whose attempts are used up, and says so by never completing", () => {
+  it("gives up a slot whose restart attempts are used up, and never completes", () => {
     const w = world()
     const id = w.create("job", { ...job(2), TaskTemplate: failing(2) })
     w.run(60_000)
@@ -74,7 +74,7 @@ describe("a replicated job", () => {
     expect(w.tasks(id).map((t) => t.Status.State)).toEqual(["failed", "failed"])
   })
 
-  it("runs anew with every update: what was under way goes, what had ended stays as history", () => {
+  it("runs again after every update: unfinished tasks are removed, and finished ones stay as history", () => {
     const w = world()
     const id = w.create("job", { ...job(3, 2), TaskTemplate: work })
     w.run(1_500)
@@ -103,7 +103,7 @@ describe("a replicated job", () => {
     expect(w.tasks(id)).toHaveLength(4)
   })
 
-  it("has no rolling update: all that may be under way is replaced at once, and there is no update status", () => {
+  it("has no rolling update: all running tasks are replaced at once, and there is no update status", () => {
     const w = world()
     const id = w.create("job", { ...job(4), TaskTemplate: { ContainerSpec: { Image: "long" } } })
     w.run(1_000)
@@ -114,7 +114,7 @@ describe("a replicated job", () => {
     expect(w.service(id).UpdateStatus).toBeUndefined()
   })
 
-  it("does the tasks of a lost node again elsewhere, but not those that completed there", () => {
+  it("reruns the unfinished tasks of a lost node elsewhere, but no completed ones", () => {
     const w = world()
     const id = w.create("job", { ...job(4), TaskTemplate: work })
     w.run(700)
@@ -150,7 +150,7 @@ describe("a replicated job", () => {
 })
 
 describe("a global job", () => {
-  it("completes one task on every node that is there and may have it", () => {
+  it("completes one task on every active node that meets its constraints", () => {
     const w = world()
     w.node("node3", { labels: { zone: "b" } })
     w.node("node4")
@@ -162,7 +162,7 @@ describe("a global job", () => {
     expect(w.tasks(id).map((t) => t.DesiredState)).toEqual(["complete", "complete"])
   })
 
-  it("has no part for a node that joins later, until it runs again", () => {
+  it("does not run on a node that joins later, until its next run", () => {
     const w = world()
     const id = w.create("gjob", { ...globallyOnce, TaskTemplate: work })
     w.run(5_000)
@@ -190,7 +190,7 @@ describe("a global job", () => {
     expect(completed(w, id)).toHaveLength(2)
   })
 
-  it("tries again on the node where it failed, as often as it may", () => {
+  it("retries on the node where it failed, up to its maximum attempts", () => {
     const w = world()
     const id = w.create("gjob", { ...globallyOnce, TaskTemplate: failing(2) })
     w.run(60_000)

@@ -180,7 +180,7 @@ describe("a task that no other node can replace", () => {
   })
 })
 
-it("a new leader takes the traffic that a leader of an earlier release would have had to", () => {
+it("a new leader withdraws a lost task's traffic where a leader of an earlier release has left it", () => {
   const world = new LostWorld(withVolume).after(40)
   const task = world.store.get("tasks", world.taskId)
   if (task === undefined) throw new Error("the task is gone")

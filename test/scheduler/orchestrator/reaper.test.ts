@@ -55,7 +55,7 @@ describe("task history", () => {
     expect(world.tasks(id)).toHaveLength(7)
   })
 
-  it("does not count what is still to stop among the tasks from which attempts are counted", () => {
+  it("keeps enough failed tasks to count restart attempts while an old task has yet to stop", () => {
     const world = new World()
     world.nodes(2)
     world.behaviours.set("bad", { reject: "No such image: bad" })
@@ -70,7 +70,7 @@ describe("task history", () => {
     expect(made).toHaveLength(3)
   })
 
-  it("does not count the old task either, which stays until an update's new one runs", () => {
+  it("keeps enough failed tasks to count restart attempts while a start-first update keeps the old task", () => {
     const world = new World()
     world.nodes(2)
     world.behaviours.set("bad", { reject: "No such image: bad" })

@@ -33,7 +33,7 @@ describe("a replicated service", () => {
     expect(world.running(id).map((t) => t.Slot)).toEqual([1, 2, 3, 4])
   })
 
-  it("is scaled down on the nodes that have most of it, and the slots vanish with their history", () => {
+  it("is scaled down on the nodes with most of its tasks, and the removed slots lose their history", () => {
     const world = new World()
     world.nodes(1)
     const id = world.create("web", replicas(3))
@@ -66,7 +66,7 @@ describe("a replicated service", () => {
     expect(world.tasks(id).map((t) => t.Slot)).toEqual([1, 1])
   })
 
-  it("loses tasks that do not run before those that do", () => {
+  it("removes pending tasks before running ones when it is scaled down", () => {
     const world = new World()
     world.node("node1", { cpus: 2 })
     const id = world.create("web", {

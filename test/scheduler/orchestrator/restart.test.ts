@@ -90,7 +90,7 @@ describe("the restart policy", () => {
     expect(slow.times(other, "running").length).toBeGreaterThan(15)
   })
 
-  it("counts anew after the spec changed", () => {
+  it("resets the count of attempts when the spec changes", () => {
     const world = crashWorld()
     const id = world.create("web", crashing({ Delay: ms(100), MaxAttempts: 1 }))
     world.run(20_000)
@@ -153,7 +153,7 @@ describe("tasks of a lost node", () => {
     expect(world.running(id).map((t) => t.NodeID)).toEqual(["node2", "node2"])
   })
 
-  it("are started at most a minute after, when the old one does not stop", () => {
+  it("are replaced after at most a minute if the old task does not stop", () => {
     const world = new World()
     world.nodes(2)
     world.behaviours.set("app:1", { stop: 1e9 })

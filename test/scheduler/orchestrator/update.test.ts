@@ -27,7 +27,7 @@ function deployed(count: number, config: Partial<UpdateConfig> = {}, more: Parti
 const versions = (world: World, id: string) => world.running(id).map((t) => t.SpecVersion.Index)
 
 describe("a rolling update", () => {
-  it("replaces one slot at a time, the new task starting when the old one has stopped, and watches on before it is complete", () => {
+  it("replaces one slot at a time, stop-first, and completes after its monitoring period", () => {
     const [world, id] = deployed(3)
     world.image(id, "app:2")
     expect(world.service(id).UpdateStatus).toMatchObject({ State: "updating", Message: "update in progress" })
@@ -86,7 +86,7 @@ describe("a rolling update", () => {
     expect(world.times(id, "running", 1_001).map((at) => at + 1)).toEqual(times)
   })
 
-  it("watches longer than its delay", () => {
+  it("extends its monitoring period beyond its delay", () => {
     const [world, id] = deployed(1, { Delay: ms(6_000) })
     world.image(id, "app:2")
     // up at 200 ms, delayed until 6.2 s, watched for 7 s more
@@ -96,7 +96,7 @@ describe("a rolling update", () => {
     expect(world.service(id).UpdateStatus?.State).toBe("completed")
   })
 
-  it("leaves tasks alone when only labels, the number of replicas or the order of work change", () => {
+  it("leaves tasks alone when only labels or the update config change", () => {
     const [world, id] = deployed(2)
     const before = world.tasks(id)
     world.update(id, (s) => ({ ...s, Labels: { tier: "front" }, UpdateConfig: { Parallelism: 2 } }))
@@ -128,7 +128,7 @@ describe("a rolling update", () => {
     expect(versions(world, id)).toEqual([3])
   })
 
-  it("does not touch tasks that are right already when a spec comes back", () => {
+  it("keeps tasks that already match when an earlier spec is applied again", () => {
     const [world, id] = deployed(3)
     world.image(id, "app:2")
     world.run(150)
@@ -137,7 +137,7 @@ describe("a rolling update", () => {
     expect(world.running(id).map((t) => t.SpecVersion.Index)).toEqual([3, 1, 1])
   })
 
-  it("gives way to a newer spec", () => {
+  it("is superseded by a newer spec", () => {
     const [world, id] = deployed(3)
     world.image(id, "app:2")
     world.run(250)
@@ -171,7 +171,7 @@ describe("a rolling update", () => {
     expect([versions(world, id), world.service(id).UpdateStatus?.State]).toEqual([[2, 4], "completed"])
   })
 
-  it("goes on as what it was when it is asked for once more, whoever leads", () => {
+  it("continues unchanged when the same spec is sent again, also under a new leader", () => {
     const [world, id] = deployed(4, { Parallelism: 1 })
     world.image(id, "app:2")
     world.run(300)
@@ -234,7 +234,7 @@ describe("an update whose tasks fail", () => {
     expect(world.service(id).UpdateStatus?.State).toBe("paused")
   })
 
-  it("pauses at the first when tasks never come up", () => {
+  it("pauses at the first slot when tasks never start", () => {
     const [world, id] = deployed(3)
     world.image(id, "missing")
     world.run(10_000)
@@ -252,7 +252,7 @@ describe("an update whose tasks fail", () => {
     expect(world.service(id).UpdateStatus?.State).toBe("completed")
   })
 
-  it("is taken up again when the same spec is given once more, even while its last slots are still on their way", () => {
+  it("resumes when the same spec is sent again, even while its last slots are still updating", () => {
     const [world, id] = deployed(4, { Delay: ms(5_000) })
     world.image(id, "bad")
     world.run(1_000)
@@ -309,7 +309,7 @@ describe("an update whose tasks fail", () => {
     expect(world.service(id).UpdateStatus).toMatchObject({ State: "rollback_completed", Message: "rollback completed" })
   })
 
-  it("ends with one task in a slot, though the new one that was to come first failed and was replaced", () => {
+  it("ends with one task per slot, although a start-first replacement failed and was replaced", () => {
     const [world, id] = deployed(2, { FailureAction: "continue", Order: "start-first" })
     world.image(id, "missing")
     world.run(2_000)
@@ -319,7 +319,7 @@ describe("an update whose tasks fail", () => {
     expect(world.tasks(id).filter((task) => task.DesiredState === "running")).toHaveLength(2)
   })
 
-  it("rolls back slots in which nothing was left, too, though the failed tasks were not to be restarted", () => {
+  it("also rolls back slots that the restart condition none has left empty", () => {
     const [world, id] = deployed(2, { FailureAction: "rollback", MaxFailureRatio: 0.5 })
     const RestartPolicy = { Condition: "none" } as const
     world.update(id, (spec) => ({ ...spec, TaskTemplate: { ContainerSpec: { Image: "missing" }, RestartPolicy } }))
@@ -347,7 +347,7 @@ describe("an update whose tasks fail", () => {
     expect(world.service(id).UpdateStatus?.State).toBe("rollback_completed")
   })
 
-  it("leaves a slot empty when the old task fails as well, if the spec that it went back to restarts nothing", () => {
+  it("leaves a slot empty when the old task fails too, if the restored spec has the restart condition none", () => {
     const never = { ContainerSpec: { Image: "app:1" }, RestartPolicy: { Condition: "none" } } as const
     const config = { FailureAction: "rollback", Order: "start-first" } as const
     const [world, id] = deployed(1, config, { TaskTemplate: never })

@@ -68,7 +68,7 @@ describe("constraints", () => {
     expect(nodeMatches(Result.getOrThrow(parseConstraints([text])), node6)).toBe(expected)
   })
 
-  it("on an address are met by no node that has none, and their opposites by it", () => {
+  it("on node.ip fail with == and hold with != for a node without an address", () => {
     const without = { ...node, Status: { State: "ready" as const } }
     expect(nodeMatches(Result.getOrThrow(parseConstraints(["node.ip == 10.0.0.1"])), without)).toBe(false)
     expect(nodeMatches(Result.getOrThrow(parseConstraints(["node.ip != 10.0.0.1"])), without)).toBe(true)

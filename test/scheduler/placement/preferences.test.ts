@@ -33,7 +33,7 @@ describe("a placement preference", () => {
     expect(counts(world, id, (node) => node)).toEqual({ a1: 3, b1: 1, b2: 1, b3: 1 })
   })
 
-  it("takes nodes without the label for a branch of their own", () => {
+  it("treats nodes without the label as a branch of their own", () => {
     const world = new World()
     world.node("a1", { labels: { zone: "a" } })
     world.node("x1")
@@ -77,7 +77,7 @@ describe("a placement preference", () => {
     expect(counts(world, id, zoneIn(world))).toEqual({ a: 1, b: 2, c: 2 })
   })
 
-  it("goes over several levels, the first first", () => {
+  it("spreads over several levels, in their order", () => {
     const world = new World()
     for (const [zone, racks] of [
       ["a", ["r1"]],
@@ -89,7 +89,7 @@ describe("a placement preference", () => {
     expect(counts(world, id, (node) => node)).toMatchObject({ "a-r1-1": 3, "a-r1-2": 3, "b-r1-1": 1, "b-r1-2": 1 })
   })
 
-  it("may go by a label of the engine, and by nothing else", () => {
+  it("can spread over an engine label, and is ignored for node.hostname", () => {
     const world = new World()
     world.node("ssd", { engineLabels: { disk: "ssd" } })
     for (const id of ["hdd1", "hdd2", "hdd3"]) world.node(id, { engineLabels: { disk: "hdd" } })

@@ -50,7 +50,7 @@ describe("generic resources", () => {
     expect(given(world, id)).toEqual([named("GPU", "b"), undefined])
   })
 
-  it("come back when a task has ended, and are known to be taken after a change of leaders", () => {
+  it("are released when a task ends, and stay reserved after a change of leader", () => {
     const world = new World()
     world.node("node1", { generic: named("GPU", "a", "b") })
     const first = world.create("first", wanting(1, counted("GPU", 1)))
@@ -63,7 +63,7 @@ describe("generic resources", () => {
     expect(given(world, second)).toEqual([named("GPU", "b"), named("GPU", "a")])
   })
 
-  it("that a node no longer has cost it the task", () => {
+  it("that a node no longer offers get their task rejected", () => {
     const world = new World()
     world.node("node1", { generic: named("GPU", "a", "b") })
     const id = world.create("web", wanting(2, counted("GPU", 1)))
@@ -140,7 +140,7 @@ describe("plug-ins that a task needs", () => {
     expect(world.tasks(id)[0]?.NodeID === undefined).toBe(reason !== undefined)
   })
 
-  it("are looked for in vain on nodes without the driver of the task's network", () => {
+  it("include the driver of the task's network", () => {
     const world = new World()
     world.nodes(1, { plugins: engine.filter(({ Type }) => Type !== "Network") })
     world.network("net")

@@ -18,7 +18,7 @@ const reserving = (cpus: number, memory: number, count = 1): Partial<ServiceSpec
 
 const reasons = (world: World, id: string) => [...new Set(world.tasks(id).map((t) => t.Status.Err))]
 
-describe("what keeps a task pending, in Swarm's words", () => {
+describe("the reason that a task is pending, as Swarm words it", () => {
   const cases: ReadonlyArray<[string, (world: World) => void, Partial<ServiceSpec>, string]> = [
     ["without nodes", () => {}, {}, "no suitable node"],
     [
@@ -192,7 +192,7 @@ describe("placement", () => {
     expect(world.running(other)).toHaveLength(1)
   })
 
-  it("gives the room of an ended task to another, though the task is kept", () => {
+  it("releases the reservation of an ended task, although the task stays in the history", () => {
     const world = new World()
     world.node("node1", { cpus: 1 })
     world.behaviours.set("once", { exit: { after: 1_000, code: 0 } })
@@ -210,7 +210,7 @@ describe("placement", () => {
     expect(world.running(second)).toHaveLength(1)
   })
 
-  it("sets aside a pending task that is told to stop", () => {
+  it("shuts down a pending task that is told to stop", () => {
     const world = new World()
     world.nodes(1)
     const id = world.create("web", placed({ Constraints: ["node.id == nobody"] }))
@@ -222,7 +222,7 @@ describe("placement", () => {
     ])
   })
 
-  it("knows after a change of leaders what is taken", () => {
+  it("keeps its reservations after a change of leader", () => {
     const world = new World()
     world.node("node1", { cpus: 2 })
     world.create("web", reserving(1, 0, 2))

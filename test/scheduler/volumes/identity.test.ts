@@ -28,7 +28,7 @@ describe("a volume of the right name is not the data", () => {
     expect(seen()).toEqual(["worker1: restored"])
   })
 
-  it("if it was pruned after the task was assigned, even while no manager can hear of that", () => {
+  it("if it was pruned after the task was assigned, even while its node is cut off from the managers", () => {
     const { cluster, move, prune, seen, use } = database("follow")
     move("worker2")
     const host = cluster.world.host("worker2")

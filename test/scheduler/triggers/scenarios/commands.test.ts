@@ -112,7 +112,7 @@ describe("a job", () => {
     expect(await shop.says("why shop_tick")).toContain("has failed")
   })
 
-  it("that fits on no node runs once a deploy has mended it", async () => {
+  it("that fits on no node runs once a deploy has fixed it", async () => {
     const shop = new JobShop()
     await shop.push({ tick: { ...job(tenth), mem_reservation: "900g" } })
     shop.until("09:12")
