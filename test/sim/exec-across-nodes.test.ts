@@ -45,7 +45,7 @@ it("a host uses what the stats of its containers add up to", async () => {
   })
 })
 
-it("the detach keys leave the command running, which is no success", async () => {
+it("the detach keys leave the command running, and exit with 1", async () => {
   const session = new Session(hosts().follower, ["exec", "-it", "db.2", "sh"], { isTerminal: true })
   session.input.write("\x10\x11")
   expect(await session.ended).toMatchObject({ code: 1, stderr: expect.stringContaining("it is still running") })

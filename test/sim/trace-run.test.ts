@@ -8,7 +8,7 @@ describe("a run", () => {
     expect(first.steps).toBeGreaterThan(1000)
   })
 
-  it("is another one for another seed", () => {
+  it("differs for another seed", () => {
     expect(traceOfSeed("a seed").digest).not.toBe(traceOfSeed("another seed").digest)
   })
 })

@@ -105,7 +105,7 @@ describe("when the leader crashes", () => {
     expect([...cluster.services(old)].sort(byId)).toEqual([...cluster.services()].sort(byId))
   })
 
-  it("requests that came in while nobody led are answered by the next leader", () => {
+  it("requests that arrive while there is no leader are answered by the next one", () => {
     const old = cluster.leader() ?? ""
     const other = ["manager1", "manager2", "manager3"].find((name) => name !== old) ?? ""
     cluster.crash(old)
@@ -120,7 +120,7 @@ describe("when the leader crashes", () => {
     expect(cluster.service("late").Spec.Name).toBe("late")
   })
 
-  it("without a quorum, requests fail in Swarm's words after ten seconds, and what runs goes on running", () => {
+  it("without a quorum, requests fail with Swarm's error after ten seconds, and tasks keep running", () => {
     cluster.deploy(votingApp, "shop")
     cluster.converge()
     const [survivor, ...rest] = ["manager1", "manager2", "manager3"]
@@ -197,7 +197,7 @@ describe("availability", () => {
 })
 
 describe("the library", () => {
-  it("throws what the cluster refuses, with Docker's status and words", () => {
+  it("throws a RequestError with Docker's message when the cluster refuses a request", () => {
     const spec = { Name: "web", TaskTemplate: { ContainerSpec: { Image: "nginx" } } }
     cluster.createService(spec)
     const again = () => cluster.createService(spec)
@@ -205,13 +205,13 @@ describe("the library", () => {
     expect(again).toThrow("name conflicts with an existing object: service web already exists")
   })
 
-  it("says what it waited for, the seed and the last events when that does not come", () => {
+  it("reports the condition, the seed and the last events when a wait times out", () => {
     const waiting = () => cluster.runUntil(() => false, { within: seconds(1), what: "the impossible" })
     expect(waiting).toThrow(TimeoutError)
     expect(waiting).toThrow(/the impossible did not happen within 1000 ms; seed voyage\n.*joined/s)
   })
 
-  it("names the machines there are when asked for one that there is not", () => {
+  it("lists the existing machines when a name is unknown", () => {
     expect(() => cluster.crash("worker9")).toThrow("no machine worker9; there are manager1, manager2")
   })
 
@@ -247,7 +247,7 @@ describe("the tasks of a stack", () => {
   })
 })
 
-describe("what a test asks of a cluster", () => {
+describe("the library's cluster", () => {
   it("counts only what runs: not the tasks of a machine that has just crashed", () => {
     cluster.deploy(votingApp, "shop")
     cluster.converge()
@@ -256,7 +256,7 @@ describe("what a test asks of a cluster", () => {
     expect(cluster.running("shop_vote")).toHaveLength(1)
   })
 
-  it("reaches the managers that can decide while the leader is cut off", () => {
+  it("sends requests to the majority while the leader is cut off", () => {
     cluster.isolate(cluster.leader() ?? "")
     cluster.run(seconds(5))
     expect(cluster.createSecret("key", "value")).not.toBe("")

@@ -65,7 +65,7 @@ it.each<Action>([
   expect(cluster.tasks("t_b").map(({ Status }) => Status.State)).toEqual(["running", "running", "running"])
 })
 
-it("a schedule can do what an operator does, and says so in words", () => {
+it("a schedule can run an operator's commands, and describes each step", () => {
   const { failure, run, steps } = play([
     { do: "join", host: "spare1", role: "worker", wait_ms: 2_000 },
     { do: "drain", host, wait_ms: 100 },

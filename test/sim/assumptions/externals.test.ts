@@ -18,7 +18,7 @@ configs: {conf: {external: true}}
 describe("what a stack calls external", () => {
   const { specs } = readStack({ text }, "shop")
 
-  it("is refused in words where it is not there", () => {
+  it("is refused if it does not exist", () => {
     const cluster = new Cluster({ seed: "externals", managers: 1, workers: 0 })
     expect(() => deploySpecs(specs, (request) => cluster.request(request))).toThrow(StackError)
   })

@@ -123,8 +123,8 @@ function agrees(cluster: Cluster): boolean {
   })
 }
 
-describe("whoever comes, goes, rises and falls, amid crashes and cuts", () => {
-  it("one leads a term, no ID is used twice, and a healed swarm agrees on who it is and runs what it should", () => {
+describe("under random joins, leaves, promotions, demotions, crashes and partitions", () => {
+  it("each term has at most one leader, no ID is reused, and the healed swarm agrees on its members and runs its tasks", () => {
     fc.assert(
       fc.property(fc.nat(1_000_000), fc.array(act, { minLength: 5, maxLength: 40 }), (seed, acts) => {
         const raftLimits = seed % 2 === 0 ? {} : { snapshotInterval_entries: 10, tail_entries: 3 }

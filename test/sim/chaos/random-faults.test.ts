@@ -91,8 +91,8 @@ function runningContainers(cluster: Cluster): ReadonlyArray<string> {
     .sort()
 }
 
-describe("after whatever was done to machines, links, nodes and services", () => {
-  it("a healed cluster runs what its services ask for, no more and no less, and every manager knows the same", () => {
+describe("after random faults and changes to machines, links, nodes and services", () => {
+  it("a healed cluster runs exactly its desired tasks, and all managers have the same store", () => {
     fc.assert(
       fc.property(fc.nat(1_000_000), fc.array(act, { minLength: 5, maxLength: 40 }), (seed, acts) => {
         // Every other story has snapshots all along.

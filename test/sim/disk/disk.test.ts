@@ -16,7 +16,7 @@ function setUp(conditions: Partial<DiskConditions> = {}, seed = 1) {
 }
 
 describe("the disk", () => {
-  it("makes a record durable, and says so, only after an fsync", () => {
+  it("makes a record durable, and acknowledges it, only after an fsync", () => {
     const { queue, medium, told, write } = setUp({ fsync_ms_min: 4, fsync_ms_max: 4 })
     write(1)
     queue.runUntil(3)
@@ -40,7 +40,7 @@ describe("the disk", () => {
     expect(disk.counts).toEqual({ writes: 4, fsyncs: 2, lost: 0 })
   })
 
-  it("a crash loses what is not durable, and nobody is told of it", () => {
+  it("a crash loses the records that are not durable, and never acknowledges them", () => {
     const { queue, medium, told, disk, write } = setUp({ fsync_ms_min: 10, fsync_ms_max: 10 })
     write(1)
     queue.runUntil(10)
@@ -64,7 +64,7 @@ describe("the disk", () => {
     expect(told).toEqual([{ at: 18, record: 2 }])
   })
 
-  it("whatever happens, the medium holds what was told durable, and, torn, at most a prefix of each life's rest", () => {
+  it("a crash keeps all acknowledged records, and with torn writes at most a prefix of the rest", () => {
     const deed = fc.oneof(
       { weight: 5, arbitrary: fc.constant("write" as const) },
       { weight: 3, arbitrary: fc.constant("run" as const) },
@@ -98,7 +98,7 @@ describe("the disk", () => {
     )
   })
 
-  it("whoever crashes when told that one record is durable is told of no other", () => {
+  it("a crash in one record's callback prevents the callbacks of later records", () => {
     const queue = new EventQueue()
     const told: number[] = []
     const medium: number[] = []

@@ -5,7 +5,7 @@ import { storedState } from "../stored-state.ts"
 
 vi.mock("../../../raft/codec/checksum.ts", () => ({ xxh32: () => 0, checksum: () => 0 }))
 
-it("a flipped bit is found out to go unnoticed where nobody looks at checksums", () => {
+it("the damage check finds an undetected flipped bit if checksums are ignored", () => {
   const random = new Random(1)
   const found = Array.from({ length: 100 }, () => {
     try {

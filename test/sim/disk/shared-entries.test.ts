@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
 
-test("managers that follow hold the same objects in memory, and the leader equal ones", () => {
+test("followers share the same objects in memory, and the leader has equal copies", () => {
   const cluster = new Cluster({ seed: 5, managers: 3, workers: 1 })
   cluster.createService({ Name: "web", TaskTemplate: { ContainerSpec: { Image: "nginx" } } })
   cluster.converge()

@@ -69,7 +69,7 @@ const over = (root: Folder) => {
 }
 
 describe("a tree of files", () => {
-  test("does what a plain map does, and what was there before stays as it was", () => {
+  test("behaves like a plain map, and leaves earlier snapshots unchanged", () => {
     fc.assert(
       fc.property(fc.array(fc.array(change, { maxLength: 8 }), { maxLength: 4 }), (layers) => {
         const plain = new Map<string, string | null>()
@@ -86,7 +86,7 @@ describe("a tree of files", () => {
     )
   })
 
-  test("is the sum of its layers, whatever they hide", () => {
+  test("equals the merge of its layers, including their deletions", () => {
     fc.assert(
       fc.property(fc.array(fc.array(change, { maxLength: 8 }), { maxLength: 4 }), (layers) => {
         const roots = [folder()]
@@ -120,7 +120,7 @@ describe("files as processes see them", () => {
     return { tree, files }
   }
 
-  test("links are followed, those that lead in a circle are not", () => {
+  test("symlinks are followed, and a loop is an error", () => {
     const { files } = made()
     files.makeFolder("/data")
     files.write("/data/file", "text")
@@ -177,7 +177,7 @@ describe("files as processes see them", () => {
     expect(files.list("/link")).toEqual([["token", token]])
   })
 
-  test("only root writes where it has not been given leave", () => {
+  test("enforces file permissions for users other than root", () => {
     const { files } = made({ tmp: folder({ mode: 0o777 }), secret: file("", { mode: 0o600 }) })
     const user = files.as({ uid: 1000, gid: 1000 })
     expect(() => user.write("/file", "")).toThrow("Permission denied")

@@ -83,7 +83,7 @@ describe("package managers", () => {
     expect(sh(image, `(${script}) > /dev/null 2>&1; echo $?`)).toBe(`${exitCode}\n`)
   })
 
-  test("fewer than two in a hundred names that Debian lacks are taken", () => {
+  test("fewer than 2% of made-up names are accepted as Debian packages", () => {
     const names = Array.from(
       { length: 5_000 },
       (_, at) => `wrong${[...String(at)].map((digit) => "abcdefghij"[Number(digit)]).join("")}`,

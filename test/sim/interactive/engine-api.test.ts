@@ -49,7 +49,7 @@ async function only(): Promise<string> {
   return expect.unreachable("no container came to run")
 }
 
-test("each machine shows its own containers, and looks into them", async () => {
+test("each machine lists only its own containers, and serves their inspect and logs", async () => {
   const id = await only()
   expect(await running("manager1")).toEqual([])
   const { text } = await ask("GET", `/containers/${id.slice(0, 12)}/json`)
@@ -97,7 +97,7 @@ test("containers that share a network reach each other at localhost, and are rea
   for (const name of ["inside", "outside", "site", "owner"]) await ask("DELETE", `/containers/${name}?force=1`)
 })
 
-test("a registry tells the digest that an image has once it is pulled", async () => {
+test("the registry's digest of an image matches the one that it has after a pull", async () => {
   const { text } = await ask("GET", "/distribution/nginx:alpine/json")
   const { digest } = JSON.parse(text).Descriptor
   await ask("POST", "/images/create?fromImage=nginx&tag=alpine")
@@ -106,13 +106,13 @@ test("a registry tells the digest that an image has once it is pulled", async ()
   expect((await ask("GET", "/distribution/nosuch/image/json")).status).toBe(404)
 })
 
-test("a builder that would run in a container is told which one there is", async () => {
+test("pulling the BuildKit image is refused with the advice to use the default builder", async () => {
   const { status, body } = await ask("POST", "/images/create?fromImage=docker.io%2Fmoby%2Fbuildkit&tag=buildx-stable-1")
   expect(status).toBe(501)
   expect(body).toMatchObject({ message: expect.stringContaining("--builder default") })
 })
 
-test("one that runs is removed by force only", async () => {
+test("a running container is removed only by force", async () => {
   const id = await only()
   expect((await ask("DELETE", `/containers/${id}`)).status).toBe(409)
   expect((await ask("DELETE", `/containers/${id}?force=1`)).status).toBe(204)
@@ -120,7 +120,7 @@ test("one that runs is removed by force only", async () => {
   expect(await only()).not.toBe(id)
 })
 
-test("its engine tells what happened to it", async () => {
+test("the engine reports a container's events", async () => {
   const id = await only()
   await ask("POST", `/containers/${id}/stop?t=1`)
   const filters = encodeURIComponent(JSON.stringify({ container: [id] }))
@@ -130,7 +130,7 @@ test("its engine tells what happened to it", async () => {
   expect(actions).toEqual(["create", "start", "kill", "die", "stop"])
 })
 
-test("a command runs in a container, and what it said and how it ended can be read", async () => {
+test("exec runs a command in a container, and returns its output and exit code", async () => {
   const id = await only()
   const exec = async (...Cmd: ReadonlyArray<string>) => {
     const created = await http(urls.get("worker1") ?? "", "POST", `/containers/${id}/exec`, { body: { Cmd } })
@@ -144,7 +144,7 @@ test("a command runs in a container, and what it said and how it ended can be re
   expect((await ask("POST", "/exec/nosuch/start")).status).toBe(404)
 })
 
-test("a command gets what is typed also when the request's body comes after its head", async () => {
+test("exec gets its input also when the request's body arrives after its headers", async () => {
   const url = new URL(urls.get("worker1") ?? "")
   const Cmd = ["cat"]
   const body = { Cmd, AttachStdin: true, AttachStdout: true }
@@ -163,7 +163,7 @@ test("a command gets what is typed also when the request's body comes after its 
   expect(echo.slice(-6)).toBe("typed\n")
 })
 
-test("whoever is in a container when the machines stop is cut off", async () => {
+test("an attached client is disconnected when the simulation stops", async () => {
   const own = await serveSimulation("a machine that stops")
   const url = new URL((own.hosts.get("worker1") ?? "").replace("tcp:", "http:"))
   const post = (path: string, body?: object) => http(String(url), "POST", path, { body })
@@ -188,7 +188,7 @@ async function run(body: object, name = ""): Promise<string> {
   return Id
 }
 
-test("a container that is made by hand does what it is told, and the swarm does not care", async () => {
+test("a standalone container runs with its settings, and does not affect the swarm's tasks", async () => {
   const HostConfig = { PortBindings: { "80/tcp": [{ HostPort: "8080" }] }, Memory: 64 * 2 ** 20 }
   const Cmd = ["sh", "-c", "echo made; cat /etc/hostname; exit 3"]
   const id = await run({ Image: "busybox", Cmd, HostConfig, Hostname: "mine" }, "byhand")
@@ -208,7 +208,7 @@ test("a container that is made by hand does what it is told, and the swarm does 
   expect(cluster.running("pet")).toHaveLength(1)
 })
 
-test("a container that is made by hand can be paused, renamed, limited and looked into", async () => {
+test("a standalone container can be paused, renamed, limited and inspected", async () => {
   await ask("POST", "/images/create?fromImage=nginx&tag=latest")
   const id = await run({ Image: "nginx" }, "first")
   expect((await ask("POST", "/containers/first/pause")).status).toBe(204)
@@ -242,7 +242,7 @@ test("a paused container is removed by force", async () => {
   expect((await ask("GET", "/containers/frozen/json")).status).toBe(404)
 })
 
-test("images and volumes are listed, and pulled or made by hand", async () => {
+test("images are pulled and inspected, and volumes and disk usage are listed", async () => {
   expect((await ask("POST", "/images/create?fromImage=redis&tag=7")).text).toContain(
     "Downloaded newer image for redis:7",
   )
@@ -272,7 +272,7 @@ const make = async (path: string, body: object, machine = "worker1"): Promise<vo
   expect(status, text).toBe(201)
 }
 
-test("a prune takes the containers that have ended, as far as the filters let it, and none that runs", async () => {
+test("a prune removes the exited containers that match its filters, and no running one", async () => {
   const ended = await only()
   await ask("POST", `/containers/${ended}/kill`)
   expect(await prune("containers", { until: ["1000h"] })).toEqual({ ContainersDeleted: null, SpaceReclaimed: 0 })
@@ -295,7 +295,7 @@ test("a prune takes the containers that have ended, as far as the filters let it
   })
 })
 
-test("a prune takes images that no container is made of, when it is asked for more than those without a name", async () => {
+test("a prune removes unused tagged images only with dangling=false", async () => {
   await prune("images", { dangling: ["false"] })
   await ask("POST", "/images/create?fromImage=redis&tag=7")
   expect(await prune("images")).toEqual({ ImagesDeleted: null, SpaceReclaimed: 0 })
@@ -311,7 +311,7 @@ test("a prune takes images that no container is made of, when it is asked for mo
   expect((await ask("GET", "/images/busybox/json")).status).toBe(200)
 })
 
-test("a prune takes volumes without a name, by level or by wish those with one too, and none that has options", async () => {
+test("a prune removes anonymous volumes, named ones too with all or at API 1.41, and none that has driver options", async () => {
   await make("/volumes/create", { Name: "plain" })
   await make("/volumes/create", { Name: "labelled", Labels: { keep: "1" } })
   await make("/volumes/create", { Name: "elsewhere", DriverOpts: { type: "nfs" } })
@@ -340,7 +340,7 @@ test("a prune on a manager takes the swarm's unused networks and the machine's o
   expect(names).toEqual(["bridge", "docker_gwbridge", "host", "ingress", "none", "used"])
 })
 
-test("a pull is told bit by bit, and a login is taken", async () => {
+test("a pull streams its progress, and a login with credentials succeeds", async () => {
   const pulled = await ask("POST", "/images/create?fromImage=busybox&tag=1.36")
   expect(pulled).toMatchObject({ status: 200, headers: { "transfer-encoding": "chunked" } })
   expect(pulled.text.split("\r\n").filter((line) => line !== "")).toHaveLength(4)

@@ -2,7 +2,7 @@ import { expect, test } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
 import { planFailure } from "../../../sim/interactive/cluster-apis.ts"
 
-test("a fault happens to a machine's containers, by the name of one or of its service", () => {
+test("a fault targets all containers of a machine, or those selected by name, ID or service", () => {
   const cluster = new Cluster({ seed: "faults", managers: 1, workers: 0 })
   for (const [Name, Replicas] of [["web", 2] as const, ["db", 1] as const])
     cluster.createService({
@@ -23,7 +23,7 @@ test("a fault happens to a machine's containers, by the name of one or of its se
   expect(count("we")).toBe("no container we runs there")
 })
 
-test("a machine's engine is away until it recovers: its node gets no tasks, and is ready again afterwards", () => {
+test("engine-down marks a node as down, and recover makes it ready again", () => {
   const cluster = new Cluster({ seed: "engine", managers: 1, workers: 1 })
   const fail = (word: string) => {
     const faults = planFailure(cluster.world, "worker1", word)

@@ -52,7 +52,7 @@ test("Drydock's client, and no other, is told that time is paused", async () => 
   expect([await isTold("Drydock-Client/1"), await isTold("Docker-Client/1")]).toEqual([true, false])
 })
 
-test("it goes on at the speed it had, or at another", async () => {
+test("time resumes at its earlier speed, or at a new one", async () => {
   expect((await time({ Paused: true })).body).toMatchObject({ Speed: 0 })
   expect((await time({ Paused: false })).body).toMatchObject({ Paused: false, Speed: 1 })
   expect((await time({ Paused: true })).body).toMatchObject({ Speed: 0 })
@@ -61,7 +61,7 @@ test("it goes on at the speed it had, or at another", async () => {
   expect((await time({ Paused: false })).body).toMatchObject({ Speed: 10 })
 })
 
-test("a step of time that goes on, and a speed that is none, are refused", async () => {
+test("a step while time runs is refused, and so is a speed or step out of range", async () => {
   await time({ Paused: false })
   expect(await time({ Step: 100 })).toMatchObject({
     status: 409,

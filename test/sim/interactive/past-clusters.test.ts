@@ -76,7 +76,7 @@ describe("the past of a simulated cluster", () => {
   })
   afterAll(() => sim.close())
 
-  it("is what was, at whichever moment, in whichever order one looks", async () => {
+  it("matches the status at each moment, in any order of queries", async () => {
     for (const i of [6, 3, 0, 5, 1, 4, 2, 6]) {
       const then = told[i]
       if (then === undefined) throw new Error("nothing told")
@@ -87,7 +87,7 @@ describe("the past of a simulated cluster", () => {
     }
   })
 
-  it("is the same event by event, forth and back", async () => {
+  it("is the same at each event, forwards and backwards", async () => {
     const first = told[2]?.simulation?.event ?? 0
     const looks = new Map<number, SimulatedPast>()
     for (let event = first; event < first + 100; event += 7) looks.set(event, (await sim.past(`event=${event}`)).body)
@@ -109,13 +109,13 @@ describe("the past of a simulated cluster", () => {
     expect([...seen]).toEqual(expect.arrayContaining(["pre-vote", "vote", "vote-reply", "append", "append-reply"]))
   })
 
-  it("does not touch what is now", async () => {
+  it("can be read without changing the present", async () => {
     const before = await sim.status()
     await sim.past(`at=${defaultStart + 5_000}`)
     expect(await sim.status()).toEqual(before)
   })
 
-  it("has neither what is still to come nor what was before the beginning", async () => {
+  it("refuses a moment in the future, or before the session began", async () => {
     const { now, simulation: { event = 0 } = {} } = await sim.status()
     expect(await sim.past(`at=${now + 1}`)).toMatchObject({
       status: 400,
@@ -128,8 +128,8 @@ describe("the past of a simulated cluster", () => {
   })
 })
 
-describe("a past of which too much came in to be remembered", () => {
-  it("is known up to there, and what is now goes on", async () => {
+describe("a session whose log is full", () => {
+  it("serves only the moments before it filled up, and keeps running", async () => {
     const sim = await simulation(new SessionLog(70))
     for (let i = 0; i < 3; i++) {
       await sim.post("/drydock/machines/worker1/crash")

@@ -95,7 +95,7 @@ test("a program that was built with a large layer answers at its port, and a rep
   }
 })
 
-test("a service's port leads to its tasks, though one manager has not heard of the service", () => {
+test("a service's port forwards to its tasks, although one manager does not know of the service", () => {
   const cluster = new Cluster({ seed: "cut off", managers: 3 })
   cluster.converge()
   cluster.isolate("manager1")

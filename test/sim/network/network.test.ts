@@ -87,7 +87,7 @@ describe("the network", () => {
     )
   })
 
-  it("a cut stops what is sent and what is on its way, both ways or one, until it is mended", () => {
+  it("a cut drops new and in-flight messages, in both directions or one, until it is healed", () => {
     const { queue, network, got } = setUp()
     network.send("a", "b", 1)
     network.cut("a", "b")
@@ -121,7 +121,7 @@ describe("the network", () => {
     expect([got("a"), got("b"), got("c")]).toEqual([[], [2], [1, 4]])
   })
 
-  it("what is on its way to an endpoint that crashes is lost, also when it is back before", () => {
+  it("messages in flight to an endpoint that crashes are lost, even if it restarts before they arrive", () => {
     const { queue, network, attach, got } = setUp({ latency_ms_min: 5, latency_ms_max: 5 })
     network.send("a", "b", 1)
     network.send("b", "a", 2)
@@ -146,7 +146,7 @@ describe("the network", () => {
     expect(arrived.b).toHaveLength(2)
   })
 
-  it("the same seed gives the same deliveries, another one others", () => {
+  it("the same seed gives the same deliveries, and another seed different ones", () => {
     const play = (seed: number) => {
       const { queue, arrived, sendMany } = setUp({ loss: 0.1, duplication: 0.1, delay: 0.1, reorder: true }, seed)
       sendMany("a", "b", 100)

@@ -61,7 +61,7 @@ const statement: fc.Arbitrary<string> = fc.letrec<{ statement: string; list: str
   ) as fc.Arbitrary<string>,
 })).statement
 
-describe.runIf(busybox)("a script that nobody has written", () => {
+describe.runIf(busybox)("a randomly generated script", () => {
   test("does what it does in busybox's shell", () => {
     fc.assert(
       fc.property(fc.array(statement, { minLength: 1, maxLength: 5 }), (statements) => {

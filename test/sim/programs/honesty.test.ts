@@ -6,7 +6,7 @@ import { runSimulated } from "../docker/small-kernel.ts"
 
 const idle = { Cmd: ["sleep", "inf"] }
 
-test("the page of an image that is not simulated says so, but for one that only tells its names anyway", () => {
+test("the page of an image that is not simulated says so, and whoami's page does not", () => {
   const host = new ByHand().up("blog", "wordpress").up("who", "traefik/whoami").up("client", "alpine", idle)
   const page = (name: string) => host.sh("client", `wget -qO- ${host.state(name)?.Addresses?.[0]?.IPAddress}`)
   expect(page("blog")).toMatch(/^wordpress\S* is not simulated/)

@@ -147,7 +147,7 @@ test.each([
   expect(new ByHand().up("it", image, { Env }).sh("it", script)).toMatch(output)
 })
 
-test("only versions that are decades away are not found", () => {
+test("only implausibly high versions of official images fail to pull", () => {
   const { engine } = new ByHand()
   const names = ["node:99", "node:26-alpine", "python:3.99-slim", "python:3.15", "mysql:26.7", "me/node:99"]
   expect(names.filter((name) => engine.pullError(name) !== undefined)).toEqual(["node:99", "python:3.99-slim"])

@@ -160,7 +160,7 @@ test("several servers in one container keep their ports", () => {
   expect(host.sh("it", script)).toBe("PONG\nPONG\nPONG\nno\n")
 })
 
-test("whoami tells the request that it got", () => {
+test("whoami echoes the request", () => {
   const host = new ByHand().up("who", "traefik/whoami").up("client", "alpine", { Cmd: ["sleep", "inf"] })
   const url = `${host.state("who")?.Addresses?.[0]?.IPAddress}/a?b`
   expect(host.sh("client", `wget -qO- --header 'X-Own: 1' ${url}`)).toMatch(/\nGET \/a\?b HTTP.*\nX-Own: 1\r/s)

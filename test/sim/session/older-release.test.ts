@@ -31,7 +31,7 @@ function recordedBy(program: string, ...inputs: Input[]): string {
 }
 
 describe("a recording of another release", () => {
-  it("is done again, and says so with both versions", async () => {
+  it("is replayed, with a warning that names both versions", async () => {
     const { end, warning, readHistory } = await replayFile(kept)
     expect(warning).toContain("drydock 0.1.0 or 0.2.0 recorded it")
     expect(warning).toContain(`this is ${drydockVersion}`)
@@ -46,7 +46,7 @@ describe("a recording of another release", () => {
     expect((await readHistory({ at: 0 })).status.services).toEqual([])
   })
 
-  it("plays whatever its users did to services, nodes and hosts", async () => {
+  it("replays its users' changes to services, nodes and hosts", async () => {
     const { end, readHistory } = await replayFile(keptOf("0.2.0"))
     const vote = end.status.services.find(({ Spec }) => Spec.Name === "shop_vote")?.Spec
     expect(vote).toMatchObject({
@@ -97,7 +97,7 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["swarm", "kill-daemon"])("of 0.12.0 in which a daemon is away (%s) ends with its update", async (name) => {
+  it.each(["swarm", "kill-daemon"])("of 0.12.0 in which a daemon is down (%s) ends with its update", async (name) => {
     const { services } = (await replayFile(`test/releases/0.12.0/recording-${name}.jsonl`)).end.status
     expect(services).toMatchObject([{ Spec: { TaskTemplate: { ContainerSpec: { Image: "nginx:1.27" } } } }])
   })
@@ -140,7 +140,7 @@ describe("a recording of another release", () => {
     expect(page.status().services.map(({ Spec }) => Spec.Name)).toContain("shop_vote")
   })
 
-  it("that names what cannot be known here is refused, with both versions and a way out", async () => {
+  it("that refers to an ID that cannot be mapped is refused, with both versions and advice", async () => {
     const request = { op: "service.remove", name: "9vumjqipnbx6ifmbmp6oqe5t9" } as const
     const path = recordedBy("0.1.0", { type: "request", host: "manager1", request })
     await expect(replayFile(path)).rejects.toThrow(
@@ -171,7 +171,7 @@ describe("a recording of another release", () => {
     expect(end.status.services.map(({ Spec }) => Spec.Name)).toContain("late")
   })
 
-  it("of this release that differs is damaged or a fault, and says which release it is", async () => {
+  it("is refused with this version's number if this version recorded it and the replay differs", async () => {
     await expect(replayFile(recordedBy(drydockVersion))).rejects.toThrow(
       `although this version (${drydockVersion}) recorded it`,
     )
@@ -191,7 +191,7 @@ describe("a recording of another release", () => {
     expect(services.map(({ Spec }) => [Spec.Name, Spec.Mode?.Replicated?.Replicas])).toEqual([["shop_web", 2]])
   })
 
-  it("in a format of a later one is refused with both versions and a way out", async () => {
+  it("in a later format is refused, with both versions and advice", async () => {
     const path = join(folder, "later.jsonl")
     writeFileSync(path, `{"drydock":"session","version":9,"program":"7.0.0"}\n`)
     await expect(replayFile(path)).rejects.toThrow(

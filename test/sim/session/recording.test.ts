@@ -38,7 +38,7 @@ const withLine = (text: string, line: number, change: (line: string) => string):
 describe("a recording", () => {
   const text = recorded()
 
-  it("is a line of JSON for each thing: what the world was made from, inputs, marks", () => {
+  it("has one line of JSON for the header, each input and each checkpoint", () => {
     const lines = text.trimEnd().split("\n")
     const keys = lines.map((line) => Object.keys(JSON.parse(line)).slice(0, -1).join(" "))
     const [head, entry, mark] = [
@@ -55,7 +55,7 @@ describe("a recording", () => {
     expect(cutShort).toBe(false)
   })
 
-  it("whose last line was not written to its end is known up to there", () => {
+  it("with a truncated last line is read up to that line", () => {
     const cut = Result.getOrThrow(readRecording(text.slice(0, -9)))
     expect(cut.cutShort).toBe(true)
     expect(cut.end.at).toBe(defaultStart + 6_000)
@@ -76,7 +76,7 @@ describe("a recording", () => {
     expect(lineOf(errorOf(withLine(text, 4, () => "null")))).toBe("4")
   })
 
-  it("that is none, or one of another version, says so", () => {
+  it("is refused if it is another kind of file, or has an unknown version or an invalid header", () => {
     for (const foreign of ["", "\n", "hello\n", "{}\n", "[1]\n", '{"version":1}\n', "\u0000\u0001"]) {
       expect(errorOf(foreign)).toBe("1: not a recording of drydock sim")
     }
@@ -88,7 +88,7 @@ describe("a recording", () => {
 })
 
 describe("a recording that cannot be written any more", () => {
-  it("keeps what comes in from happening, and its answers back", () => {
+  it("refuses further inputs, and does not apply them", () => {
     let room = 2
     const live = new LiveSession({ ...options, record: () => --room >= 0 })
     live.cluster.run(1_000)
@@ -101,7 +101,7 @@ describe("a recording that cannot be written any more", () => {
 })
 
 describe("the inputs of a session in memory", () => {
-  it("are bounded: from a certain moment on they are missing, and that is known", () => {
+  it("are bounded, and the log records when it became full", () => {
     const live = new LiveSession({ ...options, log: new SessionLog(80) })
     const at = [1_000, 1_000, 1_000].map((ms) => {
       live.cluster.run(ms)

@@ -153,7 +153,7 @@ function endOf<A>(generator: Generator<unknown, A>): A {
 }
 
 describe("a recorded session", () => {
-  it("replays to the same course, to the last message, and to the same picture, at its end and at each mark", () => {
+  it("replays to the same messages and the same final status", () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 5 }), fc.array(act, { maxLength: 30, size: "max" }), (seed, acts) => {
         let text = ""
@@ -189,7 +189,7 @@ describe("a recorded session", () => {
     expect(endOf(replayRecording(Result.getOrThrow(readRecording(text)))).moment).toEqual(live.moment)
   })
 
-  it("has what readers of logs took, since that lets more come", () => {
+  it("includes the acknowledgements of log readers, which control the flow of lines", () => {
     const options = { seed: "logs", managers: 3, workers: 2, start: defaultStart }
     const live = new LiveSession({ ...options, trace: true })
     live.cluster.run(3_000)
@@ -203,7 +203,7 @@ describe("a recorded session", () => {
     expect(replay.session.cluster.world.trace?.digest()).toBe(live.cluster.world.trace?.digest())
   })
 
-  it("takes another course when an input comes an event later", () => {
+  it("fails to replay if an input is moved one event later", () => {
     const live = new LiveSession({ seed: "late", managers: 3, workers: 2, start: defaultStart })
     live.cluster.run(5_000)
     live.apply({ type: "request", host: "manager1", request: { op: "service.create", spec: spec("web", 3) } })
@@ -232,7 +232,7 @@ describe("a recorded session", () => {
     expect(replay.canReach({ at: live.moment.at - 1 })).toBe(false)
   })
 
-  it("neither takes nor writes down what cannot come in", () => {
+  it("neither applies nor records an impossible input", () => {
     const lines: string[] = []
     const options = { seed: "no", managers: 1, workers: 1, start: defaultStart }
     const live = new LiveSession({ ...options, record: (line) => lines.push(line) > 0 })
@@ -250,7 +250,7 @@ describe("a recorded session", () => {
   })
 
   it.each([1, 3])(
-    "refuses an input in the midst of what happens, where no replay could repeat it (%i managers)",
+    "refuses an input in the middle of an event, where no replay could repeat it (%i managers)",
     (managers) => {
       const live = new LiveSession({ seed: "midst", managers, workers: 1, start: defaultStart })
       live.cluster.converge()

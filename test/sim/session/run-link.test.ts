@@ -17,7 +17,7 @@ it("a link brings back the run, without the contents of its secrets", async () =
   expect(JSON.stringify(run)).not.toContain(Data)
 })
 
-it("what is no run is none", async () => {
+it("a link that encodes no run is not decoded", async () => {
   expect(await runFromLink("nonsense")).toBeUndefined()
   expect(await runFromLink("")).toBeUndefined()
 })

@@ -25,7 +25,7 @@ function begun(whole: LiveSession): { readonly session: LiveSession; readonly se
   return { session, sequel: new Sequel(session, entries.slice(session.log.entries.length)) }
 }
 
-it("a run that is left to itself ends as it did before, event for event", () => {
+it("a resumed run without new inputs repeats the original, event for event", () => {
   const whole = played()
   const { session, sequel } = begun(whole)
   while (session.moment.at < whole.moment.at) sequel.runUntil(Math.min(session.moment.at + 7, whole.moment.at))
@@ -33,7 +33,7 @@ it("a run that is left to itself ends as it did before, event for event", () => 
   expect(digestOf(session.cluster)).toBe(digestOf(whole.cluster))
 })
 
-it("what no longer fits what was done meanwhile is left out", () => {
+it("a resumed run skips recorded inputs that a new input has made impossible", () => {
   const whole = played()
   const { session, sequel } = begun(whole)
   session.apply({ type: "remove", host: "manager1" })

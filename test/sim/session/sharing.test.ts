@@ -71,7 +71,7 @@ const bytesIn = (json: string): string =>
     .map(([, text = ""]) => Buffer.from(text, "base64").toString("latin1"))
     .join("\n")
 
-describe("what is given to others", () => {
+describe("a shared run", () => {
   it("has no secret, whatever field of whatever input it was in", () => {
     fc.assert(
       fc.property(secret, (text) => {
@@ -86,7 +86,7 @@ describe("what is given to others", () => {
     )
   })
 
-  it("keeps what is no secret", () => {
+  it("keeps the values that are not secret", () => {
     const spec = {
       Name: "shop_db-2",
       Labels: { "com.docker.stack.namespace": "shop", "traefik.http.routers.db.rule": "Host(`db.example.org`)" },
@@ -122,7 +122,7 @@ describe("what is given to others", () => {
     for (const part of [key, ...uuid.split("-")]) expect(shown).not.toContain(part)
   })
 
-  it("hides a secret also where nothing but its value tells", () => {
+  it("hides a secret also where only its value identifies it", () => {
     const given: ReadonlyArray<Input> = [
       {
         type: "request",
@@ -215,7 +215,7 @@ function eventfulRun(): Run {
   return { options, entries: session.log.entries, end: { ...session.moment, digest: digestOf(cluster) }, acts }
 }
 
-it("a run that was given away is repeated as it is, and goes as it went", () => {
+it("a shared run has no secrets, and replays to its recorded digest", () => {
   const run = eventfulRun()
   const shared = sharedRun(run)
   const text = JSON.stringify(shared)

@@ -4,7 +4,7 @@ import { EventQueue } from "../../../sim/time/event-queue.ts"
 import { WakeTimer } from "../../../sim/time/wake-timer.ts"
 
 describe("the event queue", () => {
-  it("runs events in the order of their instants, those of one instant as scheduled, and leaves out the cancelled", () => {
+  it("runs events in time order, simultaneous ones in the order of scheduling, and skips cancelled ones", () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ at: fc.nat(50), cancel: fc.boolean() }), { maxLength: 3000, size: "max" }),
@@ -28,7 +28,7 @@ describe("the event queue", () => {
     )
   })
 
-  it("runs what events schedule meanwhile, and what is past comes next", () => {
+  it("runs events that other events schedule, and those scheduled in the past at the current time", () => {
     const queue = new EventQueue(10)
     const ran: string[] = []
     queue.at(20, () => {
@@ -66,7 +66,7 @@ describe("the event queue", () => {
 })
 
 describe("a wake timer", () => {
-  it("wakes once, at the instant wished last", () => {
+  it("wakes once, at the time that was set last", () => {
     const queue = new EventQueue()
     const woken: number[] = []
     const timer = new WakeTimer(queue, () => woken.push(queue.now))
@@ -77,7 +77,7 @@ describe("a wake timer", () => {
     expect(woken).toEqual([80])
   })
 
-  it("does not wake when the wish is withdrawn or the timer stopped", () => {
+  it("does not wake after it is cleared or stopped", () => {
     const queue = new EventQueue()
     const woken: number[] = []
     const timer = new WakeTimer(queue, () => woken.push(queue.now))
@@ -90,7 +90,7 @@ describe("a wake timer", () => {
     expect(woken).toEqual([])
   })
 
-  it("keeps one event in the queue, however often the wish moves away", () => {
+  it("keeps one event in the queue, however often it is postponed", () => {
     const queue = new EventQueue()
     const timer = new WakeTimer(queue, () => {})
     for (let i = 0; i < 1000; i++) timer.set(1000 + i)

@@ -12,8 +12,8 @@ import { randomRuns } from "../../../support/runs.ts"
 const seeds = randomRuns(100)
 const first = Number(process.env.DRYDOCK_SEED ?? 1)
 
-describe("whole clusters in random stories", () => {
-  it("keep every property after every event, and in peace run what was asked for and stay so", () => {
+describe("whole clusters under random faults", () => {
+  it("keep every invariant after every event, and converge once the faults end", () => {
     let leaderships = 0
     for (let seed = first; seed < first + seeds; seed++) {
       const { failure, figures } = runPlan(clusterSuite.draw(seed))
@@ -24,13 +24,13 @@ describe("whole clusters in random stories", () => {
     expect(leaderships).toBeGreaterThan(seeds)
   })
 
-  it("call no node stuck that was cut off until every manager it knew was removed by force", () => {
+  it("do not report a node as stuck that was cut off until every manager it knew was removed by force", () => {
     const plan = drawPlan(666681281)
     const steps = [8, 9, 10, 12, 13, 15, 21, 27, 45, 46, 47, 55]
     expect(runPlan({ ...plan, steps: plan.steps.filter((_, i) => steps.includes(i)) }).failure).toBeUndefined()
   })
 
-  it("do nothing but apply inputs: a second cluster that gets only their JSON goes the same way", () => {
+  it("depend only on their inputs: a second cluster that gets them as JSON ends the same", () => {
     for (let seed = 1; seed <= 8; seed++) {
       const { managers, workers, steps } = clusterSuite.draw(seed)
       const copy = new Cluster({ seed, managers, workers })
@@ -45,7 +45,7 @@ describe("whole clusters in random stories", () => {
     }
   })
 
-  it("go the same way again from the same plan", () => {
+  it("repeat the same run from the same plan", () => {
     const lines = (seed: number): ReadonlyArray<string> => {
       const seen: Array<string> = []
       runPlan(drawPlan(seed), { log: (at, line) => seen.push(`${at} ${line}`) })

@@ -43,7 +43,7 @@ it("a restart is judged by the policy of the task that it replaces, though an up
   expect(said).toEqual([])
 })
 
-it("the replacement of what an earlier update had begun on a node that is lost is none of the present update's", () => {
+it("replacing an earlier update's task on a drained node does not count against the current update's parallelism", () => {
   const world = new World()
   world.nodes(4)
   for (const image of ["app:2", "app:3"]) world.behaviours.set(image, { prepare: 60_000 })
@@ -65,7 +65,7 @@ it("the replacement of what an earlier update had begun on a node that is lost i
   expect(said).toEqual([])
 })
 
-it("a restart against the policy is told", () => {
+it("a restart against the policy is reported", () => {
   const world = new World()
   world.node("node1")
   world.behaviours.set("once", { exit: { after: 100, code: 0 } })
@@ -83,7 +83,7 @@ it("a restart against the policy is told", () => {
   expect(said[0]).toContain("which completed and is restarted on failure only")
 })
 
-it("a node that is there may send to an address for a moment after somebody else was given it, and no longer", () => {
+it("a live node may use a reassigned address for its old task briefly, but no longer", () => {
   const checker = new AddressesFollowed()
   const meta = { Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
   const Allocation = { IPAM: { Config: [{ Subnet: "10.0.1.0/24" }] }, VNI: 4097 }

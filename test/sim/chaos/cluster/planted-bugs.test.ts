@@ -148,7 +148,7 @@ describe("a bug planted in orchestration is found by its checker", () => {
     expect(find("any node is ready")).toBe("eligible node")
   })
 
-  it("reservations that nobody looks at", () => {
+  it("reservations that are ignored", () => {
     vi.spyOn(filterOf("resources"), "check").mockReturnValue(true)
     expect(find("reservations do not count")).toBe("within capacity")
   })
@@ -158,7 +158,7 @@ describe("a bug planted in orchestration is found by its checker", () => {
     expect(find("host ports do not count")).toBe("within capacity")
   })
 
-  it("constraints that are not asked", () => {
+  it("constraints that are ignored", () => {
     vi.spyOn(filterOf("constraint"), "check").mockReturnValue(true)
     expect(find("constraints do not count")).toBe("eligible node")
   })
@@ -195,7 +195,7 @@ describe("a bug planted in orchestration is found by its checker", () => {
     expect(find("an update replaces healthy tasks")).toBe("left alone")
   })
 
-  it("a new leader that begins with slots while others are still under way (moby#37165)", () => {
+  it("a new leader that updates further slots while others are still updating (moby#37165)", () => {
     expect(find("a new leader forgets what was begun", updatesWithoutLeaders)).toBe("update pace")
   })
 

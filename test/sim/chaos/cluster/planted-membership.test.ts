@@ -110,11 +110,11 @@ describe("a bug planted in membership is found", () => {
     expect(find("everybody counts as alive")).toMatch(/membership|eventually/)
   })
 
-  it("managers that are taken off the list while they are members", () => {
+  it("manager nodes that are removed while they are Raft members", () => {
     expect(find("managers can be removed")).toBeTypeOf("string")
   })
 
-  it("nodes that do not become what the managers want of them", () => {
+  it("nodes that do not take the role that the managers assign", () => {
     vi.spyOn(CertificateRenewer.prototype, "setDesired").mockReturnValue()
     expect(find("nobody is promoted")).toBe("eventually")
   })

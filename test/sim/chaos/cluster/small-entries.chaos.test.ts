@@ -16,16 +16,19 @@ beforeEach(() => {
 it.each([
   { what: "three changes", entry_bytes: limits.entryBytes, runs: 60 },
   { what: "2,000 bytes", entry_bytes: 2_000, runs: 30 },
-])("what a cycle writes in entries of $what keeps every property, also when a leader is lost between them", (entry) => {
-  const numbers: Record<string, number> = limits
-  vi.spyOn(numbers, "entryBytes", "get").mockReturnValue(entry.entry_bytes)
-  const seeds = randomRuns(entry.runs)
-  const first = Number(process.env.DRYDOCK_SEED ?? 1)
-  for (let seed = first; seed < first + seeds; seed++) {
-    const { failure } = runPlan({ ...drawPlan(seed), load: undefined })
-    if (failure) expect.fail(`seed ${seed}: ${failure.kind}, at ${failure.at_ms} ms: ${failure.what}`)
-  }
-})
+])(
+  "a cycle that is split into entries of $what keeps every invariant, also when a leader is lost between them",
+  (entry) => {
+    const numbers: Record<string, number> = limits
+    vi.spyOn(numbers, "entryBytes", "get").mockReturnValue(entry.entry_bytes)
+    const seeds = randomRuns(entry.runs)
+    const first = Number(process.env.DRYDOCK_SEED ?? 1)
+    for (let seed = first; seed < first + seeds; seed++) {
+      const { failure } = runPlan({ ...drawPlan(seed), load: undefined })
+      if (failure) expect.fail(`seed ${seed}: ${failure.kind}, at ${failure.at_ms} ms: ${failure.what}`)
+    }
+  },
+)
 
 it("work that is interrupted after every few objects keeps every property", () => {
   const numbers: Record<string, number> = limits

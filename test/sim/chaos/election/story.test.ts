@@ -38,7 +38,7 @@ it("the report of an unsaved vote begins with both votes, and names the node tha
   ])
 })
 
-it("votes may differ in their senders and IDs, but a refusal is none", () => {
+it("votes count although their senders and IDs differ, but a refusal does not", () => {
   const inbox = Object.entries({ n1: true, n2: false, n3: true }).map(([from, granted], i) => ({
     from,
     pid: i,

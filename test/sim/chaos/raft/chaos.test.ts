@@ -9,7 +9,7 @@ const seeds = randomRuns(300)
 const first = Number(process.env.DRYDOCK_SEED ?? 1)
 
 describe("chaos", () => {
-  it("finds members safe, healed quorums at work, and clients' histories linearizable", () => {
+  it("finds no violation of safety, of liveness after healing, or of linearizability", () => {
     const sum = newStatistics()
     for (let seed = first; seed < first + seeds; seed++) {
       const { failure, figures } = play(drawPlan(seed))

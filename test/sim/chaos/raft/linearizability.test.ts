@@ -29,7 +29,7 @@ describe("a history is linearizable", () => {
     expect(verdictOf()).toBe("linearizable")
   })
 
-  it("when one client after another finds what was left", () => {
+  it("when sequential reads return the last write", () => {
     expect(verdictOf([1, 2, read, 0], [3, 4, write(1), true], [5, 6, read, 1])).toBe("linearizable")
   })
 
@@ -53,7 +53,7 @@ describe("a history is linearizable", () => {
     expect(verdictOf(unknown, [2, 3, read, 0], [4, 5, write(2), true], [6, 7, read, 1])).toBe("linearizable")
   })
 
-  it("when a compare-and-set failed because an unknown write that nobody saw came between", () => {
+  it("when an unobserved write of unknown outcome explains a failed compare-and-set", () => {
     const lines: Line[] = [
       [1, 2, write(1), true],
       [3, undefined, write(2)],
@@ -69,7 +69,7 @@ describe("a history is not linearizable", () => {
     expect(verdictOf([1, 2, write(1), true], [3, 4, read, 0])).toBe("not linearizable")
   })
 
-  it("when a value is seen, and then no longer", () => {
+  it("when a read returns the old value after another has returned the new one", () => {
     expect(verdictOf([1, 10, write(1), true], [2, 3, read, 1], [4, 5, read, 0])).toBe("not linearizable")
   })
 
@@ -97,7 +97,7 @@ describe("a history is not linearizable", () => {
     expect(verdictOf([1, 2, read, 7], [3, 4, write(7), true])).toBe("not linearizable")
   })
 
-  it("and it says how far it came and what cannot follow", () => {
+  it("and the verdict has the longest valid order and the operations that cannot follow", () => {
     const operations = historyOf([1, 2, write(1), true], [3, 4, read, 1], [5, 6, read, 0])
     const verdict = checkLinearizable(register, operations)
     expect(verdict).toMatchObject({ order: operations.slice(0, 2), stuck: operations.slice(2) })

@@ -27,7 +27,7 @@ function withRegisters(Bug: typeof Registers): number | undefined {
   return withServer(Hosting)
 }
 
-describe("the clients' histories alone give away", () => {
+describe("the clients' histories alone reveal", () => {
   it("a leader that answers reads without asking whether it still leads", () => {
     class Bug extends Server {
       protected override read(waiting: Waiting): void {
@@ -38,7 +38,7 @@ describe("the clients' histories alone give away", () => {
     report("a leader answers reads without confirming its leadership", withServer(Bug))
   })
 
-  it("members that answer reads from what they happen to have", () => {
+  it("members that answer reads from their local state", () => {
     class Bug extends Server {
       protected override read(waiting: Waiting): void {
         this.answerRead(waiting)
@@ -184,7 +184,7 @@ describe("the clients' histories alone give away", () => {
     report("a member applies some entries twice", withServer(Bug))
   })
 
-  it("a client that takes silence for a refusal", () => {
+  it("a client that treats a missing response as a failure", () => {
     const forgotten: [ClientId, Key, number][] = []
     class Bug extends Client {
       protected override giveUp(place: number): void {
@@ -224,7 +224,7 @@ describe("the clients' histories alone give away", () => {
     report("half of the members count as a majority", seedsUntilFound({}, busier))
   })
 
-  it("nothing, when there is no bug", () => {
+  it("no failure when there is no bug", () => {
     for (let seed = 1; seed <= 100; seed++) expect(play(drawPlan(seed), { checkers: [] }).failure).toBeUndefined()
   })
 })
@@ -237,7 +237,7 @@ describe("a run finds, by one checker or another", () => {
       return failure !== undefined
     })
 
-  it("a vote that a crash takes back", () => {
+  it("a vote that is not saved to disk", () => {
     const save = MemoryLogStorage.prototype.save
     vi.spyOn(MemoryLogStorage.prototype, "save").mockImplementation(function (this: MemoryLogStorage, what) {
       save.call(this, { ...what, hardState: what.hardState && { ...what.hardState, vote: 0 } })
@@ -252,7 +252,7 @@ describe("a run finds, by one checker or another", () => {
     report("members acknowledge before their disk has it", found(["durable before told", "committed is durable"]))
   })
 
-  it("a leader that sends nothing more to who has twenty entries: the healed quorum writes nothing", () => {
+  it("a leader that stops replicating to followers with over twenty entries, so the healed quorum cannot commit", () => {
     const becomeReplicate = Progress.prototype.becomeReplicate
     vi.spyOn(Progress.prototype, "becomeReplicate").mockImplementation(function (this: Progress) {
       becomeReplicate.call(this)
@@ -266,7 +266,7 @@ describe("a run finds, by one checker or another", () => {
     report("votes are given to logs that are behind", found(["leader completeness", "assertion"]))
   })
 
-  it("a machine that throws what it should not", () => {
+  it("an unexpected exception in the Raft state machine", () => {
     vi.spyOn(Log.prototype, "compact").mockImplementation(() => {
       throw new TypeError("no room")
     })

@@ -13,7 +13,7 @@ afterEach(() => {
 })
 
 describe("a run", () => {
-  it("is the same, to the last message, for the same seed, and another for another seed", () => {
+  it("is identical for the same seed, message for message, and differs for another seed", () => {
     expect(traceOf(drawPlan(7))).toBe(traceOf(drawPlan(7)))
     expect(traceOf(drawPlan(7))).not.toBe(traceOf(drawPlan(8)))
   })
@@ -41,7 +41,7 @@ describe("a run", () => {
 describe("a failure", () => {
   const plan = drawPlan(3)
 
-  it("is shrunk to the steps and clients that it takes", () => {
+  it("is shrunk to the steps and clients that cause it", () => {
     const needed = [2, 5].map((i) => plan.steps[i])
     const client = plan.clients[1]
     const failure: Failure = { kind: "planted", at_ms: 0, what: "" }
@@ -53,7 +53,7 @@ describe("a failure", () => {
     expect(shrunk.plan).toEqual(selectParts(plan, { steps: [2, 5], clients: [1] }))
   })
 
-  it("that becomes another kind of failure is not followed", () => {
+  it("is not shrunk into another kind of failure", () => {
     const failure: Failure = { kind: "planted", at_ms: 0, what: "" }
     const shrunk = shrink(plan, failure, ({ steps }) =>
       steps.length === plan.steps.length ? failure : { ...failure, kind: "another" },
@@ -76,13 +76,13 @@ describe("a failure", () => {
 })
 
 describe("the command line", () => {
-  it("plays 300 seeds from 1 on, or the one seed it is given", () => {
+  it("runs 300 seeds from 1 on, or the one seed it is given", () => {
     expect(parseArguments([])).toMatchObject({ success: { seed: 1, seeds: 300 } })
     expect(parseArguments(["--seed", "42"])).toMatchObject({ success: { seed: 42, seeds: 1 } })
     expect(parseArguments(["--seed=42", "--seeds=7"])).toMatchObject({ success: { seed: 42, seeds: 7 } })
   })
 
-  it("refuses what it does not understand", () => {
+  it("refuses unknown options and invalid values", () => {
     expect(parseArguments(["--sneeds", "4"])).toEqual(Result.fail("unknown option: --sneeds"))
     expect(parseArguments(["--seeds"])).toEqual(Result.fail("--seeds needs a value"))
     expect(parseArguments(["--seeds", "0"])).toEqual(Result.fail("--seeds must be a whole number, at least 1"))
@@ -92,7 +92,7 @@ describe("the command line", () => {
     )
   })
 
-  it("begins no seed after the minutes are over", () => {
+  it("starts no further seed after its time limit", () => {
     let now_ms = 0
     const lines: string[] = []
     const options = { seed: 1, seeds: 50, minutes: 1, log: false }

@@ -51,7 +51,7 @@ describe.each(Object.entries(faults))("when a worker %s", (_, strike) => {
   })
 })
 
-it("a worker that cannot hear the leader stays down, and returns when it can", () => {
+it("a worker that gets no messages from the leader stays down, and returns once it does", () => {
   const cluster = settled()
   cluster.cut(cluster.leader(), "worker1", { oneWay: true })
   cluster.run("1m")

@@ -53,7 +53,7 @@ test("a running container is connected to an attachable overlay network, and dis
   expect(await networks()).toEqual(["bridge"])
 })
 
-test("a client cannot pull a single word that is no official image, and a task can", async () => {
+test("a client cannot pull a one-word name that is not an official image, but a task can", async () => {
   expect((await post("/images/create?fromImage=shop")).text).toContain("pull access denied for shop")
   expect((await post("/images/create?fromImage=caddy")).status).toBe(200)
   expect(simulation.cluster.world.host("worker1")?.engine.pullError("shop")).toBeUndefined()
@@ -103,7 +103,7 @@ test("a plugin's driver makes volumes while it is enabled", async () => {
   expect((await get("/plugins")).body).toMatchObject([{ Name: "vieux/sshfs:latest", Enabled: true }])
 })
 
-test("ADD of a URL gives a file that says what it stands for", async () => {
+test("ADD of a URL creates a placeholder file which says that downloads are not simulated", async () => {
   const body = pack([["Dockerfile", file("FROM alpine\nLABEL a=b\nADD https://example.com/a/b.txt?c /tmp/\n")]])
   await (await fetch(`${url}/build?t=added`, { method: "POST", body: new Uint8Array(body) })).text()
   expect(await run("added", "stat -c %a /tmp/*; cat /tmp/b.txt", { Image: "added" })).toMatch(

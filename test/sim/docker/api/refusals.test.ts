@@ -34,7 +34,7 @@ test.each([
   expect(parseDockerfile(`FROM busybox\n${line}\n`)).toBe(`dockerfile parse error on line 2: ${why}`)
 })
 
-test("a health check takes a millisecond at least, and the network none stands alone", () => {
+test("a health check interval below 1 ms is refused, and so is the network none beside another", () => {
   const refusal = (config: object) => hostConfigError({}, { cpus: 2, find: () => undefined }, { ...config })
   expect(refusal({ Healthcheck: { Interval: 30 } })).toBe("Interval in Healthcheck cannot be less than 1ms")
   expect(refusal({ NetworkingConfig: { EndpointsConfig: { none: {}, bridge: {} } } })).toMatch(/private \(none\) mode/)

@@ -57,7 +57,7 @@ test.each<[image: string, Env: ReadonlyArray<string>, state: readonly [status: s
   ["mysql:8", ["MYSQL_ROOT_PASSWORD="], ["exited", 1]],
   ["registry:2", ["REGISTRY_AUTH=htpasswd"], ["exited", 2]],
   ["registry:2", [], ["running", 0]],
-])("%s that somebody starts with the variables %j is as its entry point leaves it", (Image, Env, state) => {
+])("a standalone %s with the variables %j runs or exits as its entrypoint decides", (Image, Env, state) => {
   const { engine } = new Bench({ now: 0, cached: [Image] })
   const container = { name: "by-hand", spec: { ContainerSpec: { Image, Env } }, labels: {} }
   const settings = { Config: {}, HostConfig: {} }
@@ -94,7 +94,7 @@ test.each([
   [{ Test: ["CMD", "true"], StartPeriod: seconds(10), StartInterval: seconds(1) }, 1_000, "healthy"],
   [{ Test: ["CMD", "sleep", "9"], Interval: seconds(1), Timeout: seconds(1), Retries: 1 }, 2_000, "unhealthy"],
 ])(
-  "health is known after an interval when it is good, and after the retries when it is not: %j",
+  "a container is healthy after one passing check, and unhealthy after its retries: %j",
   (Healthcheck, after_ms, health) => {
     const bench = new Bench()
     const containerId = bench.run([], { Healthcheck }, "nginx")
@@ -106,7 +106,7 @@ test.each([
 )
 
 describe("the simulated engine", () => {
-  test("takes as long over each thing as its latencies say", () => {
+  test("takes the configured latency for each operation", () => {
     for (let seed = 0; seed < 50; seed++) {
       const bench = new Bench({ random: new Random(seed) })
       const took = (command: EngineCommand) => {
@@ -130,7 +130,7 @@ describe("the simulated engine", () => {
     }
   })
 
-  test("does the same from the same seed, and something else from another", () => {
+  test("repeats a run for the same seed, and differs for another", () => {
     const trace = (seed: string) => {
       const bench = new Bench({ random: new Random(seed) })
       for (const word of ["true", "false"]) bench.exit(bench.run([word]))
@@ -143,7 +143,7 @@ describe("the simulated engine", () => {
     expect(trace("a")).not.toBe(trace("b"))
   })
 
-  test("images without a command of their own run on, toolboxes end at once", () => {
+  test("without a command, a server image keeps running, while alpine and hello-world exit at once", () => {
     const bench = new Bench()
     expect(bench.exit(bench.run([], {}, "some/server:2"), 3_600_000)).toBeUndefined()
     expect(bench.exit(bench.run([], {}, "alpine"), 1_000)?.exitCode).toBe(0)
@@ -158,7 +158,7 @@ describe("the simulated engine", () => {
     expect(bench.now() - from).toBeLessThan(100)
   })
 
-  test("an image that is more than a distribution may have users of its own", () => {
+  test("an application image may have its own users, and a base image has only the standard ones", () => {
     const bench = new Bench()
     const state = (id: string) => bench.engine.containers().find(({ Id }) => Id === id)?.State.Status
     expect(state(bench.run([], { User: "postgres" }, "postgres:16"))).toBe("running")
@@ -178,7 +178,7 @@ describe("the simulated engine", () => {
     )
   })
 
-  test("a container that is started again lives its whole life again", () => {
+  test("a restarted container runs its command from the beginning", () => {
     const bench = new Bench()
     const containerId = bench.run(["sleep", "10"])
     bench.until(() => undefined, 5_000)
@@ -246,7 +246,7 @@ describe("the simulated engine", () => {
     expect(engine.pullError("localhost:5000/app", known("secret"))).toMatch(/manifest unknown$/)
   })
 
-  test("faults do what they say", () => {
+  test("injects exits, failed operations, registry outages and slowness", () => {
     const bench = new Bench()
     const containerId = bench.run(["sleep", "1d"])
     bench.input({ type: "fault", fault: { kind: "exit", containerId, exitCode: 139, error: "crashed" } })

@@ -43,7 +43,7 @@ it("an archive that is copied into a container makes the folders that it does no
   expect(listed(unpacked([["a/b/c", file("new")]]), "/in")).toEqual(["/a", "/a/b", "/a/b/c=new", "/mine=mine"])
 })
 
-it("a link from an archive leads nowhere but to the folder that it is unpacked to", () => {
+it("a symlink in an archive is resolved inside the destination folder", () => {
   const files = unpacked([
     ["out", folder()],
     ["a", symlink("/out")],

@@ -4,7 +4,7 @@ import { appended, copied_min, dataParts, joinedFile, withAttributes } from "../
 import { pack } from "../../../../core/tar/tar.ts"
 import { layerOf } from "../../../../sim/docker/files/layer-archive.ts"
 
-it("a file of pieces is packed without a look into the whole", () => {
+it("a file of pieces is packed without reading its joined content", () => {
   const joined = withAttributes(appended(joinedFile(["abc", "", "defgh"], {}), file("ij")), { mode: 0o600 })
   if (joined.type !== "file") throw new Error("it is no file")
   expect(joined.data).toBe("abcdefghij")

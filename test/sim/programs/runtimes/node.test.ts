@@ -32,7 +32,7 @@ test("a missing script is an error where all files are known, and not in an imag
   expect(engine.state("unknown")?.Status).toBe("running")
 })
 
-test("an idle server is never woken, and one on the loopback is not there for others", () => {
+test("an idle server is never woken, and one on loopback is unreachable from other containers", () => {
   for (const [host, answer] of [
     ["0.0.0.0", "visit 2"],
     ["localhost", "refused"],
@@ -47,7 +47,7 @@ test("an idle server is never woken, and one on the loopback is not there for ot
 test.for([
   ["", 137],
   ['process.on("SIGTERM", () => process.exit(5))', 5],
-] as const)("as the first process it hears a stop only with a handler: %s", ([handler, ExitCode]) => {
+] as const)("as PID 1, a program reacts to SIGTERM only with a handler: %s", ([handler, ExitCode]) => {
   const engine = run(serving() + handler)
   engine.send({ op: "stop", containerId: "app", grace_ms: 10_000 })
   engine.pass(11_000)

@@ -128,7 +128,7 @@ test.for(["npx nodemon -i skipped.js", "node --watch-path=a.js"])(
   },
 )
 
-test("Nest's command compiles decorators with the types that they are told of", () => {
+test("the Nest CLI compiles decorators with their type metadata", () => {
   const compilerOptions = {
     experimentalDecorators: true,
     emitDecoratorMetadata: true,
@@ -177,7 +177,7 @@ test("a tool that asks for the options of V8 is not kept waiting", () => {
   expect(project({})(`timeout 5 node -e '${script}'`)).toBe("null\n")
 })
 
-test("fs.watch tells of a file that another process makes and changes", () => {
+test("fs.watch reports a file that another process creates and changes", () => {
   const sh = project({ "a.js": 'require("fs").watch(".", console.log)' })
   expect(sh("timeout 4 node a.js & sleep 1; echo > b; sleep 1; echo more > b; wait")).toBe("rename b\nchange b\n")
 })

@@ -12,7 +12,7 @@ const Person = {
   home: [16, { street: [1, "string"] }],
 } as const satisfies Fields
 
-test("a message is what protocol buffers make of it", () => {
+test("a message is encoded in the protobuf wire format, and decoded with defaults", () => {
   const bytes = encode(Person, { name: "Ann", age: 300, home: { street: "" } })
   expect(Buffer.from(bytes).toString("hex")).toBe("0a03416e6e10ac02820100")
   expect(decode(Person, bytes)).toEqual({
@@ -26,7 +26,7 @@ test("a message is what protocol buffers make of it", () => {
   })
 })
 
-test("what is written is read, and fields that are not known are passed over", () => {
+test("messages survive a round trip, and unknown fields are skipped", () => {
   const text = fc.string({ unit: "binary" })
   const person = fc.record({
     name: text,
@@ -46,7 +46,7 @@ test("what is written is read, and fields that are not known are passed over", (
   )
 })
 
-test("bytes that are no message are refused, and nothing else happens", () => {
+test("invalid bytes are refused with an Error", () => {
   expect(() => decode(Person, Buffer.from("0aff", "hex"))).toThrow()
   fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {

@@ -142,7 +142,7 @@ test.each([
   expect(cluster.exec(only(cluster, "shop_db"), "nc -z app 3000").exitCode).toBe(0)
 })
 
-test("a health check that asks another service fails while that one is away", () => {
+test("a health check that calls another service fails while that one is down", () => {
   const cluster = new Cluster({ seed: 5, managers: 1, workers: 2 })
   const healthcheck = `{ test: "nc -z db 5432 || exit 1", interval: 2s, retries: 2 }`
   const text = `

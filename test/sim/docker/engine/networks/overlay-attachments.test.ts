@@ -80,7 +80,7 @@ it.each([
     "Could not attach to network closed: rpc error: code = PermissionDenied desc = network closed not manually attachable",
   ],
   ["nosuch", "failed to set up container networking: network nosuch not found"],
-])("the network %s is refused in Docker's words", (network, error) => {
+])("the network %s is refused with Docker's error message", (network, error) => {
   const lab = new Lab()
   expect(lab.run("own", network)).toBe(error)
   expect(lab.worker.engine.container("own")?.State).toMatchObject({ Status: "created", ExitCode: 128 })

@@ -40,7 +40,7 @@ test("a statement that lacks some of its words has a result or an error", () => 
   fc.assert(property, { numRuns: 500 })
 })
 
-test("variables and scripts count only for a data folder that is empty", () => {
+test("variables and init scripts apply only to an empty data folder", () => {
   const host = hostWith({ MYSQL_ROOT_PASSWORD: "first", MYSQL_DATABASE: "shop" })
   host.files.makeFolder("/docker-entrypoint-initdb.d")
   const script =
