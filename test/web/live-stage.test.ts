@@ -53,7 +53,7 @@ it("time slows down for an election and a repair, one message at a time, and the
   expect(digestOf(replay.session)).toBe(digestOf(session))
 })
 
-it("a leader that is cut off stands beyond a gap, and is not said to lead", () => {
+it("a leader that is cut off is drawn apart from the others, and is not described as the leader", () => {
   const session = converged()
   const old = session.leader() ?? ""
   session.act({ do: "isolate", host: old })
@@ -111,7 +111,7 @@ it("a cluster elsewhere shows an election's messages kind by kind, and what its 
   expect(members.find(({ name }) => name === old)?.log.length).toBeGreaterThan(0)
 })
 
-it("of a real leader's followers it shows what they have confirmed, and no more", () => {
+it("a real leader's followers are shown only with the entries that they have acknowledged", () => {
   const { world, journal } = converged()
   const status = statusOf(world, journal, world.leader(), { speed: 1, hostOf: () => undefined })
   const managers = status.managers.map((one, i): ManagerView => {

@@ -165,7 +165,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     expect(faults).toEqual([])
   })
 
-  it("has none either beside the terminal with 100 nodes, which the keyboard goes through", async () => {
+  it("has no unreadable text with 100 nodes either, and the keyboard can select a node", async () => {
     const options = { seed: "many", managers: 3, workers: 97, start: 1_767_225_600_000 }
     const page = await open(`#${await runToLink({ options, entries: [] })}`)
     await click(page, "Pause")
@@ -179,7 +179,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     }
   })
 
-  it("opens a lesson at a step, also in a slide, holds its clock over a reload, and begins anew for another slide", async () => {
+  it("opens a lesson at a step, also in a slide, keeps its state over a reload, and restarts for another slide", async () => {
     const page = await open("?embed#lesson=partition&step=3", ".lesson")
     await page.getByRole("heading", { name: "3 of 6" }).waitFor()
     await page.locator(".lesson .command").click()
@@ -264,7 +264,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     }
   })
 
-  it("tells how Raft elects a leader, by keyboard, with an address for each step", async () => {
+  it("explains a Raft election, by keyboard, with a URL for each step", async () => {
     const page = await open("#lesson=election", ".choices button", { reducedMotion: "no-preference" })
     await page.getByRole("button", { name: /^S1, .*ring \d+ % full/ }).focus()
     await page.keyboard.press("2")
@@ -285,7 +285,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     expect(await slide.locator("header").isVisible()).toBe(false)
   })
 
-  it("has a terminal that wraps, copies, pastes, takes lines ahead, and types at a container", async () => {
+  it("has a terminal that wraps, copies, pastes, buffers typed lines, and sends input to a container", async () => {
     const page = await open("#lesson=containers", ".console")
     const long = `true ${"word ".repeat(60)}`
     await type(page, long)
@@ -335,7 +335,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await printed(page, "MongoDB says 42")
   })
 
-  it("repeats a run of Node, message for message, and shows no other cluster when it cannot", async () => {
+  it("replays a run recorded in Node, and shows an error instead of a cluster for an invalid link", async () => {
     const session = new LiveSession({ seed: "same", managers: 3, workers: 2, start: 1_767_225_600_000 })
     session.cluster.converge()
     session.apply({ type: "crash", host: session.cluster.leader() ?? "" })
@@ -364,7 +364,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await page.locator(".host.leader").waitFor()
   })
 
-  it("rehearses a stack, plays what was found, and goes back", async () => {
+  it("rehearses a stack, replays a finding, and returns to the user's cluster", async () => {
     const page = await open()
     await click(page, "Rehearse")
     await page.getByText("problems in").first().waitFor()
@@ -391,7 +391,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await page.locator(".sentence").getByText("A container is a program").waitFor()
   })
 
-  it("shows a real cluster's health in the screen's words, asks before any change, and outlives its manager", async () => {
+  it("shows a real cluster's health as the terminal screen does, asks before any change, and outlives its manager", async () => {
     const folder = mkdtempSync(join(tmpdir(), "drydock-page-"))
     const host = `unix://${folder}/manager1.sock`
     const env = { ...process.env, DOCKER_HOST: host }

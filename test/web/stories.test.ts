@@ -81,7 +81,7 @@ describe.each(stories)("the story $name", ({ name, title }) => {
     }
   })
 
-  it("shows what the members have, and fills only what a majority has on disk", () => {
+  it("shows the members' real state, and marks as committed only what a majority has on disk", () => {
     const pictures = steps.map(({ end }) => end)
     for (const blocks of partsOf(scriptOf(name))) {
       const group = new ScriptedGroup()
@@ -117,7 +117,7 @@ describe.each(stories)("the story $name", ({ name, title }) => {
     expect(pictures).toEqual([])
   })
 
-  it("asks before it tells, with a wrong answer among the choices", () => {
+  it("asks questions before it explains, each with a wrong answer among the choices", () => {
     expect(steps.some(({ question }) => question)).toBe(true)
     expect(steps.at(-1)?.question).toBeUndefined()
     for (const [i, { question, text, end }] of steps.entries()) {
@@ -132,7 +132,7 @@ describe.each(stories)("the story $name", ({ name, title }) => {
     }
   })
 
-  it("lets time pass for all members, and not for one alone", () => {
+  it("never fires a single member's timer with campaign or heartbeat", () => {
     expect(scriptOf(name)).not.toMatch(/^(quietly )?(campaign|heartbeat) /m)
   })
 
@@ -165,7 +165,7 @@ describe.each(stories)("the story $name", ({ name, title }) => {
   })
 })
 
-it("a story that calls an entry committed too early is found out", () => {
+it("the check of stories finds an entry that is called committed too early", () => {
   const script = scriptOf("membership").replace("entry 3 is not committed", "entry 3 is committed")
   expect(lies(playStory(script).steps)).toEqual(["entry 3 is committed"])
 })

@@ -61,7 +61,7 @@ it.each([
   "cat <<'END'\nFROM a",
   "for i in 1 2; do",
   "if true; then for i in 1; do ls; done",
-])("%j goes on in the next line", (text) => {
+])("%j is an unfinished command line", (text) => {
   expect(isUnfinished(text)).toBe(true)
 })
 
@@ -74,7 +74,7 @@ it.each([
   "echo $((1 << 2))",
   "ls \\\n -l",
   "until ls; do sleep 1; done | cat",
-])("%j is whole", (text) => {
+])("%j is a complete command line", (text) => {
   expect(isUnfinished(text)).toBe(false)
 })
 

@@ -67,7 +67,7 @@ describe("a lesson", () => {
     },
   )
 
-  it("sees the entry on the losing side of a cut, also when the other side has gone on", async () => {
+  it("detects the uncommitted entry on the minority side of a partition, also after the majority has a new leader", async () => {
     const page = await visit({})
     const { workbench, enter, scene } = page
     await workbench.setClock({ isHeld: true })
@@ -93,7 +93,7 @@ describe("a lesson", () => {
     expect(holds("worker1 is empty", page)).toBe(false)
   })
 
-  it("is not done by what was so before, or by echo", async () => {
+  it("completes a step only by its command, not by an earlier state or an echo of it", async () => {
     const { scene } = await visit({})
     const { steps } = readLesson("a", "# A\n\n## B\n\n    docker node ls\n\nUntil: a manager leads\n")
     const after = (line: string) => steps.every((step) => isDone(step, scene(), afterCommand({ at: 0 }, line, "")))
@@ -194,7 +194,7 @@ describe("the shell", () => {
     "docker events; echo after",
     "cat",
     "docker node ls; echo after",
-  ])("ends all of a line on ctrl-C: %s", async (line) => {
+  ])("aborts the whole command line on ctrl-C: %s", async (line) => {
     const { enter, workbench, printed } = await visit({})
     await workbench.setClock({ isPaused: true })
     const ended = enter(`echo begun; ${line}`)
@@ -243,8 +243,8 @@ describe("the shell", () => {
   })
 })
 
-describe("what is copied", () => {
-  it("is a test in plain calls where that comes to the same end", async () => {
+describe("a copied session", () => {
+  it("is a passing test of plain library calls, where those give the same result", async () => {
     const page = await shop()
     await page.enter("drydock machine crash worker1; docker service scale -d shop_vote=3")
     await until(() => holds("shop_vote runs 3 tasks, and all services run", page))
@@ -268,7 +268,7 @@ describe("what is copied", () => {
   })
 })
 
-it("a count of none does not pass for more than 0", async () => {
+it("a count of 0 does not satisfy the check 'more than 0'", async () => {
   const { scene } = await visit({}, example)
   const sees = (output: string) => checkOf("you see more than 0 Dogs")({ ...scene(), formerLeader: undefined, output })
   expect(["Cats 1 : 0 Dogs", "Cats 1 : 1 Dogs", "Cats 1 : 10 Dogs"].map(sees)).toEqual([false, true, true])

@@ -20,7 +20,7 @@ const played = {
   end: { now: 60_000, services },
 } as unknown as Played
 
-it("what was done in the page is a test that passes", () => {
+it("a session in the page is exported as a test that passes", () => {
   const text = asTest(played)
   expect(text).toContain('cluster.crash("worker1")')
   expect(text).not.toContain("node ls")
@@ -29,14 +29,14 @@ it("what was done in the page is a test that passes", () => {
   new Function("assert", "test", "Cluster", body)(assert, test, Cluster)
 })
 
-it("what was done in the page is a file for drydock rehearse", () => {
+it("a session in the page is exported as a file for drydock rehearse", () => {
   const text = asRehearsal(played)
   expect(readSettings(text, "rehearsal.yml")).toMatchObject({ _tag: "Success" })
   expect(text).toContain("- crash: worker1")
   expect(text).toContain("- expect: { vote: 3/3 }")
 })
 
-it("a stranger's run is text in both, whatever it says", () => {
+it("an untrusted run cannot inject code into the exported test or steps into the rehearsal file", () => {
   const marks = ["\n", "\r", "\u2028", "\u2029", "*/", "`", "${", '"', "'", "\\", "\n  - exec: ", " #", ": ", "}", "]"]
   const hostile = fc
     .array(fc.constantFrom(...marks, "globalThis.reached = true", "a"), { maxLength: 8 })
