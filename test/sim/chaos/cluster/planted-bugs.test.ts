@@ -191,7 +191,7 @@ describe("a bug planted in orchestration is found by its checker", () => {
     expect(find("no delay between slots")).toBe("update pace")
   })
 
-  it("an update that replaces tasks which are as they should be (moby#43081)", () => {
+  it("an update that replaces tasks which are up to date (moby#43081)", () => {
     expect(find("an update replaces healthy tasks")).toBe("left alone")
   })
 
@@ -203,12 +203,12 @@ describe("a bug planted in orchestration is found by its checker", () => {
     expect(find("tasks of lost nodes are left")).toBeTypeOf("string")
   })
 
-  it("addresses that a new leader takes for free (moby#37338)", () => {
+  it("a new leader that allocates addresses which are in use (moby#37338)", () => {
     vi.spyOn(AddressSpace.prototype, "claim").mockReturnValue()
     expect(find("used addresses are forgotten")).toBe("allocated once")
   })
 
-  it("reports that come late and are believed", () => {
+  it("a late report that moves a task's state backwards", () => {
     expect(find("late reports count")).toBe("forward only")
   })
 

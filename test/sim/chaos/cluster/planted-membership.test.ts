@@ -96,17 +96,17 @@ function find(bug: string): string | undefined {
 }
 
 describe("a bug planted in membership is found", () => {
-  it("IDs of members that are given again once their node is none any more", () => {
+  it("a former Raft member's ID that is used again", () => {
     expect(find("members' IDs are given again")).toMatch(/membership|assertion/)
   })
 
-  it("nodes that were removed and come back as if nothing had been", () => {
+  it("a removed node that is let in again", () => {
     // Their messages are not even heard otherwise.
     vi.spyOn(Membership.prototype, "isNode").mockReturnValue(true)
     expect(find("removed nodes are let in")).toBe("membership")
   })
 
-  it("a group that is changed without asking who is there", () => {
+  it("a change of the Raft group that counts unreachable members as alive", () => {
     expect(find("everybody counts as alive")).toMatch(/membership|eventually/)
   })
 
