@@ -46,7 +46,7 @@ export function updateCause(reader: Reader, service: Service, old: Task): Cause 
   return service.Deploy?.TasksRevision ?? service.Deploy?.Revision
 }
 
-/** "web.2", or "agent.worker1" for a task of a global service. */
+/** The name of a task's slot, such as "web.2", or "agent.worker1" for a task of a global service. */
 export function slotName(reader: Reader, service: string, { Slot, NodeID = "", Status }: Task): string {
   if (Slot !== undefined) return `${service}.${Slot}`
   const node = reader.get("nodes", NodeID)

@@ -100,7 +100,7 @@ export class ControlPlane {
     this.#stages = newStages(options)
   }
 
-  /** Runs the loops that have something to look at: writes they have not seen, a timer that is due, or the cluster for the first time. */
+  /** Runs one cycle. A loop gets a turn if it has not run yet, if there are new writes, or if its timer is due. */
   *turn(now: Instant, tx: Transaction): Work<void> {
     this.#pauses.update(now)
     if (this.#isUnstoppable) this.#isUnstoppable = yield* isOnWayOut(tx)

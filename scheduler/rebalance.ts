@@ -25,8 +25,8 @@ export interface Move {
 
 /**
  * Moves that balance the tasks of replicated services, by service first and then overall. Each takes a task from the
- * busiest node, if the scheduler's choice for it would still have fewer tasks afterwards. Services with a running or
- * paused update are left alone.
+ * busiest node, if the scheduler's choice for it would still have fewer tasks afterwards. A service is left alone if
+ * its update is running or paused, if it has data on its nodes or pinned slots, or if it is in a group with others.
  */
 export function* rebalancing(reader: Reader, now: Instant, most: number): Work<ReadonlyArray<Move>> {
   const placer = new Placer()

@@ -51,7 +51,10 @@ export interface ReconcileContext extends NewTaskContext {
   readonly budget: TaskBudget
 }
 
-/** Creates a task from the service's current spec, storing that spec if it is new. `cause` is undefined if it is not known. */
+/**
+ * Creates a task, and stores the service's current spec if it is new. The task gets the spec of `version`, or the
+ * serving one while a new spec is held. `cause` is undefined if it is not known.
+ */
 export function newTask(
   { tx, random }: NewTaskContext,
   service: Service,
@@ -94,7 +97,7 @@ function logDriver(reader: Reader, { Spec }: Service): Pick<Task, "LogDriver"> {
 export const slotOrNodeOf = (task: Task): SlotOrNode =>
   task.Slot === undefined ? { NodeID: task.NodeID ?? "" } : { Slot: task.Slot }
 
-/** Advances a task's desired state. Desired states never go back. */
+/** Advances a task's desired state. Does nothing if the task already has this one or a later one. */
 export function setDesiredState(tx: Transaction, id: string, state: "running" | "complete"): void {
   const task = tx.get("tasks", id)
   if (!task || stateRank(task.DesiredState) >= stateRank(state)) return
@@ -130,7 +133,7 @@ export const isDesiredRunning = (task: Task): boolean => isToRun(task.DesiredSta
 export const isOfIteration = (task: Task, service: Service): boolean =>
   service.JobStatus === undefined || task.JobIteration?.Index === service.JobStatus.JobIteration.Index
 
-/** Whether a container of the task may still exist on a node. */
+/** Whether a task has been assigned to a node and has not ended, so that its container may be running. */
 export const mayBeAlive = (task: Task): boolean => isOnNode(task.Status.State)
 
 /** Whether a task had to leave its node because of an operator's action: a drain, a change of labels, or `node rm`. */
@@ -148,7 +151,7 @@ export function isOwnFailure(task: Task): boolean {
   )
 }
 
-/** Whether a task ended before it was assigned to a node, so that no agent has to stop it. */
+/** Whether a task was told to stop before it was assigned to a node, so that no agent has to stop it. */
 export const willNeverRun = (task: Task): boolean =>
   stateRank(task.Status.State) < stateRank("assigned") && !isDesiredRunning(task)
 
@@ -160,7 +163,7 @@ export function shutDownUnassigned(tx: Transaction, task: Task): boolean {
   return true
 }
 
-/** The task created last; among equals, the one written last. */
+/** The task created last; among equals, the last in the list. */
 export function newestOf(tasks: ReadonlyArray<Task>): Task | undefined {
   let newest: Task | undefined
   for (const task of tasks) if (!newest || createdAt(task) >= createdAt(newest)) newest = task
@@ -168,7 +171,8 @@ export function newestOf(tasks: ReadonlyArray<Task>): Task | undefined {
 }
 
 /**
- * The task whose status changed last by the managers' clock; in a slot without running tasks, the one that ended last.
+ * The task that was written last, by the managers' clock. In a slot without running tasks, that is the one that ended
+ * last.
  */
 export function latestOf(tasks: ReadonlyArray<Task>): Task | undefined {
   let latest: Task | undefined

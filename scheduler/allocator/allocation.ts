@@ -166,8 +166,8 @@ export class Allocation {
   }
 
   /**
-   * Allocates a node's own address on each of these networks, and keeps those that it has. A network without a free
-   * address is left out.
+   * Allocates a node's own address on each of these networks, keeps those that it has on them, and frees those on other
+   * networks. A network without a free address is left out.
    */
   nodeAttachments(nodeId: string, networks: ReadonlyArray<Network>): ReadonlyArray<NetworkAttachment> {
     const current = this.#attachments.get(nodeId) ?? []

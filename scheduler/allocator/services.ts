@@ -17,7 +17,9 @@ import { isOverlay, vxlanIds } from "./networks.ts"
 export class ServiceAllocator implements ControlLoop {
   readonly name = "allocate services"
   readonly #allocation: Allocation
-  /** The IDs of the networks, and below of the services, whose allocation has failed and has to be retried. */
+  /**
+   * The IDs of the networks whose allocation has failed and has to be retried. `#services` is the same for services.
+   */
   readonly #networks = new Set<string>()
   readonly #services = new Set<string>()
   #lastGeneration = -1

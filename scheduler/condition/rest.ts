@@ -20,7 +20,8 @@ export interface NotConverged {
 
 /**
  * Why a service has not converged: it is not healthy, or its tasks are still changing. Undefined if it has converged,
- * or if services of its kind are not waited for. For `stack`, see `kindOf`.
+ * if services of its kind are not waited for, or if it is stuck and its kind's failures are tolerated. `stack` has the
+ * specs of the stack's services, which help to determine that kind.
  */
 export function whyNotConverged(
   service: Service,
@@ -61,8 +62,8 @@ export const timeToProve = ({ Spec }: Service, slot: SlotCondition<Task>): Milli
   Math.max(monitorOf(Spec), probationOf(slot))
 
 /**
- * Why a watching check has not passed yet, or undefined if it has or the service is none. Such a check keeps running,
- * so waiting may help.
+ * Why a watching check has not passed yet, or undefined if there is no such check to wait for. A watching check keeps
+ * running, so waiting may help.
  */
 function awaitedCheck(service: Service, condition: ServiceCondition<Task>): string | undefined {
   if (checkKindOf(service.Spec) !== "watching" || condition.desired === 0) return undefined

@@ -27,7 +27,7 @@ export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string):
   if (started.length > 0 && onDirectory.length === 0) return false
   if (isRecorded(reader, service, server.mount, nodeId)) return true
 
-  // Global services, and volumes with driver options, have no records, so their past tasks decide.
+  // Runs of global services, and runs on volumes with driver options, are not recorded, so past tasks decide.
   const { Name, Options } = server.mount.mount.VolumeOptions?.DriverConfig ?? {}
   return onDirectory.some(({ NodeID }) => NodeID === nodeId || shareOf(Name, Options) !== undefined)
 }

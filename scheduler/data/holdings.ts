@@ -45,7 +45,10 @@ export function isRemote({ VolumeOptions }: Mount): boolean {
 const usesIn = (spec: TaskSpec | undefined): ReadonlyArray<MountUse> =>
   spec?.ContainerSpec?.Mounts?.map((mount) => useOf(mount)) ?? []
 
-/** The named volumes of which each node has its own. Read-only ones count: a reader needs them too. */
+/**
+ * The names of a spec's local volumes, of which each node has a separate copy. Read-only ones count: a reader needs
+ * them too.
+ */
 export const localVolumes = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
   usesIn(spec).flatMap((use) => (storeOf(use) === "volume" && use.volume) || [])
 
@@ -61,7 +64,7 @@ export function volumesOfTask(reader: Reader, task: Task): ReadonlyArray<string>
 export const writtenFolders = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
   usesIn(spec).flatMap(({ kind, isWritable, volume }) => (kind === "host" && isWritable && volume) || [])
 
-/** The host folders in which these mounts keep data, in any syntax. */
+/** The host folders in which these mounts keep data: those that are writable and not disposable. */
 export const dataFoldersIn = (mounts: ReadonlyArray<Mount> = []): ReadonlyArray<string> =>
   mounts
     .map((mount) => useOf(mount))

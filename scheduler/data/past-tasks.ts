@@ -47,7 +47,7 @@ const lacksPath = (error = ""): boolean => /invalid mount config|failed to mount
 type VolumeNodes = ReadonlyMap<string, ReadonlySet<string>>
 
 /**
- * The nodes that have each volume. Volumes that several replicas mount have no record, so the tasks that the cluster
+ * The nodes that have each volume. Volumes that several replicas mount may have no home, so the tasks that the cluster
  * remembers count too.
  */
 function* volumeNodes(reader: Reader): Work<VolumeNodes> {

@@ -28,8 +28,8 @@ interface News {
 
 /**
  * Enforces `depends_on`: holds back a service's first start and each new spec until its dependencies meet their
- * conditions. It runs before the other loops, so a hold is committed in the same entry as the request. All its state is
- * in the services, where the next leader finds it.
+ * conditions. It runs before the orchestrator and the update supervisor, so a hold is committed in the same entry as
+ * the request. All its state is in the services, where the next leader finds it.
  */
 export class DependencyWaiter implements ControlLoop {
   readonly name = "dependencies"

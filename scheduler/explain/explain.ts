@@ -41,7 +41,10 @@ export interface Explanation {
   readonly IsBound?: true
   /** For a task that fits nowhere: the smallest set of changes that would together let it fit. */
   readonly NearestChange?: ReadonlyArray<string>
-  /** The nodes, the best first. Those that do not fit come last. */
+  /**
+   * The nodes, the best first. Those that do not fit come last. A task of a global service, or a pinned task that has
+   * no node yet, lists only its own node.
+   */
   readonly Nodes: ReadonlyArray<NodeExplanation>
 }
 

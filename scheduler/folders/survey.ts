@@ -37,7 +37,10 @@ import { hasListedServers, sharedPlacesOf } from "./standalone-servers.ts"
 /** How long a silent node can delay a start. */
 const survey_ms_max = seconds(5)
 
-/** Opens a survey for each new task with host folders, closes it, and records where the task has come to run. */
+/**
+ * Opens and closes the surveys of new tasks with host folders, and records where each task has come to run. A task gets
+ * a survey if it is the only replica, has a folder home, or is a database server.
+ */
 export class FolderSurveyor implements ControlLoop {
   readonly name = "survey folders"
   /**

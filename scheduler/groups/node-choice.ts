@@ -30,7 +30,7 @@ export interface Wanted {
   readonly data: string | undefined
   /** The node that the task would choose without its group, for volumes that it can do without, or for its ports. */
   readonly preferred: string | undefined
-  /** Scores a node by how many of the task's host folders it has. */
+  /** Scores a node by what it has in the task's host folders. Higher is better. */
   readonly filesOn: (nodeId: string) => number
 }
 

@@ -27,7 +27,10 @@ export interface ShownGroup {
   readonly Services: ReadonlyArray<string>
   /** Set in a preview if the release creates the group, or changes its services or the reason for its split. */
   readonly IsNew?: true
-  /** A sentence that says why the services do not run on one node, and how to unite them. Absent if they do. */
+  /**
+   * A sentence that says why the services do not run on one node, and how to unite them. Absent if they do, and also
+   * while their data is moving or one of their nodes is lost or drained.
+   */
   readonly Split?: string
   /** The commands that `Split` recommends. */
   readonly Commands?: ReadonlyArray<string>

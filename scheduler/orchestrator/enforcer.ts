@@ -16,8 +16,8 @@ import { isOtherNode } from "./nodes.ts"
 
 /**
  * Rejects tasks whose node no longer meets their constraints or resource reservations, so that they are replaced on
- * other nodes. Only active nodes are checked: drained ones are emptied anyway, and paused ones are left alone. Source:
- * swarmkit manager/orchestrator/constraintenforcer.
+ * other nodes. This applies only to active nodes: drained ones are emptied anyway, and paused ones are left alone. Only
+ * `enforceNeeds` applies to all nodes. Source: swarmkit manager/orchestrator/constraintenforcer.
  */
 export class ConstraintEnforcer implements ControlLoop {
   readonly name = "enforce"

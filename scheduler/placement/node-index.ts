@@ -19,7 +19,7 @@ export class NodeIndex {
   readonly #reservations = new Map<string, Reservation>()
   /** The number of active tasks, by service and node. */
   readonly #services = new Map<string, Map<NodeInfo, number>>()
-  /** A cache of requests by spec ID, kept for as long as something is reserved or requested under it. */
+  /** A cache of requests by spec ID, from which the placer drops an entry when its spec is deleted. */
   readonly #requests = new Map<string, Request>()
   #numbers = 0
 

@@ -203,7 +203,10 @@ export class Placer implements NodeFacts {
     })
   }
 
-  /** Counts a task's failure against its node. Preassigned tasks do not count, because they have no other node. */
+  /**
+   * Counts a task's failure against its node. Tasks of global services and global jobs do not count, because they have
+   * no other node.
+   */
   #noteFailure(reader: Reader, now: Instant, { before, after }: AppliedTo<"tasks">): void {
     if (after?.NodeID === undefined || after.Slot === undefined || before?.Status.State === after.Status.State) return
     if (after.Status.State !== "failed" && after.Status.State !== "rejected") return

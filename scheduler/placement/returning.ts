@@ -140,7 +140,10 @@ function attemptsOf(reader: Reader, { ServiceID }: Task): ReadonlyArray<Task> {
     .sort((a, b) => createdAt(b) - createdAt(a))
 }
 
-/** Whether the last starts of this task's version on a node have all failed, so that it should try another. */
+/**
+ * Whether the last three starts of this task's version on a node have all failed, so that it should try another. Always
+ * false unless its service `staysOnNode`.
+ */
 export function hasGivenUpOn(reader: Reader, task: Task, nodeId: string): boolean {
   const last = attemptsOf(reader, task)
     .filter(({ NodeID, SpecVersion }) => NodeID === nodeId && SpecVersion.Index === task.SpecVersion.Index)

@@ -14,8 +14,8 @@ import type { IsOverdue } from "./penalties.ts"
 import { type Decisions, type Placed, Placer } from "./placer.ts"
 
 /**
- * Assigns pending tasks to nodes and confirms preassigned tasks of global services. Tasks that fit nowhere stay
- * pending, with an explanation.
+ * Assigns pending tasks to nodes and confirms the nodes of preassigned ones, such as those of global services. Tasks
+ * that fit nowhere stay pending, with an explanation.
  */
 export class Scheduler implements ControlLoop {
   readonly name = "schedule"

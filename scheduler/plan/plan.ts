@@ -60,7 +60,7 @@ export interface MovedTies {
 export interface Plan {
   /** The starts and stops, in their order. */
   readonly Steps: ReadonlyArray<PlanStep>
-  /** Tasks that would have no node in the end, and why. */
+  /** Tasks that would have no node in the end, and why. Those that were waiting before the change are left out. */
   readonly Unplaced: ReadonlyArray<{ readonly Service: string; readonly Slot?: number; readonly Reason: string }>
   /** Tasks that would start with an empty volume, since what it holds is on other nodes. */
   readonly LeftBehind?: ReadonlyArray<LeftBehind>

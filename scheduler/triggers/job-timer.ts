@@ -30,7 +30,7 @@ export class JobTimer implements ControlLoop {
   /** The IDs of the jobs with triggers. */
   readonly #jobs = new Set<string>()
   readonly #timers = new Timers()
-  /** The jobs with a run that waits, and below the timers that end those waits. Usually there are none. */
+  /** The IDs of the jobs with a run that waits. Usually there are none. `#waitTimers` ends those waits. */
   readonly #waiting = new Set<string>()
   readonly #waitTimers = new Timers()
 

@@ -41,7 +41,8 @@ export class HomeRecorder implements ControlLoop {
     const names = yield* touchedVolumes(turn)
     const tasks = yield* touchedTasks(turn)
     if (names.size + tasks.length === 0) return
-    // These are tasks from before the cluster kept records, or whose service has only now come to have one replica.
+    // A task's start is unrecorded if it was before the cluster kept records, or if its service has only now come to
+    // have one replica.
     const unrecorded: Array<Task> = []
     // A leader's first cycle passes no changes to its loops, so the transaction's own writes stand in.
     const changes = turn.first ? [...tx.steps] : turn.changes
@@ -237,7 +238,7 @@ function forgetRemoved(tx: Transaction, record: VolumeRecord): VolumeRecord {
   })
 }
 
-/** Fixes a volume's first home: where the task runs, or else the only node that has the volume. */
+/** Gives a volume its first fixed home: the node on which its tasks run, or else the only node that has the volume. */
 function fixHome(
   { tx, random }: Pick<CycleInput, "tx" | "random">,
   record: VolumeRecord,
@@ -260,8 +261,8 @@ function fixHome(
   const home = place ?? only
   if (home === undefined || otherPlaces.length > 0 || !tx.get("nodes", home)) return record
   const hasData = place === undefined || running.some(hasStarted) || record.Home === home || copyOn(record, home)
-  // No home is fixed for a task that has not started: it may be about to create an empty volume while the data is
-  // elsewhere.
+  // Unless the volume is new, no home is fixed for a task that has not started: it may be about to create an empty
+  // volume while the data is elsewhere.
   if (!hasData && !isNew) return record
 
   // Services that already run on the volume together may keep doing so, and do not count as later writers.

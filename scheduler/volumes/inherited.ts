@@ -12,8 +12,8 @@ import type { Reader } from "../../core/store/reader.ts"
 export const restoredAtOf = (reader: Reader): number | undefined => [...reader.all("clusters")][0]?.RestoredAt
 
 /**
- * The anonymous volumes that a task's replacement takes over. None if the task has ended by itself, as in Docker's
- * swarm.
+ * The anonymous volumes that a task's replacement takes over. Undefined unless the managers were recovered at some
+ * time, and also if the task has ended by itself, as in Docker's swarm.
  */
 export function inheritanceOf(reader: Reader, service: Service, { NodeID, Status }: Task): Task["Inherited"] {
   const Volumes = Status.Volumes?.filter(({ Target }) => Target !== undefined) ?? []

@@ -161,8 +161,8 @@ function judgeReport(record: VolumeRecord, { mark, isOlder }: VolumeReport): Cop
  */
 function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark, share }: VolumeReport): void {
   const { ID, Users, Engine, Generation = 0 } = record
-  // Such a mark shows that the volume was protected and moved away from this node, which a recovery has made the
-  // managers forget.
+  // A mark of a later generation with `left` set shows that the volume was protected and moved away from this node,
+  // which a recovery has made the managers forget.
   const isOutdated = typeof mark === "object" && mark.left !== undefined && mark.generation > Generation
   if (isOutdated && Users.every(({ Label }) => Label !== "per-node")) return void unconfirmHome(tx, ID)
   const NotLocal = state === "not-local" || undefined

@@ -20,7 +20,10 @@ export const concernsAll = ({ first, changes }: CycleInput): boolean =>
       (before?.StoreFormat !== after?.StoreFormat || before?.VolumePolicy !== after?.VolumePolicy),
   )
 
-/** The tasks with plain volumes that have changed, or whose services have. */
+/**
+ * The tasks that may have volumes, and that have changed or whose service's spec has. If `concernsAll` is true, all
+ * tasks that may have volumes.
+ */
 export function* touchedTasks(turn: CycleInput): Work<ReadonlyArray<Task>> {
   const { tx, changes } = turn
   const ids = new Set<string>()

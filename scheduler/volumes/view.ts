@@ -166,7 +166,10 @@ function isStuck(reader: Reader, record: VolumeRecord): boolean {
 export const isKnownSomewhere = ({ Home, Copies, Doubt, Import }: VolumeRecord): boolean =>
   Import !== undefined || Doubt !== undefined || Home !== undefined || Copies.length > 0
 
-/** The most volumes in a status, since the screen cannot show more. Those with something to report come first. */
+/**
+ * The number of volumes up to which a status is filled, since the screen cannot show more. Those that are moving or
+ * were left behind come first, and may exceed it.
+ */
 const forStatus_max = 200
 
 export function volumesForStatus(reader: Reader): { readonly volumes?: ReadonlyArray<ShownVolume> } {

@@ -40,7 +40,7 @@ export interface Scope {
 /**
  * A rolling update of one service: replaces dirty slots, `parallelism` at a time, monitors each, waits the delay, and
  * monitors for a last period at the end. Source: swarmkit manager/orchestrator/update/updater.go. Unlike Swarm's, it is
- * complete only when the nodes have confirmed that its tasks have survived.
+ * complete only when the nodes have confirmed that its tasks have survived, unless its failure action is "continue".
  */
 export class ServiceUpdate {
   readonly serviceId: string
@@ -165,7 +165,10 @@ export class ServiceUpdate {
     return !this.#monitor.isEmpty
   }
 
-  /** Counts a task of this update that failed before it was known to have survived. Returns an action if too many have failed. */
+  /**
+   * Checks a changed task, and counts it as a failure if it has failed while this update monitors it. Returns an action
+   * if too many have failed.
+   */
   observe({ tx, now }: Pick<CycleInput, "tx" | "now">, task: Task): FailureAction | undefined {
     const { failureAction, maxFailureRatio } = this.#rollout
     if (this.#stopped || failureAction === "continue") return undefined

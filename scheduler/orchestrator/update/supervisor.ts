@@ -259,7 +259,10 @@ const replacedSpecs = (tx: Transaction, service: Service, { made }: InProgressUp
     return replaced === undefined || !isLeaving(replaced)
   })
 
-/** The slots to update, by slot number. For a global service, only those on nodes that may get a new task. */
+/**
+ * The keys of the slots to update, in the order of their update, which is random under Swarm's policy. For a global
+ * service, these are only the slots on nodes that may get a new task.
+ */
 function* dirtySlotsOf(
   { tx, random }: CycleInput,
   service: Service,

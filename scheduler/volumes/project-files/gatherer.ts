@@ -21,7 +21,10 @@ import { mergeTarget } from "./strays.ts"
 
 const retry_ms = seconds(30)
 
-/** Moves a project's volumes to one node, when a release adds a service that mounts volumes with different homes. */
+/**
+ * Moves a project's volumes to one node, when a release adds a service that mounts volumes with different homes. It
+ * also moves each stray copy of a path to the node with that path's data, where it is merged.
+ */
 export class VolumeGatherer implements ControlLoop {
   readonly name = "gather volumes"
   /** Tasks that wait for volumes. */
