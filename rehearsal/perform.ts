@@ -72,7 +72,10 @@ export function perform(stage: Stage, action: Exclude<Action, TrafficAction>): v
   else throw unknownAction(action)
 }
 
-/** The names of the nodes that a selector means. Throws ActionError if there is no such node now. */
+/**
+ * The names of the nodes that a selector means. Throws ActionError if it means the leader or a task's node, and there
+ * is none now.
+ */
 function selected(stage: Stage, text: string): ReadonlyArray<string> {
   const { cluster, nodes } = stage
   const selector = selectorOf(text)

@@ -64,7 +64,7 @@ export async function prepare(
 
 /**
  * The images that are not looked up, with the reason. Their names contain variables, and a stranger's file could send
- * the values to any registry.
+ * the values to any registry. Images of the `allowed` registries are looked up all the same.
  */
 function withheldFrom(named: OpenedRehearsal["named"], allowed: ReadonlyArray<string>): ReadonlyMap<string, string> {
   return new Map(

@@ -94,7 +94,10 @@ export const tightUpdates = (stack: StackSpecs, services: ReadonlyArray<ServiceP
 export const currentTitle = (title: string): string =>
   title.replace(/ that answers nobody$/, " that hangs").replace(/ is gone for a minute$/, " is down for a minute")
 
-/** Every scenario that applies to a stack on these nodes. `placed` has the services that run on each node. */
+/**
+ * The scenarios that apply to a stack on these nodes, except `start`, `deployment` and `tightUpdates`. `placed` has the
+ * services that run on each node.
+ */
 export function allScenarios(
   nodes: ReadonlyArray<RehearsedNode>,
   placed: Readonly<Record<string, ReadonlyArray<string>>>,

@@ -11,8 +11,8 @@ import { withCause } from "./stack/target.ts"
 export interface Sources {
   readonly stack: ReadonlyArray<SourceFile>
   /**
-   * The files with settings for the rehearsal. For each setting the last file decides, while the acceptances of all
-   * files apply.
+   * The files with settings for the rehearsal. For most settings the last file decides, but the acceptances, images and
+   * loads of all files are combined.
    */
   readonly said: ReadonlyArray<SourceFile & { readonly settings: RehearsalSettings }>
 }

@@ -112,7 +112,7 @@ class FileLocations {
 
 /**
  * Reads a rehearsal's file, or the part of a stack file under `x-rehearsal`. Undefined for a stack file without that
- * key.
+ * key, and for a file that has neither a stack's keys nor a rehearsal's.
  */
 export function readSettings(
   text: string,

@@ -80,7 +80,7 @@ export interface Reference {
 
 /** A rehearsal as its file describes it. What is left out has its default. */
 export interface RehearsalSettings {
-  /** The stack's files, relative to the rehearsal's file. Undefined if the settings are inside a stack file. */
+  /** The stack's files, relative to the rehearsal's file. Settings inside a stack file do not need it. */
   readonly stack?: string | ReadonlyArray<string>
   readonly nodes?: ReadonlyArray<RehearsedNode>
   /** The swarm on whose copy the stack is rehearsed: a docker context, an address or a snapshot. */

@@ -6,7 +6,9 @@ export interface Address {
   readonly host: string
   readonly port?: number | undefined
   readonly scheme?: string | undefined
-  /** The service's key that contains the address: "environment.DB_HOST", "command", "healthcheck", "volumes". */
+  /**
+   * The service's key that contains the address: "environment.NAME", "command", "healthcheck", "configs" or "volumes".
+   */
   readonly key: string
   /** Where the address was found, in words for a report: "DB_HOST", "its command", "/etc/nginx/nginx.conf". */
   readonly where: string

@@ -12,8 +12,8 @@ const slow = { ...patient, interval: "30s", timeout: "30s" }
 
 /**
  * A health check that passes whenever the server responds, however it is configured: a wrong check would kill working
- * containers. Undefined if none is known. `ports` are the container's published ports. `isLiteral` returns whether the
- * file itself gives a variable's value.
+ * containers. Undefined if none is known. `ports` are the container ports to which published ports map. `isLiteral`
+ * returns whether the file itself gives a variable's value.
  */
 export function healthcheckFor(
   spec: ContainerSpec,

@@ -84,7 +84,8 @@ export interface ServiceProfile {
   readonly areReplicasMadeUp: boolean
   /**
    * Whether the service is surely meant to run all the time: it has ports, a route or a health check, others have its
-   * address, or it runs a well-known server.
+   * address, or it runs a well-known server. False for a client job or a setup step, which may have inherited those
+   * keys.
    */
   readonly isServer: boolean
   /** Whether the service may be meant to exit: it has at most one task, and nothing says that it runs all the time. */

@@ -41,7 +41,10 @@ export interface ServiceSource {
   readonly externalVolumes: ReadonlyArray<string>
   readonly externalNetworks: ReadonlyArray<string>
   readonly internalNetworks: ReadonlyArray<string>
-  /** The configs and secrets that come from a file and have no version in their names, such as "configs.site". */
+  /**
+   * The configs and secrets that come from a file and have no version in their names, such as "configs.site". Empty for
+   * `drydock deploy`, which replaces changed ones.
+   */
   readonly fixedNames: ReadonlyArray<string>
   /** Whether the service is a job that a trigger starts, and that does not start with the project. */
   readonly isTriggered?: boolean

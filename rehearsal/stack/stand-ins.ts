@@ -111,8 +111,8 @@ interface StandInOptions {
 }
 
 /**
- * Replaces the parts of a stack that the simulation cannot run: such a command becomes a plain server or job, and such
- * a health check one that passes.
+ * Replaces the commands and health checks that the simulation cannot run. A command is replaced by a plain server or
+ * job, and a health check by one that passes.
  */
 export function withStandIns(
   stack: StackSpecs,
