@@ -41,7 +41,7 @@ export const interpolate = (document: Document, lookup: Lookup, dialect: Dialect
 
 /**
  * Whether interpolation can change a node. Most of a file has no variable, and keeps its tree. Under the Compose
- * Specification, any string may be cast to a number.
+ * Specification, any string may be cast to a number or a boolean.
  */
 const mayChange = (node: Node, dialect: Dialect): boolean => {
   if (node.kind === "scalar") return typeof node.value === "string" && (dialect === "spec" || node.value.includes("$"))

@@ -29,8 +29,9 @@ const byHand = ({ files }: RehearsedStack): string =>
     : "edit this yourself: --fix cannot parse the layout of this file, although Docker can (not tested)"
 
 /**
- * Tests the proposals: first the safe ones, which have to hold on their own, then on top of them those that the user has to decide. Findings keep only
- * proposals that help and do no harm.
+ * Tests the proposals: first the safe ones, which have to hold on their own, then on top of them those that the user
+ * has to decide. Findings keep the proposals that help and do no harm, and untested, with a caveat, those that cannot
+ * be written into the files.
  */
 export async function testProposals(
   options: RehearseOptions,

@@ -81,8 +81,9 @@ export function withStackRestrictions(
     const service = context.config.services.get(name) ?? {}
     const keys = new ServiceKeys(name, restrictionsOf(service), spec, target, remarks)
     for (const [key, part] of partsOf(service)) {
-      // These keys get their own warning, because the list of ignored keys leaves them out. A dropped tmpfs matters:
-      // its folder is then on the disk, without a size limit.
+      // A value that restricts nothing gets its own warning if its key restricts elsewhere in the stack, because the
+      // list of ignored keys then leaves that key out. A dropped tmpfs matters: its folder is then on the disk, without
+      // a size limit.
       const needsWarning = restricting.has(key) || part.tmpfs?.length
       if (!needsWarning || restricts(part)) continue
       for (const [inProject, value] of Object.entries(part))

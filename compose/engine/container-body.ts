@@ -55,7 +55,7 @@ export function containerBody(
     ...given("Domainname", service.domainname),
     ...given("User", service.user),
     ...given("Env", convertEnvironment(service.environment)),
-    // These are passed even when empty, because an empty list clears the image's.
+    // `Cmd` and `Entrypoint` are passed even when empty, because an empty list clears the image's.
     Cmd: service.command,
     Entrypoint: service.entrypoint,
     ...(service.network_mode === "disabled" && { NetworkDisabled: true }),
@@ -267,7 +267,10 @@ function driverOptionsOf(own: Endpoint): object | undefined {
   return Object.keys(options).length === 0 ? undefined : options
 }
 
-/** A container's endpoint on each network. Its aliases there are the container's name and the service's. */
+/**
+ * A container's endpoint on each network. Its aliases there are the container's name, and unless `noAliases` is set,
+ * the service's name and the aliases in the file.
+ */
 export function endpoints(
   project: Project,
   key: string,

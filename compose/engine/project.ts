@@ -59,7 +59,9 @@ export interface Selection {
   readonly noDependencies: boolean
 }
 
-/** The selected services, each after those that it depends on. */
+/**
+ * The selected services, and unless `noDependencies` is set their dependencies, each after those that it depends on.
+ */
 export function selectedServices(
   project: Project,
   { services = [], noDependencies = false }: Partial<Selection> = {},

@@ -104,7 +104,10 @@ export interface Subject {
 }
 
 export interface Symptom<Facts = unknown> {
-  /** A problem fails the rehearsal, while a note only informs. A note whose proposal helps becomes a problem. */
+  /**
+   * A problem fails the rehearsal, while a note only informs. A note whose proposal helps becomes a problem, unless it
+   * has a `condition`.
+   */
   readonly level: "problem" | "note"
   /**
    * Whether the finding is a note only because something is unknown, such as what an image contains. It becomes a

@@ -57,8 +57,8 @@ export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Serv
     }
   }
   /**
-   * A digest of the services that wait for a job, directly or through other jobs. The job runs again when it changes.
-   * The loop relies on a Set's iterator visiting entries that are added meanwhile.
+   * A digest of the services that wait for a job, directly or through other jobs. The job runs again when this digest
+   * changes. The loop relies on a Set's iterator visiting entries that are added meanwhile.
    */
   const releaseOf = (job: ServiceSpec): string => {
     const members = new Set([job])

@@ -76,7 +76,10 @@ function addressesOf({ host_ip = "", target = 0, published = "", protocol = "tcp
   return Array.from({ length: to - from + 1 }, (_, i) => ({ ...address, PublishedPort: from + i }))
 }
 
-/** How many of a service's tasks run at once. Each needs its own node, because only one task can have a host's port. */
+/**
+ * How many of a service's tasks run at once, or 1 for a global service or job. Each needs its own node, because only
+ * one task can have a host's port.
+ */
 function tasksAtOnce(spec: ServiceSpec): number {
   const mode = modeOf(spec)
   if (mode === "replicated-job") return jobSizeOf(spec).maxConcurrent

@@ -30,7 +30,10 @@ export interface DroppedKey {
    * instead of being dropped.
    */
   readonly isRestriction?: true
-  /** What a node must have for the key to take effect. Absent if no node could honour the key. */
+  /**
+   * What a node must have for the key to take effect. Absent for a restriction, and for a key that is dropped for
+   * another reason than its needs.
+   */
   readonly needs?: ReadonlyArray<Need>
 }
 
