@@ -50,7 +50,9 @@ const byPlace = (errors: ReadonlyArray<ComposeError>): ReadonlyArray<ComposeErro
   )
 }
 
-/** Formats all errors, sorted by location. */
+/**
+ * Formats up to `errorsShownMax` errors with distinct messages, sorted by location, and says how many more there are.
+ */
 export const renderErrors = (errors: ReadonlyArray<ComposeError>, command: StackCommand = "config"): string => {
   const all = distinct(errors, command)
   // Cut before sorting, so that the error that Docker would show is always included.

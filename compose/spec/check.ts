@@ -225,7 +225,10 @@ const checkCycles = (at: Checking): void => {
   for (const name of [...at.project.services.keys()].sort()) if (visit(name, [])) return
 }
 
-/** Checks that everything a project refers to exists. */
+/**
+ * Checks a decoded project: that everything it refers to exists, that each service's keys agree with each other, and
+ * that `depends_on` has no cycle.
+ */
 export const checkProject = (
   project: Project,
   disabled: ReadonlySet<string>,

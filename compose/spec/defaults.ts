@@ -36,7 +36,10 @@ export const deviceRequest: Fill = (node) =>
 export const secretMount: Fill = (node) =>
   filling({ target: `/run/secrets/${goText(child(node, "source") ?? scalarNode(node.at, ""))}` })(node)
 
-/** Puts services without `networks` on the network `default`, and declares that network if any service uses it. */
+/**
+ * Puts services without `networks`, `network_mode` or `provider` on the network `default`, and declares that network if
+ * any service uses it.
+ */
 const withDefaultNetwork = (root: MappingNode): MappingNode => {
   let used = false
   const services = changeField(root, "services", (all) =>

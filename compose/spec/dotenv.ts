@@ -117,8 +117,8 @@ class Reader {
 }
 
 /**
- * Parses a .env file. `before` has the variables of earlier files, which its values may use. `lookup` is the
- * environment, which takes precedence.
+ * Parses a .env file, and returns its variables added to `before`, those of earlier files. A variable that a value uses
+ * is looked up first in the environment, `lookup`, and then among these.
  */
 export const parseDotEnv = (
   text: string,

@@ -62,7 +62,7 @@ export const hashedNetwork = (network: Network): string => printed(completeNetwo
 export const hashedVolume = ({ name, driver = "local", ...rest }: Volume): string =>
   printed(defined<object>({ name, driver, ...rest }))
 
-/** The part of a service that docker compose hashes to detect changes. */
+/** The JSON text that docker compose hashes to detect a change of a service. It leaves out the keys below. */
 export const hashedService = ({
   build: _build,
   pull_policy: _policy,
