@@ -30,7 +30,7 @@ export interface ProjectInput {
   readonly paths: ReadonlyArray<string>
   /** The absolute directory against which relative paths are resolved. */
   readonly directory: string
-  /** The command's environment, which overrides `.env`. */
+  /** The variables to interpolate with. The caller adds those of the project's `.env`, which is not read here. */
   readonly env: Environment
   readonly readFile: ReadFile
   /** The name from --project-name or COMPOSE_PROJECT_NAME. It defaults to the file's `name`, then to the folder's. */
@@ -58,7 +58,7 @@ export interface ProjectInput {
 export interface LoadedModel {
   readonly name: string
   readonly root: MappingNode
-  /** The environment, with the project's own variables. */
+  /** The input's environment, plus COMPOSE_PROJECT_NAME. */
   readonly env: Environment
   /** The values that secrets and configs take from variables. */
   readonly variables: VariableValues

@@ -66,8 +66,8 @@ export function stackOf(loaded: LoadedProject): LoadedStack {
     all.kind === "mapping" ? mapFields(all, (one, name) => (project.services.has(name) ? one : undefined)) : all,
   )
   const { unsupported, deprecated } = ignoredProperties([active], "spec")
-  // These keys are left out of the plain warnings, because the conversion reports them with advice on what to write
-  // instead.
+  // The keys in `explained` are left out of the plain warnings, because the conversion reports them with advice on what
+  // to write instead.
   const lacksImage = [...project.services.values()].some(({ build, image }) => build && !image)
   const explained = ["container_name", "volumes_from", ...(lacksImage ? ["build"] : [])]
   const isPlain = (key: string): boolean => !explained.includes(key)

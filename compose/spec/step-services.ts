@@ -1,6 +1,7 @@
-// Turns `pre_start` steps with further container keys into services. On a cluster, the other services then wait for
-// such a step, its mounts are shipped and its keys are checked. Plain steps keep the specs of convert/project/hooks.ts,
-// because another spec would run a deployed migration again.
+// If any `pre_start` step of a service has a key beyond `stepKeys`, turns each of its steps into a service, except
+// those with `per_replica`. On a cluster, the other services then wait for such a step, its mounts are shipped and its
+// keys are checked. A service with only plain steps keeps the specs of convert/project/hooks.ts, because another spec
+// would run a deployed migration again.
 
 import { rollbackLabel } from "../../core/model/labels/rollback-label.ts"
 import type { MappingNode, Node } from "../document.ts"

@@ -142,7 +142,7 @@ const hostEntry = (entry: string): ReadonlyArray<string> => {
   return [`${entry.slice(0, cut)}:${bare}`]
 }
 
-/** Decoder for `host=ip`, `host:ip` or a mapping, which is sorted. */
+/** Decodes `extra_hosts` as `host:ip`, from a list of `host=ip` or `host:ip`, or from a mapping, which is sorted. */
 export const hosts: Decoder<Lines> = ({ node }) => {
   if (node.kind === "sequence") return orNone(node.items.flatMap((child) => hostEntry(textOf(child))))
   const given = [...mappingOf(node)].flatMap(([key, { node: value }]) =>
