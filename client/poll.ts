@@ -77,8 +77,8 @@ const withEngine = <C extends Waiter>(caller: C, requests: Partial<Engine>): C =
   overlay(caller, { engine: overlay(caller.engine, requests) })
 
 /**
- * The engines that `outlastingElections` has created. A deadline around their reads would shorten their minute of
- * waiting.
+ * The engines that `outlastingElections` has created. `withQuickReads` skips them, because its timeout would cut their
+ * minute of waiting short.
  */
 const patient = new WeakSet<Engine>()
 

@@ -8,7 +8,10 @@ interface Change {
   readonly Body?: unknown
 }
 
-/** Records write requests instead of sending them. Created objects get the IDs planned-0, planned-1, ... */
+/**
+ * An engine that records POST and DELETE requests instead of sending them. A created object gets the ID planned-N,
+ * where N is the index of its change.
+ */
 export interface Recording {
   readonly engine: Engine
   readonly changes: ReadonlyArray<Change>

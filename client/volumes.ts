@@ -33,8 +33,8 @@ export async function findVolume(caller: Pick<Caller, "engine">, name: string): 
 }
 
 /**
- * Throws CliError if `name` is a path, and lists the volumes that have its data. A deploy refers to some data by its
- * path.
+ * Throws CliError if `name` is a path, with the volumes that have its data. Users may try a path, because a deploy
+ * refers to some data that way.
  */
 export async function refusePath(caller: Pick<Caller, "engine">, name: string): Promise<void> {
   if (!/^\.*$|\//.test(name)) return

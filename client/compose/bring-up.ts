@@ -36,7 +36,7 @@ interface UpFlags {
   readonly "remove-orphans"?: boolean
   /** The values of `--scale`, each as SERVICE=NUM. */
   readonly scale?: ReadonlyArray<string>
-  /** Whether to skip questions to the user. */
+  /** Whether to recreate a volume that differs from the file without asking the user. */
   readonly yes?: boolean
 }
 

@@ -22,8 +22,8 @@ import { readText } from "./read-project.ts"
 import { projectContainers, stateOf, unless } from "./state.ts"
 
 /**
- * Creates a service's container. If it replaces another, it takes over that one's anonymous volumes and name, and the
- * old one is removed once the new one exists.
+ * Creates a service's container. A replacement takes over the old container's name and, unless `renewVolumes` is set,
+ * its anonymous volumes. The old container is removed once the new one exists.
  */
 export async function createContainer(
   caller: Caller,
@@ -126,8 +126,8 @@ export async function makeContainer(
 const composeVersions = new WeakMap<Caller["env"], Promise<string | undefined>>()
 
 /**
- * The value of the image label that the installed docker compose would write, which changed in 5.4. It recreates a
- * container with any other value. Drydock accepts both.
+ * The value of the image label that the installed docker compose would write, which changed in 5.4. Docker compose
+ * recreates a container with any other value. Drydock accepts the old and the new form.
  */
 async function imageLabel(caller: Caller, service: Service, image: LocalImage | undefined): Promise<string> {
   if (image === undefined) return ""
@@ -165,7 +165,10 @@ function labelsOf(
   }
 }
 
-/** The containers that a service refers to, as they are now. Throws CliError if one is missing that it shares something with. */
+/**
+ * Looks up the current containers of the services that a service refers to. Throws CliError if it shares a namespace or
+ * volumes with a service that has no container.
+ */
 export async function referencedContainers(caller: Caller, project: Project, service: Service): Promise<ContainersOf> {
   const services = referencedServices(service)
   const all = services.length === 0 ? [] : (await projectContainers(caller, project.name, services)).map(stateOf)

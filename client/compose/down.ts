@@ -30,8 +30,8 @@ export async function takeDown(
   if (named.length > 0 && !named.some((key) => services.has(key)))
     return warn(caller, [`none of the services ${named.join(", ")} is running in project "${name}"`])
   const state = await readState(caller, project)
-  // Without a file, all containers count as orphans: a service that has only containers of `run` is not known, so they
-  // would stay.
+  // Without a compose file, all containers count as orphans. The project is then rebuilt from its containers, except
+  // those of `run`, so a service that has only those would be left behind.
   const orphans = opened.files.length === 0 && named.length === 0 ? state.containers : orphansOf(whole, state)
   const plan = planDown(project, state, {
     services: named,

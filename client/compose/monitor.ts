@@ -184,7 +184,7 @@ export class Monitor {
       const isTerminal = inspected.Config.Tty === true
       if (history || !keepsNoLog(inspected))
         await printer.log(one.source, isTerminal, { until: history?.until, ...query, follow: 1 }, this.#closed.signal)
-      // This is not awaited: if the run has just ended, the stream stays open for the next one.
+      // The attached stream is not awaited: if the run has just ended, the stream stays open for the next one.
       else
         this.#guard(
           unless(

@@ -28,18 +28,19 @@ export interface OneOff {
 }
 
 /**
- * The spec of a job that runs a service once, and gets none of its requests. `nodeId` is where the service last ran.
+ * The spec of a job that runs one container of a service, and receives none of the service's traffic. `nodeId` is where
+ * the service last ran.
  */
 export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string | undefined): ServiceSpec {
   const { ContainerSpec = {}, Placement, Networks = [], Resources, ...template } = service.TaskTemplate
   const { entrypoint, command, environment } = options
   const mark = { [oneOffLabel]: service.Name }
 
-  // Without a policy of its own, a job goes to the home of a protected volume.
+  // Copy the service's per-node policies. Without them, the job would go to the home of a protected volume.
   const optOuts = Object.entries(service.Labels ?? {}).filter(
     ([label, value]) => label.startsWith(volumeLabel) && value === "per-node",
   )
-  // A job with triggers may never have run, so its own volumes may have no home yet.
+  // Copy all volume policies of a job with triggers. It may never have run, so its volumes may have no home yet.
   const policies = Object.entries(service.Labels ?? {}).filter(
     ([label]) => hasTriggers(service) && label.startsWith(volumeLabel),
   )
@@ -54,7 +55,8 @@ export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string
     return name ? { ...mount, Source: name } : mount
   })
 
-  // Other labels would run the service's hooks, or make a proxy send it requests.
+  // Keep only the container labels that carry compose keys. Others would run the service's hooks, or make a proxy send
+  // requests to the job.
   const keys = Object.entries(ContainerSpec.Labels ?? {}).filter(([label, value]) =>
     containerLabel.isIn({ [label]: value }),
   )

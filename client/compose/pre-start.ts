@@ -105,7 +105,7 @@ async function followOutput(
 }
 
 /**
- * The settings of a step's container. It inherits the same from its service as in a stack
+ * The settings of a step's container. It inherits the same settings from its service as a step in a stack does
  * (core/model/labels/values/init-step.ts).
  */
 function stepService(service: Service, { hook, container }: Step, ownImage: string): Service {

@@ -192,7 +192,7 @@ async function rebuild(
   caller.out(`Rebuilding ${named(services)} after changes were detected...\n`)
   await buildImages(caller, opened, services, { quiet, isToRun: true })
   caller.out(`${named(services)} successfully built\n`)
-  // Also update the services that run the same image, or that restart with these.
+  // Also update the services that run the same image, or that depend on one of them with `restart: true`.
   const images = services.map((key) => imageOf(opened.project, key))
   const users = [...opened.project.services.keys()].filter((key) => images.includes(imageOf(opened.project, key)))
   const project = withOnly(

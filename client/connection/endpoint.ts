@@ -30,7 +30,7 @@ export function withOptions(env: Env, host: string, { config, context }: Connect
   if (host && context) throw new CliError("conflicting options: cannot specify both --host and --context")
   const { DOCKER_HOST: _, ...withoutHost } = env
   return {
-    // The default context is what DOCKER_HOST says.
+    // A named context overrides DOCKER_HOST, except "default", which takes its address from that variable.
     ...(context && context !== "default" ? withoutHost : env),
     ...(context && { DOCKER_CONTEXT: context }),
     ...(config && { DOCKER_CONFIG: config }),

@@ -103,7 +103,7 @@ function canCopyNode({ Architecture = "" }: api.Info): boolean {
   return !isLinked && !/ld-musl|\/nix\/store/.test(readFileSync("/proc/self/maps", "utf8"))
 }
 
-/** Those of GCC's libraries that this Node has loaded. It needs libatomic since version 25, and slim images lack that. */
+/** The GCC libraries that this Node has loaded. Node needs libatomic since version 25, and slim images lack it. */
 function libraryFiles(): ReadonlyArray<Packed> {
   const loaded = readFileSync("/proc/self/maps", "utf8").matchAll(
     /\/.*\/(lib(?:atomic|stdc\+\+|gcc_s)\.so\.\d+)[.\d]*$/gm,
@@ -137,7 +137,7 @@ function sqliteFiles(): ReadonlyArray<Packed> {
   const parts = ["package.json", "lib", "build/Release/better_sqlite3.node", "bindings.js", "index.js"]
   const files: Array<Packed> = []
   let from = join(root, "package.json")
-  // Each package depends on the next, so it is the starting point for finding that one.
+  // Each package depends on the next, so the next is resolved from the previous package's folder.
   for (const name of ["better-sqlite3", "bindings", "file-uri-to-path"]) {
     const folders = createRequire(from).resolve.paths(name) ?? []
     const found = folders.map((folder) => join(folder, name, "package.json")).find(existsSync)

@@ -6,7 +6,10 @@ import * as api from "../api/index.ts"
 import { at, type Engine, type RequestOptions } from "../engine-client.ts"
 import { CliError, ifAnswered, ResponseError, unlessGone } from "../errors.ts"
 
-/** The label of each command's objects. They differ, so a rehearsal never takes a node of `up` for a leftover. */
+/**
+ * The label that marks a cluster's objects, for each command that creates clusters. The labels differ, so that a
+ * rehearsal never takes a node of `up` for a leftover.
+ */
 export const ownerLabels = { up: "drydock.up", rehearsal: "drydock.rehearsal" } as const
 export const nodeLabel = "drydock.node"
 export const addressLabel = "drydock.node.address"
@@ -59,7 +62,8 @@ export async function createNodes(engine: Engine, cluster: ClusterId, options: N
       Privileged: true,
       CgroupnsMode: "private",
       NetworkMode: network,
-      // Some engines answer DNS queries from an internal network by asking the host's servers.
+      // A closed node is its own DNS server, because some engines forward queries from an internal network to the
+      // host's servers.
       ...(options.isClosed && { Dns: [address], DnsSearch: ["."] }),
       // As on a host, /run and /tmp are empty after a restart.
       Tmpfs: { "/run": "exec", "/tmp": "exec" },
@@ -113,7 +117,7 @@ async function createNetwork(
   for (let attempt = 1; ; attempt++) {
     const { Id } = await api.createNetwork(engine, { body })
     const chosen = await api.inspectNetwork(engine, Id)
-    // An engine has one setting for its default bridge, and one for new networks.
+    // Use the lower MTU, because an engine has one setting for its default bridge, and another for new networks.
     const outerMtu = Math.min(...[bridge, chosen].map((network) => Number(network?.Options?.[mtuOption]) || usualMtu))
     const Subnet = chosen.IPAM.Config?.[0]?.Subnet
     await engine.delete(at("networks", Id))

@@ -32,7 +32,7 @@ export class Tunnel {
 
   /** Opens a connection to `target`: a port on the node's loopback address, or the path of a socket. */
   async dial(target: number | string): Promise<Duplex> {
-    // Any open connection may still be reset.
+    // Open connections count against the limit, because each may still be reset.
     if (++this.#open + this.#resets >= resets_max) this.#isSpent = true
     const session = await this.#session
     if (session.closed || session.destroyed) throw new CliError(`the connection to ${this.#node} was lost`)

@@ -25,8 +25,9 @@ export interface ClusterFacts {
 export type OwnPathFinder = (path: ClientPath) => ClientPath | undefined
 
 /**
- * Decides which absolute paths are the project's. A deployed path keeps its meaning. A new one is the project's if it
- * contains only the repository's files, unless those are just placeholders in a folder that containers write to.
+ * Decides which absolute paths are the project's. A path that is already deployed stays the node's or the project's. A
+ * new one is the project's if it contains only files that git tracks, unless those are just placeholders in a folder
+ * that containers write to.
  */
 function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathFinder {
   const { directory, project } = loaded
@@ -44,7 +45,7 @@ function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathF
     // and has to see the same files.
     const hasVolume = facts.volumes.some((volume) => volume.startsWith(scope(project.name, pathKey(name))))
     const isAlsoRelative = loaded.binds.some(({ source, isOfProject }) => isOfProject && source === own)
-    // No node has a Windows path.
+    // A Windows path is the project's too, because no node has one.
     return hasVolume || isAlsoRelative || isOnDrive(path) || !isKeptForWriting(loaded, path) ? own : undefined
   }
 }

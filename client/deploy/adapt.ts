@@ -74,8 +74,8 @@ function asOverlay(network: Network): Network {
 }
 
 /**
- * The labels that name the networks with `attachable: false`. A network's spec cannot tell that from the default, so
- * the project's services carry it.
+ * The labels that name the networks with `attachable: false`. A network's spec cannot tell an explicit false from the
+ * default, so the project's services carry these labels.
  */
 export function closedNetworkLabels({ project, root }: DeployableProject, namespace: string): Labels {
   // The loader drops a false value, as compose does.

@@ -44,7 +44,7 @@ import { umasksOf } from "./umask.ts"
 export interface Difference {
   readonly key: string
   readonly image: { readonly deployed: string; readonly named: string } | undefined
-  /** Mounted paths, and the files of secrets and configs. */
+  /** The mounted paths, and the files of secrets and configs, whose content differs from what is deployed. */
   readonly files: ReadonlyArray<string>
   /** Data folders that have local files, such as a restored backup. The service has a volume in their place. */
   readonly unseen: ReadonlyArray<{ readonly name: string; readonly volume: string }>
@@ -146,17 +146,18 @@ export async function withCheckoutImage(
   const name = nameOf(key)
   const builders = [...project.services].flatMap(([other, { build }]) => (build && nameOf(other) === name ? other : []))
 
-  // As in a deploy, what runs from a build keeps being built: the registry's image may be older than the sources.
+  // As in a deploy, a service that runs a built image is built again: the registry's image may be older than the
+  // sources.
   const wasShipped = isShipped(imageOf(spec))
   const mustBuild = builders.length > 0 && (build || wasShipped || policy === "build")
-  // A tag that has moved must not upgrade a database unasked.
+  // Keep the deployed digest of an unchanged tag, so that a tag that has moved does not upgrade a database unasked.
   if (!mustBuild && !wasShipped && policy !== "always" && otherImage(spec, name) === undefined) return spec
 
   const lookUp = (deadline: Deadline) => lookUpBriefly(deadline, name, registryAuth(caller, name))
   const lookup = mustBuild || policy === "never" ? undefined : await Deadline.within(caller, timeout_ms_default, lookUp)
   const published = lookup?.found
-  // A builder's copy that a deploy has shipped is not upgraded unasked either. While the registry does not answer, an
-  // engine's copy must not downgrade a database.
+  // Under an unchanged tag, a shipped image is replaced by the registry's only with the policy `always`. A database
+  // also keeps its image while the registry does not answer, because an engine's copy could downgrade it.
   const isHeld = published ? policy !== "always" : lookup?.state === "unanswered" && isKnownDatabase(spec)
   if (isHeld && tagOf(spec) === name) return spec
   if (published) return withImageOf(withImage(spec, name), published)

@@ -14,8 +14,8 @@ export class Unanswered extends CliError {
 }
 
 /**
- * Repeats an attempt, each time with one more answer from the user. There is no default: without an answer, the refusal
- * stands.
+ * Runs `attempt`. Each time it throws Unanswered, this asks the user the first question and tries again. A question has
+ * no default: without an answer, the error is thrown.
  */
 export async function withAnswers<A>(
   { ask, emit }: Deployer,

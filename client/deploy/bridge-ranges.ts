@@ -1,5 +1,5 @@
-// Finds variables that name the range of Docker's bridge networks. Projects use it to trust their proxy, but no task of
-// a cluster has its address there.
+// Finds variables that name the range of Docker's bridge networks. Projects use that range to trust their proxy, but by
+// default a cluster's tasks get their addresses from another.
 
 import { type Cidr, contains, formatMasked, overlap, parseCidr } from "../../core/ip.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -8,8 +8,8 @@ const rangesIn = (text: string): ReadonlyArray<Cidr> =>
   (text.match(/(?<![\w./@])\d+(\.\d+){3}\/\d+(?![\w/])/g) ?? []).flatMap((range) => parseCidr(range) ?? [])
 
 /**
- * The range of Docker's bridge networks. Docker only continues with 192.168.0.0/16 when it is used up, so in a variable
- * that range means a LAN.
+ * The range of Docker's bridge networks. Docker only continues with 192.168.0.0/16 when this range is used up, so
+ * 192.168.0.0/16 in a variable is taken for a LAN.
  */
 const bridgeRanges = rangesIn("172.16.0.0/12")
 

@@ -22,7 +22,7 @@ export function kindOf(path: string): PathKind {
     if (!stats.isDirectory()) return stats.isFile() ? "file" : "special"
     return readdirSync(path).every(isPlaceholder) ? "empty" : "folder"
   } catch (error) {
-    // A database has usually made its folder unreadable for the user.
+    // An unreadable path counts as a folder with files: it is usually a database's, which has locked the user out.
     reportUnless("cannot read a mounted path", error, ...unreadable)
     return "folder"
   }
@@ -42,7 +42,10 @@ function gitEnvironment(): NodeJS.ProcessEnv {
   return { ...env, LC_ALL: "C" }
 }
 
-/** The entries of git's output. Undefined without git, or outside a repository. Throws PathError. */
+/**
+ * Runs git, and returns the NUL-separated entries of its output. Undefined without git, or outside a repository. Throws
+ * PathError if git fails for another reason.
+ */
 function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string> | undefined {
   const { status, stdout, stderr, error } = spawnSync("git", [...withoutMonitor, "--literal-pathspecs", ...args], {
     cwd,
@@ -53,7 +56,7 @@ function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string>
   if (status === 0) return stdout.split("\0").flatMap((entry) => entry.replace(/\/$/, "") || [])
   if (error || stderr.includes("not a git repository")) return undefined
 
-  // Continuing would upload the files that git ignores.
+  // Any other failure of git refuses the path, because continuing would upload the files that git ignores.
   const trust = /git config --global --add safe\.directory.*/.exec(stderr)?.[0]
   throw new PathError(
     `cannot be checked for ignored files: git: ${stderr.split("\n")[0]}`,

@@ -29,7 +29,7 @@ export interface Contents {
   readonly bytes: number
   readonly leftOut: ReadonlyArray<string>
   readonly extent?: Extent
-  /** The names that only their owner can read in the container. */
+  /** The names that belong to root in the container, and are not world-readable. */
   readonly restricted: ReadonlyArray<string>
 }
 
@@ -46,7 +46,10 @@ function writerOf({ project }: DeployableProject, { binds }: ProjectPath): Pick<
   return undefined
 }
 
-/** Packs a path without what git ignores, data folders, and what other mounts cover. Throws PathError. */
+/**
+ * Packs a path as a tar archive, without .git, inner data folders, and what other mounts cover. A shipped path also
+ * loses the files that git ignores, unless `withIgnored` is set. Throws PathError.
+ */
 export function contentsOf(
   loaded: DeployableProject,
   path: ProjectPath,
@@ -98,7 +101,7 @@ export function contentsOf(
     entries.set(name, isShipped ? { ...entry, mode, ...ownerOf(entry) } : entry)
   }
 
-  // The engine cannot create a mount point in a read-only volume.
+  // Add the inner mount points to the archive, because the engine cannot create them in a read-only volume.
   for (const [name, entry] of points.flatMap((inner) => [...inner])) addWithFolders(entries, name, entry)
   for (const bind of path.binds)
     for (const { path: inner } of innerMounts(loaded.project.services.get(bind.service) ?? {}, bind, all))
@@ -121,8 +124,9 @@ const hasOwnIgnoreRules = ({ source }: ProjectPath, folderName: string): boolean
   folderName === "" || kindOf(resolve(source, folderName, ".git")) !== "missing"
 
 /**
- * Returns a function that gives the owner of a shipped entry. The user's own IDs become root's, because they differ
- * between checkouts and would restart the service. Other owners were set for a container.
+ * Returns a function that gives the owner of a shipped entry. Files of the checkout's owner become root's, because that
+ * ID differs between checkouts and would restart the service. Any other owner was set for a container, and is kept if
+ * the path is writable or the entry is not world-readable.
  */
 function shippedOwners(
   { directory }: DeployableProject,
@@ -139,7 +143,10 @@ function shippedOwners(
 /** Files that programs leave behind. A checkout without them is complete. */
 export const litter = /(^|\/)(__pycache__|\.DS_Store|\.\w+_cache)(\/|$)|\.(log|pyc|swp)$/
 
-/** How many names are remembered. A label holds them, and a sample is enough to notice a fresh clone. */
+/**
+ * How many ignored or absent names of a shipped path are recorded in a label. A sample is enough to notice a fresh
+ * clone.
+ */
 const remembered_names_max = 50
 
 function extentOf({ kind, source }: ProjectPath, ignored: ReadonlyArray<string>): Extent {
@@ -151,7 +158,10 @@ function extentOf({ kind, source }: ProjectPath, ignored: ReadonlyArray<string>)
   }
 }
 
-/** The ignored names in a folder of a path. Unless git has named them, the user decides whether they are shipped. */
+/**
+ * The ignored names in a folder of a path. If they only match a .gitignore, and git could not confirm them, this throws
+ * a question for the user, unless the user has already chosen.
+ */
 function ignoredBelow(
   { directory }: DeployableProject,
   path: ProjectPath,

@@ -77,7 +77,7 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
     converted.success.services.map((plain) => {
       const key = descope(namespace, plain.Name)
       const spec = withComposeMeanings(withOwnCopies(plain, copies), loaded, options)
-      // The jobs of `pre_start` have the image of their service.
+      // A `pre_start` job that has its service's image needs that service's platform.
       const [builder = key] = [...shipped.images].find(([, { name }]) => name === imageOf(spec)) ?? []
       const placed = onPlatform(spec, platforms?.get(key) ?? platforms?.get(builder))
       const deployed = options.present?.find((service) => service.spec.Name === spec.Name)?.spec
@@ -141,7 +141,7 @@ function withImageName(
 ): ServiceSpec {
   if (!isShipped(imageOf(spec)) || !project.services.has(key)) return spec
   const earlier = deployed?.Labels?.[imageNameLabel]
-  // A changed label would run a job again.
+  // A job with an unchanged image keeps its label, because a changed label would run it again.
   const isKept = deployed && imageOf(deployed) === imageOf(spec) && (!earlier || isJobMode(modeOf(spec)))
   const name = isKept ? earlier : taggedImage(imageInFile(project, key))
   return name ? { ...spec, Labels: { ...spec.Labels, [imageNameLabel]: name } } : spec

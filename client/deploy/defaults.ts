@@ -15,7 +15,10 @@ import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { PresentService } from "./present.ts"
 
-/** Labels each named volume `follow`, in the services that write to it. */
+/**
+ * Gives the policy `follow` to each named volume that has none yet. The label goes on the replicated services that
+ * write to the volume or, if there are none, on all that mount it.
+ */
 export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
   // A check's volume is not labelled if other services mount it, since its home would decide where they run.
   const ofOthers = specs.flatMap((spec) => (isCheck(spec) ? [] : mountsOf(spec).map(({ Source }) => Source)))
@@ -27,7 +30,8 @@ export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): Readonl
   const following = claims.filter((claim) => {
     const users = claims.filter(({ name }) => name === claim.name)
     const isDecided = claim.label !== undefined || users.some(({ label }) => label === "stay" || label === "follow")
-    // A job or a reader goes where the data is. With the label it would influence where that is.
+    // Where a replicated service writes to the volume, jobs and readers get no label, so that they go where the data is
+    // and do not influence its home.
     return !isDecided && (isOwner(claim) || !users.some(isOwner))
   })
   return specs.map((spec) => {

@@ -131,7 +131,7 @@ const submitOptions = ({ held, after }: BuiltDeployment, { prune = false }: Depl
   isManagerChecked: true,
   held,
   registryAuth: true,
-  // A slow build must not replace a release that was committed meanwhile.
+  // Name the release that this deploy started from, so that a slow build does not replace one committed meanwhile.
   after,
 })
 
@@ -188,7 +188,10 @@ async function commitProject(
 const previewFor = ({ services }: StackSpecs): "steps" | "effects" =>
   services.some(({ Labels }) => Labels?.[mayStopFirstLabel]) ? "effects" : "steps"
 
-/** Waits for a release. If the wait ends before the release does, it reports who undoes a failure. */
+/**
+ * Waits for a release. If the wait ends before the release does, this tells the user how a failure would be rolled
+ * back.
+ */
 async function waitForProject(
   deadline: Deadline<Deployer>,
   { namespace: stack, specs, after }: BuiltDeployment,

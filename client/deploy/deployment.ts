@@ -57,7 +57,7 @@ export interface PlannedDeployment extends Omit<ProjectOptions, "shipped">, Plan
 
 export interface Deployment extends PlannedDeployment {
   readonly held: HeldTags
-  /** The versions of the databases that first start on existing data, by name. */
+  /** For each database that is new but finds existing data, the version that last opened that data, by service name. */
   readonly firstVersions: ReadonlyMap<string, FirstVersion>
 }
 
@@ -107,7 +107,7 @@ export interface ImageSources {
   readonly unpublished: ReadonlyArray<string>
   /** The builder's copies of images whose registry did not answer, by service. */
   readonly copies: ReadonlyMap<string, BuilderCopy>
-  /** The copies that an earlier deploy has shipped and that stay, by service. */
+  /** The names of the images that an earlier deploy has shipped and that this one keeps, by service. */
   readonly kept: ReadonlyMap<string, string>
 }
 

@@ -27,7 +27,8 @@ export function draftDeploy(
 ): Result.Result<Draft, ReadonlyArray<ComposeError>> {
   const loaded = withProjectPaths(given, [], [])
   const own = loaded.binds.filter(({ isOfProject }) => isOfProject)
-  // The real cluster remembers the answers, and a checkout may lack files.
+  // Undecided paths get an assumed answer below instead of a refusal: a real cluster remembers the answers, and a
+  // checkout may lack files.
   const decided = decidePaths(loaded, { flagged: new Map(), remembered: new Map() }, [])
   const open = own.filter(({ source }) => !decided.some((path) => path.source === source))
   const isWritten = (path: string): boolean => open.some(({ source, mount }) => source === path && !mount.read_only)

@@ -56,11 +56,11 @@ export type BuildOutcome = "built" | "failed" | "cancelled"
 
 export type UploadProgress = Parameters<NonNullable<ShipOptions["onProgress"]>>[0]
 
-/** A service that stops with its node, because it waits for its data there. */
+/** A service that stays down while its node is down, because its data is there. */
 export interface DataWait {
   readonly key: string
   readonly data: ReadonlyArray<string>
-  /** The part of `data` that is in folders of the node, which no export has. */
+  /** The entries of `data` that are host folders. A volume export does not cover those. */
   readonly folders: ReadonlyArray<string>
   /** An entry of `data` that is shown by its path in the container, with the name of its volume. */
   readonly unnamed?: { readonly path: string; readonly volume: string }

@@ -1,4 +1,4 @@
-// Docker compose creates an absolute path that is missing. A swarm refuses the task.
+// Lets nodes create the missing source of a bind mount, as docker compose does. A swarm would reject the task.
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { pathKey } from "../../core/model/data/project-files.ts"
@@ -16,8 +16,9 @@ import { mayHaveRun, type PresentService } from "./present.ts"
 export const anchorOf = (namespace: string, folder: string): string => scope(namespace, `host-${pathKey(folder)}`)
 
 /**
- * Lets nodes create a service's absolute paths. On another node, a service would then start on an empty folder. So all
+ * Lets nodes create a service's absolute paths. On another node, a service would then start on an empty folder. So the
  * users of a writable folder mount an "anchor": an empty volume with the policy `stay`, which keeps them on one node.
+ * Global and pinned services need none, and neither does a `per-node` mount or a path of a checkout in place.
  */
 export function withHostFolders(
   spec: ServiceSpec,
@@ -28,7 +29,8 @@ export function withHostFolders(
   const labels: Record<string, string> = {}
   const anchors = new Map<string, Mount>()
   const deployed = present.flatMap((service) => (service.spec.Name === spec.Name ? mountsOf(service.spec) : []))
-  // A service in place may share an absolute path with one that is not constrained, so both need its anchor.
+  // The checkout's constraint does not count as pinning: a service in place may share an absolute path with one that is
+  // not constrained, so both need the anchor.
   const constraints = (spec.TaskTemplate.Placement?.Constraints ?? []).filter(
     (text) => !checkout || text !== constraintFor(checkout),
   )
@@ -40,7 +42,8 @@ export function withHostFolders(
     const users = binds.filter(({ source, isOfProject }) => source === hostPath && !isOfProject)
     const mayCreate = users.some(({ mount }) => mount.target === Target && mount.bind?.create_host_path)
     const target = anchorTarget(Source)
-    // A folder in the place of a missing system path would break the host. Dropping an anchor would restart the tasks.
+    // A system path is never created, because a folder in its place would break the host. The exception is one that is
+    // already deployed with an anchor, since dropping that would restart the tasks.
     const isSystem = kind === "system" && !deployed.some((other) => other.Target === target)
     if (!mayCreate || isSystem || present.some((service) => needsExisting(service, Source))) continue
     labels[createPathLabel + Target] = "true"
@@ -61,7 +64,10 @@ export function withHostFolders(
   return { ...spec, Labels: { ...spec.Labels, ...labels }, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
 }
 
-/** Whether a service has only run where a path exists. Nothing else leads it to its data, so that has to stay so. */
+/**
+ * Whether a deployed service may have run with this path while nodes could not create it. The path must then stay
+ * uncreated, because only its existence leads the service to the node with its data.
+ */
 const needsExisting = (service: PresentService, source: string): boolean =>
   mayHaveRun(service) &&
   mountsOf(service.spec).some(

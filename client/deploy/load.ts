@@ -60,10 +60,9 @@ export const loadDeployable = (input: ProjectInput): Result.Result<DeployablePro
   })
 
 /**
- * A volume with `o: bind` and a relative `device` is a folder of the project under another name. This makes bind mounts
- * of such volumes, except those in `onNodes`, whose folders are known to be on the nodes.
- *
- * @param ownPath - Finds the absolute paths that are the project's too, in devices and in bind mounts.
+ * Turns volumes that are folders of the project into bind mounts. These have `o: bind` and a `device` that is relative,
+ * or that `ownPath` accepts. Volumes named in `onNodes` stay, because their folders are known to be on the nodes.
+ * `ownPath` also decides which absolute bind mounts are the project's.
  */
 export function withOwnPaths(
   loaded: DeployableProject,

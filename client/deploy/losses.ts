@@ -38,7 +38,10 @@ export function incompleteCheckout({
   ])
 }
 
-/** The question about a new path without files, in the place of other content. It may be missing from this checkout. */
+/**
+ * The question about a new path that has no files and would replace what a service mounts at the same target. Its files
+ * may only be missing from this checkout.
+ */
 export function emptyReplacement(
   stack: string,
   path: ProjectPath,
@@ -62,7 +65,8 @@ export function emptyReplacement(
 }
 
 /**
- * The question about a path whose new volume would hide written files. `written` are the shared paths that have some.
+ * The question about a path whose new volume would hide files that containers have written. `written` has the volume
+ * names of the shared paths with such files.
  */
 export function hiddenWrites(
   stack: string,

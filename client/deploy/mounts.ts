@@ -22,7 +22,10 @@ export interface ShippedFiles {
 type Files = ReadonlyMap<string, ShippedFiles>
 type Paths = ReadonlyArray<ProjectPath>
 
-/** Whether containers can write to a path, or could before. An inner file is not written through its folder. */
+/**
+ * Whether containers can write to a path, or could before. A writable mount of a shipped folder around it counts too,
+ * unless the path is a file.
+ */
 export function mayBeWritten(path: ProjectPath, all: Paths): boolean {
   if (path.treatment !== "ship" || path.wasVolume !== undefined) return true
   const outer = path.kind === "file" ? [] : all.filter((other) => isWithin(other, path))

@@ -6,7 +6,8 @@ import { accountName, commitOf } from "./checkout.ts"
 export async function originOf(env: Caller["env"], folder?: string): Promise<Pick<ReleaseOptions, "commit" | "user">> {
   const names = ["DRYDOCK_USER", "GITHUB_ACTOR", "GITLAB_USER_LOGIN", "SUDO_USER", "USER", "USERNAME", "LOGNAME"]
   const user = names.map((name) => env[name]).find(Boolean)
-  // Without a PATH, as in a simulation, nothing of this machine may reach the cluster.
+  // Without a PATH, as in a simulation, neither git nor the user's account is consulted, so that nothing of this
+  // machine reaches the cluster.
   const isOnMachine = Boolean(env.PATH ?? env.Path)
   const found = folder && isOnMachine ? await commitOf(folder) : undefined
   const commit = folder && (env.DRYDOCK_COMMIT || found || env.GITHUB_SHA || env.CI_COMMIT_SHA)

@@ -56,7 +56,7 @@ function earlierPath(spec: ServiceSpec, stack: string, name: string): EarlierPat
     .map(filesImageOf)
     .find((image) => image?.includes(`/files-${key}:`))
   if (!treatment && !details && !image) return undefined
-  // The service has this path only within another folder.
+  // If the service's label lists other paths but not this one, it mounts the path only as part of another folder.
   if (!details && detailsLabel.isIn(spec.Labels)) return undefined
 
   const by = details?.IsChosen ? "user" : "rule"

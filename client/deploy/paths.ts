@@ -43,7 +43,7 @@ export interface Extent {
   readonly absent: ReadonlyArray<string>
 }
 
-/** What the deployed services have made of a path. */
+/** How a path is deployed now, as the labels and mounts of the deployed services show. */
 export interface EarlierPath extends Extent {
   readonly treatment: Treatment
   /** Who chose the treatment. It is "unknown" for release 0.5.0, which did not distinguish a guess from an answer. */
@@ -168,7 +168,7 @@ function keptAnswer({ kind }: FoundPath, data: ShownVolume | undefined): string 
   return ships && (kind === "missing" || kind === "empty") ? undefined : data?.PathAnswer
 }
 
-/** What the answer of a release that was rolled back or removed makes of a path. */
+/** Decides a path by the answer given for a release that was rolled back or removed. Undefined if none applies. */
 function byUndoneAnswer(path: FoundPath, answer: string | undefined, hasVolume: boolean): ProjectPath | undefined {
   // The answer may be the very mistake that was rolled back, so it never overrules the release that runs.
   if (path.earlier) return undefined
@@ -202,7 +202,8 @@ function byRule(path: FoundPath, isWritable: boolean, directory: ClientPath): Tr
   }
 
   if (kind === "missing" || kind === "empty") {
-    // This checkout may be incomplete, so the user is asked when the files are collected.
+    // A path that was shipped before stays shipped. This checkout may be incomplete, so the user is asked when the
+    // files are collected.
     if (earlier) return "ship"
     if (binds.some(({ mount }) => !mount.read_only)) return "empty"
     if (kind === "empty") return "ship"

@@ -43,7 +43,7 @@ export async function planPaths(caller: Deployer, facts: Facts, refusals: Array<
   const updated = deployed.filter(({ Name }) => selected.includes(descope(stack, Name)))
   const volumes = facts.volumes.filter(({ Policy }) => Policy !== "per-node").map(({ Name }) => Name)
   const written = facts.volumes.flatMap(({ Origin }) => (Origin?.Kind === "path" ? Origin.Path : []))
-  // A release that could not pull its image has left the record of a volume, but nothing on a node.
+  // A new record does not count as created: a release that could not pull its image leaves one, but nothing on a node.
   const created = volumes.filter((name) => !facts.volumes.some(({ Name, IsNew }) => IsNew && Name === name))
   const known = {
     flagged,

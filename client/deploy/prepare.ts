@@ -74,7 +74,7 @@ export async function prepareDeployment(
   const unknown = services.find((key) => !loaded.project.services.has(key))
   if (unknown !== undefined) throw new CliError(`no such service: ${unknown}${nameHint(unknown, keys)}`)
 
-  // The time that the user takes to answer does not count.
+  // Each attempt gets its own deadline, so that the time that the user takes to answer does not count.
   const deployment = await withAnswers(caller, answersIn(request, loaded.directory), (flagged) =>
     Deadline.within(caller, timeout_ms, async (deadline) => {
       if (input) await checkFormerName(deadline.caller, input, loaded.project.name)

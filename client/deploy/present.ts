@@ -17,8 +17,8 @@ export interface PresentService {
 }
 
 /**
- * The longest run that counts as a script's. A server exits with code 0 too when its host reboots, but has then run for
- * longer.
+ * How recently a completed task must have been created to count towards `isLooping`. A server exits with code 0 too
+ * when its host reboots, but its task is then older.
  */
 const script_ms_max = 600_000
 
@@ -47,7 +47,7 @@ export function presentService(
 }
 
 /**
- * Whether a service may have run, so that its mounts may hold data. That is so unless every attempt to start it was
- * refused.
+ * Whether a service may have run, so that its mounts may hold data. It is false only if a task was rejected, and none
+ * has had a container.
  */
 export const mayHaveRun = ({ hasStarted, wasRejected }: PresentService): boolean => hasStarted || !wasRejected

@@ -61,7 +61,8 @@ export function withProxySupport(
   const isMember = hasGroup && (readers.includes(service) || isRead(service))
   const placed = isMember ? { ...spec, Labels: { ...spec.Labels, [`${togetherLabel}socket`]: "true" } } : spec
 
-  // New labels replace a container. A database behind a TCP router that names its port needs none.
+  // Add no labels to a database behind a TCP router that names its port: it needs none, and new labels would replace
+  // its container.
   const isComplete = hasLabel(service, /^traefik\.tcp\..*\.port$/) && !hasLabel(service, /^traefik\.http\./)
   if (!isBackend(service, project) || isComplete) return placed
   const runsWithout = deployed && !deployed.TaskTemplate.ContainerSpec?.Labels?.[composeLabels.service]

@@ -4,7 +4,10 @@ import * as api from "../api/index.ts"
 import { bridgeVariables, type ClusterRanges } from "./bridge-ranges.ts"
 import type { Deployer } from "./events.ts"
 
-/** The addresses that a project's tasks get. The cluster is asked only if a variable names Docker's bridge range. */
+/**
+ * Reads the address ranges that a project's tasks use. The result is empty unless a variable names Docker's bridge
+ * range.
+ */
 export async function readRanges({ engine }: Deployer, { services, networks }: StackSpecs): Promise<ClusterRanges> {
   const subnets = new Map<string, ReadonlyArray<string>>()
   if (services.every((spec) => bridgeVariables(spec).size === 0)) return { pools: [], subnets }

@@ -11,7 +11,7 @@ import { descope } from "../../core/model/stack.ts"
 import { isStopped as isStoppedByMigration } from "../migrate/specs.ts"
 import type { DeployableProject } from "./load.ts"
 
-/** A service that has been scaled, and whose file names no number of replicas. */
+/** A deployed service whose number of replicas is not 1, and whose file names no number of replicas. */
 export interface ScaledService {
   readonly key: string
   readonly replicas: number

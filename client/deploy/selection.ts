@@ -51,7 +51,10 @@ export function selectedSpecs(specs: StackSpecs, selected: ReadonlyArray<string>
   }
 }
 
-/** Why these services cannot be deployed without others. */
+/**
+ * Refusals for selected services that cannot be deployed alone: they depend on a service that is not deployed, or
+ * change a path that an unselected service mounts too.
+ */
 export function selectionRefusals(
   loaded: DeployableProject,
   { services, skipped = [], namespace }: StackSpecs,

@@ -10,8 +10,8 @@ const usual = 0o022
 export interface Umasks {
   readonly checkout: number
   /**
-   * The umask of the first deploy. The checkout's replaces it if that lets more users read, or if the earlier one let
-   * everybody write.
+   * The stack's umask, which its first deploy sets. This checkout's umask replaces it if that lets more users read, or
+   * if the stack's lets everybody write.
    */
   readonly stack: number
 }

@@ -45,7 +45,10 @@ export function withLiteralVariables(spec: ServiceSpec, deployed: ReadonlyArray<
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...spec.TaskTemplate.ContainerSpec, Env } } }
 }
 
-/** The variables in which the cluster replaces something. Only plain placeholders are shown, since values may be secret. */
+/**
+ * Describes each variable that the cluster expands as a template, as "{{.Task.Slot}} in NAME". Only plain placeholders
+ * are shown, since values may be secret.
+ */
 export const templatedVariables = (spec: ServiceSpec): ReadonlyArray<string> =>
   variablesOf(spec).flatMap((pair) => {
     if (!pair.replace(/\{\{"\{+"\}\}/g, " ").includes("{{")) return []

@@ -15,9 +15,9 @@ type Copier = Pick<Caller, "cwd" | "out" | "err" | "drained"> & { readonly engin
 export interface CopyOptions {
   /** Copy the target of a symbolic link instead of the link. */
   readonly followLink?: boolean
-  /** Files keep their owners. */
+  /** Whether files keep their owners, as with `docker cp --archive`. */
   readonly keepOwners?: boolean
-  /** The archive that is sent to a container has the local owners of the files, not root. */
+  /** Whether the archive sent to a container has the files' local owners instead of root. Default: `keepOwners`. */
   readonly sendOwners?: boolean | undefined
   /** Is called with the size of each chunk of the archive. */
   readonly onBytes?: (count: number) => void

@@ -7,7 +7,8 @@ import { runInTask, type TaskRequest } from "../tasks/task-exec.ts"
 export type ArchiveEngine = Pick<Engine, "head" | "put" | "stream">
 
 /**
- * An engine that sends those requests to the container of a task on any node. It ignores the container in their paths.
+ * An engine that sends the requests of `docker cp` to the container of a task on any node. It ignores the container in
+ * their paths.
  */
 export function taskArchive(engine: Engine, taskId: string): ArchiveEngine {
   async function* exchange(

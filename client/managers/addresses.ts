@@ -3,7 +3,10 @@ import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 
 const port = (host = ""): string => host.slice(host.lastIndexOf(":"))
 
-/** The managers of the simulated swarm in which `named` is one. A simulation can have several swarms. */
+/**
+ * The managers of the simulated swarm, if the address `named` is one of theirs, and otherwise none. A simulation can
+ * have several swarms.
+ */
 function simulatedManagers(named: string, { managers, nodes }: ClusterStatus): ReadonlyArray<ManagerView> {
   const members = managers.filter(({ nodeId }) => nodes.some(({ ID }) => ID === nodeId))
   return members.some(({ host }) => port(host) === port(named)) ? members : []
@@ -29,10 +32,11 @@ export interface RemoteManager {
 }
 
 /**
- * The API addresses of the other managers. A simulation reports them, but a real manager does not know them. But if
- * `host` contains the name or the address of the manager that sent `status`, theirs are put in its place:
- * tcp://10.0.0.1:2376, tcp://manager1.example.com:2376, unix:///dir/manager1.sock. SSH is left out, because it may ask
- * for a password on the terminal that the screen has taken over.
+ * The API addresses of the other managers. A simulation reports them. A real manager does not know them, so they are
+ * guessed: if `host` contains the name or the address of the manager that sent `status`, that part is replaced with
+ * each other manager's. This works for addresses such as tcp://10.0.0.1:2376, tcp://manager1.example.com:2376,
+ * unix:///dir/manager1.sock. SSH is left out, because it may ask for a password on the terminal that the screen has
+ * taken over.
  */
 export function otherManagers(host: string, status: ClusterStatus): ReadonlyArray<RemoteManager> {
   const { managers, nodes, simulation } = status

@@ -6,7 +6,8 @@ import { ConnectionError, ResponseError } from "../errors.ts"
 import type { Managers } from "./managers.ts"
 
 /**
- * After a read has taken this long, the client checks its manager. If the manager is only slow, the client waits on.
+ * After a read has taken this long, the client searches for a better manager. If its own is only slow, it keeps
+ * waiting.
  */
 const slowRead_ms = 1_000
 /**
@@ -81,8 +82,8 @@ class Requests {
 
   async read<A>(send: Send<A>, path: string, options: RequestOptions = {}): Promise<A> {
     if (simulationRoute.test(path)) return send(this.#machines ?? this.#managers.client(), options)
-    // The check also learns which cluster the other addresses must belong to. A status request skips it, because it
-    // needs no quorum.
+    // With several addresses, check the manager first. That also learns which cluster the other addresses must belong
+    // to. A status request skips the check, because it needs no quorum.
     if (this.#managers.named.length > 1 && path !== "/drydock/status") await this.check(options)
     return this.#repeat(send, options, () => true)
   }

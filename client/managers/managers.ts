@@ -58,7 +58,7 @@ export class Managers {
     return client
   }
 
-  /** Judges a host by its answer to GET /info. A command never continues in another cluster. */
+  /** Judges a host by its answer to GET /info. A manager of another cluster than the first one seen is unusable. */
   judge(host: string, { Swarm }: api.Info): Standing {
     const expected = this.#found.get(host)
     if (!Swarm?.ControlAvailable || (expected !== undefined && expected !== Swarm.NodeID)) return "unusable"
@@ -68,8 +68,8 @@ export class Managers {
   }
 
   /**
-   * Switches managers according to a status, for screens: a manager serves its status even without a quorum, so no
-   * request fails. Call `close` at the end.
+   * Switches managers according to a cluster status. Screens that poll the status need this: a manager serves it even
+   * without a quorum, so no failed request would cause a failover. Call `close` at the end.
    */
   observe(status: ClusterStatus): void {
     this.#learn(status)

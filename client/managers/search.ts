@@ -1,7 +1,7 @@
 /** What a host can do for a command about the cluster. */
 export type Standing = "serves" | "no quorum" | "unusable"
 
-/** The next address is tried after this time, while the earlier ones may still answer. */
+/** How long a probe may take before the next address is tried too. The earlier ones may still answer. */
 const headStart_ms = 1_000
 /** How long a search may take: enough for an election or a slow login with ssh. */
 const search_ms_max = 15_000

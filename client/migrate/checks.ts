@@ -103,8 +103,8 @@ function* objectRefusals({ inventory, plan, surveys, newSubnets }: CheckInput): 
 const containerName = ({ Names: [name = ""] }: ContainerSummary): string => name.slice(1)
 
 /**
- * The subnet that a network was created with, if any. Only tasks show it. Without a task, a subnet is known to be fixed
- * if the swarm would not have chosen it.
+ * The subnet that a network was created with, if any. Only the network attachments of tasks show that. Without a task,
+ * a subnet is known to be fixed if the swarm would not have chosen it.
  */
 function fixedSubnet({ Name, IPAM }: ListedNetwork, { tasks, attachments, swarm }: Inventory): string | undefined {
   const asked = [...tasks, ...attachments]

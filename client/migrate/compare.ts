@@ -58,7 +58,8 @@ export function lostChanges(records: MoveRecords, old: Inventory, now: Inventory
     const copy = copies.get(key)
     if (copy === undefined) return []
     const recorded = records.digests[key]
-    // Dates decide where nothing else can: without a record, and for a secret that somebody has replaced in both swarms.
+    // Dates are compared only where digests cannot help: without a record, and for a secret that somebody has replaced
+    // in both swarms.
     const isCopyNewer = Date.parse(copy.createdAt) >= Date.parse(original.changedAt ?? "")
     if (isCopyNewer && recorded === undefined) return []
     const settled = isCopyNewer && original.kind === "secret" ? "Data" : undefined

@@ -11,7 +11,10 @@ import { isStopped, unpaused } from "./specs.ts"
 import { awaitNoContainer } from "./stack-steps.ts"
 import { resumeInOldSwarm } from "./start-services.ts"
 
-/** Returns to the old swarm after the new one has lost its managers. The user first makes the daemons leave. */
+/**
+ * Returns to the old swarm if the new one was dissolved, and returns whether it did. This is for a new swarm that has
+ * lost its managers, and the user must first make all daemons leave it.
+ */
 export async function returnIfDissolved(context: SwarmContext): Promise<boolean> {
   const { plan, docker, drydock, connect, user } = context
   if (await isInSwarm(drydock.engine)) return false

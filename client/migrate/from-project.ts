@@ -39,7 +39,7 @@ export async function projectContainers(engine: Engine, project: string): Promis
     filters: [["label", `${projectLabel}=${project}`]],
   })
   const found: Array<ProjectContainer> = []
-  // Tasks have the project's label, too, if compose has built their image.
+  // Keep only containers with compose's hash. Tasks have the project's label too, if compose has built their image.
   for (const { Id, Labels } of listed)
     if (Labels?.["com.docker.compose.config-hash"]) found.push(withoutNulls(await api.inspectContainer(engine, Id)))
   return found

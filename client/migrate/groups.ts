@@ -139,7 +139,8 @@ function whyStopFirst(
   const { Spec } = service
   if (stopFirst.includes(Spec.Name)) return "--stop-first"
   if (networksOf(service).some((id) => inventory.networkNames.get(id) === "host")) return "it is on the host's network"
-  // UDP clients never open a new connection, and would stay with a stand-in that is gone.
+  // A UDP host port cannot use a stand-in: its clients never open a new connection, and would stay with the stand-in
+  // after it is gone.
   if (portsOf(service).some((port) => isHostPort(port) && (port.Protocol ?? "tcp") !== "tcp"))
     return "it has a host port that is not TCP"
   // The rolling update that follows a stand-in could exchange the slots' hosts.

@@ -8,7 +8,7 @@ import { waitFor } from "./run-steps.ts"
  *
  * - `old`: the old tasks.
  * - `lent`: the new tasks or their stand-ins, while the engine may still open the ports.
- * - `taken`: the same, and the daemon opens each port that the engine closes.
+ * - `taken`: as with `lent`, and the daemon opens each port that the engine closes.
  * - `new`: the new tasks themselves.
  */
 export type PortPhase = "old" | "lent" | "taken" | "new"

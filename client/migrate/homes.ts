@@ -7,14 +7,17 @@ import type { Inventory } from "./inventory.ts"
 import { currentTasks, localSources, slotHosts } from "./slots.ts"
 import { eligibleNodes } from "./specs.ts"
 
-/** Whether a service that may run on several hosts can be kept on its own by giving its volumes homes. */
+/**
+ * Whether giving its volumes homes would keep a service on its present hosts, where the scheduler has a choice of
+ * nodes.
+ */
 export function canGetHomes(service: Service, inventory: Inventory): boolean {
   const sources = localSources(service)
   const claims = claimsOfSpec(service.Spec).filter(({ label }) => label !== "per-node")
   if (sources.length === 0 || !sources.every((source) => claims.some(({ mount }) => mount.Source === source)))
     return false
   if (slotHosts(service, inventory, 1) === undefined || eligibleNodes(service, inventory.nodes).length < 2) return false
-  // Services with one name for different data on different hosts cannot share a home.
+  // If several services mount the same name on different hosts, they have different data, and cannot share a home.
   const sharers = inventory.services.filter(({ Spec }) =>
     mountsOf(Spec).some(({ Source = "" }) => sources.includes(Source)),
   )

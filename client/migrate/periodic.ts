@@ -5,8 +5,8 @@ import { isRunning } from "./inventory.ts"
 import { currentTasks } from "./slots.ts"
 
 /**
- * The shortest restart delay of a periodic job. With a shorter one, a running task whose predecessor succeeded is more
- * likely a server that has restarted.
+ * The shortest restart delay with which a service whose tasks all run counts as a periodic job. With a shorter one, a
+ * running task whose predecessor succeeded is more likely a server that has restarted.
  */
 const longDelay_ns = 60e9
 

@@ -36,17 +36,17 @@ export const ServiceMove = Schema.Struct({
   id: Schema.String,
   name: Schema.String,
   /**
-   * How the old tasks are replaced. An `idle` service has no tasks. A `parked` one has done its work, and is kept from
-   * doing it again.
+   * How the old tasks are replaced. An `idle` service has no running tasks to replace. A `parked` one is a job or has
+   * done its work, and gets a constraint that keeps it from running.
    */
   order: Schema.Literals(["start-first", "stop-first", "idle", "parked"]),
-  /** Why the service stops first. */
+  /** Why old and new tasks cannot run at once, or "" if they can. */
   reason: Schema.String,
-  /** Whether the service's restart policy may give up while it waits for services that stop first. */
+  /** Whether the service's restart policy can give up. Such a service starts only after those that stop first. */
   givesUp: Schema.Boolean,
   /** Whether the service mounts the engine's socket. */
   usesApi: Schema.Boolean,
-  /** The host of each running task. */
+  /** The host of each running task. For a periodic service, tasks that wait for their restart count too. */
   hosts: names,
   ports: Schema.Array(PlannedPort),
   /** A digest of the parts of the service's spec that the plan depends on. */
@@ -54,7 +54,8 @@ export const ServiceMove = Schema.Struct({
   /** Set for an idle service whose tasks succeed and restart after a long delay. It keeps its replicas. */
   isPeriodic: Schema.optionalKey(Schema.Literal(true)),
   /**
-   * Set if the replicas differ by slot and keep data on their hosts. The move fails unless each slot stays on its host.
+   * Set if the replicas differ by slot and have data or a fixed port on their hosts. The move fails unless each slot
+   * stays on its host.
    */
   keepsSlots: Schema.optionalKey(Schema.Literal(true)),
   /**
@@ -136,7 +137,7 @@ export interface Proposal<P> extends Objections {
 
 export const hasStandIn = ({ ports }: ServiceMove): boolean => ports.some(({ standIn }) => standIn !== undefined)
 
-/** The services that have tasks. */
+/** The services whose running tasks are replaced, start-first or stop-first. */
 export const runningMoves = ({ groups }: SwarmMigration): ReadonlyArray<ServiceMove> =>
   groups.flatMap(({ services }) => services).filter(({ order }) => order === "start-first" || order === "stop-first")
 

@@ -30,7 +30,7 @@ interface ProjectCheckInput {
   readonly discardAnonymousVolumes: boolean
 }
 
-/** Keys that a swarm ignores without any effect on the running container. */
+/** Keys that a swarm ignores, but that are no reason to refuse the migration. */
 const harmless = [
   "attach",
   "build",

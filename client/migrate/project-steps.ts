@@ -99,7 +99,7 @@ const localNetworks = (engine: Engine) => api.listNetworks(engine, { filters: [[
 
 async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
   for (const { id } of plan.containers.toReversed()) {
-    // With "always" the container would restart with the engine, beside its task.
+    // Clear the restart policy: with "always", the container would restart with the engine, beside its task.
     await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: { Name: "no" } } })
     await engine.post(at("containers", id, "/stop"))
     // A container that has not run since it was connected knows its network only by name. That name will mean the stack's
@@ -108,8 +108,8 @@ async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
     for (const { Name } of plan.networks.filter(({ Name }) => Name in Networks && !Networks[Name]?.NetworkID))
       await engine.post(at("networks", Name, "/disconnect"), { body: { Container: id, Force: true } })
   }
-  // The stack's networks need these names. The containers keep the old IDs, so the engine refuses to start them by
-  // mistake.
+  // Remove the project's networks, because the stack needs their names. The containers keep the old IDs, so the engine
+  // refuses to start them by mistake.
   for (const { Id, Name } of await localNetworks(engine))
     if (plan.networks.some((network) => network.Name === Name)) await engine.delete(at("networks", Id))
 }
@@ -131,7 +131,7 @@ async function stopSecondWriters({ engine, plan }: ProjectContext): Promise<void
 
 async function startContainers(context: ProjectContext): Promise<void> {
   const { engine, plan } = context
-  // The bridge of the stack's network has the name until its last container is removed.
+  // Retry until the networks can be created: the stack's bridge has the same name until its last container is removed.
   await waitFor(context, async () => {
     const there = await localNetworks(engine)
     for (const body of plan.networks)
@@ -169,7 +169,8 @@ async function startServices(context: ProjectContext): Promise<void> {
       if (hasTriggers(spec)) return { ...spec, Labels: { ...spec.Labels, [stoppedLabel]: "true" } }
       const Image = plan.images[spec.Name]
       if (Image === undefined) return parked(spec)
-      // What does not run under compose, such as a migration that has completed, is parked: it must not be waited for.
+      // Drop dependencies on services that do not run under compose, such as a completed migration. Those are parked,
+      // so the wait would never end.
       const awaited = dependenciesOf(spec).filter(({ Service }) => Service in plan.images)
       return stopped({
         ...spec,
@@ -181,7 +182,8 @@ async function startServices(context: ProjectContext): Promise<void> {
   const running = specs.services.filter(({ Name }) => Name in plan.images).map(({ Name }) => onThisHost(Name))
   for (const service of running) {
     await swarm.resume(service.name)
-    // A dependency that is not declared in depends_on may start after this service.
+    // Wait for a service to run only if others depend on it. Any other may itself need one that starts later, without a
+    // depends_on.
     await (needed.has(service.name) ? swarm.awaitRunning([service]) : swarm.awaitCreated([service]))
   }
   await swarm.awaitRunning(running, settle_ms)

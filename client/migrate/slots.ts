@@ -36,8 +36,8 @@ export const currentTasks = (tasks: ReadonlyArray<Task>, serviceId: string): Rea
     .toSorted((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
 
 /**
- * The host of each slot, if a swarm can be made to repeat this placement and has a choice: at least `fewest` replicas, each on a host of its own that takes
- * new tasks.
+ * The host of each slot, if a swarm can be made to repeat this placement. That takes at least `fewest` replicas, each
+ * on a host of its own that accepts new tasks.
  */
 export function slotHosts(service: Service, inventory: Inventory, fewest = 2): ReadonlyArray<string> | undefined {
   const replicas = service.Spec.Mode?.Replicated?.Replicas ?? 0

@@ -39,7 +39,8 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
   const ports = (phase: PortPhase) => handOver(context, services, phase)
   const release = () => handOver(context, [], "new")
   const oldPortsIfServed = async () => await ports((await docker.areRunning(beside)) ? "old" : "lent")
-  // These services may not become healthy until the stop-first services have moved.
+  // Start-first services may not become healthy until the stop-first ones have moved, so they then get only a head
+  // start.
   const awaitStart = (swarm: SwarmClient, moves: ReadonlyArray<ServiceMove>) =>
     alone.length > 0 ? swarm.awaitHeadStart(moves) : swarm.awaitRunning(moves, settle_ms)
   // Continue the rollback anyway: failing new tasks may be the very reason for it.

@@ -13,7 +13,7 @@ import { PermanentError, type Waiting, waitFor } from "./run-steps.ts"
 import { currentTasks } from "./slots.ts"
 import { isBeingPlaced, isStopped, resumed, retired, stopped, withFirstSlots } from "./specs.ts"
 
-/** A service to wait for. For a global service, `hosts` gives the number of its tasks. */
+/** A service to wait for. `hosts` has one entry for each expected task. Only their number is used. */
 export interface Awaited {
   readonly name: string
   readonly hosts: ReadonlyArray<string>
@@ -61,7 +61,7 @@ export class SwarmClient {
     return nodes.find(({ Status }) => Status.State === "ready") ?? nodes[0]
   }
 
-  /** Creates or resumes a service. `slots` gives the host of each slot, unless the scheduler may choose. */
+  /** Creates or resumes a service. `slots` gives the host of each slot. Without it, the scheduler chooses. */
   async start(spec: ServiceSpec, headers: Readonly<Record<string, string>> = {}, slots?: SlotHosts): Promise<void> {
     if (await this.service(spec.Name)) return await this.resume(spec.Name, slots)
     await this.engine.post("/services/create", { body: slots ? stopped(spec) : spec, headers })

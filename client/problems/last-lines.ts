@@ -99,7 +99,7 @@ export class LastLines {
   }
 
   async #read(problem: Problem, reading: Reading): Promise<void> {
-    // Nobody may be waiting any more, and a screen without the line is better than none.
+    // Ignore errors: the caller may have stopped waiting, and a screen without the line is better than none.
     reading.quotes = await readQuotes(this.#engine, problem).catch((): Quotes => ({}))
     reading.state = Object.keys(reading.quotes).length === 0 ? "failed" : "done"
   }

@@ -11,8 +11,8 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Node, Service, Task } from "../types.ts"
 
 /**
- * Diagnoses problems in the client, from the lists of the Engine API. Managers before 0.7.0 and Docker's swarm do not
- * diagnose themselves.
+ * The problems in a status. If the manager reports none of its own, as before 0.7.0 and in Docker's swarm, the client
+ * diagnoses them from the status's lists.
  */
 
 export function problemsIn(status: ClusterStatus): ReadonlyArray<Problem> {

@@ -97,7 +97,7 @@ function withPlatforms(spec: ServiceSpec, { Platforms: platforms }: api.Distribu
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement: { ...spec.TaskTemplate.Placement, Platforms } } }
 }
 
-/** Docker's warnings about missing digests, for a service. A stack has its own. */
+/** Docker's warning for a service whose image has no digest. A stack's deploy prints a different one. */
 export const digestWarnings = ({ unpinned }: PreparedSpec): ReadonlyArray<string> =>
   unpinned === undefined ? [] : [digestWarning(unpinned)]
 

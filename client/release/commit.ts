@@ -26,7 +26,7 @@ export async function lastRelease(caller: ReleaseCaller, stack: string): Promise
 
 const retry_ms = 500
 
-/** Requests a preview until a manager answers, as the commit that follows would. */
+/** Requests a preview, and retries while no manager answers, as the commit that follows would. */
 export async function askForPreview(deadline: Deadline, send: () => Promise<Deployed>): Promise<Deployed> {
   const isLost = (error: unknown): error is CliError => isUncertain(error) && !deadline.isOver
   return poll(deadline.caller, send, { every_ms: retry_ms, isLost })

@@ -6,7 +6,10 @@ import { at } from "../engine-client.ts"
 import { isImmutable, isOutOfSequence } from "../errors.ts"
 import type { ReleaseCaller } from "./deadline.ts"
 
-/** Returns the secrets, each with the data of its file if it has that content, and with empty data if it differs. */
+/**
+ * Compares each versioned secret with its file. Its `Data` becomes the file's if the content is equal, and "" if it
+ * differs. Other secrets are returned unchanged.
+ */
 export async function comparedSecrets(
   caller: ReleaseCaller,
   secrets: ReadonlyArray<Secret>,

@@ -23,7 +23,7 @@ export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
   #request_ms_max = Number.POSITIVE_INFINITY
   readonly #requests = new Set<AbortController>()
   #isInterrupted = false
-  /** Whether a request has timed out. Later ones then do not wait again. */
+  /** Whether a request has gone unanswered until the deadline. Later ones then fail at once. */
   #isSilent = false
 
   private constructor(caller: C, timeout_ms: number) {

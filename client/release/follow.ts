@@ -139,13 +139,15 @@ class StackWatch {
     const wait = this.release?.WaitsFor?.find(({ Name }) => Name === name)
     if (wait && kindOfWait(wait) === "one-shot") return this.#reportWait(watched, wait.Reason, false)
 
-    // The node holds the container back, or keeps it running although its health check fails.
+    // A starting task has an error if its node holds the container back, or keeps it running although its health check
+    // fails.
     const held = condition?.slots.find(({ next }) => next?.Status.State === "starting" && next.Status.Err)?.next
     if (held?.Status.Err) return this.#reportWait(watched, held.Status.Err, false)
 
     const events = await causes.read(service, reason ? tasks : [])
     if (events.length > 0) this.#emit({ type: "causes", causes: events })
-    // A failed update is paused or rolled back instead, and a task without a restart policy stays down.
+    // Announce a retry only for a degraded service outside an update. A failed update is paused or rolled back, and a
+    // task without a restart policy stays down.
     const isRetried = condition?.state === "degraded" && service.UpdateStatus === undefined
     if (isRetried && !watched.isRetryShown && events.some(({ Cause }) => Cause?.Type === "pull-failed")) {
       watched.isRetryShown = true
@@ -162,7 +164,7 @@ class StackWatch {
 export interface FollowOptions {
   readonly stack: string
   readonly onEvent?: OnReleaseEvent | undefined
-  /** A service that is unlikely to recover fails before the timeout. */
+  /** Whether a service that is unlikely to recover fails before the timeout. */
   readonly failsFast?: boolean
 }
 

@@ -92,7 +92,7 @@ export async function resolveImages(
     const hasFailed = isWanted && found.get(image) === undefined
     // Keep the earlier digest: dropping it would restart the service just when its image cannot be pulled.
     const earlier = hasFailed && before && imageOf(before).startsWith(`${image}@`) ? distributionOf(before) : undefined
-    // For a project, the warning that a tag is not pinned is printed only once.
+    // A project whose deployed service already has this tag without a digest was warned then, and is not warned again.
     const isKnown = isProject && before !== undefined && imageOf(before) === image
     if (hasFailed && !isKnown) (earlier ? kept : unpinned).add(image)
     Services.push(withImageOf(spec, isWanted ? (found.get(image) ?? earlier) : undefined))

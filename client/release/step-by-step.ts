@@ -105,7 +105,7 @@ async function readState(
 }
 
 async function isStuck(caller: ReleaseCaller, service: Service): Promise<boolean> {
-  // Other services are retried only if their update is paused, which shows without their tasks.
+  // Only a job's tasks are needed. Other services are stuck only if their update is paused, which shows without tasks.
   const tasks = service.JobStatus ? await api.listTasks(caller.engine, { filters: [["service", service.ID]] }) : []
   const { state } = complete(
     conditionOf(service, tasks, { now: caller.now(), isDown: () => false, isCurrent: () => true }),

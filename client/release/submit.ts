@@ -24,7 +24,7 @@ export interface SubmitOptions
   extends Pick<PlanOptions, "prune" | "rotate" | "rerunJobs">,
     Pick<ReleaseOptions, "preview" | "after" | "commit" | "user" | "undo" | "stopMigrations" | "skipChecks"> {
   readonly resolveImage: ResolveImage
-  /** The caller knows that its engine is a manager. */
+  /** Whether the caller has already checked that its engine is a manager. */
   readonly isManagerChecked?: boolean
   /** Services whose tag is not resolved again, each with the deployed spec whose digest it gets. */
   readonly held?: ReadonlyMap<string, ServiceSpec>
@@ -37,8 +37,8 @@ export interface SubmitOptions
 }
 
 /**
- * Deploys a stack without waiting for its tasks. A refusal throws. With `preview` it only
- * returns the plan, refused or not.
+ * Deploys a stack without waiting for its tasks. It throws if the plan is refused. With `preview`, it only returns the
+ * plan, refused or not.
  */
 export async function submitStack(deadline: Deadline, specs: StackSpecs, options: SubmitOptions): Promise<Deployed> {
   const { caller } = deadline

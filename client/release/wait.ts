@@ -31,7 +31,7 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
   await ifAnswered(warnOfPausedNodes(caller, deployed, specs))
   if (detach) return warnOfLeftData(caller, stack, specs)
 
-  // The web page begins with a detached deploy, and need not load this module for it.
+  // Load this module lazily: the web page begins with a detached deploy, which does not need it.
   const { follow } = await import("./follow.ts")
   const { followed, release } = await follow(deadline, deployed, options)
   const verdict = await conclude(deadline, options, specs, followed, release)

@@ -19,7 +19,7 @@ export interface Facts {
   readonly isNode: boolean
   readonly mayUseSocket: boolean
   readonly dataDir: string
-  /** The versions before whose installation the data directory was saved. */
+  /** The versions for which a copy of the data directory exists, made just before that version was installed. */
   readonly copies: ReadonlyArray<string>
 }
 

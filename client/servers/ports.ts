@@ -31,7 +31,7 @@ export async function addressTowards(server: Server, address: string): Promise<s
   return fieldOf(await runPerl(server, program, [address]), "address")
 }
 
-/** What must be open between two nodes. */
+/** The ports that must be open between two nodes, in both directions. */
 export const pathsBetween = (a: Peer, b: Peer, vxlanPort: number): ReadonlyArray<Path> => [
   ...pathsTo(a, b, vxlanPort),
   ...pathsTo(b, a, vxlanPort),

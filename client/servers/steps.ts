@@ -63,7 +63,10 @@ export async function installRequirements(server: Server, { hasDocker, hasDocker
   await server.change("install packages", script, ["iproute2", "nftables", "conntrack", "rsync"])
 }
 
-/** Installs the uploaded package. The package restarts a running daemon, unless the host's policy-rc.d forbids that. */
+/**
+ * Installs the uploaded package. With `restarts`, this restarts the daemon if the package has not, which the host's
+ * policy-rc.d may forbid.
+ */
 export async function installPackage(server: Server, { restarts }: { readonly restarts: boolean }): Promise<void> {
   const script = `${apt}
     invocation() { systemctl show --property InvocationID drydock; }

@@ -7,7 +7,7 @@ import type { OnChunk } from "./describe.ts"
 
 export interface SenderOptions {
   readonly manager: Engine
-  /** Compress chunks in other threads. Those finish in any order, so a simulation would not be repeatable. */
+  /** Whether to compress chunks in other threads. Threads finish in any order, so a simulation must not use them. */
   readonly usesThreads?: boolean
   readonly signal?: AbortSignal
 }

@@ -72,8 +72,8 @@ export const knownImage = (
 
 export interface ReadOptions {
   /**
-   * The cluster's compressed layers; undefined if it takes none. One is reused only if the source has that very file, so
-   * that the source can supply any chunk that is missing, or if the source has no file for the layer at all.
+   * The cluster's compressed layers, or undefined if it accepts none. One is reused if the source has that very file,
+   * and so can supply any missing chunk, or if the source has no file for the layer at all.
    */
   readonly compressed?: ReadonlyArray<ShippedLayer> | undefined
   /** Receives the new chunks. Those that it does not keep are read again for the upload. */
@@ -124,7 +124,7 @@ export async function readImage(
     add: async (part) => {
       const candidates = [...layers.values(), ...(compressed ?? [])]
       const layer = candidates.find((candidate) => describes(candidate, part)) ?? (await describe(part))
-      // The cluster may have the layer as a plain archive. That archive is kept, and gets the path as `SavedAs`.
+      // If the cluster has the layer as a plain archive, use that, and record the gzip file's path in its `SavedAs`.
       const plain = known.find(({ Digest }) => Digest === layer.DiffID)
       layers.set(diffIdOf(layer), plain ? { ...plain, SavedAs: blobPath(layer) } : layer)
     },

@@ -29,7 +29,8 @@ export interface EngineImage {
 const pushedShare_max = 0.1
 
 /**
- * The errors of engines that cannot supply single layers. The last is from an engine with its own loopback interface.
+ * The errors of engines that cannot supply single layers. "connection refused" comes from an engine that does not share
+ * the client's loopback interface.
  */
 const unsupported: ReadonlyArray<Expected> = [...noContent, /connection refused/]
 

@@ -7,8 +7,8 @@ import { reportUnless, unreadable } from "../../core/unexpected.ts"
 
 const memory_bytes_max = 8 * 2 ** 20
 /**
- * The free space that the spool leaves. Other programs need the temporary folder too, and a manager may have its log on
- * the same disk.
+ * The free space that the spool leaves, or a quarter of the disk if that is less. Other programs need the temporary
+ * folder too, and a manager may have its log on the same disk.
  */
 const free_bytes_min = 2 * 2 ** 30
 
@@ -36,7 +36,7 @@ export class Spool {
 
     try {
       const { bavail, bsize, blocks } = statfsSync(tmpdir())
-      // On a manager, the uploaded chunks need room on the same disk.
+      // The spool's size counts a second time, because on a manager the uploaded chunks need room on the same disk.
       if (bavail * bsize - this.#file_bytes < Math.min(free_bytes_min, (blocks * bsize) / 4)) return false
       this.#file ??= openUnnamedFile()
       writeFileSync(this.#file, content)

@@ -25,7 +25,7 @@ export interface UploadOptions extends SenderOptions {
 
 const attempts_max = 8
 const retry_ms = 500
-/** The upload is announced again after so many chunks or polls, so that a slow one is not cleaned up. */
+/** The number of chunks or polls after which an upload is announced again, so that a slow one is not cleaned up. */
 const announceEvery = 100
 /** How many polls, of a second each, the managers get to copy an image. They get two more for each chunk. */
 const polls_min = 120
@@ -102,7 +102,7 @@ export class Upload {
         await send(hash, content)
         if (++count % announceEvery === 0) await sender.announce(image)
 
-        // The other managers copy these while the next ones are uploaded.
+        // Announce full batches, so that the other managers copy them while the next chunks are uploaded.
         if (Managers.length === 1 || batch.push(hash) < batchChunks) return
         await sender.announceBatch(repositoryOf(image.Name), batch)
         batch = []

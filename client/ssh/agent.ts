@@ -20,7 +20,7 @@ const turns_max = 4
  * `start`.
  */
 const turn_ms_max = 5_000
-/** A response that takes longer counts as a stream, and keeps its connection. */
+/** How long a response's body may take before it counts as a stream, and its request gives up its turn. */
 const body_ms_max = 200
 
 /** An HTTP agent over ssh that keeps connections between requests. Idle ones do not keep the command from ending. */

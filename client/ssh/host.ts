@@ -19,7 +19,7 @@ const sessions_max = 8
  * cannot share a connection.
  */
 const starting_max = 8
-/** A command without output counts as started after this time. */
+/** The time after which a command without output counts as started. */
 const start_ms_max = 10_000
 
 const hosts = new Map<string, SshHost>()
@@ -118,7 +118,8 @@ export class SshHost {
   }
 
   /**
-   * A login with room for this many more sessions. If it is undefined, each ssh connects as the user has configured it.
+   * A login with room for this many more sessions. Undefined if logins cannot be shared: each ssh then connects as the
+   * user has configured it.
    */
   async #reserve(sessions: number): Promise<Login | undefined> {
     if (!this.#canShareLogin) return undefined

@@ -64,9 +64,9 @@ export class Master implements Login {
 
   async failure(): Promise<Error | undefined> {
     if (!this.isLost && existsSync(this.controlPath)) return undefined
-    // If ssh does not exit, something has only cleaned the temporary folder.
+    // The control socket is gone, so ssh should exit. If it does not, something has only cleaned the temporary folder.
     const exit = await Promise.race([this.#exited, delay(2_000, undefined, { ref: false })])
-    // Earlier lines are banners, and errors of single streams.
+    // Keep only the last line. Earlier ones are banners, and errors of single streams.
     return exit && errorOf({ ...exit, message: exit.message.split("\n").at(-1) ?? "" })
   }
 

@@ -4,7 +4,7 @@ import type { Caller } from "../caller.ts"
 import { stackFilter } from "../release/namespace.ts"
 import type { Task } from "../types.ts"
 
-/** The task states that count as progress. A task in another state is not counted at all. */
+/** The task states in their order, without "remove" and "orphaned". */
 const counted: ReadonlyArray<string> = taskStates.slice(0, taskStates.indexOf("remove"))
 
 /** The state's place in the order, from 1; 0 for one that is not counted. */

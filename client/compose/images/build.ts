@@ -116,8 +116,9 @@ function targetOf(caller: Caller, { whole, env }: OpenProject, key: string, opti
 }
 
 /**
- * Chooses the builder: BuildKit where buildx is installed, as docker compose does. A simulated engine is faster without
- * it for most builds, and cannot pass the result of one build to another.
+ * Chooses the builder. As in docker compose, that is BuildKit where buildx is installed, unless DOCKER_BUILDKIT turns
+ * it off. A simulated engine gets the faster classic builder unless a build needs BuildKit. It then bakes each target
+ * separately, because it cannot pass the result of one build to another.
  */
 async function builderFor(
   caller: Caller,
@@ -165,7 +166,7 @@ async function buildWithBake(
       input: bakeFile(whole, targets, options),
       env: {
         ...Object.fromEntries(secrets),
-        // An attestation has the time of its build, and would give an unchanged image a new digest.
+        // Turn attestations off: one has the time of its build, and would give an unchanged image a new digest.
         ...(options.isToRun && { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" }),
       },
       isDrawn,

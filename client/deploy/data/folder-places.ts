@@ -18,7 +18,7 @@ const answer_ms_max = 4_000
 
 /**
  * Finds the nodes with files in host folders. It only checks folders that are new to a service, or whose service has
- * new constraints.
+ * new constraints, and none with the policy `per-node`.
  */
 export async function findFolderPlaces(
   caller: Deployer,

@@ -97,7 +97,7 @@ export async function volumesOfImage(
 ): Promise<ReadonlyArray<string> | undefined> {
   const key = descope(namespace, spec.Name)
   const name = imageOf(spec)
-  // What an engine has under a tag may be older than the version that the nodes will get.
+  // Pull an image that is not shipped, because the engine's copy may be older than the version that the nodes will get.
   const image = isShipped(name) ? inspected.get(key) : await pullOnManager(caller, name, `image ${key}`)
   return image
     ? Object.keys(image.Config?.Volumes ?? {})

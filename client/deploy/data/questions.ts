@@ -19,10 +19,10 @@ interface Facts extends Pick<DataFacts, "volumes" | "unrecorded"> {
   readonly flagged: Answers
 }
 
-/** The questions that no --path has answered. */
+/** Turns each finding that a service would lose its data into a question, unless --path has answered it. */
 export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts): ReadonlyArray<PathRefusal> {
   const { loaded, deployed, volumes, unrecorded, flagged } = facts
-  // The flag reads a volume's name as a path.
+  // --path treats every name as a path, so a volume's name is converted in the same way before it is looked up.
   const asPath = (name: string): string => pathName(loaded.directory, resolve(loaded.directory, name))
   const paths = [...rememberedPaths(loaded, deployed)]
 
@@ -39,7 +39,7 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
     // An interactive answer is stored under the name that the question used.
     if (flagged.get(asPath(name)) === "detach" || flagged.get(name) === "detach") return []
 
-    // What becomes of a path of the project has been decided already.
+    // Ask nothing if the mount is now the same path of the project, or one for which the user has given an answer.
     const binds = loaded.binds.filter((bind) => bind.service === service && bind.isOfProject)
     const successor = binds.find(({ mount }) => cleanPath(mount.target ?? "") === Target)?.source
     if (successor && (asPath(successor) === asPath(name) || flagged.has(asPath(successor)))) return []

@@ -1,4 +1,4 @@
-// Finds the services that stop with a node, because they wait for their data there.
+// Finds the services that stay down while a node is down, because their data is on it.
 
 import { taggedImage } from "../../../core/image-name.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
@@ -23,9 +23,10 @@ import { tagOf } from "../images/held-tags.ts"
 import { findOnNodes } from "../images/moved-tags.ts"
 
 /**
- * Returns the waits that are new. Call it after the release, when a node has pulled each image and knows its volumes.
+ * Finds the services that now depend on one node's data, and did not before this deploy. Call it after the release,
+ * when a node has pulled each image and knows its volumes.
  *
- * @param isComplete - Also repeats what earlier deploys have said.
+ * @param isComplete - Also includes the services that earlier deploys have reported.
  */
 export async function findDataWaits(
   caller: Deployer,
@@ -77,7 +78,10 @@ const volumesAt = (spec: ServiceSpec, path: string, volumes: ReadonlyArray<Shown
     )
   })
 
-/** Looks up the images of these services. A service's volumes are undefined if neither the builder nor a node has its image. */
+/**
+ * Returns a function that gives the volumes that a service's image declares, or undefined if neither the builder nor a
+ * node has the image.
+ */
 async function declaredVolumes(
   caller: Deployer,
   { inspected, namespace, nodes }: BuiltDeployment,
@@ -98,7 +102,10 @@ async function declaredVolumes(
   }
 }
 
-/** The anonymous volumes that a service had before this deploy. Those of a release that was undone do not count. */
+/**
+ * The targets of the anonymous volumes that a service had before this deploy. Those of a release that was undone do not
+ * count.
+ */
 function recordedTargets({ volumes, deployed }: BuiltDeployment, { Name }: ServiceSpec): ReadonlyArray<string> {
   const [image = ""] = deployed.filter((spec) => spec.Name === Name).map(imageOf)
   return volumes.flatMap(({ Origin }) => {

@@ -1,5 +1,5 @@
-// Finds the version that last opened the data on which a database first starts. `compose up` would continue with that
-// one.
+// For a new database that finds existing data, finds the version that last opened that data. `compose up` would
+// continue with that version.
 
 import { listed } from "../../../core/counted.ts"
 import type { FormerImage } from "../../../core/model/cluster.ts"
@@ -62,7 +62,7 @@ async function versionOfData(
     candidates.map(({ ID, Status }) => (Status.State === "down" ? undefined : hasFiles(caller, ID, use))),
   )
   const holders = candidates.filter((_, index) => answers[index])
-  // Unless the cluster knows of data, the database starts on a node that is up.
+  // Nodes that are down do not matter unless the cluster knows of data, because the database starts on one that is up.
   const startsAfresh = record === undefined && candidates.some(({ Status }) => Status.State !== "down")
   const silent = candidates
     .filter(({ Status }, index) => answers[index] === undefined && !(startsAfresh && Status.State === "down"))

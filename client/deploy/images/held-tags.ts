@@ -15,12 +15,12 @@ import { withImage } from "../../registry/distribution.ts"
 import { imageOf } from "../convert.ts"
 import type { PresentService } from "../present.ts"
 
-/** By the name of a service, the deployed spec whose version of the image it gets. */
+/** The services that keep a deployed version of their tag: by service name, the spec that has that version. */
 export type HeldTags = ReadonlyMap<string, ServiceSpec>
 
 /**
- * The version that a service runs: its image, or the registry's image of which it runs the builder's copy. Before
- * 0.11.0 copies had no label.
+ * The version that a service runs. That is its image or, if it runs a copy shipped from the builder, the registry's
+ * image that was copied. Before 0.11.0 no label recorded this, so a database's image name stands in.
  */
 export function versionOf(spec: ServiceSpec): string {
   if (!isShipped(imageOf(spec))) return imageOf(spec)
@@ -52,7 +52,8 @@ export function heldTags(
     const tag = taggedImage(imageOf(wanted))
     const users = present.filter(({ spec }) => tagOf(spec) === tag)
     const withData = users.find(({ spec, hasStarted }) => mayHaveData(spec, hasStarted, volumes))
-    // Many projects upgrade their application with `down` and a new start, so then only a database keeps its version.
+    // Many projects upgrade their application with `down` and a new start, so among removed services that come back,
+    // only a database keeps its version.
     const databases = returning.filter((spec) => tagOf(spec) === tag && isKnownDatabase(spec))
     const model = withData?.spec ?? databases[0]
     const own = [...users.map(({ spec }) => spec), ...databases].find(({ Name }) => Name === wanted.Name)

@@ -30,7 +30,10 @@ type TagState =
   | { readonly state: "unchanged" | "unanswered" | "own" }
   | { readonly state: "moved"; readonly images: ReadonlyArray<string>; readonly reason: string }
 
-/** Returns the services that still keep their version, and warns of those that miss a new one. */
+/**
+ * Removes from `held` the services that run the user's own image, which follows its tag. Warns of the remaining ones
+ * whose tag has moved.
+ */
 export async function withoutOwnImages(caller: Deployer, { namespace, nodes, held }: Facts): Promise<HeldTags> {
   const tags = [...new Set([...held.values()].map(tagOf))]
   const usersOf = (tag: string) => [...held].filter(([, spec]) => tagOf(spec) === tag)
@@ -67,7 +70,7 @@ export async function withoutOwnImages(caller: Deployer, { namespace, nodes, hel
   return remaining
 }
 
-/** Names the services that come back to their data with another version than they had. */
+/** Warns of the removed services that come back to their data with another version than they had. */
 export async function announceNewVersions(
   caller: Deployer,
   namespace: string,
@@ -107,7 +110,8 @@ async function examineTag(
     tag: digest ? hasMoved : "unanswered",
     isOwn: () => isOwnImage(caller, tag, others, nodes),
   })
-  // A node's tag may be newer than the containers, so the user's own image gets its digest even if nothing seems behind.
+  // The user's own image is decided before the nodes are asked below: a node's tag may be newer than its containers,
+  // and would hide that they are behind.
   const answer = decide(movedTagRules, facts)
   if (answer !== "may have data" && answer !== "unknown") return { state: answer }
 

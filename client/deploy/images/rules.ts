@@ -24,17 +24,19 @@ export interface Rule<Facts, Answer> {
 }
 
 /**
- * What a registry reports about an image. It is also `lacks` if it has no image for the nodes' platform, where that is
- * checked.
+ * What a registry reports about an image. For `buildRules`, `lacks` also covers an image that is not offered for the
+ * nodes' platform.
  */
 type RegistryAnswer = "offers" | "lacks" | "unanswered"
 
 /**
- * - `pulled`: by its policy.
+ * Why a service with the key `build` is or is not built.
+ *
+ * - `pulled`: its pull policy asks for the published image.
  * - `not-built`: because of --no-build, for this deploy only.
  * - `unpublished`: built in spite of its policy, because no registry has the image.
- * - `unanswered`: the same, because its registry did not answer.
- * - `still-built`: built in spite of its policy, because it is not new.
+ * - `unanswered`: built in spite of its policy, because its registry did not answer.
+ * - `still-built`: built in spite of its policy, because its last deploy built it.
  */
 export type BuildChoice = "pulled" | "not-built" | "unpublished" | "unanswered" | "still-built"
 

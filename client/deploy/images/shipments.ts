@@ -65,7 +65,7 @@ export async function buildAndShip(
     shipped.files.set(path.name, shippedFiles(path, image))
   }
 
-  // Somebody may have scaled a service during the build.
+  // Read the services again, because somebody may have scaled one during the build.
   const services = await Deadline.within(caller, options.timeout_ms, ({ caller: { engine } }) =>
     api.listServices(engine, { filters: [stackFilter(namespace)] }),
   )
@@ -87,9 +87,9 @@ export async function shipImages(
   const built = [...loaded.project.services].flatMap(([key, { build }]) =>
     build && needed.includes(nameOf(key)) ? key : [],
   )
-  // Another deploy may build under the same names at the same time.
+  // Give each build a unique tag, because another deploy may build under the same names at the same time.
   const ownTags = new Map(built.map((key) => [nameOf(key), `drydock-build:${crypto.randomUUID()}`]))
-  // On other systems, the engine behind a local socket is in a virtual machine.
+  // Only on Linux is a local socket's engine on this machine. On other systems, it is in a virtual machine.
   const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
   if (images.builder) allowHeapToGrow()
   const link = linkMeter(caller.engine)
@@ -123,7 +123,7 @@ export async function shipImages(
       const image = await (platform ? asked : ifAnswered(asked))
       if (image) inspected.set(key, image)
       if (!image || !platform) continue
-      // An engine loads an image of another platform without complaint.
+      // Check the platform here, because an engine loads an image of another platform without complaint.
       const actual = platformName({ OS: image.Os, Architecture: image.Architecture })
       if (actual !== platformName(platform))
         throw new CliError(
@@ -175,7 +175,9 @@ function deployedFirst(deployment: ImagePlan): ReadonlyArray<string> {
   return deployment.selected.toSorted().sort((a, b) => rank(a) - rank(b))
 }
 
-/** The NAME of the shipped image that a service has now. */
+/**
+ * The last part of the repository of the shipped image that a service has now. Undefined if it has no shipped image.
+ */
 function deployedRepository({ deployed, namespace }: ImagePlan, key: string): string | undefined {
   const image = deployed.find(({ Name }) => Name === scope(namespace, key))?.TaskTemplate.ContainerSpec?.Image ?? ""
   return isShipped(image) ? image.replace(/^.*\/|:.*$/g, "") : undefined

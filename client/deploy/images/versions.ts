@@ -48,7 +48,8 @@ export async function chooseVersions(caller: Deployer, planned: PlannedDeploymen
     if (first?.image && !returning.some(({ Name }) => Name === spec.Name)) returning.push(withImage(spec, first.image))
   }
 
-  // A service with the key build has run its own sources, not a copy of the registry's image.
+  // Leave out the services whose shipped image was built: they run their own sources, not a copy of the registry's
+  // image.
   const built = [...planned.builds.keys()].map((key) => taggedImage(imageInFile(loaded.project, key)))
   const pulled = present.filter(({ spec }) => !isShipped(imageOf(spec)) || !built.includes(tagOf(spec)))
   const candidates = heldTags(wanted, pulled, volumes, returning)
@@ -73,8 +74,8 @@ export async function chooseVersions(caller: Deployer, planned: PlannedDeploymen
 }
 
 /**
- * Gathers the facts for `versionRules`. `model` has the deployed version. `copy` is what the builder has, if the
- * registry has not answered.
+ * Gathers the facts for `versionRules`. `model` is the spec with the deployed version. `copy` is what the builder has,
+ * if the registry has not answered.
  */
 function versionFactsOf(
   caller: Deployer,

@@ -37,7 +37,7 @@ export async function findCheckout(
   { inPlace, former, nodes, managerId }: Facts,
 ): Promise<Checkout | undefined> {
   if (!(inPlace ?? former)) return undefined
-  // Any manager may become the leader, which has to refuse other checkouts.
+  // All managers must support this, because any may become the leader, which has to refuse other checkouts.
   const older = nodes.filter((node) => node.Spec.Role === "manager" && !supports(node, "in-place"))
   if (older.length > 0)
     throw refusal(

@@ -30,7 +30,7 @@ export function hashJobSources(
   { loaded, namespace, nodes, present }: Facts,
   { services }: StackSpecs,
 ): ReadonlyMap<string, string> {
-  // An older leader would run a job again only because it gets the label.
+  // Add no label while a manager is too old: as the leader, it would run a job again only because of the new label.
   if (!loaded.checkout || nodes.some((node) => node.Spec.Role === "manager" && !supports(node, "job-sources")))
     return new Map()
 

@@ -81,7 +81,10 @@ function questionAbout(name: string, isWritable: boolean, facts: Facts): PathErr
   return undecided(name, `${loss}. ${stale}`, [volume === dataFolder ? "empty" : "ship"])
 }
 
-/** Refuses a switch that leaves a service out, because that would not see the files of the others. */
+/**
+ * Refuses a switch of the checkout that leaves out a service with project files, because that service would not see the
+ * files of the others.
+ */
 export function partialSwitchRefusals(
   { loaded, namespace, formerCheckout }: Facts,
   { services }: StackSpecs,

@@ -6,11 +6,14 @@ import { findShippedImages, runPatchJob } from "../../api/shipping.ts"
 import type { Engine } from "../../engine-client.ts"
 import { retrying } from "../upload.ts"
 
-/** The fewest chunks of a layer that is worth a patch. A single chunk is uploaded faster than a layer is rebuilt. */
+/**
+ * The fewest chunks that a layer must have to be worth a patch. A single chunk is uploaded faster than a layer is
+ * rebuilt.
+ */
 export const chunks_min = 2
 /**
- * How long a build runs before indexes are fetched. One that changes nothing has usually ended by then, and costs the
- * manager nothing.
+ * How long a build runs before indexes are fetched. A build that changes nothing has usually ended by then, and costs
+ * the manager nothing.
  */
 const ahead_ms = 1_000
 /** The most characters of all indexes that are fetched during a build. */

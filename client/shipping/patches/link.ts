@@ -5,9 +5,9 @@ import type { Engine } from "../../engine-client.ts"
 import { isTemporary } from "../../errors.ts"
 
 /**
- * The probes that a nearby link of 50 Mbit/s passes. From about that rate, a layer of code is uploaded faster than a
- * manager rebuilds it. The probes grow, so that a distant link wastes no bytes, and a slow one few. The last outlasts
- * the burst of a rate limit.
+ * The probes of the link: a size to send, and the time that it may take. A nearby link of 50 Mbit/s passes them all.
+ * From about that rate, a layer of code is uploaded faster than a manager rebuilds it. The probes grow, so that a
+ * distant link wastes no bytes, and a slow one few. The last outlasts the burst of a rate limit.
  */
 const probes = [
   { bytes: 0, ms_max: 25 },

@@ -6,7 +6,7 @@ import type { Piece, PieceIndex } from "./pieces.ts"
 const length_bytes = 5
 const step_bytes = 3 * length_bytes
 
-/** Bytes of a layer that its base has too. */
+/** Bytes of a layer that its base has too. `from` is their offset in the base, and `to` in the new layer. */
 export interface Copy {
   readonly from: number
   readonly to: number

@@ -20,8 +20,8 @@ import { type Copy, planCopies, writePatch } from "./patch.ts"
 import { decodeIndex, type Piece } from "./pieces.ts"
 
 /**
- * The least missing share of a layer that is worth a patch. A smaller share is uploaded faster than the layer is
- * rebuilt. Its other chunks may be those of its base.
+ * The least share of a layer's chunks that the manager must lack for a patch to pay. A smaller share is uploaded faster
+ * than the layer is rebuilt.
  */
 const missingShare_min = 0.05
 /** A patch is used only if its size is at most this share of what would be uploaded without it. */
@@ -93,7 +93,7 @@ export class Patcher {
     const { sender, spool, signal, dryRun, isLinkFast } = this.#options
     const { Chunks, Fingerprint } = layer
     const plain = unpacked ? { ...unpacked, Fingerprint, SavedAs: blobPath(layer) } : layer
-    // A larger archive can be stored only as its gzip file.
+    // A plain archive above the size limit cannot be stored, so such a layer stays a gzip file.
     if (pieces.length === 0 || Chunks.length < chunks_min || plain.Size >= limits.layerBytes) return layer
     if (!Chunks.every((hash) => spool.has(hash))) return layer
 
@@ -154,7 +154,8 @@ export class Patcher {
 
   async #spoolPatch(layer: ShippedLayer, copies: ReadonlyArray<Copy>): Promise<ImagePart> {
     const packed = new Chunker((hash, content) => this.#keep(hash, content))
-    // A gzip file may have many members. One stream would cost a call into zlib for each header.
+    // Compress each chunk of the patch as a gzip member of its own. A single stream would cost a call into zlib for
+    // each small write.
     await describePart(writePatch(this.#readArchive(layer), copies), (_, content) => packed.add(gzipSync(content)))
     return packed.end()
   }
