@@ -17,7 +17,7 @@ export interface Console {
 export interface Signals {
   /** Calls back on these signals instead of exiting, until the returned function is called. */
   on(names: ReadonlyArray<string>, act: (name: string) => void): () => void
-  /** Ends the process at once, for a signal that nothing waits for. */
+  /** Exits the process at once. It is for a signal that no handler is waiting for. */
   exit(code: number): void
 }
 
@@ -73,6 +73,6 @@ export interface Cli {
   readonly releaseReader?: () => Promise<void>
   /** Called for each file that a stack or project is read from. */
   readonly onRead?: (path: string, bytes: Uint8Array) => void
-  /** Takes a rehearsal's findings, where they can be shown as more than text. */
+  /** Receives a rehearsal's findings, so that they can be replayed. Absent where they can only be printed. */
   readonly offer?: (found: ReadonlyArray<Playable>) => void
 }

@@ -11,7 +11,7 @@ const sticky = 0o1000
 /** Lets Node 22.8 and later keep the compiled code of the modules that are loaded from now on. Node itself ignores stale and damaged entries. */
 export function useCodeCache(env: NodeJS.ProcessEnv): void {
   const enable: unknown = Reflect.get(module, "enableCompileCache")
-  // Windows has no owners and modes to check.
+  // Windows gets no cache, because it has no user IDs and modes with which to check the folder.
   const user = process.geteuid?.()
   if (typeof enable !== "function" || user === undefined) return
   if (env.NODE_DISABLE_COMPILE_CACHE || env.NODE_COMPILE_CACHE) return
@@ -25,7 +25,7 @@ export function useCodeCache(env: NodeJS.ProcessEnv): void {
  */
 export function codeCacheFolder({ XDG_CACHE_HOME, HOME }: NodeJS.ProcessEnv, user: number): string | undefined {
   const caches = XDG_CACHE_HOME || join(HOME ?? "", ".cache")
-  // A service account's home, such as /nonexistent, must stay missing.
+  // Create no cache under a missing home: a service account's, such as /nonexistent, must stay missing.
   if (!isAbsolute(caches) || !existsSync(dirname(caches))) return undefined
   try {
     const releases = safeFolder(join(caches, "drydock", "code"), user)

@@ -122,7 +122,7 @@ export function parseCommand(command: Command, path: ReadonlyArray<string>, word
   )
 }
 
-/** The exit code for a command line that cannot be read: docker's, and docker compose's. */
+/** The exit code for a command line that cannot be parsed: 125 as in docker, or 1 as in docker compose. */
 const misused = ([, group]: ReadonlyArray<string>): number => (group === "compose" ? 1 : 125)
 
 /** The global options, without the letters that the command uses itself: `run -h` is the host name, and `--help` still works. */

@@ -48,7 +48,7 @@ export const processContext: ProcessContext = {
   },
   connect(flag, options = {}) {
     const env = withOptions(process.env, flag, options)
-    // Resolved only for commands that talk to a cluster. The others do not depend on a docker context.
+    // The endpoint is resolved on first use, so that commands without a cluster do not depend on a docker context.
     let endpoint: Endpoint | undefined
     let engine: Engine | undefined
     const { err } = this
@@ -111,7 +111,7 @@ function engineAt({ host, others = [], tls }: Endpoint, anyManager: boolean, err
   const connect = (to: string): Engine =>
     httpEngine(to, `Drydock-Client/${drydockVersion} (${process.platform})`, tls, undefined, onPaused, adviseOn)
   if (!anyManager) return connect(host)
-  // A mistyped address must not go unnoticed until it is needed.
+  // Parse the other addresses now, so that a mistyped one does not go unnoticed until it is needed.
   for (const other of others) if (!other.startsWith("ssh://")) parseHost(other)
   const onSwitch = (from: string, to: string): void =>
     err(shownText(`${from} cannot serve the cluster: continuing on ${to}\n`))
@@ -134,14 +134,14 @@ export function endWithNpm(): void {
 
 /**
  * Makes a command fail if its output cannot be written. If only the reader has gone (`| head -1`, a closed terminal),
- * the command decides.
+ * the command's `withoutReader` decides.
  */
 export function endWithOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       const isReaderGone = error.code === "EPIPE" || (error.code === "EIO" && !fstatSync(stream.fd).isFile())
       if (isReaderGone && withoutReader === "finish") return void unread.add(stream)
-      // A command that has failed already keeps its exit code.
+      // Exit without a code, so that a command that has already failed keeps its own.
       if (isReaderGone && withoutReader === "stop") process.exit()
 
       if (!unread.has(stream)) writeError(`cannot write the output: ${error.message}\n`)

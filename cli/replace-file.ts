@@ -5,7 +5,9 @@ import { resolve } from "node:path"
 import { CliError } from "../client/errors.ts"
 import type { Cli } from "./cli.ts"
 
-/** Writes a file that only its owner can read. An earlier one stays until the new one is whole and on disk. */
+/**
+ * Writes a file that only its owner can read. An existing file is replaced only once the new one is whole and on disk.
+ */
 export async function replaceFile(cli: Cli, path: string, content: AsyncIterable<Uint8Array>): Promise<void> {
   const target = resolve(cli.cwd, path)
   const partial = `${target}.partial-${randomUUID().slice(0, 8)}`

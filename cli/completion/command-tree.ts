@@ -19,7 +19,10 @@ export interface Word {
   readonly takesValue: boolean
 }
 
-/** Completions after a command such as "drydock service ps". `names` are the arguments of the command that lists its arguments. */
+/**
+ * The completions after a command such as "drydock service ps". `names` is the drydock command line that lists the
+ * names to complete, such as those of the services.
+ */
 export interface Completion {
   readonly path: string
   readonly words: ReadonlyArray<Word>

@@ -21,8 +21,8 @@ export const composeCommand = <const F extends FlagTable>(
   own: Omit<Command<F>, "run"> & { run(cli: ComposeCli, input: Input<F> & Input<typeof projectFlags>): Promise<void> },
 ): Command => ({
   ...own,
-  // The command's own options are spread twice, so that they win both for letters, where the first entry counts, and
-  // for names, where the last does.
+  // The command's own options are spread twice, so that they take precedence both for shorthand letters, where the
+  // first entry counts, and for long names, where the last does.
   flags: { ...own.flags, ...projectFlags, ...own.flags },
   async run(cli, input: Input<F> & Input<typeof projectFlags>) {
     const { signals } = cli
@@ -49,8 +49,8 @@ export const composeCommand = <const F extends FlagTable>(
 })
 
 /**
- * The working directory as the shell has it, with its links unresolved. It names the project, and is in the hash of
- * each bind mount.
+ * The working directory as the shell has it, with its links unresolved. The path gives the project its name, and is in
+ * the hash of each service with a relative bind mount.
  */
 export function logicalDirectory({ cwd, env: { PWD } }: Pick<Cli, "cwd" | "env">): string {
   return PWD?.startsWith("/") && existsSync(PWD) && realpathSync(PWD) === cwd ? resolve(PWD) : cwd

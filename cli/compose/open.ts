@@ -33,7 +33,7 @@ interface OpenOptions {
   readonly early?: EarlyEnvironment
 }
 
-/** Reads the project that the options choose. `services` must be in it; their profiles count as asked for. */
+/** Reads the project that the options choose. It must have the named `services`, whose profiles are activated. */
 export async function openProject(
   cli: Cli,
   flags: ProjectFlags,
@@ -92,8 +92,8 @@ export async function openNamed(
 }
 
 /**
- * Like `openNamed`, for a command that works only on the engine's own containers, and would find none of a deployed
- * project.
+ * Like `openNamed`, for a command that works only on the engine's own containers. Throws CliError if the project is
+ * deployed.
  */
 export async function openOnEngine(
   cli: Cli,

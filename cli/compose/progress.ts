@@ -16,7 +16,10 @@ export const progressFlags = {
   progress: text("Set type of progress output (auto, tty, plain, json, quiet)"),
 } as const
 
-/** What the options and COMPOSE_PROGRESS, COMPOSE_ANSI and COMPOSE_PARALLEL_LIMIT ask for. Throws CliError for other words. */
+/**
+ * Creates the progress display that the options and COMPOSE_PROGRESS, COMPOSE_ANSI and COMPOSE_PARALLEL_LIMIT ask for.
+ * Throws CliError for an invalid mode or limit.
+ */
 export function progressFor(given: Cli, flags: FlagValues<typeof progressFlags>, env: Environment): Progress {
   const cli = isTrue(env.COMPOSE_STATUS_STDOUT)
     ? withParts(given, { err: given.out, isErrorTerminal: given.isTerminal })
@@ -83,7 +86,7 @@ function drawn(cli: Cli, isDry: boolean): Pick<Progress, "tell" | "during" | "le
     const { rows: height, columns } = cli.console?.size() ?? { rows: 24, columns: cli.columns }
     const all = [...rows.values()]
     const done = all.filter(({ until }) => until !== undefined).length
-    // Some terminals keep in their history what is cleared from the very top.
+    // Leave the top rows free, because some terminals keep in their scrollback what is cleared from the very top.
     const room = Math.max(1, height - 3)
     let tooMany = all.length - room
     const shown = all.filter(({ until }) => until === undefined || tooMany-- <= 0).slice(-room)

@@ -9,17 +9,18 @@ import { converse } from "./converse.ts"
 export interface AttachOptions {
   readonly isTerminal: boolean
   readonly isInteractive: boolean
-  /** If set, signals end this command, and are not passed on. */
+  /** If set, signals end this command, and are not passed on to the container. */
   readonly keepsSignals?: boolean
   readonly detachKeys?: string
-  /** Whether to start the container, once none of its output can be missed. */
+  /** Whether to start the container. That happens after attaching, so that no output is missed. */
   readonly starts?: boolean
   /** Whether the engine removes the container at its end. The command then waits for that. */
   readonly autoRemove?: boolean
 }
 
 /**
- * How long to wait for a container's exit. An engine may close its streams shortly before it reports that it has ended.
+ * How long a container may still appear to run after its streams have closed, before the user is taken to have
+ * detached. An engine may close them shortly before it reports the exit.
  */
 const timeout_ms = 2000
 const pause_ms = 50

@@ -24,7 +24,7 @@ export async function converse(
   const { console, engine } = cli
   const tellSize = () => {
     const { rows, columns } = console?.size() ?? { rows: 24, columns: cli.columns }
-    // A process that has just ended has no terminal any more.
+    // Ignore errors, because a process that has just exited has no terminal to resize.
     engine.post(resize, { query: { h: rows, w: columns } }).catch(() => {})
   }
   const input = isInteractive ? console?.open(isTerminal) : undefined

@@ -74,7 +74,7 @@ export function containerRow(container: ContainerSummary, truncate: boolean, now
   }
 }
 
-/** A container's names. One with a slash in it is another container's link. */
+/** A container's names. With `truncate`, only its own: a name with a slash comes from another container's link. */
 function names({ Names }: ContainerSummary, truncate: boolean): string {
   const bare = Names.map((name) => name.slice(1))
   const own = truncate ? bare.find((name) => !name.includes("/")) : undefined

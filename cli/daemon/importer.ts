@@ -13,7 +13,8 @@ const progressEvery_ms = 200
 const [engineSocket, daemonSocket, request = ""] = process.argv.slice(2)
 const { Image, Stack, Name, Platform, DryRun }: ImportRequest = JSON.parse(request)
 
-// The input closes when the client has gone or the daemon has died. Exiting at once could leave a temporary tag.
+// The input closes when the client has gone or the daemon has died. The import is then cancelled, because exiting at
+// once could leave a temporary tag.
 const cancelled = new AbortController()
 const cancel = (): void => cancelled.abort(new Error("the import was stopped on the manager: deploy again"))
 process.stdin.on("close", cancel).on("error", cancel).resume()

@@ -103,8 +103,8 @@ function localFileRows({ name, source, kind, treatment, by }: ProjectPath): Read
 }
 
 /**
- * Warns that services restart despite `restart: "no"`. Servers may rely on the restart, so it stays. Adding that key
- * changes no spec, so each deploy warns.
+ * Warns that services restart despite `restart: "no"`. Servers may rely on the restart, so the behaviour stays. Every
+ * deploy warns, because adding `restart: "no"` changes no spec, and so cannot be recognised as new.
  */
 function restartRows({ specs, namespace, loaded }: BuiltDeployment): ReadonlyArray<Row> {
   const restarted = specs.services
@@ -219,8 +219,9 @@ function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyA
 }
 
 /**
- * The advice on how to share a host folder. Its other users do not follow several replicas, and would find an empty
- * one. A job takes no constraint.
+ * The advice on how to share a host folder among replicas. The constraint goes on every service that uses the folder,
+ * or the others could land on a node where it is empty. A job with triggers takes no constraint, so it is grouped with
+ * the service by a label.
  */
 function sharingAdvice(spec: ServiceSpec, folder: string, { specs, namespace }: BuiltDeployment): string {
   const keysOf = (some: ReadonlyArray<ServiceSpec>): string =>
@@ -380,7 +381,7 @@ function serviceRows(
   ]
 }
 
-/** Turns a note into a row. It begins with the name of its service. */
+/** Turns a note into a row. A note begins with the name of its service. */
 function noteRow(note: string): Row {
   const [service = "", ...words] = note.split(" ")
   return ["note", note, { names: [service], text: `each ${words.join(" ")}` }]

@@ -13,7 +13,7 @@ import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 /** Decides which advice is new. What earlier deploys have said is inferred from what they have left in the cluster. */
 export interface News {
   readonly isComplete: boolean
-  /** What a function finds in the new specs, and not in the deployed ones. */
+  /** The values that `find` returns for the new specs, and not for the deployed ones. */
   among(find: (spec: ServiceSpec) => ReadonlyArray<string>): ReadonlyArray<string>
   /** The keys of the services that pass a test, and did not before. */
   where(test: (spec: ServiceSpec) => unknown): ReadonlyArray<string>

@@ -84,7 +84,10 @@ function checkRows(
   ]
 }
 
-/** The rows about groups. A group is named when it is new or grows, and a split for as long as a command can end it. */
+/**
+ * The rows about services that run together on one node. A group is listed when it is new or grows. One that is split
+ * over nodes gets a warning for as long as a command can reunite it.
+ */
 function groupRows(namespace: string, { Groups = [] }: Deployed, isComplete: boolean): ReadonlyArray<Row> {
   return Groups.flatMap(({ Services, IsNew, Split, Commands }): ReadonlyArray<Row> => {
     if (!isComplete && !IsNew && Commands === undefined) return []

@@ -16,7 +16,7 @@ import { foldUnsetVariables } from "../stack/plan/fold.ts"
 import { jobOptions, releaseFlags, timeoutOf } from "../stack/release-flags.ts"
 import type { PrintOptions } from "./printer.ts"
 
-/** --in-place. Without the flag, what the cluster remembers decides. */
+/** The option --in-place. It is undefined if not given, and the cluster's remembered choice then applies. */
 const inPlaceFlag: Flag<boolean | undefined> = {
   ...bool("Bind-mount relative paths from this folder, which must be on a node. Remembered until --in-place=false"),
   initial: undefined,

@@ -1,4 +1,4 @@
-// Says which services stop with a node, because they wait for their data there.
+// Describes the services that stay down while a node is down, because their data is on it.
 
 import type { DataWait } from "../../client/deploy/events.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
@@ -10,7 +10,10 @@ export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): Re
   return [...(waits.length === 1 ? [sentences.join(" ")] : sentences), ...exportLines(waits)]
 }
 
-/** An example of an export. It needs the name of a volume, which a path does not show. */
+/**
+ * An example of `volume export`, for data that was listed by its path in the container. The command needs the volume's
+ * name, which that path does not show.
+ */
 function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
   const { key, unnamed } = waits.find((wait) => wait.unnamed) ?? {}
   if (unnamed === undefined) return []

@@ -3,8 +3,8 @@ import { writeCosts } from "../../scheduler/volumes/project-files/write-costs.ts
 import type { Row } from "../stack/plan/rows.ts"
 
 /**
- * The rows about what written paths cost. A path gets written between two deploys, and nothing records who has seen the
- * advice, so each plan repeats it.
+ * The rows about the consequences of writes to shipped paths. A path gets written between two deploys, and nothing
+ * records who has seen the advice, so each plan repeats it.
  */
 export function writeCostRows({ volumes, specs, deployed }: BuiltDeployment): ReadonlyArray<Row> {
   const unchanged = deployed.filter(({ Name }) => !specs.services.some((spec) => spec.Name === Name))

@@ -91,7 +91,7 @@ async function jsonPrinter(
   return (objects) => goJson(order ? objects.map((object) => ordered(object, order)) : objects, indent)
 }
 
-/** The object with nil for the fields it could have. */
+/** The object with null for each of `fields` that it lacks. */
 const withFields = (object: unknown, fields: ReadonlyArray<string>): unknown =>
   typeof object !== "object" || object === null
     ? object

@@ -39,7 +39,9 @@ export interface ListStyle {
 
 const errorPrefixes = { parse: "template parsing error", run: "template parsing error" }
 
-/** The tables of `docker ... ls` and `ps`: at least ten wide, three blanks between columns. */
+/**
+ * The table layout of `docker ... ls` and `ps`: columns at least ten characters wide, with three blanks between them.
+ */
 const layout = { minWidth: 10, padding: 3 }
 
 export const isTable = (format: string): boolean => format === "" || format.startsWith("table")

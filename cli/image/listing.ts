@@ -40,7 +40,7 @@ virtual_size: {{.Size}}
 
 export interface ImageStyle {
   readonly truncate: boolean
-  /** Whether digests are looked at, and whether an image that has only digests has a row for each. */
+  /** Whether a tagged image gets a row for each of its digests. */
   readonly needsDigest: boolean
   readonly showsDigest: boolean
   readonly now: number

@@ -23,7 +23,7 @@ export interface ProjectOptions {
   readonly args?: ReadonlyArray<string>
   /**
    * Supplies what the project expects and nobody has given: external objects, variables, files and node labels. The
-   * output names them in lines that start with "Assumed:". Hosts stay as they are.
+   * output names them in lines that start with "Assumed:". No hosts are added or resized.
    */
   readonly assume?: boolean
 }

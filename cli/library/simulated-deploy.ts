@@ -134,7 +134,7 @@ export class SimulatedDeploy {
       ...this.#caller,
       // Without a PATH, git is not asked for the commit. `git status` would run the filters that a repository names.
       ...(boundary && { env: { ...this.#caller.env, PATH: "", Path: "" } }),
-      // A build follows no links, so only `.git` can be beyond the boundary.
+      // A build context follows no links, so `.git` is the only part of it that can be outside the boundary.
       ...(boundary && { isPrivate: (path) => /^\.git$/i.test(basename(path)) && boundary.excludes(path) }),
       engine: engineOf(HttpEffect.toWebHandler(app)),
       host: "",

@@ -42,7 +42,7 @@ export async function printTaskLogs(
     stderr: 1,
     since: timestamp(flags.since, cli.now(), "since"),
     timestamps: flags.timestamps ? 1 : undefined,
-    // A line's details name its task.
+    // The prefix needs the details too, because they name each line's task.
     details: flags.details || !flags.raw ? 1 : undefined,
     follow: flags.follow ? 1 : undefined,
   }

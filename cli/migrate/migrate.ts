@@ -85,7 +85,10 @@ function textOf(path: string): string {
   return Result.getOrElse(decodeText(bytes), () => "")
 }
 
-/** The host that docker would choose. Other commands fall back on a simulated cluster. */
+/**
+ * The host or context that docker would choose, or undefined for its default. `cli.host` is not used, because it falls
+ * back on a simulated cluster.
+ */
 const chosenHost = (cli: Cli, flags: MigrateFlags): string | undefined =>
   flags.context || cli.hostOption || cli.env.DOCKER_HOST || currentContext(cli.env)
 

@@ -88,7 +88,7 @@ function passOn(address: Address, request: IncomingMessage, response: ServerResp
   })
   outgoing.on("response", (answer) => {
     response.writeHead(answer.statusCode ?? 502, answer.headers)
-    // An answer that breaks off must not look as if it were still arriving.
+    // `pipeline` closes the response if the engine's answer breaks off, so that it does not seem to be still arriving.
     pipeline(answer, response, () => {})
   })
   outgoing.on("error", (error) => fail(response, error))

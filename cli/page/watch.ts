@@ -31,7 +31,7 @@ export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<v
 export async function clusterAt(cli: Pick<Cli, "host" | "others" | "tls">): Promise<ClusterSource & { close(): void }> {
   const { managers, status } = connectScreen(cli)
   for (const host of managers.named) await addressOf(exactHost(host), cli.tls)
-  // An SSH address keeps its connections, so it is made once.
+  // Resolve each address only once, because an SSH address keeps its connections open.
   const named = managers.named.map((host) => lazyAddress(host, cli.tls))
   return {
     address: async () => named[managers.named.indexOf(managers.host)]?.() ?? addressOf(managers.host, cli.tls),

@@ -92,7 +92,7 @@ const rangeOf = ({
 function grow(range: PortRange, port: PortConfig): PortRange | undefined {
   const { PublishedPort: published = 0, TargetPort: target = 0 } = port
   const isRange = range.target[0] !== range.target[1]
-  // Docker's subtraction is unsigned: a port below the last one is far above it.
+  // A port below the last one never continues a range, because Docker's subtraction is unsigned.
   const follows = (from: number, to: number) => to >= from && to - from <= 1
   if ((port.Protocol ?? "tcp") !== range.protocol) return undefined
   if (!follows(range.published[1], published) || !follows(range.target[1], target)) return undefined

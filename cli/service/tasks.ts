@@ -55,7 +55,7 @@ export interface TaskStyle extends ListStyle {
  * the latest.
  */
 export async function printTasks(cli: Cli, tasks: ReadonlyArray<Task>, style: TaskStyle): Promise<void> {
-  // While an update waits for other services, no task shows that.
+  // Collect a note for each service whose update waits for other services, because no task shows that.
   const waits: Array<string> = []
   const noteWait = (service: Service): void => {
     const message = waitOf(service)

@@ -116,7 +116,7 @@ function changeResources(resources: ResourceRequirements | undefined, change: Ch
       ),
     })),
   }
-  // Docker sends both parts when an option names either.
+  // As in docker, both Limits and Reservations are sent if an option sets either.
   if (![...change.names].some((name) => /^(limit|reserve|generic-resource)-/.test(name))) return {}
   return {
     Resources: {

@@ -11,7 +11,7 @@ import { command as declare } from "../command.ts"
 import { engineVersionOption, nodeOptions, nodeSetup } from "./node-setup.ts"
 import { nodesForFile } from "./own-nodes.ts"
 
-/** The stack that `npm start` shows. */
+/** The stack that --demo deploys, as `npm start` does. */
 const demoStack = { file: fileURLToPath(new URL("../../../examples/voting-app.yml", import.meta.url)), name: "shop" }
 
 export const command = declare({

@@ -36,7 +36,10 @@ export interface OwnFileOptions {
 export interface OwnFile extends Deployable {
   /** A line that says how the file is read, and why. */
   readonly title: string
-  /** Says which files were not read. It is complete after the deploy. */
+  /**
+   * Lines that name the files that were not read, because they are outside the checkout. Only complete after the
+   * deploy.
+   */
   unread(): ReadonlyArray<string>
 }
 

@@ -66,7 +66,9 @@ export interface SimulationOptions extends NodeSetup {
 /** The head start of a new cluster, so that nobody waits for its leader and its nodes. */
 const head_ms = seconds(5)
 
-/** The interval between marks in a recording. If its session is killed, it is known up to the last mark or input. */
+/**
+ * The interval between checkpoints in a recording. A killed session can be replayed up to its last checkpoint or input.
+ */
 const mark_ms = 1_000
 
 const endings = ["SIGINT", "SIGTERM", "SIGHUP"] as const

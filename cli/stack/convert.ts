@@ -22,7 +22,7 @@ export async function convertForCluster(cli: Cli, loaded: LoadedStack, namespace
       convertStack(loaded, { namespace, readFile, target }),
       (errors) => new CliError(renderErrors(errors, "deploy")),
     )
-  // Errors in the files come before any request, and most stacks are the same for every cluster.
+  // Convert without a target first: that reports errors in the files before any request, and is enough for most stacks.
   const general = convert()
   if (!dependsOnTarget(general)) return report(cli, general)
   await checkManager(cli)

@@ -7,8 +7,8 @@ import { warningText } from "../../scheduler/folders/advice.ts"
 import type { Cli } from "../cli.ts"
 
 /**
- * Warns of imports that removing these services interrupts. Call it before they are removed. The cluster's own warning
- * disappears with its service, but the data stays.
+ * Warns if removing these services interrupts a database's first import. Call it before they are removed. The cluster's
+ * own warning disappears with its service, but the half-imported data stays.
  */
 export async function warnOfCutImports(
   cli: Cli,

@@ -79,7 +79,7 @@ async function isProject(cli: Cli, choice: ChoiceFlags): Promise<boolean> {
   // Standard input can be read only once.
   if (choice.file.includes("-")) return false
 
-  // Errors and warnings are printed when the files are read again.
+  // Read silently, because errors and warnings are printed when the files are read again.
   const silent = withParts(cli, { err: () => {} })
   const read = await ifAnswered(readProject(silent, choiceOf(choice), { forSwarm: true }, loadProject))
   if (read === undefined || Result.isFailure(read)) return false

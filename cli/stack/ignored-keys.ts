@@ -21,7 +21,7 @@ const reasons: Readonly<Record<string, string>> = {
   "networks.ipv6_address": noFixedAddress,
 }
 
-/** The warnings about a stack file that Docker does not give. */
+/** The keys of a stack file that Docker ignores without a warning, each with a reason to print. */
 export function silentlyIgnored({ documents, source }: LoadedStack): ReadonlyArray<DroppedKey> {
   if (source !== undefined) return []
   return silentKeys(documents)

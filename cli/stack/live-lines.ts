@@ -18,7 +18,7 @@ interface Line {
 }
 
 const frame_ms = 100
-/** A log gets routine progress only if nothing else has happened to its line for this long. */
+/** How long a "busy" line must stay unchanged before it is written to a log. */
 const routine_ms_max = 30_000
 
 const isOver = ({ state }: Line): boolean => state === "done" || state === "failed"
@@ -26,8 +26,8 @@ const isOver = ({ state }: Line): boolean => state === "done" || state === "fail
 /** One line for each build, upload and service. A terminal redraws them in place; a log gets what is worth keeping. */
 export class LiveLines<O extends Output = Output> {
   /**
-   * Use this for all other output. Writing to it ends the block: finished lines stay above the output, and the others
-   * return below it.
+   * The output for all text other than the live lines. Writing to it ends their block: finished lines stay above the
+   * text, and the others are redrawn below it.
    */
   readonly cli: O
   readonly #raw: Output

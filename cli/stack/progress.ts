@@ -52,7 +52,7 @@ export class StackProgress implements Progress {
     ]
     const error = obstacleOf(service, seen)
 
-    // Docker begins with a count of 0, even if all tasks run.
+    // Show only the last count, because Docker's progress begins with a count of 0 even if all tasks run.
     const count = lines.findLast(isCount)
     for (const line of lines) {
       if (line === count) this.#showText(service, error === undefined ? line.text : `${line.text}: ${error}`)
@@ -112,7 +112,8 @@ export class ProjectProgress implements Progress {
     const count = `${running + completed} of ${desired} ready`
     const text = state === "working" ? `running, ${completed} of ${desired} completed` : count
     const error = obstacleOf(service, seen)
-    // A lack of room usually ends when an old task has stopped. The Engine API has only Docker's words for it.
+    // A lack of room counts as routine, because it usually ends when an old task has stopped. Only the error's text
+    // shows it.
     if (error) this.#set(service, error, error.includes("insufficient resources") ? "busy" : "news")
     else if (state === "rolling-back") this.#set(service, "rolling back", "news")
     else

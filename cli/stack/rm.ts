@@ -57,7 +57,7 @@ interface StackObject {
   readonly service?: Service
 }
 
-/** Everything with the stack's label, in the order in which it is removed. */
+/** The services, secrets, configs and networks with the stack's label, in that order. */
 async function stackObjects(cli: Cli, stack: string): Promise<ReadonlyArray<StackObject>> {
   const filters = [stackFilter(stack)]
   const services = await api.listServices(cli.engine, { filters })
@@ -129,6 +129,6 @@ async function waitOnTasks(cli: Cli, stack: string, removed: ReadonlyArray<Stack
     const stopping = remaining.filter(({ ServiceID }) => !services.some(({ ID }) => ID === ServiceID))
     return (await wait.isOver(stopping)) || undefined
   }
-  // The requests themselves wait for a manager.
+  // The poll does not retry errors, because the requests themselves already wait for a manager.
   await poll(cli, haveStopped, { silence_ms: 0 })
 }

@@ -17,8 +17,8 @@ export interface DataWarnings {
 }
 
 /**
- * Returns a rollback's warnings about data. Nobody has written the edit that a rollback makes, so it asks for consent
- * whatever is at stake.
+ * Returns a rollback's warnings about data. Unlike a deploy, a rollback changes mounts without anyone having edited a
+ * file, so it needs consent for any data that it takes from a service.
  */
 export async function rollbackWarnings(engine: Engine, stack: string, plan: Deployed): Promise<DataWarnings> {
   const findings = plan.Findings ?? (await findForOlderLeader(engine, stack, plan))

@@ -114,7 +114,7 @@ export const config = composeCommand({
     const choices = {
       interpolate: !flags["no-interpolate"] && !flags.variables,
       allResources: flags["all-resources"],
-      // A service's digest covers its env_files by path, so they are not resolved.
+      // Listings do not resolve env_files, because a service's hash covers those by path.
       resolveEnvironment: !flags["no-env-resolution"] && listing === undefined,
       normalise: !flags["no-normalize"] && !flags.compatibility,
       resolvePaths: !flags["no-path-resolution"],
@@ -122,7 +122,8 @@ export const config = composeCommand({
       services: listing?.[2] === false ? [] : args,
     }
     const asJson = flags.format === "json"
-    // Only the names are read, since a variable may stand for a number or a port.
+    // Without interpolation, --services reads the names from the raw model: a variable in place of a number or a port
+    // would fail validation.
     const namesOnly = flags.services && flags["no-interpolate"]
     if (namesOnly || (listing === undefined && (flags.variables || flags["no-interpolate"]))) {
       const model = await readProject(cli, choice, choices, loadModel)

@@ -15,7 +15,10 @@ import { takeDownDeployed } from "../deployed/down.ts"
 import { findDeployed, isStillDeployed } from "../deployed/find.ts"
 import { notOnEngine, openNamed, openOnEngine } from "../open.ts"
 
-/** Fails if the project is still deployed. The user may have meant that one, and would think that it is gone. */
+/**
+ * Fails if the project is still deployed. The user may have meant the deployed services, and would think that they are
+ * gone.
+ */
 async function failIfDeployed(cli: Cli, opened: OpenProject, keys: ReadonlyArray<string>): Promise<void> {
   if (!(await isStillDeployed(cli, opened, keys))) return
   const { name } = opened.project

@@ -29,8 +29,8 @@ import {
 import { notOnEngine, openNamed, openOnEngine } from "../open.ts"
 
 /**
- * Removes the triggered jobs from a project. A job that a service depends on has left a container, which must not run
- * again.
+ * Removes the jobs with triggers from a project, and throws if one is named. A job that a service depends on has left a
+ * container, which `start` and `restart` must not run again.
  */
 function withoutJobs(opened: OpenProject, named: ReadonlyArray<string>): OpenProject {
   const jobs = triggeredJobs(opened.project)

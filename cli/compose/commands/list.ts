@@ -111,7 +111,9 @@ export const images = composeCommand({
   },
 })
 
-/** The name by which a container knows its image, if the image still has that. */
+/**
+ * The tag that a container was created with, if its image still has that tag. Otherwise the image's first tag, or "".
+ */
 function taggedAs(name: string, tags: ReadonlyArray<string>): string {
   const full = familiarImage(/:[^/]+$/.test(name) ? name : `${name}:latest`)
   return tags.find((tag) => familiarImage(tag) === full) ?? tags[0] ?? ""

@@ -170,7 +170,7 @@ export const top = composeCommand({
   },
 })
 
-/** The least time between two tables, for an engine that responds at once because it measures nothing. */
+/** The least time between two tables. It only matters if the engine responds at once, because it measures nothing. */
 const pause_ms = 500
 
 export const stats = composeCommand({

@@ -111,7 +111,10 @@ function portsOf(text: string): NonNullable<Service["ports"]> {
   }))
 }
 
-/** A service's settings for a one-off command: without its ports, its container name and its restart policy. */
+/**
+ * A service's settings for a one-off command: with the command's options, and without its container name and restart
+ * policy. Its ports are dropped too, unless --service-ports is given.
+ */
 function oneOff(cli: Cli, opened: OpenProject, input: RunInput): Service {
   const {
     flags,

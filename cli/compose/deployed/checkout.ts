@@ -73,7 +73,7 @@ export function withNewImage(
   { Spec }: Service,
   wish: ImageWish & { readonly quiet: boolean },
 ): Promise<ServiceSpec> {
-  // Standard output and input belong to the container.
+  // Print the build's progress to stderr, and ask nothing: standard output and input belong to the container.
   const { onEvent } = new DeployPrinter(withParts(cli, { out: cli.err, isTerminal: false }), wish).listener
   return withCheckoutImage(deployerOf(cli, { ...(onEvent && { onEvent }) }), loadCheckout(deployed, true), Spec, wish)
 }

@@ -34,8 +34,8 @@ export function noteTimeout(cli: Cli, changed: ReadonlySet<string>): void {
 }
 
 /**
- * Throws CliError if a node's release is too old, so that it would ignore the labels or lack the requests. `nodeIds`
- * are the nodes that take part besides the managers.
+ * Throws CliError if a node's release is too old, so that it lacks `feature`. It checks the managers and the nodes in
+ * `nodeIds`.
  */
 export async function requireUpgrade(
   cli: Cli,

@@ -64,7 +64,7 @@ export async function takeDownDeployed(
     await poll(cli, async () => (await wait.isOver(await stopping())) || undefined)
   }
 
-  // A shipped folder may have got its first write while the tasks stopped.
+  // Look for project folders again, because a shipped one may have got its first write while the tasks stopped.
   const kept = new Map(deletesFolders ? [] : [...folders, ...(await foldersAmong(waiter, deployed, found))])
   cli.err(linesOf([...kept].map(([name, path]) => `Keeping volume ${name}, which has the data of ${path}`)))
   const removed = found.filter((name) => !kept.has(name))

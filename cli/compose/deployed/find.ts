@@ -39,7 +39,7 @@ interface Purpose {
 
 /**
  * Finds the deployed project. Undefined if the command is for the engine. Running containers of the project on the
- * engine itself take precedence.
+ * engine itself take precedence, and for a command that removes containers, stopped ones do too.
  */
 export async function findDeployed(
   cli: Cli,
@@ -56,7 +56,8 @@ export async function findDeployed(
 }
 
 /**
- * Finds a stack beside the engine's own containers. A project that only the engine has must also work without a quorum.
+ * Finds the deployed stack of a project that also has containers on the engine. If the engine runs none of the stack's
+ * tasks, errors are ignored, so that a project that only the engine has works without a quorum.
  */
 async function findStackBeside(cli: Cli, opened: OpenProject): Promise<Deployed | undefined> {
   const tasks = await api.listContainers(cli.engine, { filters: [stackFilter(opened.project.name)] })
@@ -84,7 +85,8 @@ async function findStack(cli: Cli, opened: OpenProject, purpose: Purpose): Promi
     a.Spec.Name < b.Spec.Name ? -1 : 1,
   )
   if (services.length === 0 && !purpose.removesVolumes) return undefined
-  // Docker's own swarm knows no volumes, and its stacks are left to `stack`.
+  // Docker's own swarm has no list of cluster volumes. Its stacks do not count here, and are left to the `stack`
+  // commands.
   const volumes = (await volumesIfKnown(cli))?.Volumes
   const declared = declaredVolumes(opened)
   const isLeft = volumes?.some(
@@ -128,7 +130,7 @@ export async function refuseMissedData(cli: Cli, opened: OpenProject): Promise<v
   const own = await allContainers(cli, stack)
   if (own.some(({ State }) => isUp(State))) return
 
-  // A project that the engine has already must also start without a quorum.
+  // Ignore errors if the engine already has the project's containers, so that those start without a quorum.
   const known = await (own.length > 0 ? ifAnswered(volumesIfKnown(cli)) : volumesIfKnown(cli))
   const folders = mountedFolders(opened)
   const mounted = [

@@ -60,7 +60,8 @@ const currentRun = async (cli: Cli, { ID }: Service): Promise<number | undefined
   (await api.inspectService(cli.engine, ID)).Runs?.Current?.Number
 
 /**
- * Waits until the run's task is as wanted, and reports what the task waits for. It also returns once the run is over.
+ * Waits until the run's task passes `isWanted`, or the run is over, and returns the task. Meanwhile it reports what the
+ * task waits for.
  */
 async function awaitTask(
   cli: Cli,

@@ -124,7 +124,7 @@ export async function stopDeployed(plain: Cli, deployed: Deployed, services: Rea
   for (const wave of inWaves(services).toReversed()) await Promise.all(wave.map(stop))
 }
 
-/** Starts the services that are stopped. The managers keep the order of `depends_on`. */
+/** Starts the stopped services in the order of `depends_on`. Jobs with triggers are left to `resumeSchedules`. */
 export async function startDeployed(
   cli: Cli,
   deployed: Deployed,

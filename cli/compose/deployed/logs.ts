@@ -38,7 +38,8 @@ export async function printDeployedLogs(
     )
   }
 
-  // As under docker compose, both streams of a container go to standard output. Messages are text, and logs are bytes.
+  // As under docker compose, both streams of a container go to standard output. Strings are the command's own messages,
+  // and stay on stderr.
   const merged = withParts(cli, {
     err: (data: string | Uint8Array) => (typeof data === "string" ? cli.err(data) : cli.out(data)),
   })

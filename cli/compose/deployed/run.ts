@@ -27,7 +27,10 @@ const placement_ms = 60_000
 interface RunOptions extends OneOff, ImageWish {
   readonly noDependencies: boolean
   readonly quiet: boolean
-  /** Whether the command line changes the container. A job then runs as a copy too, whose result is not recorded. */
+  /**
+   * Whether the command line changes the container. A job with triggers then runs as a one-off copy, whose result is
+   * not recorded as one of its runs.
+   */
   readonly hasOverrides: boolean
 }
 
@@ -94,7 +97,10 @@ export async function runDeployed(cli: Cli, deployed: Deployed, key: string, opt
   if (isOutputLost) throw new CliError("")
 }
 
-/** Returns the job's task once it is as wanted. Throws CliError if it cannot get there. */
+/**
+ * Waits until the job's task passes `isWanted`, and returns it. Throws CliError if the task ends first, or finds no
+ * node in time.
+ */
 async function watchJob(cli: Cli, ID: string, signal: AbortSignal, isWanted: (task: Task) => boolean): Promise<Task> {
   const placement = limitAfter(cli, placement_ms)
   const look = async (): Promise<Task | undefined> => {

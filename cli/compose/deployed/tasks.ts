@@ -51,8 +51,8 @@ export interface PlacedContainer extends ContainerSummary {
 }
 
 /**
- * The processes of a task. One whose node does not respond gets an empty row, because scripts take the lack of rows for
- * a stopped project.
+ * The processes of a task. If its node does not respond, the result has one placeholder row, because scripts take the
+ * lack of rows for a stopped project.
  */
 export async function processesOfTask(cli: Cli, { Id, Node, NodeID = "" }: PlacedContainer): Promise<NodeProcesses> {
   const listed = await ifAnswered(api.listNodeProcesses(cli.engine, NodeID, Id))

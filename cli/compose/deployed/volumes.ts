@@ -61,7 +61,7 @@ export async function findVolumes(
     volumeMounts([service]).some(({ Source }) => Source === name) ||
     records.some(({ Name, Services }) => Name === name && Services.includes(service.Spec.Name))
 
-  // A deploy labels the mounts of all volumes that are not external.
+  // The stack's label tells its own volumes from external ones, because a deploy labels the mounts of all but those.
   const mounted = (isOwn: boolean): ReadonlyArray<string> =>
     volumeMounts(leaving).flatMap(({ Source = "", VolumeOptions = {} }) =>
       (stackNameOf(VolumeOptions) === stack) === isOwn ? Source : [],

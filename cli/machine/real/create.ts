@@ -123,7 +123,10 @@ async function readSettledFacts(cli: Cli, server: Server): Promise<Facts> {
   return readFacts(server)
 }
 
-/** Checks a host that is already a node, which is saved as it is. An empty context adopts the cluster of a manager. */
+/**
+ * Checks a host that is already a node, and so only has to be saved. It must belong to the context's cluster. If the
+ * context has no servers yet, it must be a manager.
+ */
 async function checkMember({ server, facts, cluster, view }: Situation, { role }: CreateOptions): Promise<void> {
   const { name } = server
   if (!facts.isRunning)
@@ -191,7 +194,7 @@ async function save(cli: Cli, { server, ssh, cluster, view, backup }: Situation)
     throw new CliError(`${name} has not become ready: see 'journalctl -u drydock' there`)
   })
 
-  // Another command may have saved a server meanwhile.
+  // Read the context again, because another command may have saved a server meanwhile.
   const { context, servers: latest } = readCluster(cli.env, cluster.context)
   if (backup) checkNoRival({ name, ssh }, cluster, latest)
   const servers = backup ? [] : latest

@@ -44,7 +44,8 @@ export function removalCommands(
 ): string {
   const reference = (node: Node): string =>
     nodes.some((other) => other.ID !== node.ID && nameOf(other) === nameOf(node)) ? node.ID : nameOf(node)
-  // The managers wait for a while before they mark a silent node as down.
+  // A lost node may still be listed as ready, and then needs --force: managers wait a while before they mark it as
+  // down.
   const force = lost.some(({ Status }) => Status.State === "ready") ? " --force" : ""
   const saved = servers.filter(({ nodeId }) => lost.some(({ ID }) => ID === nodeId)).map(({ name }) => name)
 
@@ -53,7 +54,7 @@ export function removalCommands(
       ? []
       : [shownLine(`  ${drydockAt(context)} ${command} ${names.toSorted().map(shellWord).join(" ")}`)]
   return [
-    // This comes first, so that the other commands do not wait for a lost server.
+    // `machine rm` comes first, so that the other commands do not wait for a lost server.
     ...line("machine rm", saved),
     ...line("node demote", lost.filter(isManager).map(reference)),
     ...line(`node rm${force}`, lost.map(reference)),

@@ -68,7 +68,10 @@ export function adviseOn({ context, servers }: SavedCluster, answers: ReadonlyAr
   ].join("\n")
 }
 
-/** Why a host that is a node cannot restore. A repeated command must not advise the user to destroy what it has restored. */
+/**
+ * Why a host that is a node cannot restore. If a saved manager answers, the text does not advise leaving the swarm,
+ * which may be the one just restored.
+ */
 export function describeOccupied(name: string, { context }: SavedCluster, answers: ReadonlyArray<Answer>): string {
   const refusal = `${name} is in a swarm already, and --restore needs a fresh server`
   const managers = serverNames(answers.filter(isFromOwnManager))
@@ -91,7 +94,10 @@ async function checkNoManager({ servers }: SavedCluster): Promise<ReadonlyArray<
   )
 }
 
-/** Names the servers that may still run. On a terminal, the plan's question follows; a script needs `yes`. */
+/**
+ * Checks before a restore that the old cluster is gone. Throws CliError if a manager answers. It warns of servers that
+ * may still run: in a terminal, the user then confirms the plan, and a script needs `yes`.
+ */
 export async function checkClusterIsLost(cli: Cli, cluster: SavedCluster, yes: boolean): Promise<void> {
   const doubts = (await checkNoManager(cluster)).flatMap((answer) => {
     const { name } = answer.server

@@ -103,7 +103,8 @@ function planUpgrade(
     .filter((target) => !isUpgraded(target, nodes))
     .map((target) => ({ target, node: memberOf(target, nodes) }))
     .sort((a, b) => upgradeRank(a.node) - upgradeRank(b.node))
-  // Once a host has changed, a new copy would not be from before the upgrade.
+  // Once the upgrade has begun on any host, existing copies of the data are kept: a new one would not be from before
+  // it.
   const releases = nodes.filter(isManager).map((node) => labelOf(node, releaseLabel))
   const hasBegun =
     new Set(releases).size > 1 ||
@@ -133,7 +134,7 @@ async function installInTurn(upgrade: Upgrade, targets: ReadonlyArray<Target>): 
   const [next, ...rest] = targets.toSorted((a, b) => rank(a) - rank(b))
   if (next === undefined) return
 
-  // The quorum is checked after this wait, which may be long.
+  // Wait for package installers first. That may take long, so `restart` checks the quorum only afterwards.
   await awaitUpdates(upgrade.cli, next.server, { withCloudInit: false })
   upgrade.cli.out(`Upgrading ${next.name}\n`)
   await restart(upgrade, next, () => installPackage(next.server, { restarts: true }), releaseOf(next))

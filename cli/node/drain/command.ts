@@ -49,7 +49,8 @@ export const command = define({
     const plan = await inSequence(cli, node, planDrain)
     const idle = plan ? await idleVolumesOn(cli, node) : []
     if (flags["dry-run"] && plan) return cli.out(renderPlan(plan) + idle.map((line) => `${shownLine(line)}\n`).join(""))
-    // Folders are only mentioned, unlike volumes, because a folder may be shared by all nodes.
+    // Only volumes that are left behind lead to a question or a refusal. Folders just get a line, because all nodes may
+    // share one.
     const { volumes: leftBehind, folders } = plan
       ? { volumes: [...leftBehindLines(plan), ...idle], folders: leftFolderLines(plan) }
       : await dataLeftOn(cli, node.ID, nodeName(node))

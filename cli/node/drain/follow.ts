@@ -36,7 +36,7 @@ export async function beforeDrain(cli: Cli, node: Node): Promise<DrainProgress> 
 }
 
 async function observe(cli: Cli, node: Node, serviceIds: ReadonlyArray<string>): Promise<Observation> {
-  // Read before the tasks, so that a finished move already has its task at the new home.
+  // Read the volumes before the tasks, so that a finished move already has its task at the new home.
   const volumes = (await volumesIfKnown(cli))?.Volumes ?? []
   const nodes = await api.listNodes(cli.engine)
   const here = nodes.some(({ ID }) => ID === node.ID) ? await tasksOn(cli, node) : []

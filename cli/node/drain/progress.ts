@@ -39,7 +39,7 @@ interface Replica {
   said: string
   /** When the replica entered the state that was last reported. */
   since: Instant
-  /** The node on which the replica was last seen running. */
+  /** The node on which the replica was running at the last observation, if it was. */
   runsOn?: string | undefined
 }
 
@@ -89,7 +89,7 @@ export class DrainProgress {
     return this.#replicas.length
   }
 
-  /** The name of the node on which the replica runs now. Undefined: it has not been seen running there. */
+  /** The name of the node on which a replica now runs, or undefined if it was not running at the last observation. */
   nodeOf(service: string, slot: number | undefined): string | undefined {
     return this.#replicas.find(({ name }) => name === `${service}.${slot}`)?.runsOn
   }
@@ -150,7 +150,7 @@ export class DrainProgress {
       return { kind: "failed", text: `${name} keeps failing${reasonOf(failures)}` }
     if (state === "running") return { kind: "running", text: `${name} is running ${on}`, runsOn: host }
     if (next?.NodeID && !waitsForFolder(next)) return { kind: "starting", text: `${name} is starting ${on}` }
-    // Say that the old task is held, or the command would seem to hang until the deadline.
+    // Mention that the old task keeps running, or the command would seem to hang until the handover times out.
     const meanwhile = isHeld ? `; the old task runs on for up to ${limits.drainHandover_ms / minutes(1)} minutes` : ""
     if (next?.Status.Err) return { kind: "stuck", text: `${name} is pending: ${next.Status.Err}${meanwhile}` }
     if (isHeld && hasMove) return { kind: "starting", text: `${name} stays until its data is copied` }

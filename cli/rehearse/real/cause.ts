@@ -24,11 +24,15 @@ export interface Cause {
 export interface Clues {
   readonly stack: string
   readonly problems: ReadonlyArray<Problem>
-  /** A service that ran before the scenario, and has exited for good. The managers take it for a finished script. */
+  /**
+   * A service that ran before the scenario, and has exited with 0 for good. The managers take it for a finished script.
+   */
   readonly exited?: string | undefined
   /** What the running tasks have logged. Services come before those that depend on them. */
   readonly testimonies: ReadonlyArray<Testimony>
-  /** The shapes of the errors that were logged while the project worked, apart from its stuck services. */
+  /**
+   * The patterns (`shapeOf`) of the errors that were logged while the project worked, apart from its stuck services.
+   */
   readonly usualErrors?: ReadonlySet<string>
   /** What a failing script has printed. The managers know only its run in the release. */
   readonly script: string | undefined

@@ -27,7 +27,10 @@ const timedOut: RunResult = { verdict: "failed", reason: "it has timed out" }
 const exited = (code: number): RunResult =>
   code === 0 ? { verdict: "passed" } : { verdict: "failed", reason: `it exited with code ${code}` }
 
-/** Runs the health check of a watching check in its container. Its output may have secrets, so the diagnosis quotes it. */
+/**
+ * Runs the health check of a watching check in its container. The output is discarded, because it may have secrets. The
+ * report quotes the managers' diagnosis instead.
+ */
 export async function runHealthCheck({ folder }: RealCluster, { Name }: ServiceSpec): Promise<RunResult> {
   for (const node of nodeNames) {
     const engine = folder.engine(node)
@@ -52,7 +55,7 @@ export async function runHealthCheck({ folder }: RealCluster, { Name }: ServiceS
   return notRun("it has no container")
 }
 
-/** Runs a script as `compose run` would. */
+/** Runs a script check once, as `compose run` would. */
 export async function runScript(
   { cli }: RealCluster,
   spec: ServiceSpec,

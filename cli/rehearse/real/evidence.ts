@@ -25,7 +25,7 @@ export interface Evidence extends Cause {
 
 const logLines_max = 3
 
-/** The exit code that an engine gives to the containers that it has lost with its host. */
+/** The exit code that an engine reports for containers that were running when its host crashed. */
 const lostCode = 255
 
 export async function gatherEvidence(watched: Watched, since: Instant): Promise<Evidence> {

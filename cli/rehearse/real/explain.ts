@@ -8,7 +8,8 @@ export async function explained<A>(watched: Watched, work: Promise<A>): Promise<
   const ending = new AbortController()
   const timer = setInterval(() => watched.progress.tick(), seconds(1)).unref()
   try {
-    // An interrupt also ends the work, which has to clean up first.
+    // An interrupt ends `explainWaits` with a CliError, which is ignored: `work` is interrupted too, and has to clean
+    // up first.
     await Promise.race([
       work,
       explainWaits(watched, ending.signal).catch((error: unknown) => {

@@ -48,8 +48,8 @@ async function confirm(run: RunCheck, mode: Mode): Promise<RunResult> {
     if (result.verdict === "passed") return result
     if (result.verdict === "not run") continue
 
-    // More plain runs follow each failure. With a fixed gap, a broken replica that gets every second request would get
-    // all runs of one kind.
+    // Each failure is followed by one more plain run than the last. With a fixed number, a broken replica that gets
+    // every second request could get all the runs that have a mode.
     failures++
     for (let plain = 0; plain < failures; plain++) if ((await run()).verdict !== "passed") failures = 0
     if (failures === failuresNeeded) return result

@@ -37,7 +37,7 @@ export const withRest = (
     .map((rest) => skip(rest, reason)),
 ]
 
-/** What has been found so far. It outlasts an interrupt. */
+/** What the rehearsal has found so far. It is filled in as it goes, so that an interrupted run can still report it. */
 interface Findings {
   readonly survey: FileSurvey
   readonly outcomes: Array<RealOutcome>
@@ -85,7 +85,7 @@ export async function playScenarios(
       },
     }
     const playing = explained(stage, playAll(stage, scenarios, findings))
-    // The checks end early only with an error.
+    // The checks are in the race only to pass on their errors: they do not end by themselves.
     await Promise.race([playing, ...allChecks.map((check) => check.repeat())])
     await playing
   } finally {
@@ -124,7 +124,8 @@ async function playAll(
   const start = await play(stage, { title: startTitle, steps: [async () => {}] }, [])
   outcomes.push(start)
   let works = !isDown(start)
-  // A failure may keep the scenario of a service from running.
+  // Survey the written files of all services now, because a later failure may keep a service's own scenario from
+  // running.
   if (works) await survey.look(stage, await runningOn(stage))
 
   for (const scenario of scenarios) {
@@ -148,12 +149,12 @@ async function playAll(
       affected.filter((key) => !stage.stuck.has(key)),
     )
     const outcome = await play(stage, scenario, scenario.node ? running : [])
-    // Only a project that works can show whether it still has its data.
+    // Repair only a project that is down. After the last scenario, a repair is needed only to verify the data.
     if (!isDown(outcome) || (scenario === scenarios.at(-1) && !mayRemember)) {
       outcomes.push(outcome)
       continue
     }
-    // A repair takes minutes, and an interrupt must not lose the failure.
+    // Record the failure before the repair, which takes minutes and may be interrupted.
     const unverified: Recall = { state: "unknown", reason: "the repair had not ended" }
     outcomes.push({ ...(mayRemember && { data: unverified }), ...outcome })
     const repaired = await withRepair(stage, outcome)

@@ -28,8 +28,8 @@ export function builderOf(project: Project, key: string): string | undefined {
 }
 
 /**
- * Returns a service's `pre_start` steps, without the image if it is the service's own. The loader fills that in, but
- * the nodes get it under another name.
+ * Returns a service's `pre_start` steps, each without its image if that is the service's own. The loader fills that
+ * image in, but the nodes get it under another name.
  */
 export const stepsOf = (service: Service): NonNullable<Service["pre_start"]> =>
   (service.pre_start ?? []).map(({ image, ...step }) => (image && image !== service.image ? { ...step, image } : step))
@@ -72,7 +72,10 @@ export function fitProject(loaded: DeployableProject, { cluster, pulled, release
   return { ...loaded, project: adapt(loaded.project), whole: adapt(loaded.whole) }
 }
 
-/** The constraint that picks nodes by a name or a label, unless the service needs several nodes. */
+/**
+ * The service's first constraint that selects nodes by name, ID or label. Undefined if it has none, or if
+ * `max_replicas_per_node` makes it need several nodes.
+ */
 function pinOf({ deploy }: Service): string | undefined {
   if (deploy?.placement?.max_replicas_per_node) return undefined
   const constraints = deploy?.placement?.constraints?.map((text) => text.replaceAll(" ", ""))

@@ -27,7 +27,10 @@ export interface Watched {
   readonly checks: ReadonlyArray<RunningCheck>
   /** The services and checks that no restart has repaired. Nothing waits for them, or blames them again. */
   readonly stuck: Set<string>
-  /** The shapes of the errors that the other services log because of the stuck ones. They explain no later failure. */
+  /**
+   * The patterns (`shapeOf`) of the errors that the other services log because of the stuck ones. They explain no later
+   * failure.
+   */
   readonly usualErrors: Set<string>
   /** The services, each before those that depend on it. */
   readonly order: ReadonlyArray<string>
@@ -36,7 +39,7 @@ export interface Watched {
   readonly killed: Set<string>
 }
 
-/** How much of the time in which nodes and tasks start does not count against the project's timeout. */
+/** The most time by which the recovery timeout is extended while nodes and tasks are starting. */
 const starting_ms_max = minutes(5)
 
 /** How long a task must run before it counts as steady. A program may crash a little after its start. */
@@ -99,11 +102,11 @@ function lookAt(status: ClusterStatus | undefined, { stack, killed, stuck }: Wat
         isStarting: outlooks[state] === "changing" || isOnProbation,
       }
     }
-    // The rehearsal's own runs of a check are newer than its state.
+    // A check's state in the cluster is ignored, because the rehearsal's own runs of it are newer.
     const waitsFor = checkKindOf(Spec) ? undefined : whyNotConverged(service, condition, status.nodes)
     if (waitsFor) return { name, text: descope(stack, waitsFor.text), isStarting: false }
 
-    // A proxy that keeps an old address works for as long as the old task does.
+    // Wait for old tasks to stop, because a proxy that keeps an old address works for as long as the old task runs.
     const isStopping = status.tasks.some(
       ({ ServiceID, DesiredState, Status }) =>
         ServiceID === ID && DesiredState === "shutdown" && isOnNode(Status.State),
@@ -147,7 +150,7 @@ export async function awaitRecovery(
     if (missing.length > 0) wholeSince = now
     if (isStarting) starting_ms = Math.min(starting_ms_max, starting_ms + now - before)
 
-    // Requests take turns among the replicas, of which only one may be broken.
+    // Require enough passes to reach every replica: requests take turns among them, and just one may be broken.
     const needed = isBrief ? 1 : 2 * replicas + 1
     const isPassing = checks.every(({ runs }) => passesSince(runs, wholeSince) >= needed)
     if (missing.length === 0 && isPassing && (isBrief || !isYoung)) return undefined

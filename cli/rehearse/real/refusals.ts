@@ -60,7 +60,8 @@ export function checkProject(loaded: ProjectToDeploy): void {
 }
 
 /**
- * Finds the scripts that write the mode variable with a single $. They change if the files are read with another value.
+ * Finds the check commands and configs that refer to the mode variable with a single $, so that it is replaced when the
+ * file is read. It detects them by reading the files again with another value.
  */
 function* scriptsWithoutMode({ project, input }: ProjectToDeploy): Generator<KeyPath> {
   if (input === undefined) return
@@ -77,8 +78,8 @@ function* scriptsWithoutMode({ project, input }: ProjectToDeploy): Generator<Key
 }
 
 /**
- * Returns advice on how to remove a key. Without a tag, the lists and mappings of a second file are added to those of
- * the first.
+ * Returns advice on how to remove a key. It suggests `!reset` or `!override`, because without such a tag, the lists and
+ * mappings of a second file are added to those of the first.
  */
 function howToRemove(key: string): string {
   const values: Record<string, string> = { privileged: "false", driver_opts: "!reset {}", gpus: "!reset []" }

@@ -132,7 +132,10 @@ function chosen(scenarios: ReadonlyArray<RealScenario>, only: string): ReadonlyA
   throw new CliError(`there is no scenario '${only}'. The scenarios are:\n  ${titles.join("\n  ")}`)
 }
 
-/** Gives the outer engine the images that are not built. Returns the services that ask for a pull instead of their build. */
+/**
+ * Pulls the images that are not built onto the outer engine. Returns the services with `build` whose pull policy asks
+ * for the published image, and whose pull has worked.
+ */
 async function pullImages(cli: Cli, outer: OuterEngine, project: Project): Promise<ReadonlyArray<string>> {
   for (const image of stepImagesOf(project)) await ensureImage(cli, outer, image)
 

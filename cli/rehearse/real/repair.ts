@@ -8,7 +8,7 @@ import { listed } from "../../../rehearsal/words.ts"
 import { awaitRecovery, timeoutOf } from "./recovery.ts"
 import { restart, runningOn, type Stage, servicesOf } from "./scenarios.ts"
 
-/** How long to wait for recovery after a restart that is only a guess, apart from the time in which tasks start. */
+/** How long to wait for recovery after a restart that may not be the right one. Time in which tasks start is added. */
 export const guess_ms = seconds(20)
 
 export interface Repairable {
@@ -74,8 +74,8 @@ export async function restartUntilWell(project: Repairable, blamed: string | und
 }
 
 /**
- * Restarts the services that do not depend on one that fails to start. A check may fail for another reason than that
- * service, and would otherwise be given up with it.
+ * Restarts the services that do not depend on one that fails to start. A check may be failing because of one of them,
+ * and would otherwise be set aside as stuck along with that service.
  */
 async function restartBeside(
   { dependenciesOf, restarts, checksPass }: Repairable,

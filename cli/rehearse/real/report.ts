@@ -35,7 +35,7 @@ export interface RealOutcome extends Outage {
 export const isDown = ({ failure }: RealOutcome): boolean => failure !== undefined && !failure.hasRecovered
 
 export interface RealReport extends Played {
-  /** What a terminal always shows. */
+  /** The short form of the report, for when the whole does not fit on the terminal. */
   readonly essentials: ReportDocument
 }
 
@@ -64,7 +64,7 @@ export function summaryOf({ failure, data, failed_ms, unchecked_ms }: RealOutcom
   return parts.length === 0 ? "it did not work" : `the project did not recover, and ${checks}`
 }
 
-/** The cause, and what became of the project. */
+/** The first lines about a failed scenario: the cause, and whether a restart has repaired the project. */
 function gistOf({ failure, data, repairedBy, stuck = [], without = [] }: RealOutcome): ReadonlyArray<string> {
   if (failure === undefined) return []
   const cause = failure.cause ?? failure.diagnosis[0] ?? failure.reason.replace(/\n.*/s, "")

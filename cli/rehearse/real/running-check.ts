@@ -27,7 +27,7 @@ export class RunningCheck {
   #avoided: string | undefined
   #isStopped = false
   #isRecalling = false
-  /** The run that was asked for last. */
+  /** The last run in the queue, which the next one waits for. */
   #queue: Promise<unknown> = Promise.resolve()
 
   /** `canMove` means that no volume, network or constraint ties the check to a node. */
@@ -122,7 +122,9 @@ export class RunningCheck {
   }
 
   /**
-   * The timeout of a plain run. A script may wait for ever for a node that was killed, while the next run would pass.
+   * The timeout of a plain run: four times the first passing run, and at least 30 seconds. Until one has passed, it is
+   * the check's own timeout. It is short because a script may wait for ever for a killed node, while the next run would
+   * pass.
    */
   #timeout(): Millis {
     const first = this.runs.find(({ verdict }) => verdict === "passed")

@@ -23,7 +23,9 @@ export interface Stage extends RealCluster, Watched {
   dependenciesOf(key: string): ReadonlyArray<string>
   /** Runs a command of drydock on the cluster. Throws CliError with its output if it fails. */
   command(command: Command, ...args: ReadonlyArray<string>): Promise<void>
-  /** Runs `drydock deploy` as `command` runs others, with a new version of these services. */
+  /**
+   * Deploys the project with a new version of the `released` services. Throws CliError with the output if that fails.
+   */
   deploy(released: ReadonlyArray<string>): Promise<void>
 }
 
@@ -33,7 +35,7 @@ export interface RealScenario {
   readonly node?: string
   /** The service that the scenario restarts, if it is a single one. */
   readonly service?: string
-  /** Whether the scenario's steps end only once the replacements of their tasks run. */
+  /** Set if the scenario's steps wait until the replaced tasks run again, so that a stuck service would block them. */
   readonly waitsForTasks?: true
   /** Whether the scenario applies. `running` are the services that run on its node, or else in the cluster. */
   readonly applies?: (running: ReadonlyArray<string>) => boolean
@@ -88,7 +90,9 @@ export function withKillFirst(scenarios: ReadonlyArray<RealScenario>): ReadonlyA
   return [...new Set([...kills, ...scenarios])]
 }
 
-/** Repeats a question through elections and restarts, until it has an answer. */
+/**
+ * Calls `ask` until it returns something other than false, through elections and restarts. Throws after five minutes.
+ */
 export async function until<A>({ cli }: Pick<Stage, "cli">, what: string, ask: () => Promise<A | false>): Promise<A> {
   const look = async () => {
     const answer = await ask().catch((error: unknown) => {

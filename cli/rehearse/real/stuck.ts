@@ -14,7 +14,10 @@ export interface Unrepaired {
   worksWithout(names: ReadonlyArray<string>): Promise<boolean>
 }
 
-/** Returns the services and checks without which the project works. Undefined if no check is left that passes. */
+/**
+ * Returns the services and checks that have to be set aside for the rest of the project to work. Undefined if the rest
+ * does not work, or if no check would be left.
+ */
 export async function findStuck(project: Unrepaired): Promise<ReadonlyArray<string> | undefined> {
   // A check may fail only because the repair has just restarted what it uses, so the first try keeps all of them.
   for (const givesUpChecks of [false, true]) {

@@ -86,7 +86,7 @@ export function unsavedFolders(written: ReadonlyArray<WrittenFile>): ReadonlyArr
     // A database counts even in /tmp, which is the default of some programs.
     if (home || databaseOf(file)) return home ?? posix.dirname(path)
     if (isLog(path) || isTemporary(path) || isEditedSetting(file)) return undefined
-    // For example, uploads/2027/01/a.jpg needs a volume at uploads.
+    // Choose the outermost folder that the image has no files in: uploads/2027/01/a.jpg needs a volume at uploads.
     return above.find((folder) => ![...homes].some((other) => isIn(folder, other))) ?? posix.dirname(path)
   }
 

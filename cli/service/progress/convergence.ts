@@ -100,8 +100,8 @@ export class Convergence {
 }
 
 /**
- * Whether to keep waiting for the end of an update. The managers end an update when the nodes have confirmed its tasks.
- * With a long delay, that is too late to wait for.
+ * Whether to keep waiting for the managers to end an update, which they do once the nodes have confirmed its tasks. If
+ * the update's delay is as long as the monitoring period or longer, that comes too late to wait for.
  */
 const awaitsNodes = ({ UpdateStatus, Spec }: Service, monitorMs: number): boolean =>
   UpdateStatus?.State === "updating" && (Spec.UpdateConfig?.Delay ?? 0) / 1e6 < monitorMs

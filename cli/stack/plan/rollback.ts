@@ -21,8 +21,8 @@ export function rollbackLines(
 }
 
 /**
- * Returns the `to` that commits a previewed rollback. Naming a release would also undo what the leader's rollback has
- * kept.
+ * Returns the release to pass as `to` when committing a previewed rollback. Undefined if the leader has already rolled
+ * back: naming a release would then also undo what its rollback has kept.
  */
 export const targetOf = ({ Restores, AlreadyUndone }: Deployed): number | undefined =>
   AlreadyUndone === undefined ? Restores : undefined

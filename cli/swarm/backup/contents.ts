@@ -50,7 +50,7 @@ export async function* partsOf(name: string, source: AsyncIterable<Uint8Array>):
     if (!Schema.is(LayersEnd)(line)) throw damaged
     yield { type: "end", header: line }
   }
-  // gzip and age check the file at its end.
+  // Read on to the end, because gzip and age only verify the file there.
   if ((await readUpTo(1)).length > 0) throw damaged
 }
 

@@ -53,7 +53,7 @@ async function uploadChunk(engine: Engine, { Hash, Images }: ChunkHeader, body: 
     try {
       return await retrying(undefined, () => engine.put(`/drydock/images/chunks/${Hash}`, { query: { image }, body }))
     } catch (error) {
-      // The manager has dropped an image that no release names.
+      // A 404 means that the manager has dropped this image, which no release names, so try the chunk's next image.
       if (!(error instanceof ResponseError && error.status === 404)) throw error
     }
   }
