@@ -31,7 +31,7 @@ export interface Group {
   /** Options that may stand before the subcommand as well as after it. */
   readonly options?: () => Promise<FlagTable>
   readonly commands: Readonly<Record<string, CommandEntry | Group>>
-  /** Summaries of the commands that only docker has. */
+  /** What each command that only docker has does, by its name. The error for such a command quotes this. */
   readonly onlyDocker?: Readonly<Record<string, string>>
 }
 

@@ -4,7 +4,10 @@ import type { Cli } from "./cli.ts"
 
 type Write = (text: string | Uint8Array) => void
 
-/** Output with the command's own control characters. Foreign text in it must have gone through `shownLine`. */
+/**
+ * Marks output that has the command's own control characters: as bytes, it is written unchanged. Foreign text in it
+ * must have gone through `shownLine`.
+ */
 export const drawn = (text: string): Uint8Array => Buffer.from(text)
 
 /** Writes text so that nobody but the program itself controls the terminal. Bytes are written as they are. */

@@ -48,7 +48,7 @@ async function renderer(format: string): Promise<(versions: Versions) => string>
   const template = compile(format, { name: "version" })
   if (Result.isFailure(template)) throw new CliError(`template parsing error: ${template.failure}`, 64)
   return (versions) => {
-    // A template uses the field's name in Go, and JSON its name in the API.
+    // Templates use Go's field name, `APIVersion`, while JSON output has the API's, `ApiVersion`.
     const Server = versions.Server && { ...versions.Server, APIVersion: versions.Server.ApiVersion }
     const data = { ...versions, Server }
     const onWire = new Map<unknown, unknown>([

@@ -26,7 +26,8 @@ export const command = declare({
 })
 
 /**
- * Warns if DOCKER_HOST names another cluster. `down` does not follow DOCKER_HOST, although the commands before it did.
+ * Warns, asks or refuses if DOCKER_HOST names another cluster than the one to remove. Unlike other commands, `down`
+ * does not follow DOCKER_HOST.
  */
 async function checkChoice(cli: Cli, folder: string): Promise<void> {
   const named = upFolderOf((cli.hostOption || cli.env.DOCKER_HOST)?.split(",")[0] ?? "")

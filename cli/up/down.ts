@@ -33,7 +33,10 @@ export async function down(cli: Cli, folder: StateFolder, options: { readonly vo
   cli.out(`Removed a cluster of ${state.machines.length} nodes\n`)
 }
 
-/** Stops all daemons, the workers first. Stopping a manager first would only make them look for another. */
+/**
+ * Stops all daemons, and kills those that still run after the timeout. The workers are signalled first, so that they do
+ * not start looking for another manager.
+ */
 async function stopAll(cli: Cli, folder: StateFolder, state: State): Promise<void> {
   const runs = ({ name, pid }: Machine) => pid !== undefined && isDaemonOf(pid, folder.dataDir(name))
   const signal = (name: NodeJS.Signals) => {

@@ -26,7 +26,10 @@ export function checkSqlite(): void {
   if (lacking) throw new CliError(`${lacking.message}, and managers keep their log in it: ${lacking.remedy}`)
 }
 
-/** Checks that the state directory is empty or belongs to a cluster, because `down` deletes it. */
+/**
+ * Checks that a new cluster can use the state directory. It must hold no other files, because `down` deletes it, and
+ * its path must be short enough for the sockets in it.
+ */
 export function checkFolder(folder: StateFolder, { machines }: State): void {
   if (!folder.isFree()) throw new CliError(`${folder.path} is not empty: choose another --state-dir`)
   const longest = Math.max(...machines.map(({ name }) => Buffer.byteLength(`${folder.dataDir(name)}/engine.sock`)))

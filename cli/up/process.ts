@@ -26,7 +26,10 @@ export function startInBackground(args: ReadonlyArray<string>, logFile: string):
   }
 }
 
-/** Whether a process is the daemon of a data folder. Process IDs can be reused. */
+/**
+ * Whether a process is the daemon of a data folder. Process IDs can be reused, so on Linux its command line is checked.
+ * On other systems, any living process counts.
+ */
 export function isDaemonOf(pid: number, dataDir: string): boolean {
   if (!isAlive(pid)) return false
   if (process.platform !== "linux") return true

@@ -108,7 +108,9 @@ export class StateFolder {
     return join(this.path, `${machine}.log`)
   }
 
-  /** A daemon's own address in 127.0.0.0/8. It is derived from the folder, so that two clusters do not collide. */
+  /**
+   * A daemon's own address in 127.0.0.0/8. It is derived from the folder, so that two clusters are unlikely to collide.
+   */
   address(index: number): string {
     const [a = 0, b = 0] = createHash("sha256").update(this.path).digest()
     return `127.${1 + (a % 250)}.${b}.${index + 1}`

@@ -4,7 +4,7 @@ import { inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
 
-/** This type is used only for the order of its members. */
+/** Docker's Go type of a volume, which gives the order of the fields. */
 const order = struct("volume.Volume", {
   ClusterVolume: struct("volume.ClusterVolume", {}),
   CreatedAt: text,

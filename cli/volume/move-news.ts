@@ -1,7 +1,7 @@
 import { type Instant, seconds } from "../../core/instant.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 
-/** Within one pass, a line for more bytes is printed at most this often. */
+/** The shortest time between two progress lines of the same pass of a copy. */
 const progress_ms = seconds(5)
 
 /** Turns the states of moves, as they are polled, into lines for a log. */

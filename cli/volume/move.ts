@@ -51,7 +51,7 @@ export const command = define({
       await request(plan.cli)
       return showPlanOf(cli, plan)
     }
-    // Repeating the command follows the move that it has started.
+    // If the same move is already running, it is only followed, and not requested again.
     const running = before?.Move?.State === "waiting" ? undefined : before?.Move
     if (running === undefined || flags.verify || (node ?? running.To) !== running.To) {
       if (before?.HostFolder) await warnOfWriters(cli, before)

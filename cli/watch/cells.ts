@@ -79,7 +79,8 @@ export function waitingGroups({ waiting }: TaskCounts, style: CellStyle, glyphs:
   const groups = new Map<string, Waiting & { slots: number[]; count: number }>()
   for (const task of waiting) {
     const { State, Err, Message } = task.Status
-    // The error of a task that waits for its volume is a paragraph, which its problem replaces.
+    // A task that waits for its volume shows its short message. Its error is a paragraph, which the list of problems
+    // covers.
     const reason = (task.WaitsFor ? Message : Err) || Message || State
     const { name, colour } = style(task.ServiceID)
     const key = `${task.ServiceID}/${reason}`

@@ -6,7 +6,7 @@ import { serviceCounts } from "./services.ts"
 import { clock } from "./title.ts"
 import { printable } from "./width.ts"
 
-/** One line for each event between two statuses. For clusters without events, the differences. */
+/** Returns a line for each event between two statuses. If they have no events, the lines describe how they differ. */
 export function changesBetween(previous: ClusterStatus, next: ClusterStatus): string[] {
   if (previous.events.length > 0 || next.events.length > 0)
     return newEvents(previous.events, next.events).map(eventLine)

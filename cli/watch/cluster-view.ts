@@ -24,7 +24,7 @@ export interface ClusterView {
   readonly health: ClusterHealth
   /** The cluster's problems. Their texts have not been made printable yet. */
   readonly problems: ReadonlyArray<Problem>
-  /** The real manager that reported this. */
+  /** The name of the manager that reported the status. It is undefined in a simulation. */
   readonly via: string | undefined
   readonly managers: ReadonlyArray<ManagerRow>
   readonly nodes: ReadonlyArray<NodeRow>

@@ -31,7 +31,7 @@ export interface WatchArgs {
   readonly once: boolean
   readonly format: "text" | "svg" | "json"
   readonly isReadOnly?: boolean
-  /** The first view of the screen or, if it is drawn once, the view to draw in place of the page. */
+  /** The view that the screen opens with. If the cluster is drawn only once, this view replaces the overview. */
   readonly view: View | undefined
   readonly interval_ms: Millis
   /** A recording to show, in place of a cluster. */

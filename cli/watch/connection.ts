@@ -43,7 +43,7 @@ export function connectScreen({
       if (latest.simulation && latest.problems) return latest
       return { ...latest, problems: await lastLines.addTo(problemsIn(latest), quorumOf(latest).problem === undefined) }
     } catch (error) {
-      // The advice for a first connection, to start a cluster, would be wrong now.
+      // Once a manager has answered, the error's advice to start a cluster would be wrong, so it is left out.
       if (!hasAnswered) throw error
       const [line = ""] = (error instanceof ConnectionError ? error.fact : messageOf(error)).split("\n")
       throw new CliError(line)

@@ -13,7 +13,7 @@ const olderWords: ReadonlyArray<readonly [words: string, facts: EventFacts]> = [
   ["cut off", { fault: "isolate" }],
 ]
 
-/** What an event says. Managers before 0.5.0 send only its text. */
+/** Returns an event's facts. Managers before 0.5.0 send only a text, from which the facts are then parsed. */
 export function factsOf({ kind, text, facts }: StatusEvent): EventFacts {
   if (facts !== undefined) return facts
   if (kind === "service" || kind === "network") return {}

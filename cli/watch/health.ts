@@ -54,7 +54,8 @@ export function clusterHealth(
     const unsteady = problems.find(({ Kind }) => Kind === "check")
     return unsteady ? { level: "warn", text: shownLine(unsteady.Cause) } : { level: "good", text: claimOf(services) }
   }
-  // A task that waits for its predecessor to free a port counts as degraded, but nothing has failed.
+  // The problems decide the level: a service whose task waits for its predecessor's port is degraded, but nothing has
+  // failed.
   const isFailing = problems.some(({ Level }) => Level === "failure")
   return { level: isFailing ? "bad" : "warn", text: [...failures, ...changes].join(", ") }
 }

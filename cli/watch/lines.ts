@@ -13,7 +13,7 @@ export interface PageOptions {
   readonly hint?: ReadonlyArray<string>
 }
 
-/** The number of events on a page, which is not limited by a screen's height. */
+/** The most events on a page. A page has no screen height that would limit them. */
 const pageEvents_max = 12
 const pageRows = 200
 
@@ -72,7 +72,7 @@ async function statusOr(options: FollowOptions, onError: (error: unknown) => voi
   }
 }
 
-/** Ends early when aborted. */
+/** Waits for a time, or until the signal aborts. */
 const sleep = (pause_ms: Millis, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     if (signal.aborted) return resolve()

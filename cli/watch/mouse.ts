@@ -18,13 +18,13 @@ export class MouseReader {
    */
   #toDrop = 0
 
-  /** The wheel becomes the keys "up" and "down". Clicks are counted from 0. */
+  /** Turns of the wheel go to `onKey` as "up" and "down". The columns and rows of clicks are counted from 0. */
   constructor(onKey: (key: string) => void, onClick: (column: number, row: number) => void) {
     this.#onKey = onKey
     this.#onClick = onClick
   }
 
-  /** Whether this input is part of a report. */
+  /** Consumes this input if it is part of a mouse report, and returns whether it was. */
   takes(sequence: string): boolean {
     if (this.#toDrop > 0) this.#toDrop--
     else if (sequence === `${csi}M`) this.#toDrop = 3

@@ -105,7 +105,7 @@ const stoppedManagerRow = ({ name, nodeId }: ManagerView, { clean }: Known): Nod
 /** The most nodes of a small cluster. With more, some are off the screen. */
 const fewNodes = 8
 
-/** In a large cluster, workers with a problem come right after the managers. In a small one, nodes keep their places. */
+/** Moves the workers with a problem to right after the managers. In a small cluster, the nodes keep their places. */
 export function troubledNodesFirst(nodes: ReadonlyArray<NodeRow>): ReadonlyArray<NodeRow> {
   if (nodes.length <= fewNodes) return nodes
   const rank = ({ role, level }: NodeRow): number => (role === "manager" ? 0 : { bad: 1, warn: 2, good: 3 }[level])

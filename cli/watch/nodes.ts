@@ -19,7 +19,7 @@ interface Grid {
 
 const narrowestBlock = 56
 const linesPerNode_max = 4
-/** The number of nodes from which none gets a second line. It is more than any screen has lines. */
+/** With this many nodes, the height is estimated at one line for each. No screen has that many lines anyway. */
 const manyNodes = 200
 const faint: Style = { fg: "faint" }
 
@@ -45,7 +45,7 @@ export function nodesSection(cluster: ClusterView, width: number, height: number
     .map((line) => clip(line, width, glyphs.ellipsis))
 }
 
-/** Height that the section would use. */
+/** The height that the section of nodes would use if it had enough room. */
 export function nodesHeight(cluster: ClusterView, width: number, glyphs: Glyphs): number {
   if (cluster.nodes.length >= manyNodes) return 1 + cluster.nodes.length + Math.min(5, cluster.waiting.length)
   const grid = gridOf(cluster.nodes, width, cluster.nodes.length)

@@ -25,8 +25,8 @@ export interface WatchIo extends ScreenIo {
 
 export interface StartOptions {
   /**
-   * Returns the cluster's status. It is called for each redraw. If a call after the first fails, that is shown, and it
-   * is called again.
+   * Returns the cluster's status. It is called for each poll. If a call after the first fails, that is shown, and it is
+   * called again.
    */
   readonly status: () => ClusterStatus | Promise<ClusterStatus>
   /** Executes the screen's actions, and reads logs. A recording has none. */
@@ -42,7 +42,7 @@ export interface StartOptions {
   readonly isDemo?: boolean
   /** Reads earlier states of the cluster, if it has a history. */
   readonly readHistory?: ReadHistory
-  /** `status` is the end of a recording, and this is where the screen begins in it. */
+  /** The moment of a recording at which the screen begins. `status` then returns the recording's end. */
   readonly replay?: { readonly snapshot: HistorySnapshot; readonly playing: boolean }
   /** Hints for the bottom of the screen, the most important first. */
   readonly hint?: ReadonlyArray<string>

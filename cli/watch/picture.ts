@@ -65,7 +65,7 @@ function hintLines(hint: ReadonlyArray<string>, columns: number, glyphs: Glyphs)
   return lines.map((text) => [span(` ${text}`, { fg: "faint" })])
 }
 
-/** Everything in one column; events take what the rest leaves. */
+/** Draws all sections in one column. The events get the rows that the others leave. */
 function narrow(cluster: ClusterView, width: number, height: number, options: PictureOptions, glyphs: Glyphs): Picture {
   const events = 1 + Math.min(cluster.events.length, options.events_max ?? cluster.events.length)
   const fewEvents = Math.min(events, 3)
@@ -83,7 +83,7 @@ function narrow(cluster: ClusterView, width: number, height: number, options: Pi
   return joined(sections, comfortable)
 }
 
-/** Managers, nodes and services at the left, events at the right from top to bottom. */
+/** Draws the problems, managers, nodes and services at the left, and the events in a column at the right. */
 function wide(cluster: ClusterView, width: number, height: number, options: PictureOptions, glyphs: Glyphs): Picture {
   const rightWidth = Math.min(eventsWidth_max, Math.floor(width * 0.36))
   const leftWidth = width - rightWidth - 2

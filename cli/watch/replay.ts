@@ -69,7 +69,7 @@ const otherRelease = (program: string): string =>
 export interface Playable {
   readonly recording: Pick<Recording, "options" | "entries" | "end">
   readonly replay: Replay
-  /** The difference from the recorded run. */
+  /** A note for the user if the replay may differ from the recorded run. */
   readonly note?: string
 }
 
@@ -81,7 +81,8 @@ export async function playable(path: string, recording: Recording): Promise<Play
   try {
     return await replayed(path, recording)
   } catch (error) {
-    // Recorded requests were checked when they were made, and are not checked again. A broken invariant is our fault, and stays an error with a trace.
+    // Recorded requests are not validated again, so a malformed one causes one of these errors. Any other error, such
+    // as a broken invariant, is our fault and keeps its stack trace.
     if (!(error instanceof TypeError || error instanceof RangeError)) throw error
     throw new CliError(`${path}: a request in this recording is malformed, so it cannot be replayed: ${error.message}`)
   }

@@ -5,7 +5,7 @@ import { type Column, table, titleStyle } from "./table.ts"
 import { clip, type Line, type Picture, type Style, span } from "./text.ts"
 import { clock } from "./title.ts"
 
-/** Whether a value is known: in another host's partial row, 0 means unknown. */
+/** Whether a number in a manager's row is known. In a partial row, which another manager reported, 0 means unknown. */
 const isKnown = ({ running, partial }: ManagerRow, value: number): boolean => running && !(partial && value === 0)
 
 const faint: Style = { fg: "faint" }

@@ -78,7 +78,10 @@ export function hasHealthCheck({ Spec }: Service): boolean {
   return test.length > 0 && test[0] !== "NONE"
 }
 
-/** What a service without a problem is waiting for. */
+/**
+ * Describes a service that has no problem: what it waits for, or how its check, tasks or last update ended. Returns ""
+ * if there is nothing to say.
+ */
 function progressOf(service: Service, condition: ServiceCondition<Task>): string {
   const { state, reasons, slots } = condition
   if (reasons[0]) return describeReason(reasons[0])

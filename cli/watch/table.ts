@@ -31,7 +31,7 @@ export interface Column<Row> {
   readonly isName?: boolean
   /** The column is left out while all its cells are empty. */
   readonly optional?: boolean
-  /** The last column takes all the width that is left, which its cells are given. */
+  /** Whether this column, which must be the last, takes all the remaining width. `cell` is given that width. */
   readonly fills?: boolean
   cell(row: Row, width?: number): Line
 }

@@ -7,8 +7,8 @@ import { widthOf } from "./width.ts"
 const narrowest = 3
 
 /**
- * Tasks in a limited number of lines. If they do not fit individually, tasks of a service in the same state are grouped
- * ("vote ×12").
+ * Draws tasks in a limited number of lines. If they do not fit individually, tasks of a service in the same state are
+ * grouped ("vote ×12").
  */
 export function taskCells(
   cells: ReadonlyArray<Cell>,

@@ -11,7 +11,7 @@ import { type Outage, outagesOf } from "./outages.ts"
 /** A cluster's tasks, counted in one pass, since there can be a hundred thousand. */
 export interface TaskCounts {
   readonly conditions: ReadonlyMap<Service, ServiceCondition<Task>>
-  /** By node ID: tasks that are there, and the last failure of each place where nothing runs. */
+  /** By node ID: the tasks on the node, and the last failed task of each slot in which nothing runs. */
   readonly onNode: ReadonlyMap<string, ReadonlyArray<Task>>
   /** The tasks that should run, and have no node. */
   readonly waiting: ReadonlyArray<Task>

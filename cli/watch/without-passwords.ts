@@ -16,7 +16,7 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
  */
 const freeFields = ["Env", "Command", "Args", "Cmd", "Test", "Labels", "Options", "DriverOpts"]
 
-/** Whether a label is one that Drydock or Docker generates from such names. */
+/** Whether Drydock or Docker generates a label from names and images, so that it is not redacted either. */
 const isGenerated = (label: string): boolean => /^(drydock|com\.docker)\./.test(label) && label !== hooksLabel.name
 
 /**

@@ -16,7 +16,10 @@ export function checkPlatform(): void {
   if (process.platform === "win32") throw new CliError("nodes in containers need Unix sockets: run this command in WSL")
 }
 
-/** The variables of the user's shell that the daemons get, as those of plain `up` do. */
+/**
+ * Returns NAME=VALUE for each of these variables that is set in the user's shell. The daemons get them, as those of
+ * plain `up` do.
+ */
 export const passedOn = ({ env }: Cli, names: ReadonlyArray<string>): ReadonlyArray<string> =>
   names.flatMap((name) => (env[name] ? `${name}=${env[name]}` : []))
 

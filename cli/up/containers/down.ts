@@ -9,7 +9,10 @@ import type { Cli } from "../../cli.ts"
 import type { StateFolder } from "../state.ts"
 import { type ContainerState, clusterOf } from "./state.ts"
 
-/** As with plain `down`, the user's volumes stay unless `volumes` is set. */
+/**
+ * Removes a cluster of containers. Unless `volumes` is set, a node's data volume is kept if the node may have volumes
+ * of the user in it.
+ */
 export async function downContainers(
   cli: Cli,
   folder: StateFolder,

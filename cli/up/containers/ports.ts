@@ -32,7 +32,10 @@ export class LoopbackPorts {
   readonly #folder: StateFolder
   readonly #machines: ContainerMachines
   readonly #tunnels: Tunnels
-  /** Whether to listen on any free local ports. Such a port stays open, so that it keeps its number. */
+  /**
+   * Whether each published port gets an arbitrary free local port instead of its own number. Such a port stays open, so
+   * that its number does not change.
+   */
   readonly #takesFreePorts: boolean
   readonly #servers = new Map<number, Server>()
   #nodes: ReadonlyArray<NodeContainer> = []
@@ -86,7 +89,7 @@ export class LoopbackPorts {
   async #open(port: number): Promise<void> {
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => void this.#forward(client, port))
     await once(server.listen(this.#takesFreePorts ? 0 : port, "127.0.0.1"), "listening").then(
-      // Two updates may overlap.
+      // An overlapping update may have opened the port meanwhile. Its server is the one that stays.
       () => (this.#servers.has(port) ? server.close() : this.#servers.set(port, server)),
       reporting(`cannot open port ${port}`, "EADDRINUSE", "EACCES"),
     )

@@ -22,7 +22,10 @@ async function relay(folder: StateFolder): Promise<void> {
   const tunnels = new Tunnels(machines)
   const ports = new LoopbackPorts(folder, machines, tunnels, state.isTemporary)
 
-  /** A manager to use while this node is down. Only running nodes are asked, and they do not ask others. */
+  /**
+   * Finds a manager that answers in place of a stopped node, or returns undefined if the node runs. Only running nodes
+   * are asked, so the search never starts another search.
+   */
   async function replacementFor(node: string): Promise<string | undefined> {
     const running = ((await ifAnswered(machines.list())) ?? []).flatMap(({ name, isRunning }) =>
       isRunning ? name : [],

@@ -21,7 +21,7 @@ import { type ContainerState, clusterOf, readContainerState, writeContainerState
 
 const relayProgram = fileURLToPath(new URL("./relay-main.js", import.meta.url))
 
-/** `engine` and `baseImage` are "" unless the user has named them. */
+/** The options of `up --containers`. `engine` and `baseImage` are "" unless the user has named them. */
 interface Options extends UpOptions {
   readonly baseImage: string
 }
@@ -60,7 +60,7 @@ async function create(caller: Cli, options: Options): Promise<ContainerState> {
   const inherited = inheritFrom(outer, caller)
   const image = await ensureNodeImage(caller, outer, baseImage)
 
-  // Another command may have taken the folder during the build.
+  // The folder is checked again, because another command may have taken it while the image was built.
   checkFolder(folder, state)
   const made = folder.make()
   writeContainerState(folder, state)
@@ -109,7 +109,7 @@ async function start(
 ): Promise<ReadonlyArray<string>> {
   await startRelay(cli, folder)
   const relay = relayIn(folder.path)
-  // A node that is cut off would never be ready.
+  // Cuts in the network are healed first, because a node that is cut off would never become ready.
   await relay.post("/drydock/network/heal")
   const stopped = (await containers.list()).flatMap(({ name, isRunning }) => (isRunning ? [] : name))
   for (const name of stopped) await relay.post(at("drydock/machines", name, "/start"), { body: { Detach: true } })

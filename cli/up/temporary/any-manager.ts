@@ -16,7 +16,10 @@ type Probe = (engine: Engine, options: RequestOptions) => Promise<unknown>
 const hasQuorum: Probe = api.listNodes
 const isManager: Probe = (engine, options) => api.getUnknown(engine, "/drydock/status", options)
 
-/** One socket for the whole cluster. It stays with one manager for as long as that serves, because containers and execs are a node's own. */
+/**
+ * One socket for the whole cluster. It forwards to the same manager for as long as that one serves, because a container
+ * or an exec is known only to its own node.
+ */
 export class AnyManager {
   readonly host: string
   readonly #folder: StateFolder

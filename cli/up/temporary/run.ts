@@ -33,7 +33,7 @@ export async function runWithCluster(caller: Cli, { command, names, start }: Opt
   try {
     await start(cli, folder)
     await managers.listen()
-    // Nodes in containers have their own relay.
+    // Only plain daemons need their ports forwarded here. For nodes in containers, the relay does that.
     if (folder.read()) closePorts = await serveForwardedPorts(folder, managers.host)
     return await runCommand(cli, command, managers.host)
   } finally {
@@ -51,7 +51,10 @@ export async function runWithCluster(caller: Cli, { command, names, start }: Opt
   }
 }
 
-/** Removes the cluster also if this process is killed, which closes the pipe. Returns a function that cancels this. */
+/**
+ * Starts a guard process that removes the cluster even if this process is killed. The guard waits for its standard
+ * input to close. Returns a function that ends the guard.
+ */
 function removeAtExit({ path }: StateFolder): () => void {
   const { npm_lifecycle_event: _, ...env } = process.env
   const remove = [process.execPath, drydockProgram, "down", "--volumes", "--state-dir", path]

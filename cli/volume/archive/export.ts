@@ -56,8 +56,8 @@ export const command = define({
 const ending_bytes = (2 + 128 + 1) * block
 
 /**
- * Writes an archive to standard output. Tar closes its input at the empty blocks. That is no failure once the export is
- * known to be complete.
+ * Writes an archive to standard output. Tar closes its input when it reads the empty blocks at the end. So these are
+ * held back until the export is known to be complete, and a closed pipe is no failure after that.
  */
 async function print(cli: Cli, archive: AsyncIterable<Uint8Array>): Promise<void> {
   let ending: Buffer = Buffer.alloc(0)

@@ -62,7 +62,10 @@ function howToSelectProblem({ status, unicode, view }: State): string {
   return view === "cluster" ? "move the cursor up to a line under PROBLEMS first" : "press 1 and select a problem first"
 }
 
-/** Offers the command of the selected problem. A last resort has no key: it has to be typed. */
+/**
+ * Proposes the command that repairs the selected problem. A problem's last resort is never proposed: the user has to
+ * type it in a shell.
+ */
 export function repair(state: State): Transition {
   const problem = chosenProblem(state)
   if (problem === undefined) return showMessage(state, howToSelectProblem(state))
@@ -95,7 +98,10 @@ export function changeService(state: State, type: "restart" | "rollback", servic
   return service === undefined ? noService(state) : propose(state, { type, id: service.id, name: service.name })
 }
 
-/** Returns to the selected release. The latest one is undone instead, and the managers choose the last good one. */
+/**
+ * Proposes a rollback to the selected release. If that is the latest one, the managers choose the last good release
+ * before it.
+ */
 export function rollBackStack(state: State): Transition {
   const item = chosenItem(state)
   if (item?.type !== "release") return showMessage(state, "select a release first")

@@ -224,7 +224,7 @@ function leaving(before: State, after: State): Transition {
 function back(state: State): Transition {
   if (positionOf(state).filter !== "")
     return still(withPosition(state, { ...beginningOf(pageOf(state), state), filter: "" }))
-  // With no page open, it returns to the present.
+  // If there is no page to close, going back leaves the past and returns to the present.
   if (state.pages.length === 0 && state.past !== undefined && !isRecorded(state)) return toNow(state)
   return leaving(state, { ...state, pages: state.pages.slice(0, -1) })
 }
@@ -239,7 +239,7 @@ export function select(state: State, index: number, first?: number): Transition 
 export const move = (state: State, by: number): Transition =>
   select(state, selectionOf(state, itemsOf(state)).index + by)
 
-/** Selects the first or last row. The first view has several lists, and the selection stays in its own. */
+/** Selects the first or last row of the list that has the selection. The cluster view has several lists. */
 function toEnd(state: State, end: "first" | "last"): Transition {
   const items = itemsOf(state)
   const type = items[selectionOf(state, items).index]?.type

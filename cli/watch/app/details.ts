@@ -18,7 +18,7 @@ const labelWidth = 12
 /** Labelled facts. Those whose value is "" are left out. */
 type Facts = ReadonlyArray<readonly [label: string, value: string]>
 
-/** The selected node or service of the first view: a few facts, then its tasks. */
+/** Draws the details of the node or service that is selected in the cluster view: a few facts, then its tasks. */
 export function detailLines(state: State, item: Item, width: number, height: number): Picture {
   const model = modelOf(state.status, state.unicode)
   const node = item.type === "node" ? model.nodes.get(item.id) : undefined

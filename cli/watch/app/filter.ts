@@ -10,7 +10,10 @@ function alternativesOf(text: string): ReadonlyArray<string> {
   return (parts.length > 1 ? parts.map((part) => part.trim()) : parts).filter((part) => part !== "")
 }
 
-/** Keeps the rows that have one of the filter's texts and none of its exclusions, in any case: "error|fatal !timeout !GET /ping". */
+/**
+ * Keeps the rows that contain one of the filter's texts and none of its exclusions, ignoring case. An example of a
+ * filter is "error|fatal !timeout !GET /ping".
+ */
 export function matching<
   Row extends { readonly words: string; readonly searchedId?: string; readonly isFaulty?: boolean },
 >(rows: ReadonlyArray<Row>, filter: string): ReadonlyArray<Row> {

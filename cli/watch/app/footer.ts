@@ -23,7 +23,7 @@ export function footer(state: State): Line {
   return keysLine(state)
 }
 
-/** As many keys as fit. Each is written "KEY meaning". */
+/** The line of key hints, with as many as fit. Each hint is written as "KEY meaning". */
 function keysLine(state: State): Line {
   const hint = (text: string): Line => {
     const [key = "", ...meaning] = text.split(" ")

@@ -35,8 +35,8 @@ export function withPosition(state: State, change: Partial<ListPosition>): State
 }
 
 /**
- * Wraps a function that arranges a list, so that it remembers its last result for each list. A key and a frame ask
- * several times.
+ * Wraps a function that arranges a list, so that it remembers its last result for each list. Handling one key or
+ * drawing one frame asks for the same list several times.
  */
 function remembering<How>(arrange: (items: ReadonlyArray<Item>, how: How) => ReadonlyArray<Item>): typeof arrange {
   const known = new WeakMap<ReadonlyArray<Item>, { readonly how: How; readonly result: ReadonlyArray<Item> }>()
@@ -175,7 +175,7 @@ const serviceItem = (service: ServiceRow): Item => ({
 
 const releaseItem = (release: ReleaseRow): Item => ({
   type: "release",
-  // A selection on the latest release moves on to the next one.
+  // The latest release has a fixed ID, so that a selection on it moves to each new release.
   id: `${release.Stack}/${release.isLatest ? "latest" : release.Number}`,
   words: `${release.Stack} ${release.Action} ${outcomeOf(release)} ${release.Commit ?? ""} ${userOf(release)}`,
   isFaulty: release.Outcome?.State === "failed",

@@ -128,7 +128,7 @@ function lostFor({ events, status }: State, host: string): string {
 /** Describes a task's error. The agent may know more than Docker's error says, such as the output of a health check. */
 const errorOf = ({ Status: { Failure, Err = "" } }: Task): string => {
   if (Failure === undefined) return Err
-  // The node has a column of its own.
+  // The node is left out of the text, because it has a column of its own.
   const { Node: _, ...incident } = Failure
   return describeIncident(incident).replace(/^it /, "")
 }

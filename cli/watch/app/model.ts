@@ -78,7 +78,10 @@ function add(lists: Map<string, Task[]>, key: string, task: Task): void {
   else lists.set(key, [task])
 }
 
-/** What a node's tasks reserve. During an update, tasks of the former version count with what the new one reserves. */
+/**
+ * The CPU and memory that a node's tasks reserve. Every task counts with the reservations of its service's current
+ * spec, even one of an earlier version.
+ */
 export function reservedOn(nodeId: string, { tasksOfNode, services }: Model): Amount {
   let cpu = 0
   let memory = 0

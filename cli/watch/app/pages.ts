@@ -96,7 +96,7 @@ export function openLogs(state: State, scope: "selection" | "stack" = "selection
   return stack ? followStack(state, stack) : showMessage(state, `${service.name} is not in a stack`)
 }
 
-/** The log of a service or, if none has this name, of a stack. */
+/** Opens the log of the service with this name or, if there is none, of the stack. */
 export function openLogsOf(state: State, name: string): Transition {
   if (name === "") return openLogs(state)
   const { services } = modelOf(state.status, state.unicode).cluster

@@ -27,7 +27,7 @@ export interface PaletteCommand {
   readonly simulated?: true
   /** Set if the command is offered only where the screen can go back in time. */
   readonly past?: true
-  /** Set if the command loses an abbreviation that also fits another command. */
+  /** Set if an abbreviation that fits both this command and another one means the other. */
   readonly yields?: true
 }
 

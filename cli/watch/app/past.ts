@@ -20,7 +20,7 @@ export function refusal(state: State): string | undefined {
   return isRecorded(state) ? "a recording cannot be changed" : "the past cannot be changed: press T to return to now"
 }
 
-/** The displayed moment, or the requested one if it is still loading. */
+/** The moment on the screen. It is the present until a moment of the past has been loaded. */
 export function here(state: State): Moment {
   const { past, status } = state
   return past?.moment ?? { event: status.simulation?.event ?? 0, at: status.now }

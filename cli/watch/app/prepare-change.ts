@@ -176,7 +176,8 @@ const shortened = (line: DryRunLine): DryRunLine =>
 
 function differences(before: ServiceSpec, after: ServiceSpec): ReadonlyArray<string> {
   const shown = (value: unknown): string => (value === undefined ? "(none)" : JSON.stringify(value))
-  // The comparison is that of `stack diff`, which uses the stack's label for the image.
+  // The image is compared separately, because `diffSpecs` serves `stack diff` and takes the image from the stack's
+  // label.
   const others = diffSpecs(before, after, (id) => id).filter(({ path }) => !path.endsWith("ContainerSpec.Image"))
   return [
     ...imageDifference(before.TaskTemplate.ContainerSpec?.Image, after.TaskTemplate.ContainerSpec?.Image),

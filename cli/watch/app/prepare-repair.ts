@@ -10,7 +10,10 @@ import { consequences } from "../../volume/use.ts"
 import { fetchStatus } from "../fetch.ts"
 import { type PreparedChange, prepareChange, prepareUpdate } from "./prepare-change.ts"
 
-/** The dry run of a problem's command. The command comes first, because the prompt may be too short for it. */
+/**
+ * Prepares the command that repairs a problem. The dry run starts with the command, because the prompt may be too short
+ * to show it.
+ */
 export async function prepareRepair(engine: Engine, { Command, Action }: Repair): Promise<PreparedChange> {
   const prepared = await prepareAction(engine, Action)
   return {

@@ -70,7 +70,7 @@ function edited(state: State, prompt: TextPrompt, key: string): string | undefin
 const filtered = (state: State, filter: string): State =>
   withPosition(state, { ...beginningOf(pageOf(state), state), filter })
 
-/** Keeps a filter. If it finds nothing in the first view, the tasks are searched. */
+/** Applies the filter that the user has submitted. If it finds nothing in the cluster view, the tasks are searched. */
 function keepFilter(state: State, filter: string): Transition {
   const next = filtered(state, filter)
   if (!findsNothing(next)) return still(next)
@@ -103,7 +103,9 @@ function run(state: State, line: string): Transition {
   return execute(state, command, operands)
 }
 
-/** The clock's commands, while the past is shown. */
+/**
+ * Runs a clock command while the past is shown, where it controls the playback. Returns undefined for other commands.
+ */
 function inPast(state: State, past: Past, name: string, operand: string): Transition | undefined {
   switch (name) {
     case "freeze":

@@ -33,7 +33,7 @@ const votesOf = ({ votes }: ManagerRow): Line =>
 
 const gauge_cells = 6
 
-/** The timers: a follower's election timeout, and the leader's next heartbeat. */
+/** The column of the time left until a follower's election timeout, or until the leader's next heartbeat. */
 const timerColumn = ({ glyphs }: Model): Column<ManagerRow> => ({
   title: "TIMER",
   rank: 3,

@@ -64,7 +64,10 @@ function leadershipLines({ leadership, status, past, unicode }: State, count: nu
 const indexWidth = 9
 const cellWidth_max = 16
 
-/** A row for each index: the entry's term in each manager's log, and what it did. Committed entries are marked. */
+/**
+ * Draws the ends of the managers' logs. Each index has a row, with the entry's term in each log and what the entry did.
+ * Committed entries are marked.
+ */
 function logLines({ glyphs }: Model, managers: ReadonlyArray<ManagerRow>, columns: number, height: number): Picture {
   const shown = managers
     .filter(({ log }) => log !== undefined && log.length > 0)

@@ -3,7 +3,7 @@ import type { State } from "./state.ts"
 /** The keys that change the cluster. A shell counts, since anything can be done in it. */
 export const changingKeys: ReadonlySet<string> = new Set([..."DPAMSRriUXKcsxh", "ctrl-k"])
 
-/** The keys that set a simulation's clock for everybody, unless the past is shown. */
+/** The keys that control a simulation's clock, which all viewers share. In the past they only control the playback. */
 const clockKeys: ReadonlySet<string> = new Set([..." .,+=-", "space"])
 
 export const isLocked = ({ isReadOnly, past }: State, key: string): boolean =>

@@ -12,7 +12,7 @@ export interface ResourceRow extends Resource {
   readonly usedBy: ReadonlyArray<string>
 }
 
-/** A manager's list, with the services that use each item. */
+/** Turns the resources that a manager has listed into sorted rows, each with the services that use it. */
 export function resourceRows(
   view: ResourceView,
   resources: ReadonlyArray<Resource>,
@@ -85,13 +85,13 @@ function volumeRows(
       }
     }
 
-    // No spec names an anonymous volume, or the copy of a project's path.
+    // Anonymous volumes and the copies of a project's paths are in no spec, so they come from the tasks' statuses.
     for (const { NodeID = "", Status } of tasksOfService.get(ID) ?? [])
       for (const { Name } of isTerminal(Status.State) ? [] : (Status.Volumes ?? []))
         addUser(Spec.Name, nodes.get(NodeID)?.Description.Hostname, Name)
   }
 
-  // A stopped service has no task, and still needs its data.
+  // A stopped service has no task but still needs its data, so the managers' records of volumes are added too.
   for (const { Name, Home, Services, IsNew, IsMissing } of volumes)
     for (const service of IsNew || IsMissing ? [] : Services) addUser(service, Home, Name)
   return [...rows.values()]

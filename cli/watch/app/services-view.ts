@@ -10,10 +10,10 @@ import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
 
-/** Rows below the table, for the reason of the selected service. */
+/** The number of rows below the table that explain the selected service's condition. */
 const reasonRows = 3
 
-/** Services by stack with their progress, one of them selected. */
+/** Draws the services view: the services by stack, with their progress. */
 export function servicesView(state: State, items: ReadonlyArray<Item>): Picture {
   const model = modelOf(state.status, state.unicode)
   const rows = items.flatMap((item) => (item.type === "service" ? [item.service] : []))

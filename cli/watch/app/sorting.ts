@@ -41,7 +41,10 @@ const amounts = ["CPU", "memory", "tasks", "replicas"]
 
 export const canBeSorted = (type: Item["type"]): boolean => type in keys
 
-/** Sorts by the next column. After the last one it returns undefined, which means the list's usual order. */
+/**
+ * Returns the sorting by the next column. After the last column it returns undefined, which means the list's usual
+ * order.
+ */
 export function byNextColumn(type: Item["type"], present: Sorting | undefined): Sorting | undefined {
   const columns = Object.keys(keys[type] ?? {})
   const column = columns[present?.type === type ? columns.indexOf(present.column) + 1 : 0]

@@ -124,7 +124,7 @@ export interface State {
   readonly message: Message | undefined
   /** A notice about the picture itself: "no answer for 3s". */
   readonly notice: string | undefined
-  /** How old the status is, once that is worth saying. */
+  /** The age of the status, or undefined while it is fresh. */
   readonly age_ms?: number | undefined
   readonly hint: ReadonlyArray<string>
   /** The number of the last request for logs, a dry run or an explanation. Late answers to earlier ones are dropped. */
@@ -161,7 +161,7 @@ const leaders_max = 100
 /** ID of an event in lists. */
 export const eventId = ({ at, index, text }: StatusEvent): string => `${at}/${index ?? ""}/${text}`
 
-/** Position of the last of these events in the full list. */
+/** The list position that selects the last of these events. */
 export function lastOf(events: ReadonlyArray<StatusEvent>): ListPosition {
   const last = events.at(-1)
   return last === undefined ? top : { ...top, id: eventId(last) }

@@ -26,7 +26,10 @@ const forms: ReadonlyArray<Form> = [
   { name: fullName, isSpaced: true, isBare: true },
 ]
 
-/** The views, with the open one marked. At the right: the pages that lie over it, the filter, and the sorted column. */
+/**
+ * Draws the tabs of the views, with the open one marked. To their right are the open pages, the filter and the sorted
+ * column.
+ */
 export function tabsLine(state: State): Line {
   const { columns } = state.size
   const { glyphs } = modelOf(state.status, state.unicode)

@@ -1,4 +1,4 @@
-/** Views that show the cluster's status, which every moment of a simulation's past also has. */
+/** The views that show only the cluster's status, so they also work for any moment of a simulation's past. */
 export const statusViews = ["cluster", "raft", "services", "events", "time"] as const
 
 /** Lists that are read from a manager while they are shown. */

@@ -19,7 +19,10 @@ export function selectedSubject(state: State): Named | undefined {
   return item?.type === "service" || pageOf(state)?.type === "service" ? selectedService(state) : selectedNode(state)
 }
 
-/** Opens what has happened to a task, service or node, and why. Until the leader answers, the page has plain events. */
+/**
+ * Opens a page that explains what has happened to a task, service or node. Until the leader answers, the page shows the
+ * recent events that mention it.
+ */
 export function openWhy(state: State, subject: Named | undefined): Transition {
   if (subject === undefined) return showMessage(state, "select a node, service or task first")
   const { id, name } = subject

@@ -9,7 +9,7 @@ import type { LogLine, LogSubject, ReceivedLine } from "./log.ts"
 
 const lines_max = 5_000
 
-/** The state after lines, or the end, of a stream. */
+/** Adds the lines that have arrived to their stream's page. `ended` is the reason if the stream has ended. */
 export function withLogs(state: State, stream: number, more: ReadonlyArray<ReceivedLine>, ended?: string): State {
   const pages = state.pages.map((page) =>
     page.type === "logs" && page.stream === stream ? { ...withLines(state, page, more), ended } : page,
@@ -28,7 +28,7 @@ function withLines(state: State, page: LogPage, more: ReadonlyArray<ReceivedLine
     return { id: String(page.received + i), time, source, content, words: `${source.text} ${plainText(content)}` }
   })
 
-  // Each task's earlier lines arrive in one piece, so only their times can interleave them.
+  // The earlier lines arrive task by task, so they are sorted by time to interleave them.
   const lines = [...page.lines, ...added].sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
   return { ...page, lines: lines.slice(-lines_max), received: page.received + added.length }
 }
@@ -40,7 +40,7 @@ function sourceNamer({ status, unicode }: State, subject: LogSubject): (line: Re
   return ({ serviceId, taskId }) => {
     if (subject.type === "task" || serviceId === undefined) return span("")
     const task = model.tasksOfService.get(serviceId)?.find(({ ID }) => ID === taskId)
-    // The log may be ahead of the status.
+    // A line may come from a task that the status does not have yet. It then gets the service's name.
     let name = task ? taskName(task, model) : (model.services.get(serviceId)?.Spec.Name ?? serviceId.slice(0, 12))
     if (task && task.Slot === undefined) name += `@${model.nodes.get(task.NodeID ?? "")?.Description.Hostname ?? "?"}`
     if (subject.type === "stack") name = descope(subject.id, name)
