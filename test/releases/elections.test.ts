@@ -3,6 +3,7 @@ import fc from "fast-check"
 import { Redis } from "ioredis"
 import { expect, it } from "vitest"
 import { assertElection, type ElectionSpec } from "../../sim/chaos/index.ts"
+import { keptFile } from "./kept-file.ts"
 
 interface Message {
   readonly type: "ask" | "yes" | "beat" | "late"
@@ -55,12 +56,12 @@ const election = (saves: boolean): ElectionSpec<Message> => ({
   },
 })
 
-const kept = (name: string) => JSON.parse(readFileSync(`test/releases/${name}`, "utf8"))
+const kept = (release: string, name: string) => JSON.parse(readFileSync(keptFile(release, name), "utf8"))
 
 it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"])(
   "an election's schedule of %s still finds the forgotten vote, and passes once the vote is saved",
   async (release) => {
-    const { schedule } = kept(`${release}/chaos-election.json`)
+    const { schedule } = kept(release, "chaos-election.json")
     const term = release === "0.12.0" ? 2 : 1
     await expect(assertElection(fc, election(false), { schedule })).rejects.toThrow(`both won term ${term}`)
     await assertElection(fc, election(true), { schedule })
@@ -70,7 +71,7 @@ it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.
 it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"])(
   "an election's schedule of %s with slow links, a stop and a rolling restart passes with the same counts",
   async (release) => {
-    const { schedule, saving } = kept(`${release}/chaos-election-stop.json`)
+    const { schedule, saving } = kept(release, "chaos-election-stop.json")
     expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)
   },
 )
@@ -99,7 +100,8 @@ it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"])(
   "a lease's schedules of %s still find the late reply, and pass with the same counts once it is fixed",
   async (release) => {
     const { schedule, careless, careful, storeFaults, carefulUnderStoreFaults } = kept(
-      `${release}/chaos-election-redis.json`,
+      release,
+      "chaos-election-redis.json",
     )
     await expect(assertElection(fc, lease(false), { schedule })).rejects.toThrow(careless)
     expect(await assertElection(fc, lease(true), { schedule })).toMatchObject(careful)
@@ -114,12 +116,12 @@ it.each([
   ["0.11.0", "late"],
   ["0.11.0", "vanish"],
 ])("an election's schedule of %s with the fault '%s' passes with the same counts", async (release, fault) => {
-  const { schedule, saving } = kept(`${release}/chaos-election-${fault}.json`)
+  const { schedule, saving } = kept(release, `chaos-election-${fault}.json`)
   expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)
 })
 
 it("the storms of 0.12.0 pass with the same counts, and its shrunk duel still finds the forgotten vote", async () => {
-  const { storms, schedule, forgetting } = kept("0.12.0/chaos-election-storms.json")
+  const { storms, schedule, forgetting } = kept("0.12.0", "chaos-election-storms.json")
   for (const storm of storms)
     expect(await assertElection(fc, election(true), { schedule: storm.schedule })).toMatchObject(storm.saving)
   await expect(assertElection(fc, election(false), { schedule })).rejects.toThrow(forgetting)

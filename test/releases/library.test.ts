@@ -25,10 +25,12 @@ interface KeptRun {
 }
 
 const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"]
-const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
+const schedules = releases.flatMap((release) =>
+  ["chaos-raft.json", "chaos-cluster.json"].map((name) => [release, name] as const),
+)
 
-it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {
-  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${name}`, "utf8"))
+it.each(schedules)("a kept schedule runs all its steps and passes: %s/%s", (release, name) => {
+  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(keptFile(release, name), "utf8"))
   const checks = [oneLeaderPerTerm(), noLostWrites(), linearizable(), leaderWithin("10s"), invariants()]
   const { failure, steps } = runSchedule(schedule, checks)
   expect(failure).toBeUndefined()
@@ -50,7 +52,7 @@ it.each([
   ["0.12.0", "kill-daemon"],
   ["0.12.0", "swarm"],
 ])("a kept schedule of %s with %s runs all its steps and passes", (release, name) => {
-  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${release}/chaos-${name}.json`, "utf8"))
+  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(keptFile(release, `chaos-${name}.json`), "utf8"))
   const setup = (cluster: Cluster): void => {
     expect(cluster.world.policy.orchestrator).toBe(name === "swarm" ? "swarm" : "drydock")
     cluster.deploy({ path: keptFile(release, "chaos-releases.yml") }, "shop")
