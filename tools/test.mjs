@@ -4,7 +4,7 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { join, relative } from "node:path"
 import { ensure, runNode } from "./run-built.mjs"
 import { testsOf } from "./tests-of.mjs"
 
@@ -22,12 +22,29 @@ const argumentsOf = {
 const args = process.argv.slice(2)
 
 /** Whether an argument names source. A single word, such as `raft`, stays vitest's filter on the names of files. */
-const isSource = (arg) => /^(?!(\.[\\/])?test[\\/])[\w.-]+[\\/]/.test(arg) && !arg.startsWith("-") && existsSync(arg)
+function isSource(arg) {
+  const path = relative(".", arg)
+  if (arg.startsWith("-") || !/[\\/]/.test(arg) || /^(test|\.\.)([\\/]|$)/.test(path)) return false
+  if (existsSync(path)) return true
+  return /(?<!\.test)\.tsx?$/.test(path) && refuse(`${arg}: no such file`)
+}
 
-function withTestsOfSource(arg) {
+/** Replaces a source path by its test files, and says if they are not simply its own. */
+async function withTestsOfSource(arg) {
   if (!isSource(arg)) return [arg]
-  const tests = testsOf(arg)
-  return tests.length > 0 ? tests : refuse(`no test mirrors or imports ${arg}`)
+  // Node 20 cannot import TypeScript.
+  const { runnerImport } = await import("vite")
+  const { listTestFiles, tierOf } = (await runnerImport("./test/tiers.ts")).module
+  const { chosen, folder, leftOut } = testsOf(arg, listTestFiles(), (test) => tiers.includes(tierOf(test)))
+
+  for (const tier of new Set(leftOut.map(tierOf))) {
+    const count = leftOut.filter((test) => tierOf(test) === tier).length
+    console.error(`${arg} has ${count} test ${count === 1 ? "file" : "files"} that only --tier ${tier} runs.`)
+  }
+  const within = `in the tier ${tiers.join(" or ")}`
+  if (chosen.length === 0) refuse(`no test ${within} mirrors or imports ${arg}`)
+  if (folder) console.error(`No test ${within} mirrors or imports ${arg}, so those of test/${folder} run.`)
+  return chosen
 }
 
 function refuse(message) {
@@ -87,10 +104,13 @@ const vitestArguments = [
   ...(hasReporter ? [] : usualReporters.map((name) => `--reporter=${name}`)),
   // A part need not have files of every tier.
   ...(part === "" ? [] : ["--passWithNoTests"]),
-  ...args.filter((arg) => arg !== "--record").flatMap(withTestsOfSource),
 ]
 
 ensure("packages")
+for (const [at, arg] of args.entries()) {
+  const isTestName = ["-t", "--testNamePattern"].includes(args[at - 1])
+  if (arg !== "--record") vitestArguments.push(...(isTestName ? [arg] : await withTestsOfSource(arg)))
+}
 // SQLite is compiled beside the build, and beside the tests that do not need it (test/support/sqlite.ts).
 const compiler = spawn(process.execPath, ["tools/ensure.mjs", "sqlite"], { stdio: "inherit" })
 const compiled = once(compiler, "exit")

@@ -1,16 +1,33 @@
+import { resolve } from "node:path"
 import { expect, it } from "vitest"
+import { listTestFiles, tierOf } from "../tiers.ts"
 
 const { testsOf } = await import(new URL("../../tools/tests-of.mjs", import.meta.url).href)
 
-it("the tests of a file are its mirror and those that import it", () => {
-  expect(testsOf("./rehearsal/excuses.ts")).toEqual(
-    expect.arrayContaining(["test/rehearsal/excuses.test.ts", "test/rehearsal/report.test.ts"]),
-  )
-  expect(testsOf("rehearsal/excuses.ts")).not.toContain("test/rehearsal/nginx-names.test.ts")
-})
+const isUsual = (path: string) => ["quick", "slow"].includes(tierOf(path))
+
+it.each(["./rehearsal/excuses.ts", resolve("rehearsal/excuses.ts")])(
+  "the tests of a file are its mirror and those that import it, also by an absolute path (%#)",
+  (path) => {
+    const { chosen, folder } = testsOf(path, listTestFiles())
+    expect(chosen).toEqual(expect.arrayContaining(["test/rehearsal/excuses.test.ts", "test/rehearsal/report.test.ts"]))
+    expect(chosen).not.toContain("test/rehearsal/nginx-names.test.ts")
+    expect(folder).toBeUndefined()
+  },
+)
 
 it("a path without tests of its own gets those of the nearest folder that has some", () => {
   const tests = ["test/core/ip.test.ts", "test/core-more/ip.test.ts", "test/raft/log.test.ts"]
-  expect(testsOf("core/go/", tests)).toEqual(["test/core/ip.test.ts"])
-  expect(testsOf("web/page/", tests)).toEqual([])
+  expect(testsOf("core/go/", tests)).toEqual({ chosen: ["test/core/ip.test.ts"], folder: "core", leftOut: [] })
+  expect(testsOf("web/page/", tests).chosen).toEqual([])
+})
+
+it("a file whose own tests are all in other tiers gets those of its folder, and the others are named", () => {
+  const own = "test/nodes/engine/docker/docker-engine.docker.test.ts"
+  const beside = "test/nodes/engine/docker/pulls.test.ts"
+  expect(testsOf("nodes/engine/docker/docker-engine.ts", [own, beside], isUsual)).toEqual({
+    chosen: [beside],
+    folder: "nodes/engine/docker",
+    leftOut: [own],
+  })
 })
