@@ -111,7 +111,7 @@ export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remov
   const isKnown = cause !== undefined && isDesiredRunning(task)
   const stopped = withFields(task, isKnown ? { DesiredState: state, StopCause: cause } : { DesiredState: state })
   const service = isKnown && wasOnLostNode(stopped) && isServing(task) && tx.get("services", task.ServiceID)
-  // A task on a lost node keeps its traffic as a last resort, until the loop in orchestrator/lost-tasks.ts ends that.
+  // A task on a lost node keeps its traffic, until the loop in orchestrator/lost-tasks.ts ends that.
   if (service && task.NetworksAttachments?.length && policyOf(tx).routesToLostTasks)
     tx.update("tasks", { ...stopped, LastResort: { ServiceVersion: service.SpecVersion.Index } })
   else tx.update("tasks", stopped)

@@ -13,7 +13,7 @@ const length_max = limits.serviceNameLength
 
 /**
  * Refuses each service, network, secret and config with an invalid name, at its line. If the project `isDeployed`,
- * renaming it is advised only as a last resort, because it would get new volumes.
+ * renaming it is advised only if nothing else helps, because it would get new volumes.
  */
 export function invalidNames(
   loaded: DeployableProject,

@@ -194,9 +194,7 @@ export interface HistoryOptions {
    * so a repeated deploy gives a service its whole time again.
    */
   readonly waiter?: number
-  /**
-   * Fails a service at once if it is unlikely to recover. This applies if the release had ended before the wait began.
-   */
+  /** If the release had ended before the wait began, fails a service at once that is unlikely to recover. */
   readonly failsFast?: boolean
 }
 

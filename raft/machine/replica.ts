@@ -8,7 +8,7 @@ import type { Reply } from "./protocol.ts"
 export interface SessionLimits {
   /** A session expires after this long without a command, by the leader's clock. Default: one hour. */
   readonly idle_ms: number
-  /** The most sessions. Beyond that, the session that was idle longest expires. Default: 10,000. */
+  /** The most sessions, beyond which the one that was idle longest expires. Default: 10,000. */
   readonly count_max: number
 }
 

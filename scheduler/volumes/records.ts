@@ -126,8 +126,8 @@ export function endMove(
 }
 
 /**
- * The fields to change when an attempt ends. A last pass marks the source's copy as left, so if the source stays the
- * home after all, it needs a new generation.
+ * The changes to a volume's record when an attempt to move it ends. The last pass of a move marks the source's copy as
+ * outdated, so a source that stays the volume's home needs a new generation.
  */
 export const afterAttempt = (record: VolumeRecord): Partial<VolumeRecord> =>
   record.Move?.State === "finishing" && !record.Unconfirmed ? nextGeneration(record, record.Epoch, "own") : {}

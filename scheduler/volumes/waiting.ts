@@ -17,8 +17,8 @@ import { volumeGroupOf } from "./targets.ts"
 /* Why a bound task cannot start, in the words of `docker service ps`. */
 
 /**
- * Advice on how to run more than one replica on a protected volume. For a host folder it is a constraint, because a
- * service that its file pins to a node gets no anchor.
+ * Advice on how to run more than one replica on a protected volume. If the volume only ties a service to its host
+ * folder, the advice is a constraint, because a service that its file pins to a node needs no such volume.
  */
 export function replicaAdvice(reader: Reader, record: VolumeRecord): string {
   const [folder] = hostFoldersOf(reader, [record])

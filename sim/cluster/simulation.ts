@@ -244,8 +244,8 @@ export class Simulation {
   }
 
   /**
-   * Sends a request to a manager, and lets time pass until it responds. Unless `at` names one, it asks the first that
-   * is up, preferring one that reaches a majority.
+   * Sends a request to the manager `at`, or else to the first that is up, and lets time pass until it responds. Without
+   * `at`, a manager that reaches a majority is preferred.
    */
   ask<R extends ControlRequest>(request: R, options: RequestOptions = {}): Answer<AnswerTo<R>> {
     checkOptionNames("a request", options, ["at", "within"])

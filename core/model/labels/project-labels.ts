@@ -16,8 +16,9 @@ export const earlyNamesLabel = "drydock.early-names"
 export const closedNetworkLabel = "drydock.closed-network:"
 
 /**
- * Whether this service lets nodes with a task start containers on its project's network; undefined for any other
- * network. The network itself cannot say so, because one that is deployed cannot be changed.
+ * Whether this service allows standalone containers on its project's network, on the nodes where it has a task.
+ * Undefined for any other network. The label is on the service, because a network cannot be changed once it is
+ * deployed.
  */
 export function opensNetwork({ Labels = {} }: ServiceSpec, network: NetworkCreate): boolean | undefined {
   const stack = stackNameOf(network)

@@ -32,8 +32,8 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
   // The services behind a rollback's job continue if it fails, so the rollback is not over yet.
   if (undecided.length > 0 && broken.length > 0 && broken.every(({ Name }) => isRunByRollback(tx, Name))) return record
 
-  // The release need not wait for a held service, which never starts behind a broken one. A check starts anyway, or
-  // fails.
+  // A service that waits for a broken dependency never starts, so the release fails without waiting for it. A check
+  // is different: it starts anyway, or fails.
   const mayStillFail = undecided.filter(({ Name }) => UndoFor.includes(Name))
   const isHeld = ({ Name, Kind }: Undecided): boolean =>
     Kind !== "check" && Boolean(tx.find("services", "name", Name)[0]?.Hold)

@@ -37,8 +37,8 @@ const updateConfigs: readonly [UpdateConfig | undefined, ...ReadonlyArray<Update
 ]
 
 /**
- * A spec for service number `n`, whose variant `m` chooses. The mode depends on `n` alone, because it cannot be
- * changed.
+ * A spec for the service with number `n`. The number `m` chooses a variant of that spec. The mode depends on `n` alone,
+ * because an update cannot change it.
  */
 export function specOf(n: number, m: number, networks: ReadonlyArray<string>): ServiceSpec {
   const UpdateConfig = pick(updateConfigs, m, 7)

@@ -118,7 +118,7 @@ export interface ElectionSpec<Message = unknown> {
   readonly overlap_ms?: Millis
   /** How long the checks "recovery", "failover" and "minority" wait for a steady leader. Default: 20 timeouts. */
   readonly recover_ms?: Millis
-  /** The most timers and messages within one timeout. More fail the run. Default: 10,000. */
+  /** The most timers and messages within one timeout, beyond which the run fails. Default: 10,000. */
   readonly maxEvents?: number
   /** The kinds of unrepeatable behaviour to accept. A run may then not repeat with the same seed. */
   readonly allow?: ReadonlyArray<Unrepeatable>

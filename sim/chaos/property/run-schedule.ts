@@ -24,8 +24,8 @@ export interface RunOptions extends ClusterTargetOptions {
   /** Runs once the faults have ended and the cluster has settled. It may use `exec` and `fetch`. If it throws or returns false, the run fails. */
   readonly afterRun?: ((cluster: Cluster) => unknown) | undefined
   /**
-   * The most events in one second of virtual time. More fail the run. Default: 100,000, plus 2,000 for each worker or
-   * client.
+   * The most events in one second of virtual time, beyond which the run fails. Default: 100,000, plus 2,000 for each
+   * worker or client.
    */
   readonly maxEvents?: number | undefined
   /** Replacements for the parts of a Raft group's world, with which tests plant bugs. */

@@ -178,7 +178,7 @@ export class RequestHandler {
     const overlays = (networks ?? container.Request.networks ?? []).filter(
       ({ name }) => !lifecycle.networks.some(({ Name, Id }) => Name === name || Id === name),
     )
-    // A stopped container can be taken off a network that is gone.
+    // A stopped container that leaves a network attaches to none, so it can also leave one that was removed.
     const isLeaving = networks !== undefined && networks.length < (container.Request.networks?.length ?? 0)
     if (overlays.length === 0 || (isLeaving && !isUp(container.State))) return act(now)
     return attachments.attach(container, overlays, (attached) => act(this.#engine.now(), attached))
