@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto"
 import { expect, it } from "vitest"
-import { checkResultOf } from "../../../../nodes/agent/check-result.ts"
-import { describeNews, quoteEntries } from "../../../../nodes/diagnosis/evidence.ts"
-import { quoteOf } from "../../../../nodes/diagnosis/log-lines.ts"
-import { quote } from "./quote.ts"
+import { checkResultOf } from "../../../nodes/agent/check-result.ts"
+import { describeNews, quoteEntries } from "../../../nodes/diagnosis/evidence.ts"
+import { quoteOf } from "../../../nodes/diagnosis/log-lines.ts"
+import { quote } from "./quoted-logs/quote.ts"
 
 const request = (n: number, status = 200) => `10.0.0.${n} "GET /items/${n} HTTP/1.1" ${status} ${400 + n}`
 const flood = Array.from({ length: 300 }, (_, n) => request(n, 502))

@@ -1,11 +1,11 @@
-// fixtures/failures/ has all that real programs printed before they ended: PostgreSQL 15, MariaDB 10.11, Redis 8, nginx,
+// quoted-logs/fixtures/failures/ has what real programs printed as they failed: PostgreSQL 15, MariaDB 10.11, Redis 8, nginx,
 // Caddy 2, Node 20, Python 3.11, PHP 8, Java and Go. Only the folders in which they were installed have been shortened.
 import { readdirSync, readFileSync } from "node:fs"
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { quoteOf } from "../../../../nodes/diagnosis/log-lines.ts"
+import { quoteOf } from "../../../nodes/diagnosis/log-lines.ts"
 
-const folder = new URL("./fixtures/failures/", import.meta.url)
+const folder = new URL("./quoted-logs/fixtures/failures/", import.meta.url)
 const quoted = (log: string) => quoteOf(log, { spec: {} })
 
 const reasons = {

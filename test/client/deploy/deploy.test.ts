@@ -1,11 +1,11 @@
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
-import { readProject } from "../../client/compose/read-project.ts"
-import { deploy } from "../../client/deploy/deploy.ts"
-import type { DeployEvent, DeployListener } from "../../client/deploy/events.ts"
-import { loadDeployable } from "../../client/deploy/load.ts"
-import type { DeployContext, DeployOptions } from "../../client/deploy/options.ts"
-import { Checkout, sleeper } from "./deploy/project.ts"
+import { readProject } from "../../../client/compose/read-project.ts"
+import { deploy } from "../../../client/deploy/deploy.ts"
+import type { DeployEvent, DeployListener } from "../../../client/deploy/events.ts"
+import { loadDeployable } from "../../../client/deploy/load.ts"
+import type { DeployContext, DeployOptions } from "../../../client/deploy/options.ts"
+import { Checkout, sleeper } from "./project.ts"
 
 /** Deploys without a command line. */
 class Shop extends Checkout {

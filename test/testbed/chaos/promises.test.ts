@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Promises } from "../../testbed/chaos/promises.ts"
+import { Promises } from "../../../testbed/chaos/promises.ts"
 
 it.each([
   [{ term: 5, vote: 2, lastIndex: 90 }, undefined],
