@@ -23,7 +23,7 @@ export function withProjectHint(errors: Errors, { files, workingDir: directory, 
   return withHint(errors, `this is a file for docker compose: ${advice}`)
 }
 
-/** The keys of these files that `--compat spec` would refuse too. */
+/** Which of `network_mode` and `storage_opt` these files use in a way that `--compat spec` refuses too. */
 function refusedKeys(input: ProjectInput): ReadonlyArray<string> {
   const services = Result.getOrUndefined(loadProject(input))?.project.services.values() ?? []
   return [...services].flatMap((service) =>

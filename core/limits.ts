@@ -92,8 +92,8 @@ export const limits = {
   /** The most history events per node and per service. A service's deploys and incidents count separately. */
   historyEventsPerGroup: 100,
   /**
-   * The most history events for tasks that a service's own changes stopped. There are many, and their deploy explains
-   * them.
+   * The most history events kept per service for tasks that its own changes stopped. The limit is low, because the
+   * deploy's event already explains them.
    */
   historyRolloutEvents: 30,
   /**

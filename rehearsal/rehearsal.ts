@@ -28,8 +28,8 @@ import { isJob } from "./stack/profile.ts"
 import { behavioursOf, type OpenPorts, withStandIns } from "./stack/stand-ins.ts"
 
 /**
- * Like `drydockTimeout`, for Docker Swarm. Its managers wait 30 s for a node that a new leader has not heard from, and
- * a tied vote costs another election.
+ * How long to wait for the next change on a simulated Docker Swarm. It is longer than `drydockTimeout`, because a new
+ * leader waits 30 s for a silent node, and a tied vote costs another election.
  */
 const swarmTimeout: Millis = seconds(75)
 

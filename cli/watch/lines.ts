@@ -17,7 +17,7 @@ export interface PageOptions {
 const pageEvents_max = 12
 const pageRows = 200
 
-/** The overview as text of any length, for pipes and files. */
+/** The overview as text for pipes and files, laid out for `pageRows` rows instead of the terminal's height. */
 export function page(status: ClusterStatus, { columns, depth, unicode, hint = [] }: PageOptions): string {
   const size: Size = { columns, rows: pageRows }
   const lines = ansiLines(picture(status, size, { unicode, hint, events_max: pageEvents_max }), depth)

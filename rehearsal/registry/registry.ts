@@ -49,7 +49,10 @@ export class Registry {
     this.#credentials = credentials
   }
 
-  /** The image's configuration; "missing" if the registry does not have it. Throws RegistryError for other failures. */
+  /**
+   * The image's configuration; "missing" if the registry does not have it. Throws RegistryError for a failure that can
+   * be explained to the user, such as a refused login. Network errors and invalid JSON throw other errors.
+   */
   async config({ name = "", tag, digest }: ImageReference): Promise<ImageConfig | "missing"> {
     const repository = name.slice(name.indexOf("/") + 1)
     const manifestAt = (reference: string) => this.#get(`/v2/${repository}/manifests/${reference}`, repository)

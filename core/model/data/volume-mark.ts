@@ -28,7 +28,9 @@ export type Adoption = "any" | "new" | "own"
 /** What the managers expect at a volume's home. */
 export interface ExpectedCopy {
   readonly mark: CopyMark
-  /** Which copy the home may give the mark to. Set until the home has reported that it carries the mark. */
+  /**
+   * Which copy of the volume its home node may stamp with `mark`. Cleared once that node reports a copy with this mark.
+   */
   readonly adopts?: Adoption | undefined
 }
 

@@ -4,8 +4,8 @@ import type { Work } from "../../../core/work.ts"
 import { sortedById } from "./filters.ts"
 
 /**
- * The items of a list, which are filtered, sorted and rendered while they are read. It can be read once. `undefined` is
- * not an item, but lets the reader pause while there is nothing to show yet.
+ * The items of a list. A long or costly list is filtered, sorted and rendered while it is read, so read it only once.
+ * `undefined` is not an item, but lets the reader pause while there is nothing to show yet.
  */
 export type Listing<Item> = Iterable<Item | undefined>
 

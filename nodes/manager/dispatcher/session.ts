@@ -64,7 +64,10 @@ export class Session {
   #pages: PageWriter | undefined
   /** The message in flight, or its page in flight and the further ones. */
   #unconfirmed: ReadonlyArray<AssignmentMessage> = []
-  /** Whether the next message is too large for a node without pages. It stays so until something changes. */
+  /**
+   * Whether sending has stopped, because the next message is too large and the node cannot receive it in pages. Cleared
+   * when an assignment changes, or a network change removes something.
+   */
   #isStuck = false
   /** The tasks that are too large for a node without pages, even in a message of their own. */
   readonly #withheld = new Set<string>()

@@ -9,8 +9,8 @@ import { releasesOf } from "../stacks/records.ts"
 import { hasVersionWorked, isOnTrial } from "../stacks/task-versions.ts"
 
 /**
- * Writes a node's report on a task. Late and repeated reports, and those on deleted tasks or other nodes' tasks, are
- * ignored.
+ * Writes a node's report on a task. Reports on deleted tasks or other nodes' tasks are ignored. Of a late or repeated
+ * report, only new facts about volumes are kept.
  */
 export function applyReport(tx: Transaction, nodeId: string, taskId: string, status: TaskStatus): void {
   const task = tx.get("tasks", taskId)

@@ -9,7 +9,10 @@ import type { RunVerdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
 import { StatusLine } from "./status-line.ts"
 
-/** A check did not hold. The message has what is wrong, the shrunk schedule in words, and how to see it again. */
+/**
+ * A check failed, or the runs did not test what they should. For a failed check, the message says what is wrong,
+ * describes the shrunk schedule, and says how to run it again.
+ */
 export class ChaosError<S = Schedule> extends Error {
   override readonly name = "ChaosError"
   /**
