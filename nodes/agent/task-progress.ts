@@ -105,8 +105,8 @@ export class TaskProgress {
   }
 
   /**
-   * Shows a check's result in the status. Different output with the same verdict is ignored, since every report is
-   * written to the Raft log.
+   * Shows a check's result in the status. A result is ignored unless its verdict changes or its `Gap` appears or goes,
+   * since every report is written to the Raft log.
    */
   showCheck(result: Omit<CheckResult, "Number">): void {
     const { State, Check } = this.#status

@@ -154,8 +154,8 @@ export class Tasks {
   }
 
   /**
-   * Removes the tasks that a complete set of assignments lacks. After a recovery, the managers may only have forgotten
-   * such a task, so its anonymous volumes stay, in case the recovery is undone.
+   * Removes the tasks that a complete set of assignments lacks, unless it has `keepsTasks`. After a recovery, the
+   * managers may only have forgotten such a task, so its anonymous volumes stay, in case the recovery is undone.
    */
   replaceAll({ assign, keepsTasks, restoredAt }: AssignmentMessage): void {
     if (!keepsTasks) this.#removeExcept(assign, restoredAt !== this.#restoredAt)

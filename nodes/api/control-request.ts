@@ -19,7 +19,10 @@ export const ask = <Request extends ControlRequest>(
     return error ? Effect.fail(error) : (gateway.request(request) as Effect.Effect<AnswerTo<Request>, ApiError>)
   })
 
-/** Requests a list from the cluster, and returns it as an HTTP response. Fails like `ask`. */
+/**
+ * Requests a list from the cluster, and returns it as an HTTP response. Errors: 503 if this host is not a manager, and
+ * the cluster's own errors.
+ */
 export const list = (gateway: Gateway, request: ListRequest): Effect.Effect<HttpServerResponse, ApiError> =>
   Effect.suspend(() => {
     const error = noManager(gateway.local())

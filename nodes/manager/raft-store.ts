@@ -203,7 +203,10 @@ export class RaftStore<Context, Read = Context> {
     this.#snapshotMade(now, preparing.index, preparing.data)
   }
 
-  /** Appends all entries, or none if this member is not the leader or one is too large. */
+  /**
+   * Appends all entries, or none: if this member is not the leader or is transferring leadership, an entry is too
+   * large, or too much is uncommitted.
+   */
   propose(now: Instant, entries: ReadonlyArray<Proposal<Context>>): Result.Result<void, string> {
     const proposed = this.#raft.proposeAll(
       now,

@@ -215,7 +215,7 @@ export class NetworkView {
     return found?.isMissing ? undefined : found?.addresses
   }
 
-  /** Like `resolve`, with everything that a name server needs. */
+  /** Looks up a name as `resolve` does. The result also says if the order matters, or if the name is missing. */
   resolution(networkIds: ReadonlyArray<string>, asked: string, asker: Asker): Resolution | undefined {
     const name = asked.toLowerCase().replace(/\.$/, "")
     const found = this.#firstAnswer(networkIds, name, asker)

@@ -35,7 +35,7 @@ export interface NodeRuntimeCallbacks {
 
 /**
  * The agent and the manager of a node, for as long as it belongs to a swarm. Starts and stops them as the node's
- * identity says, and stores every change of the identity first.
+ * identity says, and stores a new identity before it starts them with it.
  */
 export class NodeRuntime {
   readonly shipping: NodeShipping

@@ -106,7 +106,10 @@ export class NodeStorage {
     else done()
   }
 
-  /** Like `whenLoaded`, but also waits for the identity. `isDurable` is false if the disk has refused it. */
+  /**
+   * Calls back once the identity is written, and all loads and wipes of the member's storage have finished. `isDurable`
+   * is false if the disk has refused the identity.
+   */
   whenStored(done: (isDurable: boolean) => void): void {
     const { identity } = this.#platform
     const written = (isDurable: boolean): void => this.whenLoaded(() => done(isDurable))

@@ -12,8 +12,8 @@ const idle_ms = seconds(20)
 const wait_ms_max = minutes(5)
 
 /**
- * Calls `timedOut` when a node that is starting has stopped making progress. A slow host or disk is no reason to report
- * a failure. Returns a function that cancels the timeout.
+ * Calls `timedOut` when a node that is starting has stopped making progress, or after `wait_ms_max` at the latest.
+ * Until then, a slow host or disk is no reason to report a failure. Returns a function that cancels the timeout.
  */
 export function startReadyTimeout(platform: Platform, runtime: NodeRuntime, timedOut: () => void): () => void {
   const startedAt = platform.now()

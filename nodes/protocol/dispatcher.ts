@@ -73,7 +73,7 @@ export type AgentMessage =
       readonly session: string
       /** Why the node's engine does not answer; absent while it does. */
       readonly engineError?: string
-      /** All that the node knows to be broken. Managers before 0.5.0 ignore it. */
+      /** What the node knows to be broken, up to `nodeProblems_max` problems. Managers before 0.5.0 ignore it. */
       readonly problems?: ReadonlyArray<NodeProblem>
       /**
        * The IDs of nodes that are down, but whose hosts respond to this node's probes. Managers before 0.12.0 ignore

@@ -1,7 +1,10 @@
 import type { Task, TaskState } from "../../core/model/task.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 
-/** The final states that only an agent reports. The agent needs no further updates about a task in such a state. */
+/**
+ * The final states that an agent reports. Managers also set them for tasks that no agent runs, such as a skipped job's.
+ * The agent needs no further updates about a task in such a state.
+ */
 const endedByAgent: ReadonlySet<TaskState> = new Set(["complete", "shutdown", "failed"])
 
 export const isEndedByAgent = (state: TaskState): boolean => endedByAgent.has(state)

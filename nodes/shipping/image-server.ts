@@ -56,7 +56,10 @@ export class ImageServer {
     this.#answer(this.#status(query), done)
   }
 
-  /** Stores a gzipped chunk of an announced image. Errors: 400 for a wrong hash, 404, 507 for a full disk. */
+  /**
+   * Stores a gzipped chunk of an announced image. Errors: 400 for a wrong hash, 404 for a chunk that was not announced,
+   * 507 if it cannot be written, as on a full disk.
+   */
   put(image: string, hash: string, packed: Uint8Array, done: Done<null>): void {
     this.#answer(this.#put(image, hash, packed), done)
   }

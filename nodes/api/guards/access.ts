@@ -2,8 +2,9 @@ import { type ApiError, apiError } from "../../../core/errors.ts"
 import { parseAddress } from "../../../core/ip.ts"
 
 /**
- * Refuses requests from web pages. The API has no authentication and listens on loopback, so a page in the host's
- * browser must reach it neither directly (it sends an Origin) nor by DNS rebinding (it sends a foreign Host).
+ * Refuses requests from web pages. Without TLS the API has no authentication, and it usually listens on loopback. So a
+ * page in the host's browser must reach it neither directly (it sends an Origin) nor by DNS rebinding (it sends a
+ * foreign Host).
  */
 export function accessError(
   headers: Readonly<Record<string, string | undefined>>,

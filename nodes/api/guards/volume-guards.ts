@@ -49,7 +49,10 @@ function reasonToKeep({ volumeOrders }: NodeOrders, { name, mark }: UnusedVolume
   return wasHome ? "it is protected, and no manager has said that it is unused" : undefined
 }
 
-/** Fails if a new container would get an old or empty volume in place of data that is on another node. */
+/**
+ * Fails if a new container would get an old or empty volume in place of data that is on another node, unless its label
+ * asks for per-node volumes.
+ */
 export const checkMountedVolumes = Effect.fnUntraced(function* (
   gateway: Gateway,
   body: unknown,

@@ -157,7 +157,10 @@ export const removeStale = (path: string): Effect.Effect<void, ListenError> =>
     })
   })
 
-/** Gives the socket the same permissions as the engine's: its owner, and the group docker if it exists. */
+/**
+ * Gives the socket the same permissions as the engine's: its owner, and the group docker if that exists and the daemon
+ * is root.
+ */
 const restrictAccess = (path: string): Effect.Effect<void, ListenError> =>
   Effect.try({
     try: () => {

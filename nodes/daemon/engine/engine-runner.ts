@@ -61,8 +61,8 @@ export interface EngineRunner {
    */
   readonly holdNetwork?: (network: Network) => Effect.Effect<NetworkLease, ApiError>
   /**
-   * Like `holdNetwork`, but with an address from the cluster. Returns undefined if the cluster's networks do not span
-   * hosts, or none has this name. Absent if the engine never supports that.
+   * Holds a network for a container as `holdNetwork` does, and gets it an address from the cluster. Returns undefined
+   * if the cluster's networks do not span hosts, or none has this name. Absent if the engine never supports that.
    */
   readonly attach?: (asked: Omit<AttachmentRequest, "id">) => Effect.Effect<NetworkLease | undefined, ApiError>
   /** Gives a standalone container its addresses before it starts. Call the result after the start. */

@@ -14,8 +14,8 @@ import { readPrivateFile, writePrivateFile } from "./private-file.ts"
 export class DataDirError extends Schema.TaggedError<DataDirError>()("DataDirError", { message: Schema.String }) {}
 
 /**
- * Format of the whole folder, in `version.json`. It increases with the format of any file in it, so that an earlier
- * release refuses the folder before it has touched anything.
+ * Format of the whole folder, in `version.json`. An earlier release refuses a folder with a later format before it has
+ * touched anything. The manager's store and the chunk folder are versioned separately.
  */
 const format = 1
 const Version = Schema.Struct({ format: Schema.Number, release: Schema.String })

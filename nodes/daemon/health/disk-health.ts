@@ -28,7 +28,8 @@ interface Pending {
 }
 
 /**
- * Judges the disk of the data directory by the writes to it. Writes during which the process stood still are ignored.
+ * Judges the disk of the data directory by the writes to it. A slow write is not held against the disk if the process
+ * stood still for most of it.
  */
 export class DiskHealth {
   readonly #now: () => Instant

@@ -10,8 +10,8 @@ const interval_ms = 5_000
 
 /**
  * The addresses that a node should have now. Undefined if the host has lost the node's address and has no clear
- * replacement. `preferred` chooses among several. Only the same interface counts: a node whose VPN is down must not
- * move to its public address.
+ * replacement. An address that was never seen on an interface stays. `preferred` chooses among several. Only the same
+ * interface counts: a node whose VPN is down must not move to its public address.
  */
 export function currentAddresses(
   own: OwnAddresses,

@@ -36,7 +36,10 @@ const noKeys: ChunkKeys = { dataKey: () => undefined, hasAutolock: () => false }
 
 const sealedFor = (hash: string): string => `drydock chunk ${hash}`
 
-/** Chunks as files that are named by their hashes. All I/O is off the main thread, which has heartbeats to send. */
+/**
+ * Chunks as files that are named by their hashes. They are read and written off the main thread, which has heartbeats
+ * to send.
+ */
 export class ChunkFolder {
   readonly #path: string
   /** The prefix of this process's temporary files. Temporary files with another prefix are left from a crash. */

@@ -77,7 +77,8 @@ const bytes_max = 64 * 1024 * 1024
 /**
  * Sends a request of the Docker Engine API and reads the response.
  *
- * Rejects with StatusError for a status of 400 and more, else with Node's own error: the engine could not be reached, or the connection broke.
+ * Rejects with StatusError for a status of 400 and more, and with a plain Error if the response is too large. It
+ * rejects with Node's own error if the engine could not be reached, or the connection broke.
  *
  * @example
  * const { body } = await send({ socketPath: "/var/run/docker.sock" }, { path: "/containers/json", query: { all: true } })
@@ -99,7 +100,8 @@ export async function open(address: Address, request: ApiRequest): Promise<Incom
 }
 
 /**
- * Switches from HTTP to a stream in both directions, as attach and exec start do. Rejects as `send` does.
+ * Switches from HTTP to a stream in both directions, as attach and exec start do. Rejects as `send` does, and also if
+ * the engine does not upgrade the connection.
  *
  * @example const socket = await hijack(address, { method: "POST", path: `/exec/${id}/start`, body: { Tty: false } })
  */

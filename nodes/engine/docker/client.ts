@@ -5,7 +5,7 @@ import type * as Scope from "effect/Scope"
 import { type ApiRequest, open, send, type UnixAddress } from "../client/client.ts"
 import { type EngineError, engineError } from "./error.ts"
 
-/** How long a command waits for an engine that does not respond, before it fails. */
+/** How long `call` retries an engine that cannot be reached. A request that hangs has no timeout here. */
 const timeout = "30 seconds"
 const pauses = Schedule.exponential("50 millis", 1.5).pipe(
   Schedule.modifyDelay(({ duration }) => Effect.succeed(Duration.min(duration, Duration.seconds(1)))),
@@ -26,7 +26,10 @@ export class DockerClient {
     return this.#answers
   }
 
-  /** Sends a request, and repeats it while the engine cannot be reached. Use it only for what may be done twice. */
+  /**
+   * Sends a request, and repeats it for up to 30 s while the engine cannot be reached. Use it only for what may be done
+   * twice.
+   */
   call<A = unknown>(request: ApiRequest): Effect.Effect<A, EngineError> {
     return this.callOnce<A>(request).pipe(Effect.retry({ while: (error) => error.isUnreachable, schedule: pauses }))
   }

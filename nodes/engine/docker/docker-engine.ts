@@ -30,7 +30,7 @@ export interface DockerEngineOptions {
   readonly taskSocket?: string | undefined
   /** The daemon's API sockets for operators. A task that mounts one of them gets `taskSocket` instead. */
   readonly operatorSockets?: ReadonlyArray<string> | undefined
-  /** The node's ID. Only containers with this node's label are seen. */
+  /** The node's ID. Only containers with this node's label count as its tasks. */
   readonly nodeId: string
   /** Which daemon this is, among those that share the engine: see daemonLabel. */
   readonly daemon: string

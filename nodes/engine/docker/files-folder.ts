@@ -11,8 +11,8 @@ const run = promisify(execFile)
 const folderInDataDir = (dataDir: string): string => resolve(dataDir, "files")
 
 /**
- * Where a daemon keeps the secrets and configs of its tasks. It is outside the data directory, so that no backup
- * contains them. Only root can write to /run.
+ * Where a daemon keeps the secrets and configs of its tasks. For root it is in /run, so that no backup of the data
+ * directory contains them. Other users cannot write there, so their folder is in the data directory.
  */
 export function taskFilesFolder(dataDir: string): string {
   if (process.getuid?.() !== 0) return folderInDataDir(dataDir)

@@ -122,7 +122,7 @@ export class TaskFiles {
     })
   }
 
-  /** Mounts the tmpfs. Where that fails, the files are written all the same, readable only by root. */
+  /** Mounts the tmpfs. Where that fails, the files are written all the same, readable only by the daemon's user. */
   #mount(): Promise<void> {
     this.#mounting ??= mountTmpfs(this.#folder)
       .catch((error: unknown) => {

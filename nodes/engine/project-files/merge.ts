@@ -35,8 +35,8 @@ export function* readRelease(files: VolumeFiles, source: string): Work<Manifest[
 }
 
 /**
- * Like `applyRelease`, for a source that was read before and is not needed afterwards. A new copy takes over the
- * source's files.
+ * Applies a release to a copy as `applyRelease` does, from a source that was read before and is not needed afterwards.
+ * A new copy takes over the source's files.
  */
 export function* takeRelease(
   files: VolumeFiles,

@@ -41,7 +41,10 @@ export function makeRoom(files: VolumeFiles, path: string): void {
  */
 const moved_bytes_max = 64 * 2 ** 20
 
-/** An archive of what is set aside, for the volume's next node. */
+/**
+ * An archive of what is set aside, for the volume's next node. Special files, and files beyond `moved_bytes_max`, are
+ * left out.
+ */
 export function packAside(files: VolumeFiles, volume: string): Buffer {
   const entries: Array<ArchiveEntry> = []
   let room = moved_bytes_max

@@ -49,6 +49,7 @@ export class Target {
 
   /**
    * Writes an entry atomically: readers see the old entry or the new one, and so does the next attempt after a crash.
+   * The exception is a copy of one file, which is written in place because it has to keep its inode.
    */
   put(name: string, type: FileFacts["type"], content: Uint8Array, attributes: Attributes): void {
     const files = this.#files

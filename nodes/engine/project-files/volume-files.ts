@@ -11,7 +11,8 @@ export interface FileFacts extends Attributes {
 
 /**
  * An engine's folder of volumes, real or simulated. A volume's files are in NAME/_data, and what is beside them is
- * hidden from containers. Paths are bytes, as latin1. No function follows a link, not even in the middle of a path.
+ * hidden from containers. Paths are bytes, as latin1. No function follows a link, not even in the middle of a path,
+ * except `replace`, which is only for the hidden files.
  */
 export interface VolumeFiles {
   stat(path: string): FileFacts | undefined

@@ -123,7 +123,7 @@ export function* executeRequest<O extends Op>(
   return "next" in result ? yield* result : result
 }
 
-/** Like `executeRequest`, but in one step. */
+/** Executes a client's request as `executeRequest` does, but in one step. */
 export const handleRequest = <O extends Op>(
   context: ControlContext,
   request: Requests[O] & { readonly op: O },

@@ -115,8 +115,8 @@ export function unheldImageError(
 }
 
 /**
- * Refuses a demotion that would delete a copy of an image that is still needed. An unreachable manager can always be
- * demoted.
+ * Refuses a demotion that would delete a copy of an image that is still needed. This does not apply to an unreachable
+ * manager.
  */
 export function lastHolderError({ tx, managers }: ControlContext, node: Node, spec: NodeSpec): ApiError | undefined {
   if (node.Spec.Role !== "manager" || spec.Role === "manager" || !managers.reachable.has(node.ID)) return undefined

@@ -14,7 +14,10 @@ import type { RootKeys } from "../../transport/ca/root-ca.ts"
 /** Filters of the Engine API: values by key. Values of one key are alternatives, except that all labels must match. */
 export type Filters = Readonly<Record<string, ReadonlyArray<string>>>
 
-/** A client's request to the leader, through any manager. `name` is a full ID, an exact name or a unique ID prefix. */
+/**
+ * A client's request to the leader, through any manager. The `name` of a node, service, task, network, secret or config
+ * is a full ID, an exact name or a unique ID prefix.
+ */
 export type ControlRequest =
   | { readonly op: "node.list"; readonly filters: Filters }
   | { readonly op: "node.inspect"; readonly name: string }

@@ -130,7 +130,7 @@ const byteLength = (base64: string): number => {
 
 export const onlyLabels = rpcError("InvalidArgument", "only updates to Labels are allowed")
 
-/** Whether an update leaves all but the labels as it was. Absent or equal data is no change. */
+/** Whether an update leaves the name and the data as they were. Absent or empty data is no change. */
 const changesOnlyLabels = (before: DataSpec, after: DataSpec): boolean =>
   before.Name === after.Name && (after.Data === undefined || after.Data === "" || after.Data === before.Data)
 

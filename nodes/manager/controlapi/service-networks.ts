@@ -8,7 +8,7 @@ import { resolve } from "./resolve.ts"
 
 /**
  * The spec with network IDs in place of names. `Networks` of the service spec is deprecated and only used if the task
- * template has none. Errors: 500 `network x not found`, 400 for the ingress network.
+ * template has none. Errors: 500 `network x not found`, 400 for an ambiguous name or the ingress network.
  */
 export function withNetworkIds(reader: Reader, spec: ServiceSpec): Answer<ServiceSpec> {
   const inTask = spec.TaskTemplate.Networks ?? []

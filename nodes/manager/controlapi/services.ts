@@ -294,7 +294,10 @@ const jobStatus = (context: ControlContext, iteration: number): JobStatus => ({
   LastExecution: toRfc3339(context.now),
 })
 
-/** Starts a job's next iteration. Every update of a job runs it again, unless it runs once for each release. */
+/**
+ * Starts a job's next iteration. An update runs a job again, except in the cases of `keepsRun`, such as a job with
+ * triggers or one that runs once for each release.
+ */
 function withNextIteration(context: ControlContext, before: Service, after: Service): Service {
   if (!after.JobStatus || keepsRun(context.tx, before, after)) return after
   return { ...after, JobStatus: jobStatus(context, after.JobStatus.JobIteration.Index + 1) }

@@ -18,7 +18,10 @@ import type { Assignment, ConfigFile, SecretFile } from "../../protocol/dispatch
 import { assignedRevision, isEndedByAgent, tasksDigest } from "../../protocol/task-digest.ts"
 import { hasVersionWorked } from "../stacks/task-versions.ts"
 
-/** A task with everything that its node needs to run it. Undefined for a task that is not assigned. */
+/**
+ * A task with everything that its node needs to run it. Undefined for a task that is not assigned, or whose spec is
+ * missing.
+ */
 export function assignmentOf(store: Reader, task: Task): Assignment | undefined {
   if (!isAssigned(task)) return undefined
   const record = specRecordOf(store, task)

@@ -13,7 +13,7 @@ export function desiredNodeOf(store: Reader, nodeId: string): DesiredNode {
   return { role: node === undefined ? "worker" : roleOf(node), ...rootOf(store) }
 }
 
-/** Whether two versions of the cluster require the same root certificate. */
+/** Whether two versions of the cluster require the same root certificate, and agree on whether it is being rotated. */
 export function sameRoot(before: Cluster | undefined, after: Cluster | undefined): boolean {
   const a = desiredRoot(before)
   const b = desiredRoot(after)

@@ -44,7 +44,7 @@ export class PendingUpdates {
     return registrations.size + batches.size + attachments.size + leaving.size + stopping.size + withdrawals.size > 0
   }
 
-  /** Adds a task's status. It replaces an earlier report on that task only if it shows progress. */
+  /** Adds a task's status. It replaces the same node's earlier report on that task only if it shows progress. */
   addReport(taskId: string, nodeId: string, status: TaskStatus): void {
     const before = this.reports.get(taskId)
     if (before !== undefined && before.nodeId === nodeId && !isProgress(before.status, status)) return

@@ -11,8 +11,8 @@ type Report = Pick<NodeStatus, "Problems" | "Answering" | "Disk" | "Unsent" | "I
 const cloneReport_ms = minutes(10)
 
 /**
- * Writes the nodes' reports of problems where they differ from the store's. Every heartbeat lists all problems that its
- * node knows of.
+ * Writes the nodes' reports of problems where they differ from the store's. Every heartbeat lists the problems that its
+ * node knows of, up to `nodeProblems_max`.
  */
 export class ProblemReports {
   readonly #news = new Map<string, Report>()

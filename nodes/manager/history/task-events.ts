@@ -26,7 +26,8 @@ export function hostnameOf(reader: Reader, nodeId: string | undefined): string |
 
 /**
  * An event for each task that a cycle has stopped, with its replacement, and for each that it created because of an
- * incident. The tasks that a revision adds have none: the deploy's own event stands for them.
+ * incident. The events are limited per service and per cycle. The tasks that a revision adds have none: the deploy's
+ * own event stands for them.
  */
 export function* taskEvents(tx: Transaction): Work<ReadonlyArray<TaskEvent>> {
   const news: Array<SlotNews> = []

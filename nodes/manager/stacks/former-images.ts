@@ -22,7 +22,7 @@ const remembered_max = 100
 export const formerImagesOf = (reader: Reader, stack: string): ReadonlyArray<FormerImage> =>
   clusterOf(reader)?.FormerImages?.filter(({ Stack }) => Stack === stack) ?? []
 
-/** Records the image of a service that is being removed. */
+/** Records the image of a project's service that is being removed, if the service has data and the image a digest. */
 export function noteFormerImage(tx: Transaction, spec: ServiceSpec): void {
   const cluster = clusterOf(tx)
   const Stack = stackNameOf(spec)

@@ -10,7 +10,10 @@ import { haveSameEntries } from "./plan-files.ts"
 import type { ClusterState } from "./state.ts"
 import { type Remarks, refusalOf, type Step } from "./steps.ts"
 
-/** Plans the creation of the missing networks. An existing network gets no step, because no engine can change it. */
+/**
+ * Plans the creation of the missing networks. A network that the stack has already gets no step, because no engine can
+ * change it.
+ */
 export function planNetworks(wanted: WantedStack, state: ClusterState, remarks: Remarks): ReadonlyArray<Step> {
   for (const name of wanted.ExternalNetworks) {
     if (state.networks.some(({ Name, Id }) => Name === name || Id === name)) continue

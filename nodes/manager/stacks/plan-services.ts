@@ -22,7 +22,7 @@ import { conversionError, modeChange, serviceNameTaken, serviceSpecError } from 
 import type { ClusterState, PresentService } from "./state.ts"
 import { type Remarks, refusalOf, type ServiceStep } from "./steps.ts"
 
-/** One step for each wanted service. */
+/** One step for each wanted service. A service whose references cannot be resolved gets only a refusal. */
 export function* planServices(
   wanted: WantedStack,
   state: ClusterState,

@@ -274,7 +274,8 @@ function conflicts(
 }
 
 /**
- * The services that the request is about, among the stack's `specs`. They include its checks, unless it skips those.
+ * The services that the request is about, among the stack's `specs`. They include its checks, unless it skips those,
+ * but no jobs with triggers.
  */
 function* releasedServices(
   reader: Reader,

@@ -81,7 +81,10 @@ export function describeRun(name: string, run: JobRun): string {
   }
 }
 
-/** What a later rollback will do with a service, for a deploy's plan. Undefined if it has no label and no output. */
+/**
+ * What a later rollback will do with a service, for a deploy's plan. Undefined if there is nothing to note, as for a
+ * job without the label `drydock.rollback` and without output.
+ */
 export function forecastFor(spec: ServiceSpec, { services, isWritten }: JobFacts): string | undefined {
   const choice = rollbackChoiceOf(spec)
   if (!isJobMode(modeOf(spec))) {

@@ -38,7 +38,8 @@ const rowsPerBatch = 250
  * A manager's SQLite database: Raft's state, log and snapshot, and the cluster's objects as tables. Changes of applied
  * entries are written in the transaction of the next save, so they need no flush of their own. After a crash the tables
  * may be behind the log, never ahead of it, and are updated from it. After another manager's snapshot, renew() replaces
- * them in portions. Every method throws StorageError when the disk fails.
+ * them in portions. A save throws StorageError when the disk fails. The constructor and mend() may also throw SQLite's
+ * own error.
  */
 export class ManagerStorage {
   readonly #log: SqliteLogStorage

@@ -83,7 +83,10 @@ export class FailureDetector {
     return (peers.get(nodeId) ?? []).some((address) => this.#misses({ nodeId, address }) === 0)
   }
 
-  /** The probes for one node. Its addresses take turns until one misses a probe, and then all are probed. */
+  /**
+   * The probes for one node. The addresses that have answered before take turns until one misses a probe, and then all
+   * of them are probed. Of the other addresses, one is probed each time.
+   */
   #probes(nodeId: string, addresses: ReadonlyArray<string>): ReadonlyArray<Probe> {
     const visit = this.#visits.get(nodeId) ?? 0
     this.#visits.set(nodeId, visit + 1)
@@ -103,9 +106,9 @@ export class FailureDetector {
 const key = ({ nodeId, address }: Probe): string => `${nodeId} ${address}`
 
 /**
- * Probes the other nodes every second, over the networks that carry what containers send. So a lost node gets no new
- * connections sooner than the managers can know of it, and also while there is no leader. `report` is called every
- * second with the nodes that do not answer.
+ * Probes up to `nodes_max` other nodes every second, over the networks that carry what containers send. So a lost node
+ * gets no new connections sooner than the managers can know of it, and also while there is no leader. `report` is
+ * called every second with the nodes that do not answer.
  */
 export const detectFailures = (
   detector: FailureDetector,

@@ -32,7 +32,7 @@ export class Standby {
     return this.#lock.withPermit(Effect.retry(this.#write, { times: 1 }))
   }
 
-  /** Like `update`, but also restores the table if another program has removed it. */
+  /** Brings the table up to date, and also restores it if another program has removed it. */
   get repair(): Effect.Effect<void, HostNetworkError> {
     if (!this.#written?.length) return this.update
     const look = this.#kernel.change({ program: "nft", lines: [`list chain ${standbyTable} refuse`] })

@@ -95,7 +95,10 @@ export function localOverlays(
   })
 }
 
-/** The desired kernel state of this host. It depends only on the node's current view, not on earlier changes. */
+/**
+ * The desired kernel state of this host. It is computed from the present state of the view and the host, not from their
+ * changes.
+ */
 export function wantedHost(uses: HostUses, have: HostState): WantedHost {
   const { view, nodeId, tunnel, bridges, unused, routes } = uses
   const used = view.networks.filter((id) => !unused.has(id))

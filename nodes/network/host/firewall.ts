@@ -1,6 +1,7 @@
 /**
  * Lets traffic of these bridges through the engine's firewall, which forwards only for its own. The rules go at the end
- * of DOCKER-USER, after the operator's. If packets do not reach that chain, as after a flush, they go into FORWARD.
+ * of DOCKER-USER, after the operator's. If packets do not reach that chain, as after a flush, they go into FORWARD,
+ * unless that is empty and drops nothing.
  */
 export function passageChanges(shown: ReadonlyArray<string>, passable: ReadonlySet<string>): ReadonlyArray<string> {
   const isUsed = shown.includes("-A FORWARD -j DOCKER-USER")

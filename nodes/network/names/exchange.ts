@@ -80,7 +80,7 @@ const askStream: Ask = ({ host, port }, message, hear, failed) => {
 
 const status_ms = 2_000
 
-/** Whether a DNS server responds at this address, even with a refusal. */
+/** Whether a DNS server responds at this address. The response codes REFUSED and SERVFAIL count as no response. */
 export const isNameServer = async (host: string, port = 53): Promise<boolean> => {
   // A request for its status (RFC 1035, 4.1.1), which has no question. Servers respond that they do not support it.
   const message = Buffer.alloc(12)

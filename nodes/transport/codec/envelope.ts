@@ -10,7 +10,7 @@ import { kindOf, kinds } from "./kinds.ts"
 
 /**
  * Encodes an envelope: tag of its kind; 1 if the rest is deflated, else 0; then, for `raft`, the sender's member ID (a
- * double) and the message in Raft's codec, otherwise JSON.
+ * double) and the message in Raft's codec, for `fetched` the binary form of fetch.ts, and otherwise JSON.
  */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
   if (envelope.kind === "raft" && envelope.message.type === "append") return encodeAppend(envelope)
@@ -50,7 +50,10 @@ function encodeWhole(envelope: Envelope): Uint8Array {
 export const decodeEnvelope = (bytes: Uint8Array, bytes_max: number): Envelope | undefined =>
   readEnvelope(bytes, bytes_max).envelope
 
-/** Like decodeEnvelope(), with the number of bytes that were processed, inflated. */
+/**
+ * Decodes an envelope as decodeEnvelope() does, and also returns the number of bytes that were processed, after
+ * inflating.
+ */
 export function readEnvelope(
   bytes: Uint8Array,
   bytes_max: number,

@@ -23,7 +23,10 @@ export const Line = (length_max: number) => Schema.String.check(Schema.isMaxLeng
 
 const line = /^[^\p{Cc}\ud800-\udfff]*$/u
 
-/** Like `list(Line(…))`, but several times faster. After an election, every node sends the IDs of all its tasks. */
+/**
+ * The schema of a list of lines. It is several times faster than `list(Line(…))`. After an election, every node sends
+ * the IDs of all its tasks.
+ */
 export const Lines = (length_max: number, count_max: number) =>
   Schema.declare(
     (input: unknown): input is ReadonlyArray<string> =>

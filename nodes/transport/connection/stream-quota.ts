@@ -4,7 +4,7 @@ import type { StreamHeader } from "../links/links.ts"
 /** The type of a stream that carries a client of a published port. */
 export const visitorType = "ingress"
 
-/** A link cannot take another stream. The message names the limit. */
+/** A link cannot take another stream, or the stream's header is too large. The message names the limit. */
 export class StreamLimitError extends Error {}
 
 /**

@@ -18,8 +18,8 @@ export type StreamHeader = Readonly<Record<string, unknown>>
  */
 export interface Links {
   /**
-   * Sends an envelope, also to this node itself. Returns false if it was dropped (no link and no address, or a full
-   * queue). True does not mean that it arrives.
+   * Sends an envelope, also to this node itself. Returns false if it was dropped: there is no link and none is being
+   * dialled, the queue is full, or the peer would refuse or not understand it. True does not mean that it arrives.
    */
   send(to: string, envelope: Envelope): boolean
   /** Sets a node's address ("ip:port"). The first message dials it; then the link is kept up. */

@@ -182,8 +182,8 @@ function renamed(body: Json, leases: ReadonlyMap<string, NetworkLease>): Json {
 }
 
 /**
- * Returns a lease on the cluster network with this name. Undefined if there is none, so that the engine resolves the
- * name.
+ * Returns a lease on the cluster network with this name. Undefined if there is none, or if a local network has exactly
+ * this name. The engine then resolves the name.
  */
 const leaseOf = (
   options: AttachOptions,
