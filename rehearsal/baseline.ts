@@ -49,7 +49,7 @@ export interface Baseline<Earlier> {
 
 /**
  * Loads a baseline: a JSON report, an older stack file, or the same files at a git revision. Undefined if the revision
- * has no such stack, so that everything is new.
+ * has no deployable version of the stack, so that everything is new.
  */
 export async function baselineOf<Earlier>(
   caller: Pick<Caller, "err"> & ReadObserver,

@@ -122,7 +122,7 @@ export class Expectations {
 
   /**
    * The value of an expectation's figure, now or over the measured period. With `always`, the value for replicas is the
-   * first count in the period that missed the expectation.
+   * first count in the period that missed the expectation, if any did.
    */
   #actual(
     expectation: Expectation,

@@ -28,8 +28,8 @@ import { isJob } from "./stack/profile.ts"
 import { behavioursOf, type OpenPorts, withStandIns } from "./stack/stand-ins.ts"
 
 /**
- * Like `drydockTimeout`, for Docker Swarm. Its managers wait 30 s for a node that a new leader has not heard from, and
- * a tied vote costs another election.
+ * How long to wait for a change in a simulated Docker Swarm. Its managers wait 30 s for a node that a new leader has
+ * not heard from, and a tied vote costs another election.
  */
 const swarmTimeout: Millis = seconds(75)
 

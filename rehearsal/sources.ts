@@ -49,8 +49,8 @@ export function readSources(paths: ReadonlyArray<string>, readFile: ReadFile = r
 }
 
 /**
- * The swarm that a rehearsal's file wants a copy of: a docker context or a file. Throws StackError for an address,
- * because a stranger's file must not choose which servers this host contacts.
+ * The swarm that a rehearsal's file wants a copy of: a docker context or a file. Throws StackError for anything else: a
+ * stranger's file must not choose which servers this host contacts.
  */
 export function swarmNamedIn({ said }: Sources): string | undefined {
   const { path = "", settings: { like } = {} } = said.findLast(({ settings }) => settings.like) ?? {}

@@ -68,7 +68,7 @@ export async function openProject(
   }
 }
 
-/** Like `openProject`, for commands that need no file. A project that is only named is read from its containers. */
+/** Opens the project for a command that needs no file. A project that is only named is read from its containers. */
 export async function openNamed(
   cli: Cli,
   flags: ProjectFlags,
@@ -92,8 +92,8 @@ export async function openNamed(
 }
 
 /**
- * Like `openNamed`, for a command that works only on the engine's own containers. Throws CliError if the project is
- * deployed.
+ * Opens the project, as `openNamed` does, for a command that works only on the engine's own containers. Throws CliError
+ * if the project is deployed.
  */
 export async function openOnEngine(
   cli: Cli,

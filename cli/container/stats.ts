@@ -41,7 +41,7 @@ export const engineStats = command({
     })),
 })
 
-/** Measures all containers of the engine, except those with the given IDs. */
+/** Measures the engine's running containers, or with --all every one, except those with the given IDs. */
 export async function measureContainers(
   cli: Cli,
   flags: StatsFlags,

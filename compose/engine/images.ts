@@ -14,7 +14,7 @@ export interface LocalImage {
   readonly manifests?: ReadonlyArray<Pick<LocalImage, "id" | "platform">>
 }
 
-/** All images that a project's containers are made from or mount. */
+/** The images that a project's services run or mount as volumes. */
 export const imageReferences = (project: EngineProject): ReadonlySet<string> =>
   new Set([...project.services].flatMap(([key, service]) => [imageOf(project, key), ...mountSources(service, "image")]))
 

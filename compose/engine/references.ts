@@ -53,7 +53,10 @@ export function withContainerIds(service: Service, containersOf: ContainersOf): 
   return { ...service, ...Object.fromEntries(modes), ...(volumes_from && { volumes_from }) }
 }
 
-/** Like `withContainerIds`, in the form that docker compose hashes, which drops the `:ro` of `volumes_from`. */
+/**
+ * The service as docker compose hashes it: with container IDs for the services that it refers to, and without the `:ro`
+ * of `volumes_from`.
+ */
 export function asHashed(service: Service, containersOf: ContainersOf): Service {
   const resolved = withContainerIds(service, containersOf)
   return resolved.volumes_from ? { ...resolved, volumes_from: resolved.volumes_from.map(nameIn) } : resolved

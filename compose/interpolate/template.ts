@@ -8,8 +8,8 @@ const expression = `${name}(?::?[-?][^}]*)?`
 /** Matches a variable. Operators work without braces too: `$A-rest` reaches to the next `}` or to the end. */
 const pattern = new RegExp(`\\$(?:(\\$)|(${expression})|\\{(${expression})\\}|())`, "g")
 /**
- * Like `pattern`, for the text after the last closing brace. There `pattern` would search for a closing brace again at
- * each opening one.
+ * Matches `$$`, `$NAME` or a lone `$` in the text after the last closing brace. There `pattern` would search for a
+ * closing brace again at each opening one.
  */
 const withoutBraces = new RegExp(`\\$(?:(\\$)|(${expression}))?`, "g")
 

@@ -49,7 +49,9 @@ export function rewrite<T>(
   return changed.kind === "sequence" ? { ...changed, items: changed.items.map((item) => within(item, "[]")) } : changed
 }
 
-/** Like `rulesOf`, but collects on first use, because a command needs few attributes and should start fast. */
+/**
+ * Returns a function that calls `rulesOf` on first use, because a command needs few attributes and should start fast.
+ */
 export function lazyRulesOf<T>(...given: Parameters<typeof rulesOf<T>>): () => Rules<T> | undefined {
   let rules: Rules<T> | undefined
   return () => (rules ??= rulesOf(...given))

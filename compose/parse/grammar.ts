@@ -290,7 +290,7 @@ const parseDocument = (state: State, isFirst: boolean): YamlNode | undefined => 
   return parseNode(state, "block")
 }
 
-/** Parses the documents of a text lazily. Text after the last requested document is never read. */
+/** Parses the documents of a text lazily. A document is not parsed until it is requested. */
 export function* documentsOf(text: string): Generator<YamlNode, void, undefined> {
   const state: State = { scanner: new Scanner(text), anchors: new Map(), handles: new Map() }
   for (let isFirst = true; ; isFirst = false) {

@@ -271,7 +271,7 @@ const withSelected = (decoded: Decoded, input: ProjectInput): Decoded => {
   return { ...decoded, project: { ...project, services: new Map(services) } }
 }
 
-/** Like `withSelected`, for a tree that is not decoded. */
+/** Keeps only the named services and their dependencies, in a tree that is not decoded. Throws for an unknown name. */
 const withSelectedNodes = (root: MappingNode, names: ReadonlyArray<string>): MappingNode =>
   changeField(root, "services", (services) => {
     const missing = names.find((name) => !has(services, name))

@@ -9,7 +9,10 @@ export interface Untagged {
 
 const under = (path: string, key: string): string => (path === "" ? key : `${path}.${key}`)
 
-/** Removes `!reset` values from a tree, and returns the key paths of all `!reset` and `!override` tags. */
+/**
+ * Removes `!reset` values from a tree, and returns the key paths of the `!reset` and `!override` tags. It does not look
+ * inside a tagged value.
+ */
 export const takeTags = (root: MappingNode): Untagged => {
   const replaced = new Set<string>()
   const take = (node: Node, path: string): Node | undefined => {

@@ -130,7 +130,7 @@ export const optionalTexts: Decoder<OptionalTexts> = ({ node }) => orAbsentMap(n
 export const texts: Decoder<Texts> = ({ node }) =>
   orAbsentMap(new Map(pairs(node).map(([key, value]) => [key, value ?? ""])))
 
-/** Like `texts`, but distinguishes an empty mapping from a missing one. */
+/** Decodes a mapping of strings. Unlike `texts`, it distinguishes an empty mapping from a missing one. */
 export const givenTexts: Decoder<Texts> = (cursor) =>
   texts(cursor) ?? (cursor.node.kind === "mapping" ? new Map() : undefined)
 

@@ -86,7 +86,10 @@ function findEnds(spec: ServiceSpec): Ends {
 export const usesHostNetwork = ({ TaskTemplate }: ServiceSpec): boolean =>
   TaskTemplate.Networks?.some(({ Target }) => Target === "host") || containerKeysOf(TaskTemplate).NetworkMode === "host"
 
-/** Whether a service can have ties at all. Most have none, and need not be compared with others. */
+/**
+ * Whether a service can have any tie: a reason to be on one node with another service. Most have none, and need not be
+ * compared with others.
+ */
 export function mayHaveTies(spec: ServiceSpec): boolean {
   const { keys, listensLocally, folders, paths } = endsOf(spec)
   return listensLocally || keys.length + folders.length + paths.length > 0

@@ -14,7 +14,9 @@ export interface Credential {
  */
 const urlInLog = /(?<![a-z\d+.-])([a-z\d+.-]{0,40}):\/\/((?:(?!:\/\/|",)\S){1,500})@/gi
 
-/** Like `urlInLog`, for a setting. No other words follow the URL there, so its password can have spaces. */
+/**
+ * Matches a URL's scheme and login in a setting. No other words follow the URL there, so its password can have spaces.
+ */
 const urlInSetting = /(?<![a-z\d+.-])([a-z\d+.-]{0,40}):\/\/((?:(?!:\/\/).){1,500})@/gi
 
 /** Matches the password in Go's `user:password@tcp(host)/db`. */

@@ -43,7 +43,7 @@ const colours: Escapes = { pattern: new RegExp(escapeSequence, "g"), decode: () 
 /** The most layers of escapes that are removed: enough for a URL in JSON that is quoted in JSON. */
 const layers_max = 3
 
-/** The text itself, and what it becomes when layers of escapes are removed in any order. */
+/** The text itself, and what it becomes when up to three layers of escapes are removed in any order. */
 export function readingsOf(bytes: string): ReadonlyArray<Reading> {
   const original: Reading = { bytes, origin: (index) => index }
   const readings = [original]

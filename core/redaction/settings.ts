@@ -11,7 +11,10 @@ export function settingOf(variable: string): Setting {
   return { name, value: variable.slice(name.length + 1) }
 }
 
-/** The strings and numbers of a JSON document, at any depth. Undefined if the text is not JSON. */
+/**
+ * The strings and numbers of a JSON document, at any depth. Undefined unless the text is JSON that starts as an object,
+ * a list or a string.
+ */
 export function jsonSettings(text: string): ReadonlyArray<Setting> | undefined {
   if (!/^[[{"]/.test(text)) return undefined
   const settings: Array<Setting> = []

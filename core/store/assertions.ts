@@ -21,7 +21,7 @@ export function checkInvariant(tx: Transaction, holds: boolean, message: string,
 /**
  * Runs work so that a failed assertion discards only that work's writes, and makes the result undefined. What it
  * changed in memory is not undone. The same holds inside `unstoppable` work, which can continue without the discarded
- * part.
+ * part. Without `tx.assertions`, the failure is thrown.
  */
 export function* isolated<A>(
   tx: Transaction,
@@ -40,7 +40,7 @@ export function* isolated<A>(
   }
 }
 
-/** Like `isolated`, for a plain function. */
+/** Calls `act` so that a failed assertion discards only its writes. See `isolated`. */
 export function isolatedCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
   const before = tx.savepoint()
   const outer = swapUnstoppable(tx, undefined)
@@ -72,7 +72,7 @@ export function* unstoppable<A>(tx: Transaction, subject: AssertionSubject, work
   }
 }
 
-/** Like `unstoppable`, for a plain function. */
+/** Calls `act`, in which `checkInvariant` only notes a failure. See `unstoppable`. */
 export function unstoppableCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
   const outer = swapUnstoppable(tx, subject)
   try {

@@ -77,8 +77,8 @@ const meetsItself = (service: ServiceProfile): boolean =>
   (needsRoom(service) || service.hasHostNetwork || mostFragile(service.data)?.isUploads === false)
 
 /**
- * The service, and all that have to stay with it because they share data with it, directly or through others. They are
- * in the stack's order.
+ * The service, and all that have to stay with it because they share data with it, directly or through others. Other
+ * services are left out if they are global. The list is in the stack's order.
  */
 function sharingVolumes(service: ServiceProfile, stack: ReadonlyArray<ServiceProfile>): ReadonlyArray<ServiceProfile> {
   const reads = (one: ServiceProfile, { data }: ServiceProfile): boolean =>

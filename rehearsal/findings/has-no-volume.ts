@@ -60,7 +60,7 @@ function mountAt(service: ServiceProfile, folder: string): Draft | undefined {
   return { edits, caveat }
 }
 
-/** Whether a service is a store or queue without any volume. A cache counts only if it is configured to save. */
+/** Whether a service is a store or queue without a writable volume. A cache counts only if it is configured to save. */
 function keepsNothing({ container, known, state, data }: ServiceProfile): boolean {
   const isMeantToKeep =
     known.role === "cache" ? /appendonly"? "?yes/.test(commandOf(container)) : known.role !== "proxy"

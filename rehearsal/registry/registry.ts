@@ -49,7 +49,10 @@ export class Registry {
     this.#credentials = credentials
   }
 
-  /** The image's configuration; "missing" if the registry does not have it. Throws RegistryError for other failures. */
+  /**
+   * The image's configuration; "missing" if the registry does not have it. Throws RegistryError for other error
+   * statuses. Network errors and invalid JSON are thrown as they are.
+   */
   async config({ name = "", tag, digest }: ImageReference): Promise<ImageConfig | "missing"> {
     const repository = name.slice(name.indexOf("/") + 1)
     const manifestAt = (reference: string) => this.#get(`/v2/${repository}/manifests/${reference}`, repository)

@@ -37,8 +37,8 @@ export const patchLines = (before: string, after: string): ReadonlyArray<string>
 const lines_max = 40
 
 /**
- * Like `patchLines`, for a screen. A change that is made in several places is shown once, and of many changes only the
- * first ones.
+ * The difference between two texts, as patch lines that fit a screen. A change that is made in several places is shown
+ * once, and of many changes only the first ones.
  */
 export function shortPatch(before: string, after: string): ReadonlyArray<string> {
   const groups = new Map<string, { readonly at: Array<string>; readonly lines: ReadonlyArray<string> }>()

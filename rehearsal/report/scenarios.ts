@@ -125,7 +125,7 @@ function withAdviceMerged(statements: ReadonlyArray<Statement>): ReadonlyArray<S
 
 /**
  * Makes one item for each statement. All general advice with the same verdict shares one item, so that no problem hides
- * among notes.
+ * among notes. Accepted advice keeps its own items.
  */
 function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
   const partOf = (statement: Statement): string => {

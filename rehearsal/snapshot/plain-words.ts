@@ -44,14 +44,18 @@ const isFile = (word: string): boolean =>
   /^[a-z][a-z_-]{0,30}\.([cm]?[jt]s|py|rb|sh|jar|conf|cfg|ini|ya?ml|json|toml|php|pl|html|txt|log)$/.test(word)
 const isProgram = (word: string): boolean => isPath(word) || isFile(word) || /^[a-z][a-z_.-]{0,30}\d{0,2}$/.test(word)
 
-/** Matches the words whose following value is always hidden: `--token 1234`, `PASS=redis`, `-u ann:pw`. */
+/**
+ * Matches the words whose following value is hidden even if it looks harmless: `--token 1234`, `PASS=redis`, `-u
+ * ann:pw`.
+ */
 const confiding = /pass|pwd|pw$|secret|token|key|pin$|auth|cred|user|salt|login|^-[apuw]$/i
 
 const isShell = (word = ""): boolean => /(^|\/)(ba|da|a|z|k)?sh$/.test(word)
 
 /**
- * Keeps only those parts of a command that are known not to be secret: programs, options, numbers, paths, and the names
- * in `hosts`. Everything else becomes REMOVED, because nobody can tell a password from a word.
+ * Keeps only those parts of a command that are known not to be secret: programs, options, numbers, paths, addresses,
+ * names of variables, `known` words, and the names in `hosts`. Everything else becomes REMOVED, because nobody can tell
+ * a password from a word.
  */
 export function plainWords(words: ReadonlyArray<string>, hosts: ReadonlySet<string>): ReadonlyArray<string> {
   const first = /^(CMD|CMD-SHELL)$/.test(words[0] ?? "") ? 1 : 0

@@ -173,7 +173,10 @@ function addressesInFile({ path, key, text }: ContainerFile, names: ReadonlySet<
   })
 }
 
-/** Finds all addresses of a container. `names` has every name that a service of the stack has. */
+/**
+ * Finds the addresses in a container's variables, command, health check and `files`. A variable of over 4,096
+ * characters is skipped. `names` has every name that a service of the stack has.
+ */
 export function addressesOf(
   spec: ContainerSpec,
   names: ReadonlySet<string>,

@@ -261,7 +261,7 @@ export function bindingOf({ spec: { TaskTemplate } }: ServiceProfile): ReadonlyA
 
 export const startsFirst = ({ spec }: ServiceProfile): boolean => spec.UpdateConfig?.Order === "start-first"
 
-/** Whether all of a service's networks are internal. */
+/** Whether all of a service's networks are internal. False if it has a `network_mode`. */
 export const isPrivate = ({ spec, source }: ServiceProfile): boolean =>
   source.networkMode === undefined && networksOf(spec).every((network) => source.internalNetworks.includes(network))
 

@@ -59,7 +59,10 @@ export const preparesLast = (container: ContainerSpec): boolean =>
 export const staysUp = (container: ContainerSpec): boolean =>
   /\b(sleep (inf\w*|\d{3,}|\d+[mhd]|\$)|tail|while (true|:|sleep|\[ 1)|cron\w*)/.test(commandOf(container))
 
-/** Whether a container's command certainly never ends. A long sleep ends, and so does a loop that can be left. */
+/**
+ * Whether a container's command looks endless: an endless loop or sleep, `tail -f`, or cron. A long sleep ends, and so
+ * does a loop that can be left.
+ */
 export function loopsForever(container: ContainerSpec): boolean {
   const command = commandOf(container)
   const hasEndlessLoop = /\bwhile (true|:|sleep|\[ 1)/.test(command) && !/\b(break|exit)\b/.test(command)

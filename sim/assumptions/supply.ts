@@ -42,7 +42,7 @@ export const withAssumeHint = (message: string): string =>
     ? `${message.trimEnd()}\n\nTo have the simulation supply what the file expects, deploy with { assume: true }`
     : message
 
-/** Throws unless `assume` is a boolean. A dry run cannot have it, because stand-ins change the cluster. */
+/** Throws unless `assume` is a boolean, and if it is true in a dry run, because stand-ins change the cluster. */
 export function checkAssume(assume: unknown, isDryRun: boolean): void {
   if (typeof assume !== "boolean") throw new TypeError("assume is true or false")
   if (assume && isDryRun) throw new TypeError("assume creates objects and labels, so it cannot be part of a dry run")

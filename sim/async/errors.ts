@@ -29,7 +29,7 @@ export class InvariantError extends Error {
   override readonly name = "InvariantError"
 }
 
-/** A tool threw an error that it did not catch, which is the `cause`, or it never lets time pass. */
+/** A tool threw an error that it did not catch, which is the `cause`, or it keeps virtual time from passing. */
 export class ToolError extends Error {
   override readonly name = "ToolError"
 }

@@ -39,7 +39,7 @@ function opensToWrite(flags: unknown): boolean {
   return typeof flags === "number" ? (flags & 3) !== 0 : typeof flags === "string" && /[wa+]/.test(flags)
 }
 
-/** Whether the call concerns the zone's folder. Notes a write to any other path. */
+/** Whether the call concerns the zone's folder. Notes a write to any other path outside /dev. */
 function isOwnCall(files: ZoneFiles, name: string, args: Args): boolean {
   const targets = args.slice(0, copiers.includes(name) ? 2 : 1).map(targetOf)
   const writes = name === "open" ? opensToWrite(args[1]) : writers.includes(name) || copiers.includes(name)

@@ -25,7 +25,7 @@ interface Driven {
 
 /**
  * Carries out an action. If an update fails because something else wrote to the object meanwhile, it is built again and
- * retried.
+ * retried up to five times.
  */
 export function actInSequence(cluster: Driven, next: () => Action): void {
   for (let attempts = 0; ; attempts++) {

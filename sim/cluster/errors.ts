@@ -10,7 +10,10 @@ export class RequestError extends Error {
   }
 }
 
-/** The awaited state was not reached in time. The message says what is missing, and ends with the last events. */
+/**
+ * The awaited state was not reached in time, or no host is up to answer. The message says what is missing, and after a
+ * wait ends with the last events.
+ */
 export class TimeoutError extends Error {
   override readonly name: string = "TimeoutError"
 }

@@ -256,7 +256,7 @@ export class Simulation {
     return answerTo(this, { type: "request", host: host.name, request }, request.op, within) as Answer<AnswerTo<R>>
   }
 
-  /** As `ask`, but throws RequestError for a refusal. */
+  /** Sends a request to a manager and returns its answer. Unlike `ask`, it throws RequestError for a refusal. */
   request<R extends ControlRequest>(request: R, options: RequestOptions = {}): AnswerTo<R> {
     const answer = this.ask(request, options)
     if (Result.isFailure(answer)) throw new RequestError(answer.failure)

@@ -39,7 +39,10 @@ export interface ReadOptions {
   readonly readFile?: ReadFile
 }
 
-/** A stack file is invalid, or cannot be deployed. The message lists every error with its position. */
+/**
+ * A stack file is invalid, or cannot be deployed. The message lists the errors, those in a file with their position. A
+ * refused rollback throws it too.
+ */
 export class StackError extends Error {
   override readonly name = "StackError"
 }

@@ -31,7 +31,7 @@ export async function readLink(text: string): Promise<Run | string> {
   return `The run of this link cannot be shown: ${run}.${by}`
 }
 
-/** Like `readLink`, but returns undefined if the link has no valid run. */
+/** The run in a link, or undefined if the link has no valid one. */
 export async function runFromLink(text: string): Promise<Run | undefined> {
   const run = text === "" ? "" : await readLink(text)
   return typeof run === "string" ? undefined : run

@@ -14,7 +14,9 @@ function defaultFolder(): string {
   return temporary
 }
 
-/** Writes a file that only its owner can read, since recordings contain secrets. Returns its absolute path. */
+/**
+ * Writes a file. A new one can be read only by its owner, since recordings contain secrets. Returns its absolute path.
+ */
 export function saveFile(text: string, name: string, path: string = join(defaultFolder(), name)): string {
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, text, { mode: 0o600 })

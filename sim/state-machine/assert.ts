@@ -90,7 +90,10 @@ export function assertMachineSchedule<M extends AnyMachine>(
   return requirePassed(runMachine(machine, schedule, checks), schedule)
 }
 
-/** Runs one schedule, and returns its failure without throwing. The same schedule always gives the same result. */
+/**
+ * Runs one schedule, and returns its failure without throwing. The same schedule gives the same result, if the machine
+ * and the checks are deterministic.
+ */
 export function runMachine<M extends AnyMachine>(
   machine: M,
   schedule: MachineSchedule<MachineCall<NoInfer<M>>>,
@@ -107,8 +110,8 @@ export function runMachine<M extends AnyMachine>(
 }
 
 /**
- * Like `runMachine`, without checking its arguments. `createDriver` is for our own tests, which plant bugs in the
- * driver.
+ * Runs one schedule as `runMachine` does, without checking the arguments. `createDriver` is for our own tests, which
+ * plant bugs in the driver.
  */
 export function runWithDriver<M extends AnyMachine>(
   machine: M,

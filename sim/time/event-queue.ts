@@ -18,7 +18,7 @@ class Event implements ScheduledEvent {
   }
 }
 
-/** Thrown when a queue has run more events than its `maxEvents` allows. */
+/** Thrown when a queue has run more events in one second of virtual time than its `maxEvents` allows. */
 export class EventLimitError extends Error {
   override readonly name = "EventLimitError"
 }

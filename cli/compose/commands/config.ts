@@ -160,7 +160,9 @@ const pinned = async (cli: Cli, image: string): Promise<string> => {
   return `${name}:${tag}@${found.Descriptor?.digest ?? ""}`
 }
 
-/** The project with all images pinned to digests. With `only`, it has just the images, as an override file. */
+/**
+ * The project with each service's `image` pinned to a digest. With `only`, it has just the images, as an override file.
+ */
 const withDigests = async (cli: Cli, project: Project, only: boolean): Promise<Project> => {
   const services = new Map<string, Service>()
   for (const [name, service] of project.services) {

@@ -83,7 +83,10 @@ export function withDependencies({ services }: Deployed, chosen: ReadonlyArray<S
   return [...found]
 }
 
-/** Sorts services into waves, each of which depends only on earlier ones. */
+/**
+ * Sorts services into waves, each of which depends only on earlier ones. Services in a cycle, and those that depend on
+ * it, share the last wave.
+ */
 export function inWaves(services: ReadonlyArray<Service>): ReadonlyArray<ReadonlyArray<Service>> {
   const later = services.filter((service) => services.some((other) => dependsOn(service, other)))
   if (later.length === services.length) return [services]

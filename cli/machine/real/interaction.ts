@@ -51,7 +51,7 @@ export async function carryOut(cli: Cli, steps: ReadonlyArray<Step>, yes: boolea
 
 const wait_ms = 120_000
 
-/** Repeats `attempt` until it throws no CliError. */
+/** Repeats `attempt` until it throws no CliError. It gives up after `wait_ms`. */
 export async function retry<A>(cli: Cli, attempt: () => Promise<A>): Promise<A> {
   const look = async () => ({ result: await attempt() })
   return (await poll(cli, look, { every_ms: 500, isLost: isCliError, silence_ms: wait_ms })).result

@@ -16,12 +16,16 @@ export interface CopyMark {
   readonly left?: { readonly at: string; readonly digest: string }
 }
 
-/** The mark that a node has found beside a volume, or undefined if the node cannot read marks. */
+/**
+ * The mark (the file `drydock.json`) that a node has found beside a volume, "none" if there is none, or undefined if
+ * the node cannot read marks.
+ */
 export type FoundMark = CopyMark | "none" | undefined
 
 /**
- * The copy to which a home may give its mark: the one that is there now ("any"), the one that the first container will
- * create ("new"), or only one that has the same identity already ("own").
+ * The copy of a volume beside which its home node may write the mark (`drydock.json`): the one that is there now
+ * ("any"), the one that the first container will create ("new"), or only one that has the same identity already
+ * ("own").
  */
 export type Adoption = "any" | "new" | "own"
 
@@ -54,7 +58,10 @@ export function judgeCopy(found: FoundMark, { mark, adopts }: ExpectedCopy): Cop
 export const isBehind = (found: FoundMark, mark: CopyMark): boolean =>
   leadsTo(found, mark) && (found.revision ?? 0) < (mark.revision ?? 0)
 
-/** The mark that a home writes before it reports on its copy, if any. `advances` says that tasks write to the copy. */
+/**
+ * The mark (`drydock.json`) that a volume's home node writes before it reports on its copy, if any. `advances` says
+ * that tasks write to the copy.
+ */
 export function markToWrite(found: FoundMark, expected: ExpectedCopy, advances: boolean): CopyMark | undefined {
   const verdict = judgeCopy(found, expected)
   const advanced = (mark: CopyMark): CopyMark => ({ ...mark, revision: (mark.revision ?? 0) + 1 })

@@ -5,6 +5,7 @@ import type { Host } from "../../cluster/host.ts"
 
 /**
  * Whether there is a leader, no host is joining or leaving, and every member's role and state match its node object.
+ * Hosts for which `isLost` is true need not match.
  */
 export function isMembershipSettled(cluster: Cluster): boolean {
   const { hosts } = cluster.world

@@ -454,7 +454,7 @@ export interface Call {
   readonly original: () => unknown
 }
 
-/** As `wrap`, but only for the code of nodes. */
+/** Replaces a method with `inNode` for calls from a node's code. Other callers get the original. */
 export function wrapInNodes<Args extends Array<unknown>>(
   owner: object,
   name: string,

@@ -48,7 +48,7 @@ function startLimit(spec: ElectionSpec, waitsLong: boolean): Millis {
   return Math.max(recoveryLimit(spec), 1_000 * spec.timeout_ms, 600_000)
 }
 
-/** Runs one schedule. The same schedule always gives the same outcome. */
+/** Runs one schedule. The same schedule gives the same outcome, unless the nodes do what `allow` permits. */
 export async function runElection(
   spec: ElectionSpec,
   schedule: ElectionSchedule,

@@ -51,7 +51,10 @@ type StepName =
   | "hide"
   | "postpone"
 
-/** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop", "late-replies" and "vanish". */
+/**
+ * A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop", "late-replies" and
+ * "vanish", without the "outage" of a store of your own.
+ */
 export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName | "default"
 
 /**

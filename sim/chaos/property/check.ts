@@ -55,7 +55,10 @@ export function holds<Run>(name: string, condition: Condition<Run>, run: Run): b
   throw new CheckMisuse(`the condition of "${name}" must return true or false, not ${shown(result)}`)
 }
 
-/** A check was written wrongly. It is thrown at once, and is no failure of the run. */
+/**
+ * The test was written wrongly: a check, a setup or a step, or a node uses what is not simulated. It is thrown at once,
+ * and is no failure of the run.
+ */
 export class CheckMisuse extends TypeError {}
 
 export function checkArguments(name: string, condition: unknown): void {

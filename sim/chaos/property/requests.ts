@@ -10,7 +10,7 @@ const convergence_ms: Millis = seconds(600)
 
 /**
  * Checks that no request of `cluster.traffic(url, options)` fails, from the first step until the cluster has converged
- * after the last.
+ * after the last, or the wait for that has timed out.
  */
 export const noLostRequests = (url: string, options: TrafficOptions = {}): Check<ClusterRun> =>
   trafficCheck("no lost requests", url, options, 0, ({ failed }) =>

@@ -60,7 +60,10 @@ export function withAfterRun<Run extends ChaosRun>(
   return all
 }
 
-/** Runs one schedule with these checks. The same schedule always gives the same result. */
+/**
+ * Runs one schedule with these checks. The same schedule gives the same result, if the checks and the setup are
+ * deterministic.
+ */
 export function runSchedule<S extends WrittenSchedule>(
   schedule: S,
   checks: ReadonlyArray<Check<RunOf<S>>>,

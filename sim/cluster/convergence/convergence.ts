@@ -38,7 +38,10 @@ export class Convergence {
     this.aftermath = new Aftermath(world)
   }
 
-  /** Whether the managers agree with the hosts, and all tasks have been running for their monitoring period. */
+  /**
+   * Whether the managers agree with the hosts, all tasks have been running for their monitoring period, and no one-off
+   * container is at work. Without `allowRollback`, a new rollback makes it false.
+   */
   holds(allowRollback: boolean): boolean {
     if (!this.problems().next().done || this.#verifiedAt() > this.#world.now || !this.aftermath.isOver) return false
     if (this.#oneOffs().length > 0) return false

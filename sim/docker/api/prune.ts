@@ -29,7 +29,7 @@ const pruneBuilds = Effect.fnUntraced(function* (engine: LocalEngine, call: Call
 
 const labels = ["label", "label!"]
 
-/** Removes every container that is not running, including those of finished tasks. */
+/** Removes every container that is not running, including those of finished tasks, if it matches the filters. */
 const pruneContainers = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const chosen = yield* fromAnswer(choiceOf(filters, [...labels, "until"], gateway.local().now))

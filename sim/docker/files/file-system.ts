@@ -89,7 +89,7 @@ export class FileSystem {
     }
   }
 
-  /** Like `find`, but throws if there is no entry. */
+  /** The entry at a path. Unlike `find`, it throws if there is none. */
   get(path: string, follow = true): Entry {
     return this.#existing(path, follow).entry
   }
@@ -152,7 +152,7 @@ export class FileSystem {
     else this.#put(location, entry)
   }
 
-  /** Changes the attributes of an entry. Only its owner and root may do that, and only root may change the owner. */
+  /** Changes the attributes of an entry. That needs its owner or CAP_FOWNER, and changing the owner needs CAP_CHOWN. */
   change(path: string, attributes: Partial<Attributes>, follow = true): void {
     const location = this.#existing(path, follow)
     const { uid, gid } = location.entry

@@ -31,7 +31,7 @@ export class Quota {
     return true
   }
 
-  /** Like `hold`, for bytes that are already in use, even if they exceed the quota. */
+  /** Sets a holder's usage even if that exceeds the quota, for bytes that are already in use. */
   count(holder: object, bytes: number): void {
     const more = bytes - (this.#held?.get(holder) ?? 0)
     if (more === 0) return

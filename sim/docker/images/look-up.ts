@@ -62,8 +62,8 @@ export const isFloating = (image: string): boolean =>
   /^(latest|stable|mainline|lts|alpine|apache)(-[a-z]+)*$/.test(tagOf(image)) && !image.includes("@")
 
 /**
- * Whether an image has this version or a later one. "10.4" counts as the newest 10.4.x. Undefined if its tag has no
- * version.
+ * Whether an image has this version or a later one. "10.4" counts as the newest 10.4.x. A floating tag, such as
+ * `latest`, counts as the newest version. Undefined for any other tag without a version.
  */
 function isAtLeast(image: string, ...version: ReadonlyArray<number>): boolean | undefined {
   if (isFloating(image)) return true

@@ -39,7 +39,7 @@ export class DescriptorTable extends Map<number, OpenFile> {
     this.#saved.pop()?.clear()
   }
 
-  /** Like `forget`, for all saved files. */
+  /** Calls `forget` until no saved file is left. */
   forgetAll(): void {
     while (this.#saved.length > 0) this.forget()
   }

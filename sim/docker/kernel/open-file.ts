@@ -60,7 +60,7 @@ export abstract class OpenFile {
     return true
   }
 
-  /** Like `read`, but first returns what was put back. */
+  /** Reads up to `max` bytes, beginning with what was put back. */
   take(max: number): string | undefined {
     const data = this.#unread.slice(0, max)
     this.#unread = this.#unread.slice(max)

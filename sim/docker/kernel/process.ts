@@ -188,7 +188,10 @@ export class Process implements Sleeper {
     }
   }
 
-  /** Like `read`, but returns undefined if a signal is caught or `until` passes before there is any data. */
+  /**
+   * Reads from a descriptor, and waits for data. Returns undefined if a signal is caught or `until` passes before there
+   * is any data.
+   */
   *readInterruptible(fd: number, max: number, until?: Instant): Run<string | undefined> {
     const file = this.descriptor(fd)
     for (;;) {

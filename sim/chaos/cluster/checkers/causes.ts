@@ -2,7 +2,10 @@ import type { Task } from "../../../../core/model/task.ts"
 import { isDesiredRunning } from "../../../../scheduler/tasks.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 
-/** Checks that every task has its cause in the entry that creates it, and in the one that tells it to stop. */
+/**
+ * Checks that every task has its cause in the entry that creates it, and in the one that tells it to stop. Services
+ * without a revision are skipped.
+ */
 export class CausesRecorded implements Checker {
   readonly name = "causes recorded"
   isTested = false

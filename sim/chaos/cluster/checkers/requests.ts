@@ -49,7 +49,8 @@ export class ExecutedOnce implements Checker {
 }
 
 /**
- * Checks that every acknowledged request shows in some committed state. The other checkers cover what follows from it.
+ * Checks that every acknowledged request shows in some committed state, unless it overlapped with another. The other
+ * checkers cover what follows from it.
  */
 export class RequestsTakeEffect implements Checker {
   readonly name = "requests take effect"

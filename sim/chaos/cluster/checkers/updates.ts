@@ -118,7 +118,7 @@ export class UpdatePace implements Checker {
 
 const taskOf = (change: Applied & { table: "tasks" }): Task | undefined => change.after ?? change.before
 
-/** The settings of the update or rollback that is under way, or undefined if none is. */
+/** The settings of the update or rollback that is under way, or undefined if none is, or the service is a job. */
 function configOf({
   Spec,
   UpdateStatus,

@@ -75,8 +75,8 @@ export class ContainerServers {
   }
 
   /**
-   * Whether a container accepts connections at a port by now: at its image's own and, if it may have others, those
-   * that its service publishes. An image of which neither is known listens at every port.
+   * Whether a container accepts connections at a port by now: at its image's own and, if it may have others, those that
+   * its service publishes. An image of which neither is known listens at every port.
    */
   listens(now: Instant, containerId: string, port: number, published: ReadonlyArray<number>, from = gateway): boolean {
     const { containers, images, runtime } = this.#engine

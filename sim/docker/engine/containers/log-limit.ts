@@ -12,7 +12,10 @@ function rotationOf({ Request }: SimulatedContainer): { readonly size?: string; 
   return /^(|json-file|local)$/.test(Name) ? { ...(size && { size }), ...(files && { files }) } : {}
 }
 
-/** How many bytes a container's log keeps. `max-size` and `max-file` can only lower that. */
+/**
+ * How many bytes a container's log keeps. `max-size` and `max-file` can only lower that, and only for a standalone
+ * container.
+ */
 export function logLimit(container: SimulatedContainer | undefined): number {
   if (container?.Settings === undefined) return limits.simulatedTaskLogBytes
   if (container.Request.spec.LogDriver === undefined) return limits.simulatedLogBytes

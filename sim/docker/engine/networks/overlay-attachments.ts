@@ -19,7 +19,10 @@ import type { EndpointAddress } from "./networks.ts"
 /** How long the managers may take to give a container its address. Swarm has the same limit. */
 const timeout_ms = seconds(20)
 
-/** New records of networks from the node's agent. `complete` means all of them, because a session has begun. */
+/**
+ * New records of networks from the node's agent. `complete` means that the agent has sent all of them, because a
+ * session has begun.
+ */
 export interface OverlayNews {
   readonly complete?: boolean
   readonly refused?: ReadonlyArray<RefusedAttachment>

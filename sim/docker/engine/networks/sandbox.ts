@@ -18,8 +18,8 @@ export interface NetworkSandbox {
 }
 
 /**
- * Like `connect`, for the addresses of hosts. A loopback address means the container's own host. Undefined if no host
- * has the address.
+ * Connects to a host's address, or without a port pings it. A loopback address means the container's own host.
+ * Undefined if no host has the address.
  */
 export type ConnectToHost = (address: string, port: number | undefined) => Connection | undefined
 
