@@ -61,7 +61,7 @@ export interface AssumedProject {
   readonly assumed: Assumptions
 }
 
-/** A project is valid, but no cluster can run it. */
+/** A project is valid, but no cluster can run it, or it has no service to run. */
 export class ProjectRefused extends CliError {}
 
 /** Reads a project, and deploys it. Its constructor and methods throw the command's CliError. */

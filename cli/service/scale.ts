@@ -65,7 +65,7 @@ function scaledMode(service: Service, count: number) {
   throw new CliError("scale can only be used with replicated or replicated-job mode")
 }
 
-/** Runs `act`, and returns its error message if it fails. */
+/** Runs `act`, and returns its error message if it throws a CliError. */
 async function attempt(act: () => Promise<void>): Promise<string | undefined> {
   try {
     await act()

@@ -11,7 +11,8 @@ import { listed } from "../watch/words.ts"
 
 /**
  * One line about the volumes of newly created services that a drain or a lost node would leave behind. Empty if there
- * are none, or if the cluster would not honour the label. A later deploy of the same services says nothing.
+ * are none, if the cluster would not honour the label or protects volumes by default, or if a request fails. A later
+ * deploy of the same services says nothing.
  */
 export async function volumesAtRisk(
   cli: Cli,

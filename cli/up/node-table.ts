@@ -29,7 +29,7 @@ export async function daemonTable(folder: StateFolder, state: State): Promise<st
   return `${nodes}\nPublished ports answer at each ADDRESS, such as http://${first}:PORT\n`
 }
 
-/** Like `daemonTable`, for nodes in containers, which have their processes and databases inside. */
+/** The table of nodes that run in containers, which have their processes and databases inside. */
 export async function containerTable(
   folder: StateFolder,
   machines: ReadonlyArray<Machine>,

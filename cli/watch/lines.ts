@@ -17,7 +17,7 @@ export interface PageOptions {
 const pageEvents_max = 12
 const pageRows = 200
 
-/** The overview as text of any length, for pipes and files. */
+/** The overview as text of at most `pageRows` lines, for pipes and files. */
 export function page(status: ClusterStatus, { columns, depth, unicode, hint = [] }: PageOptions): string {
   const size: Size = { columns, rows: pageRows }
   const lines = ansiLines(picture(status, size, { unicode, hint, events_max: pageEvents_max }), depth)
@@ -36,8 +36,8 @@ export interface FollowOptions extends PageOptions {
 }
 
 /**
- * Output without a terminal: the overview once the cluster has converged, then one line for each event, until aborted.
- * Rejects if the first status fails.
+ * Output without a terminal: the overview once the cluster has converged or `timeout_ms` has passed, then one line for
+ * each event, until aborted. Rejects if the first status fails.
  */
 export async function followLines(options: FollowOptions): Promise<void> {
   const { signal, interval_ms = 500, timeout_ms = 15_000 } = options

@@ -44,7 +44,7 @@ export async function replayFile(path: string): Promise<Replayed> {
   }
 }
 
-/** The recording in a file. Throws a CliError that has file and line. */
+/** The recording in a file. If it is invalid, throws a CliError that has file and line. */
 export function recordingIn(path: string): Recording {
   const read = readRecording(contentOf(path))
   if (Result.isFailure(read)) {
@@ -109,7 +109,7 @@ async function replayed(path: string, recording: Recording): Promise<Playable> {
 }
 
 /**
- * Replays a recording to its end. Returns the replay if it has matched the recording at every mark, or else the
+ * Replays a recording to its end. Returns the replay if it has matched the recording at every checkpoint, or else the
  * position in the file where it first differed.
  */
 async function differenceIn(path: string, recording: Recording): Promise<Replay | string> {

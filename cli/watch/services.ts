@@ -127,7 +127,7 @@ export function serviceCounts(status: ClusterStatus): ReadonlyMap<string, string
   )
 }
 
-/** Whether there is a leader, and all services are well. */
+/** Whether there is a leader (if the status lists managers), and every service that a deploy would wait for is well. */
 export function isConverged(status: ClusterStatus): boolean {
   const led = status.managers.length === 0 || status.managers.some(({ running, role }) => running && role === "leader")
   const isWell = ([{ Spec }, { state }]: [Service, ServiceCondition<Task>]): boolean =>

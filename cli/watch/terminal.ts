@@ -56,8 +56,8 @@ export interface Terminal {
 const sizeOf = ({ columns, rows }: Output): Size => ({ columns: columns || 80, rows: rows || 24 })
 
 /**
- * Switches the terminal to full-screen mode until leave() is called or the process exits for any reason, so that it is
- * never left without a cursor. Uncaught errors restore it first, so that their message is readable.
+ * Switches the terminal to full-screen mode until leave() is called or the process exits, so that it is never left
+ * without a cursor. Uncaught errors restore it first, so that their message is readable.
  */
 export function openScreen(output: Output, onResize: () => void): Terminal {
   let shown: ReadonlyArray<string> | undefined

@@ -1,6 +1,7 @@
 /**
- * Measures the width of text on a terminal. Texts come from outside (host names, error messages), so they are made
- * printable first: no control character may reach the terminal, and every code point that stays has a known width.
+ * Matches characters that cannot be printed. Texts come from outside (host names, error messages), so they are made
+ * printable before they are measured: no control character may reach the terminal, and every code point that stays has
+ * a known width.
  */
 const unprintable = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Zl}\p{Zp}]/gu
 /**

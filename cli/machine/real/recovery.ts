@@ -16,7 +16,7 @@ import { listenAddr } from "./membership.ts"
 
 const serverNames = (answers: ReadonlyArray<Answer>): ReadonlyArray<string> => answers.map(({ server }) => server.name)
 
-/** Like `viewCluster`, but its error says what to do next. */
+/** Reads the cluster with `viewCluster`, and adds to its error what to do next. */
 export async function viewOrAdvise(cluster: SavedCluster): Promise<ClusterView> {
   try {
     return await viewCluster(cluster)

@@ -22,7 +22,10 @@ export interface Recall {
   readonly output?: ReadonlyArray<string>
 }
 
-/** The worst of these states, with the reason of each check that is in it. Undefined if all data was kept. */
+/**
+ * The worst of these states, with the reason of each check that is in it. Undefined if no data is lost, broken or
+ * unknown.
+ */
 export function worstOf(recalls: ReadonlyArray<Recall | undefined>): Recall | undefined {
   for (const state of ["lost", "broken", "unknown"] as const) {
     const worst = recalls.flatMap((recall) => (recall?.state === state ? recall : []))

@@ -189,7 +189,7 @@ function travel(state: State, key: string): Transition {
   }
 }
 
-/** Opens a view and closes all pages. */
+/** Opens a view and closes all pages, which are the lists, texts and logs on top of a view. */
 export function goTo(state: State, view: View): Transition {
   return leaving(state, { ...state, view, pages: [] })
 }

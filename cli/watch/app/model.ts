@@ -104,7 +104,7 @@ export function tasksInOrder(tasks: ReadonlyArray<Task> | undefined): ReadonlyAr
   return sorted
 }
 
-/** Like `tasksInOrder`, for tasks of several services, which are sorted by name. */
+/** Sorts the tasks of several services by their service's name, and within a service as `tasksInOrder` does. */
 export function tasksByName(tasks: ReadonlyArray<Task> | undefined, { services }: Model): ReadonlyArray<Task> {
   const byService = new Map<string, Task[]>()
   for (const task of tasks ?? []) add(byService, task.ServiceID, task)

@@ -4,7 +4,9 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 const commandsPerMs = 500
 /** A busy process skips ahead by this share of its runtime, so an endless loop gets ever cheaper to simulate. */
 const skipShare = 0.0125
-/** Like `skipShare`, for an interpreter that has computed for a long time without blocking. */
+/**
+ * The share of its runtime by which an interpreter skips ahead, once it has computed for a long time without blocking.
+ */
 const computingSkipShare = 0.01
 const fullSpeed_ms = 3_000
 

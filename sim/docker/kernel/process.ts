@@ -286,7 +286,7 @@ export class Process implements Sleeper {
     if (used !== undefined) yield* this.#use(used)
   }
 
-  /** Like `step`, for an interpreter, whose real computations may take seconds. */
+  /** Uses the CPU for an interpreter's computation, which may take seconds. */
   compute(used_ms: Millis): Run<void> {
     return this.#use(this.#cpu.ofComputation(used_ms))
   }
