@@ -26,7 +26,7 @@ export function toRfc3339(at: Instant): string {
 
 let last: { readonly second: number; readonly text: string } = { second: 0, text: "1970-01-01T00:00:00" }
 
-/** Parses an RFC 3339 time; NaN if it is invalid. */
+/** Parses an RFC 3339 time, or whatever else `Date.parse` accepts; NaN for other texts. */
 export const fromRfc3339 = (text: string): Instant => Date.parse(text)
 
 /** Go's zero time, which means "never". */

@@ -7,7 +7,7 @@ import { staleAcceptance } from "./findings/stale-acceptance.ts"
 
 /**
  * Marks the accepted findings, and adds a problem for each acceptance that has expired or no longer matches a finding.
- * `today` is a date such as 2027-01-31.
+ * One for a finding about a deployment may stay unmatched. `today` is a date such as 2027-01-31.
  */
 export function withAcceptances(
   findings: ReadonlyArray<Finding>,

@@ -145,7 +145,10 @@ function withShortStartPeriods({ stack, images = [] }: RehearsalOptions): StackS
   return { ...stack, services }
 }
 
-/** Runs a scenario, and undoes it if it left damage or if others follow. */
+/**
+ * Runs a scenario, and undoes it if it left damage that its `undo` steps may repair, or if it left none and others
+ * follow.
+ */
 function play(
   rehearsal: Rehearsal,
   scenario: Scenario,

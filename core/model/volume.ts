@@ -79,8 +79,8 @@ export interface VolumeUser {
 }
 
 /**
- * The stages of a move. In "waiting", it waits for a target or for the next attempt. The home changes between
- * "finishing" and "installing".
+ * The stages of a move. In "waiting", it waits for a target or for the next attempt. The volume's home node changes
+ * between "finishing" and "installing".
  */
 export type MoveState = "waiting" | "copying" | "stopping" | "finishing" | "installing"
 

@@ -33,7 +33,10 @@ export class Redactor {
     }
   }
 
-  /** Replaces each value with `***`, also where it is escaped or in base64. */
+  /**
+   * Replaces each value with `***`, also where it is escaped or in base64. A short value inside a longer word or number
+   * stays.
+   */
   redact(text: string): string {
     if (this.#values.size === 0) return text
     const original = bytesOf(text)

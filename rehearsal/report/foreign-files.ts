@@ -31,8 +31,8 @@ export class OwnFiles {
   }
 
   /**
-   * Whether a file's lines may be shown: it is named on the command line, or is a YAML file in the repository. A
-   * symbolic link counts as its target.
+   * Whether a file's lines may be shown: it is named on the command line, or is a YAML file, and it is in the
+   * repository. A file that does not exist counts too. A symbolic link counts as its target.
    */
   has(path: string): boolean {
     const file = this.#real(path)

@@ -69,7 +69,10 @@ export function markToWrite(found: FoundMark, expected: ExpectedCopy, advances: 
   return advances && verdict === "current" && typeof found === "object" ? advanced(found) : undefined
 }
 
-/** A volume with its mark. A node reports these after each registration. */
+/**
+ * A volume with its mark, the file `drydock.json` that identifies its data. A node reports these after each
+ * registration.
+ */
 export interface MarkedVolume {
   readonly name: string
   readonly mark: CopyMark
