@@ -4,8 +4,8 @@ import type { Node } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 
 /**
- * Runs `act`, and retries it if the node's version has changed. A node is also written when it reconnects, which does
- * not conflict with the change.
+ * Runs `act`, and retries it a few times if the node's version has changed. A node is also written when it reconnects,
+ * which does not conflict with the change.
  */
 export async function inSequence<A>(
   cli: Cli,

@@ -166,8 +166,8 @@ const goSyntax = (node: Node): string => {
 
 /**
  * Applies `<<`, whose value is an alias, a mapping, or a list of them. Explicit keys win wherever they stand, and in a
- * list the first wins. `key: !reset` does not win: it removes what earlier files have, and the merged value takes its
- * place.
+ * list the first wins. In a project, `key: !reset` does not win: it removes what earlier files have, and the merged
+ * value takes its place.
  */
 const mergeInto = (state: State, fields: Map<string, Field>, source: YamlNode): void => {
   const built = build(state, source)

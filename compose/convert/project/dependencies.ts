@@ -44,7 +44,7 @@ export function withDependencies(spec: ServiceSpec, keys: ServiceKeys, context: 
 
 /**
  * Adapts each service to the conditions that others have on it in `depends_on`. One whose completion is awaited becomes
- * a job, and one whose start is awaited gets a label to report it.
+ * a job, and one whose start is awaited gets a label to report it. Jobs with triggers stay as they are.
  */
 export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
   const awaited = new Map<string, Array<readonly [ServiceSpec, Dependency]>>()

@@ -67,7 +67,10 @@ function stoppingFirst(spec: ServiceSpec, keys: ServiceKeys): ServiceSpec {
   return result
 }
 
-/** The host addresses of a port with `host_ip`: one for each port of a range, as in the service's spec. */
+/**
+ * The host addresses of a port with `host_ip`: one for each port of a range, as in the service's spec. None for 0.0.0.0
+ * or `::`.
+ */
 function addressesOf({ host_ip = "", target = 0, published = "", protocol = "tcp" }: Port): ReadonlyArray<HostAddress> {
   if (host_ip === "" || parseAddress(host_ip)?.range() === "unspecified") return []
   const address = { HostIp: host_ip, TargetPort: Number(target), Protocol: protocol.toLowerCase() }
