@@ -9,8 +9,8 @@ type Env = Readonly<Record<string, string | undefined>>
 const given = (value: string | undefined): value is string => value !== undefined && value !== ""
 
 /**
- * Detects colours from NO_COLOR (no-color.org), then FORCE_COLOR, then TERM and COLORTERM. None if the output is not a
- * terminal.
+ * Detects colours from NO_COLOR (no-color.org), then FORCE_COLOR, then TERM and COLORTERM. Without FORCE_COLOR, there
+ * are none if the output is not a terminal.
  */
 export function colourDepth(env: Env, isTTY: boolean): ColourDepth {
   if (given(env.NO_COLOR)) return 0

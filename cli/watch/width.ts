@@ -8,7 +8,7 @@ const unprintable = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Zl}\p{Zp}]/gu
  * Matches variation selectors and enclosing marks. Terminals disagree on the width of the characters that they follow.
  */
 const emojiMarks = /\p{Variation_Selector}|\p{Me}/gu
-/** The most marks on one letter. No script needs more, and more would be drawn over other lines. */
+/** The most combining marks on one letter. No script needs more, and more would be drawn over other lines. */
 export const marks_max = 4
 const strayMarks = new RegExp(String.raw`^\p{Mn}+|(?<=\p{Mn}{${marks_max}})\p{Mn}+`, "gu")
 const combining = /\p{M}/gu

@@ -9,7 +9,10 @@ import type { RunVerdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
 import { StatusLine } from "./status-line.ts"
 
-/** A check did not hold. The message has what is wrong, the shrunk schedule in words, and how to see it again. */
+/**
+ * A check did not hold, or the runs did not test the property. For a failed run, the message has what is wrong, the
+ * shrunk schedule in words, and how to see it again.
+ */
 export class ChaosError<S = Schedule> extends Error {
   override readonly name = "ChaosError"
   /**

@@ -27,7 +27,7 @@ const findCopies = ({ world, n }: Choice): ReadonlyArray<Host> => findHolders(wo
 const findHome = ({ world, n }: Choice): Host | undefined =>
   world.host(world.bestStore()?.get("volumes", pickVolume(n))?.Home ?? "")
 
-/** A worker that is a home: that of the chosen volume, or else that of another. */
+/** A worker that is the home node of a volume: of the chosen one, or else of another. */
 function findWorkerHome(choice: Choice): Host | undefined {
   const { world } = choice
   const homes = [...(world.bestStore()?.all("volumes") ?? [])].map(({ Home = "" }) => world.host(Home))
