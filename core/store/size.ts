@@ -19,7 +19,7 @@ export function sizeOf(value: unknown): number {
 
 const sizes = new WeakMap<object, number>()
 
-/** The sizeOf() a value that never changes and is in many messages. It is computed once, and then cached. */
+/** Returns sizeOf() for a value that never changes and is in many messages. It is computed once, and then cached. */
 export function sizeOfShared(value: unknown): number {
   if (typeof value !== "object" || value === null) return sizeOf(value)
   const size = sizes.get(value) ?? sizeOf(value)

@@ -30,7 +30,7 @@ export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
 
 /**
  * Warnings that bind mounts are copies, which matters to a user who edits a mounted file or looks for what a container
- * has written. Compose's secrets are left out.
+ * has written. Sockets and Compose's secrets are left out.
  */
 export const copyWarnings = (mounts: ReadonlyArray<Mount>): ReadonlyArray<string> =>
   mounts

@@ -88,7 +88,10 @@ interface Packed {
   readonly content: Effect.Effect<{ readonly description: string; readonly layers: ReadonlyArray<Buffer> }, ApiError>
 }
 
-/** Reads what `packImages` or a real engine has written. Errors: 500 if it is not such an archive. */
+/**
+ * Reads what `packImages` or a real engine has written, up to `images_max` images. Errors: 500 if it is not such an
+ * archive.
+ */
 export const unpackImages = (archive: Uint8Array): Effect.Effect<ReadonlyArray<Packed>, ApiError> => {
   const entries = new Map([...new TarReader(archive).read()].map((one) => [one.path.replace(/^(\.?\/)+/, ""), one]))
   /** Reads a file of the archive, and follows the links that older engines write. */

@@ -80,7 +80,7 @@ const isAnonymous = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
 
 /**
  * On a manager, removes the swarm's networks that no service or task uses, except ingress. Then removes the engine's
- * own unused ones.
+ * own unused ones. The request's filters apply to both.
  */
 const pruneNetworks = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())

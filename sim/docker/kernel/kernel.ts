@@ -232,7 +232,10 @@ export class Kernel implements System<Process> {
     return process
   }
 
-  /** Finds the program of a command line: by its path, or in PATH; a script is run by its interpreter. Errors: ENOENT, EACCES, ENOEXEC. */
+  /**
+   * Finds the program of a command line: by its path, or in PATH; a script is run by its interpreter. Errors: ENOENT,
+   * EACCES, ENOEXEC, and ELOOP for too many nested interpreters.
+   */
   load(process: Process, argv: ReadonlyArray<string>): LoadedProgram<Process> {
     let line = argv
     for (let scripts = 0; scripts < interpreters_max; scripts++) {

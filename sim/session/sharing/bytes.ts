@@ -6,7 +6,7 @@ import type { Texts } from "./texts.ts"
 export const hiddenBytes = (base64: string, filler = "x"): string =>
   Buffer.alloc(Buffer.from(base64, "base64").length, filler).toString("base64")
 
-/** A tar archive with the same names and sizes, and filler in place of its files' contents. */
+/** Copies a tar archive, with filler of the same size in place of its files' contents. Names and links are cleaned. */
 export function hiddenArchive(base64: string, texts: Texts): string {
   const entries = unpack(Buffer.from(base64, "base64"))
   return pack(

@@ -130,8 +130,8 @@ export class Cleaner {
   }
 
   /**
-   * Hides the content of a secret or config. Different contents get different letters, or a deploy that rotates them
-   * would replay as no change.
+   * Hides the content of a secret or config. Different contents of one size get the letters of `fillers` in turn, or a
+   * deploy that rotates them would replay as no change.
    */
   #content(base64: string): string {
     if (!this.#contents.includes(base64)) this.#contents.push(base64)

@@ -237,7 +237,7 @@ const isTagOf = (repository: string, tag: string): boolean =>
 
 const verdicts = new Map<string, boolean>()
 
-/** As `isTagOf`, but cached, since each task of a large cluster asks again. */
+/** Whether a repository has a tag. It caches `isTagOf`, since each task of a large cluster asks again. */
 function hasSuchTag(repository: string, tag: string): boolean {
   const key = `${repository}:${tag}`
   if (!verdicts.has(key)) remember(verdicts, key, isTagOf(repository, tag))
