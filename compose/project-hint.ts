@@ -23,7 +23,9 @@ export function withProjectHint(errors: Errors, { files, workingDir: directory, 
   return withHint(errors, `this is a file for docker compose: ${advice}`)
 }
 
-/** The keys of these files that `--compat spec` would refuse too. */
+/**
+ * Returns the uses of `network_mode` and `storage_opt` that `--compat spec` would refuse too. It checks no other key.
+ */
 function refusedKeys(input: ProjectInput): ReadonlyArray<string> {
   const services = Result.getOrUndefined(loadProject(input))?.project.services.values() ?? []
   return [...services].flatMap((service) =>

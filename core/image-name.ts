@@ -4,7 +4,10 @@ const isFamiliar = /^[\w.-]+:[\w.-]+$/
 export const withoutHub = (name: string): string =>
   name.replace(/^(?:index\.)?docker\.io\//, "").replace(/^library\/(?=[^/]+$)/, "")
 
-/** The short form of a reference as Docker shows it, with a tag: "docker.io/library/nginx" is "nginx:latest". */
+/**
+ * The short form of a reference as Docker shows it, with a tag or else a digest: "docker.io/library/nginx" is
+ * "nginx:latest".
+ */
 export function familiarName(image: string): string {
   if (isFamiliar.test(image)) return image
   const short = withoutHub(image)

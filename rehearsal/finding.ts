@@ -26,7 +26,9 @@ import { noQuorum, outcomeOf, type ScenarioOutcome } from "./outcome.ts"
 import type { Location } from "./stack/locate.ts"
 import { listed } from "./words.ts"
 
-/** Something about a service that its owner should know. `--json` prints it as it is. */
+/**
+ * Something about a service that its owner should know. `--json` prints its fields, with the changes of `reportJson`.
+ */
 export interface Finding extends Told<unknown>, Location {
   /** The ID of its rule. */
   readonly id: string
@@ -57,7 +59,7 @@ export function harmIn(outcome: ScenarioOutcome | undefined, rule: Rule, service
   return own && rule.harm?.(own)
 }
 
-/** Finds everything that is wrong with a service. */
+/** Applies the rules to a service, and returns their findings. */
 export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Location>> {
   const service = subject.service.name
   // Every scenario goes badly for a service that never ran, or without a quorum. Those outcomes are left out, so that

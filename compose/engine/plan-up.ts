@@ -56,7 +56,10 @@ export function upError(project: EngineProject, state: ProjectState): string | u
   return undefined
 }
 
-/** Plans what `up` has to do once the images are there. Anything that already matches the file is left alone. */
+/**
+ * Plans what `up` has to do once the images are there. A running container that matches the file is left alone, unless
+ * the options replace it, or a replaced dependency or network restarts it.
+ */
 export function planUp(
   project: EngineProject,
   state: ProjectState,

@@ -40,7 +40,7 @@ export const referencedServices = (service: Service): ReadonlyArray<string> => [
 /** A service's containers, in the order of their names. */
 export type ContainersOf = (service: string) => ReadonlyArray<{ readonly id: string; readonly name: string }>
 
-/** Replaces a service's references to other services with the IDs of their containers. */
+/** Where a service shares the namespaces or volumes of other services, replaces their names with container IDs. */
 export function withContainerIds(service: Service, containersOf: ContainersOf): Service {
   const idOf = (other: string): string => containersOf(other)[0]?.id ?? other
   const modes = namespaces.flatMap(([key]) => {

@@ -31,7 +31,7 @@ const takesToken = /(^|\+)(https?|wss?|nats|rediss?)$/i
 /** The length from which a URL's user name counts as a token, with any scheme. */
 const tokenLength_min = 20
 
-/** The credentials in a program's output. */
+/** Finds the credentials in the URLs and Go connection strings of a program's output. */
 export function* credentialsInLog(text: string): Generator<Credential> {
   for (const { index, 1: scheme = "", 2: userinfo = "" } of text.matchAll(urlInLog))
     yield* inUserinfo(scheme, userinfo, index + scheme.length + "://".length)

@@ -85,7 +85,10 @@ export function itemLines({ verdict, id, text, details, location }: Item, name: 
   return [`${marks[verdict]} ${text}${where}${id ? ` [${id}]` : ""}`, ...details.map((detail) => `    ${detail}`)]
 }
 
-/** The whole report as plain text. `took` is the rehearsal's duration, already formatted. */
+/**
+ * A report as plain text, without its table and with the short form of its code blocks. `took` is the rehearsal's
+ * duration, already formatted.
+ */
 export function asText({ name, headline, items, sections }: ReportDocument, took: string): string {
   const found = items.flatMap((item) => itemLines(item, name))
   const rest = sections.flatMap(({ text, code }) => [

@@ -25,7 +25,7 @@ export function pageOf({ id, severity, page: { title, scenario, remedy, example,
   ].join("\n\n")}\n`
 }
 
-/** The text of `--explain ID`. */
+/** The text of `--explain ID`. For an unknown ID, it throws a CliError that lists the IDs. */
 export function explanation(id: string): string {
   const rule = rules.find((one) => one.id === id)
   if (rule) return pageOf(rule)

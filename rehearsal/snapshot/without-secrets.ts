@@ -92,7 +92,10 @@ export function ownLabels(labels: Labels): Labels {
   )
 }
 
-/** Keeps the values of a node's labels, which constraints need, unless they look like secrets. */
+/**
+ * Keeps the values of a node's labels, which constraints need, unless they are long, have unusual characters, or have
+ * the name of a secret.
+ */
 export const harmlessLabels = (labels: Labels): Labels =>
   keep(labels, (name, value) => !/pass|secret|token|key/i.test(name) && /^[\w.:/-]{0,24}$/.test(value))
 

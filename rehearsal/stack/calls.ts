@@ -6,7 +6,7 @@ import { takesNoRequests } from "./roles.ts"
 /** The services that each service needs in order to respond. */
 export type Calls = ReadonlyMap<string, ReadonlyArray<string>>
 
-/** The DNS names of a service. */
+/** The DNS names of a service other than its full name: its name in the stack file, and its aliases. */
 export const hostNamesOf = ({ Name, TaskTemplate }: ServiceSpec, namespace: string): ReadonlyArray<string> => [
   descope(namespace, Name),
   ...(TaskTemplate.Networks ?? []).flatMap(({ Aliases = [] }) => Aliases),

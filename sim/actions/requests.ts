@@ -16,7 +16,7 @@ export const at: Field = optional(manager)
 
 export const noManager: Planned = { skipped: "no manager is up" }
 
-/** The first manager that is up and, while the network is cut, on the side with a majority. */
+/** The first manager that runs and reaches a majority. If none does, the first that runs. Frozen ones do not count. */
 export function managerToAsk({ managers, network }: World): Host | undefined {
   const running = managers.filter((host) => host.running && !host.conditions.isFrozen)
   const reaches = (a: Host, b: Host): boolean => network.connected(a.name, b.name) && network.connected(b.name, a.name)

@@ -19,7 +19,7 @@ function uuid(zone: Zone): string {
   return digits.replace(/(.{8})(.{4})(.{3})(.{3})/, "$1-$2-4$3-8$4-")
 }
 
-/** Makes the seed decide a zone's random numbers. */
+/** Makes the seed decide what `Math.random` and the common random functions of `crypto` return in a zone. */
 export function wrapRandomness(): void {
   wrap(Math, "random", ({ zone }) => zone.random.next())
   wrap(crypto, "randomBytes", ({ zone }, size: number, callback: unknown) =>

@@ -21,7 +21,7 @@ export interface DependencyContext {
   readonly target: StackTarget | undefined
 }
 
-/** Puts `depends_on` into the service's labels, for the managers. */
+/** Puts `depends_on` into the service's labels, for the managers. It is dropped if they cannot honour it. */
 export function withDependencies(spec: ServiceSpec, keys: ServiceKeys, context: DependencyContext): ServiceSpec {
   const { namespace, project, target } = context
   const dependencies = [...(keys.service.depends_on ?? [])]

@@ -22,5 +22,5 @@ export interface ImportOutcome {
 export const stagedName = (name: string, importId: string): string =>
   `${name.slice(0, 239)}.import-${importId.slice(0, 8)}`
 
-/** The inverse of `stagedName`: the volume whose files a staged one will replace. */
+/** The name of the volume whose files a staged one will replace. It reverses `stagedName`, unless that cut the name. */
 export const replacedName = (staged: string): string => staged.slice(0, staged.lastIndexOf(".import-"))

@@ -17,7 +17,10 @@ export const noLostRequests = (url: string, options: TrafficOptions = {}): Check
     failed > 0 ? `a request to ${url} failed` : undefined,
   )
 
-/** As `noLostRequests`, but requests may fail as long as no outage is longer than `limit`. */
+/**
+ * As `noLostRequests`, but requests may fail as long as no outage is longer than `limit`. At least one request must
+ * succeed.
+ */
 export function outageAtMost(url: string, limit: Duration, options: TrafficOptions = {}): Check<ClusterRun> {
   const limit_ms = toMillis("outageAtMost", limit)
   if (!Number.isFinite(limit_ms)) throw new TypeError("outageAtMost takes a finite duration")

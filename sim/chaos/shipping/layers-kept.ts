@@ -23,7 +23,7 @@ export class LayersKept {
     this.#builds = builds
   }
 
-  /** What is wrong, if anything. */
+  /** Reports a shipped image of a release that too few managers have on their disks. */
   check({ hosts }: World): string | undefined {
     for (const { manager } of hosts) {
       if (manager === undefined || manager.store.index <= this.#index) continue

@@ -54,7 +54,7 @@ function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   return socket
 }
 
-/** Opens a node's connection for an `http.Agent` or for `fetch`. */
+/** Opens a node's connection for an `http.Agent` or for `fetch`. Throws if the destination is not a node. */
 export function connectHttp(node: NodeProcess, to: Destination): net.Socket {
   const isToNode = !to.socketPath && tcpRoute(node, to.host ?? "localhost", Number(to.port))
   if (isToNode) return net.connect(to as net.NetConnectOpts)

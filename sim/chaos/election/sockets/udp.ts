@@ -67,7 +67,9 @@ export class UdpHandle implements Binding {
     return 0
   }
 
-  /** Sends a datagram. Returns the size plus one, by which Node knows that the write is complete. */
+  /**
+   * Sends a datagram. Returns the size plus one, by which Node knows that the write is complete, or an error number.
+   */
   send(_request: unknown, parts: Array<Buffer>, _count: number, givenPort: number, givenAddress: string): number {
     const { node } = this
     const caller = currentNode()
