@@ -106,7 +106,7 @@ export const labels = (help: string, options: { readonly short?: string } = {}):
     options,
   )
 
-/** `--filter name=value`, grouped by name. */
+/** `--filter name=value`, as pairs in the order given. */
 export const filters = (
   help = "Filter output based on conditions provided",
 ): Flag<ReadonlyArray<readonly [string, string]>> => ({

@@ -13,7 +13,7 @@ const types: Readonly<Record<string, string>> = {
 
 /**
  * Answers a request for a file of the built page, compressed if the browser can read that. Returns false if there is no
- * such file.
+ * such file of a known type, or the method is neither GET nor HEAD.
  */
 export function serveFile(folder: string, request: IncomingMessage, response: ServerResponse): boolean {
   const path = decoded((request.url ?? "/").replace(/[?#].*$/, ""))

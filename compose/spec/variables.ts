@@ -8,7 +8,7 @@ import { changeField, child, mapFields, scalarNode, sequenceNode, textOf, withFi
  * read, because an included project has variables of its own.
  */
 
-/** The key under which a secret or config keeps its variable's value. No file can have it. */
+/** The key under which a secret or config keeps its variable's value. The `#` makes it unlikely that a file has it. */
 const valueKey = "x-#value"
 
 const mapSection = (root: MappingNode, section: string, change: (one: MappingNode) => Node): MappingNode =>

@@ -35,7 +35,7 @@ export function toMillis(what: string, duration: Duration): Millis {
   throw new TypeError(`${what} takes milliseconds or a duration such as "30s", not ${shown(duration)}`)
 }
 
-/** Refuses options that `method` does not have. */
+/** Refuses options that `method` does not have, and switches that are not booleans. */
 export function checkOptionNames(method: string, options: unknown, known: ReadonlyArray<string>): void {
   checkNames(method, options, known)
   checkSwitches(options)

@@ -6,7 +6,7 @@ import type { World } from "./world.ts"
 /** The most messages to show. More would not fit on a screen. */
 const shownMessages = 60
 
-/** The messages in flight between managers, in the order of their arrival. */
+/** The messages in flight between managers, in the order of their arrival. At most `shownMessages` are returned. */
 export function messagesOf({ network }: World): ReadonlyArray<MessageView> {
   const views: MessageView[] = []
   for (const { from, to, message: packet, sentAt, at } of network.inFlight()) {

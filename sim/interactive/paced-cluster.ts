@@ -66,7 +66,10 @@ export class PacedCluster extends ClusterRequests {
     })
   }
 
-  /** Runs something that moves the virtual clock itself. Until it ends, the clock does not follow the wall clock. */
+  /**
+   * Runs something that moves the virtual clock itself. Until it ends, the clock does not follow the wall clock.
+   * Afterwards it does, even if it was paused before.
+   */
   exclusively<A>(act: Effect.Effect<A>): Effect.Effect<A> {
     const hold = (isHeld: boolean) =>
       Effect.sync(() => {

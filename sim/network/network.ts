@@ -195,7 +195,7 @@ export class Network<Message> {
     this.#link(from, to).conditions = conditions && { ...this.conditions, ...conditions }
   }
 
-  /** Whether messages from `from` to `to` pass at this moment, apart from random loss. */
+  /** Whether the link from `from` to `to` is not cut at this moment. The receiver may still be down. */
   connected(from: EndpointName, to: EndpointName): boolean {
     return !this.#isCut(this.#links.get(from)?.get(to), from, to)
   }

@@ -29,7 +29,10 @@ export class LiveSession extends Session {
     record?.(this.#writer.header(options, program))
   }
 
-  /** Applies an input as a replay will read it: converted to JSON and back. False if it could not be recorded. */
+  /**
+   * Applies an input as a replay will read it: converted to JSON and back. False if it could not be recorded. Throws
+   * Diverged if the input is invalid or does not fit the session.
+   */
   override apply(given: Input, callbacks?: InputCallbacks): boolean {
     const text = JSON.stringify(given)
     const input = inputOf(JSON.parse(text))

@@ -9,8 +9,8 @@ import type { Deployed } from "./find.ts"
 export const yesFlag = { yes: bool("Do not ask before acting on a deployed project", { short: "y" }) }
 
 /**
- * Asks for confirmation, because a script that was written for one engine must not stop production. `action` is a
- * phrase such as "stop web".
+ * Asks for confirmation, except with `yes` or in a dry run, because a script that was written for one engine must not
+ * stop production. `action` is a phrase such as "stop web".
  */
 export async function askFirst(
   cli: ComposeCli,

@@ -111,7 +111,10 @@ async function refuseSecondWriter(cli: Cli, opened: OpenProject): Promise<void> 
   )
 }
 
-/** Refuses to create a project's containers on the engine while it is deployed. */
+/**
+ * Refuses to create a project's containers on the engine while it is deployed, or if they would miss its data (see
+ * `refuseMissedData`).
+ */
 export async function refuseSecondCopy(cli: Cli, opened: OpenProject): Promise<void> {
   if ((await findDeployed(cli, opened, { starts: true })) === undefined) return refuseMissedData(cli, opened)
   throw new CliError(

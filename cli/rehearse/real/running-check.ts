@@ -98,7 +98,10 @@ export class RunningCheck {
     this.#isStopped = true
   }
 
-  /** Keeps the check off a node that is about to fail, so that it sees the whole failure. */
+  /**
+   * Keeps the check off a node that is about to fail, so that it sees the whole failure. It does nothing for a check
+   * that cannot move.
+   */
   async avoid(node: string): Promise<void> {
     if (!this.#canMove) return
     this.#avoided = node

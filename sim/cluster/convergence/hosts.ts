@@ -53,7 +53,10 @@ export function unusableNodes(world: World): ReadonlyArray<string> {
   })
 }
 
-/** Everything that the leader believes about nodes and containers and that is not true on the hosts. */
+/**
+ * Yields the ways in which the leader's view of nodes and containers differs from the hosts, and changes still under
+ * way.
+ */
 export function* disagreements(world: World, leader: Host, store: ClusterStore): Generator<Problem> {
   const members = new Map<string, Host>()
   for (const host of world.hosts) {

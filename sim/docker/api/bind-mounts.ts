@@ -13,7 +13,8 @@ interface HostFiles {
 }
 
 /**
- * Copies the real host's folders for bind mounts, as they are now. What containers write there stays in the simulation.
+ * Copies the real host's folders for bind mounts, as they are now and up to a size limit. What containers write there
+ * stays in the simulation.
  */
 export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
   const files: Record<string, string> = {}

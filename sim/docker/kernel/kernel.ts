@@ -272,7 +272,10 @@ export class Kernel implements System<Process> {
     }
   }
 
-  /** The path of a command. Errors: ENOENT; EACCES when what was found cannot be run. */
+  /**
+   * Finds a command in PATH. A name with a slash is resolved without any check. Errors: ENOENT; EACCES when what was
+   * found cannot be run.
+   */
   which(process: Process, name: string): string {
     if (name.includes("/")) return process.path(name)
     let refused = false

@@ -320,7 +320,10 @@ export class Process implements Sleeper {
     yield undefined
   }
 
-  /** Starts another program in a process of its own. Errors: those of `Kernel.load`. */
+  /**
+   * Starts another program in a process of its own. Errors: those of `Kernel.load`, and EAGAIN if there are too many
+   * processes.
+   */
   spawn(argv: ReadonlyArray<string>, env: ReadonlyMap<string, string> = this.env): Process {
     const found = this.kernel.load(this, argv)
     return this.#child((child) => found.program(child, found.argv.slice(1)), found.argv, env, false)

@@ -17,7 +17,8 @@ interface Fact {
 
 /**
  * A run without its secrets, for sharing. What is removed may have affected the run, so the cleaned inputs are applied
- * to a new session. The run of that session is shared, so repeating it gives the same result.
+ * to a new session. The run of that session is shared, so repeating it gives the same result. If the original run
+ * already diverges, the cleaned inputs are shared without that step.
  */
 export function sharedRun(run: Run): Run {
   const { entries, acts, end, from } = run

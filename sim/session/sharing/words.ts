@@ -13,7 +13,7 @@ const hidden = /^x[0-9a-z]{0,4}x*$/
 export const isDate = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)?)?$/.test(text)
 
-/** Whether a word of letters and digits is clearly not a secret. */
+/** Whether a word of letters and digits looks harmless: it is short, an ID, a mask, a number or pronounceable. */
 export function isHarmless(word: string): boolean {
   if (word.length <= 4 || id.test(word) || hidden.test(word)) return true
   if (/^\d+$/.test(word)) return word.length <= 12

@@ -52,7 +52,7 @@ export class Builder {
     return this.#stages.at(-1)?.id ?? ""
   })
 
-  /** The build arguments that no ARG has declared. */
+  /** The build arguments that no ARG has declared, other than the predefined ones. */
   get unused(): ReadonlyArray<string> {
     return [...this.#build.args.keys()].filter((name) => !this.#consumed.has(name) && !predefined.test(name)).sort()
   }

@@ -52,7 +52,10 @@ export class Builds {
     this.engine = engine
   }
 
-  /** Registers a client that offers its files under an ID, until it disconnects. */
+  /**
+   * Registers a client that offers its files under an ID, until it disconnects. Clients beyond `sessions_max` are
+   * ignored.
+   */
   join(id: string, client: GrpcClient): void {
     if (this.#clients.size < sessions_max) this.#clients.set(id, client)
     client.onClose(() => {

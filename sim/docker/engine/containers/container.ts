@@ -184,7 +184,7 @@ export const envOf = ({ Defaults, Request }: SimulatedContainer): ReadonlyMap<st
       .map((pair) => pairOf(bytesOf(pair))),
   )
 
-/** Volumes without a name, which are removed with their container. */
+/** The volumes of a container that none of its mounts names. */
 export const anonymousVolumes = ({ Request, Volumes }: SimulatedContainer): ReadonlyArray<string> =>
   Volumes.filter((name) => !Request.spec.ContainerSpec?.Mounts?.some(({ Source }) => Source === name))
 
