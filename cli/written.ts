@@ -17,8 +17,8 @@ export const writesText =
     write(typeof text === "string" ? shownText(text) : text)
 
 /**
- * Keeps control characters from the cluster off the terminal. Output that a person reads is plain text. A pipe gets it
- * unchanged, as from docker's commands.
+ * Keeps control characters from the cluster off the terminal. Output that a person reads is plain text. A pipe gets
+ * standard output unchanged, as from docker's commands.
  */
 export const guardedOutput = (cli: Cli): Cli =>
   withParts(cli, { out: cli.isTerminal ? writesText(cli.out) : cli.out, err: writesText(cli.err) })

@@ -245,7 +245,7 @@ function measure<Row>(column: Column<Row>, rows: ReadonlyArray<Row>): Measured<R
   }
 }
 
-/** Leaves columns out until the rest fits. */
+/** Leaves columns out until the rest fits. Those of rank 0 always stay, and the last one is then narrowed. */
 function choose<Row>(width: number, columns: ReadonlyArray<Measured<Row>>): ReadonlyArray<Measured<Row>> {
   const kept = [...columns]
   for (;;) {

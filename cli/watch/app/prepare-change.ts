@@ -17,7 +17,7 @@ import { type DryRunLine, isWarning, planLines } from "../dry-run.ts"
 import { listed, withoutDigest } from "../words.ts"
 import type { Change } from "./changes.ts"
 
-/** A change after its dry run. `apply` does exactly what the lines describe. */
+/** A change after its dry run. `apply` makes that change, but its tasks may go to other nodes than the lines say. */
 export interface PreparedChange {
   readonly lines: ReadonlyArray<DryRunLine>
   apply(engine: Engine): Promise<void>
