@@ -36,8 +36,8 @@ export interface FollowOptions extends PageOptions {
 }
 
 /**
- * Output without a terminal: the overview once the cluster has converged, then one line for each event, until aborted.
- * Rejects if the first status fails.
+ * Output without a terminal: the overview once the cluster has converged or `timeout_ms` has passed, then one line for
+ * each event, until aborted. Rejects if the first status fails.
  */
 export async function followLines(options: FollowOptions): Promise<void> {
   const { signal, interval_ms = 500, timeout_ms = 15_000 } = options

@@ -1,13 +1,14 @@
 /**
- * Measures the width of text on a terminal. Texts come from outside (host names, error messages), so they are made
- * printable first: no control character may reach the terminal, and every code point that stays has a known width.
+ * Matches characters that cannot be printed. Texts come from outside (host names, error messages), so they are made
+ * printable before they are measured: no control character may reach the terminal, and every code point that stays has
+ * a known width.
  */
 const unprintable = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Zl}\p{Zp}]/gu
 /**
  * Matches variation selectors and enclosing marks. Terminals disagree on the width of the characters that they follow.
  */
 const emojiMarks = /\p{Variation_Selector}|\p{Me}/gu
-/** The most marks on one letter. No script needs more, and more would be drawn over other lines. */
+/** The most combining marks on one letter. No script needs more, and more would be drawn over other lines. */
 export const marks_max = 4
 const strayMarks = new RegExp(String.raw`^\p{Mn}+|(?<=\p{Mn}{${marks_max}})\p{Mn}+`, "gu")
 const combining = /\p{M}/gu

@@ -40,7 +40,7 @@ export const referencedServices = (service: Service): ReadonlyArray<string> => [
 /** A service's containers, in the order of their names. */
 export type ContainersOf = (service: string) => ReadonlyArray<{ readonly id: string; readonly name: string }>
 
-/** Replaces a service's references to other services with the IDs of their containers. */
+/** Where a service shares the namespaces or volumes of other services, replaces their names with container IDs. */
 export function withContainerIds(service: Service, containersOf: ContainersOf): Service {
   const idOf = (other: string): string => containersOf(other)[0]?.id ?? other
   const modes = namespaces.flatMap(([key]) => {
@@ -53,7 +53,10 @@ export function withContainerIds(service: Service, containersOf: ContainersOf): 
   return { ...service, ...Object.fromEntries(modes), ...(volumes_from && { volumes_from }) }
 }
 
-/** Like `withContainerIds`, in the form that docker compose hashes, which drops the `:ro` of `volumes_from`. */
+/**
+ * The service as docker compose hashes it: with container IDs for the services that it refers to, and without the `:ro`
+ * of `volumes_from`.
+ */
 export function asHashed(service: Service, containersOf: ContainersOf): Service {
   const resolved = withContainerIds(service, containersOf)
   return resolved.volumes_from ? { ...resolved, volumes_from: resolved.volumes_from.map(nameIn) } : resolved

@@ -10,14 +10,17 @@ const convergence_ms: Millis = seconds(600)
 
 /**
  * Checks that no request of `cluster.traffic(url, options)` fails, from the first step until the cluster has converged
- * after the last.
+ * after the last, or the wait for that has timed out.
  */
 export const noLostRequests = (url: string, options: TrafficOptions = {}): Check<ClusterRun> =>
   trafficCheck("no lost requests", url, options, 0, ({ failed }) =>
     failed > 0 ? `a request to ${url} failed` : undefined,
   )
 
-/** As `noLostRequests`, but requests may fail as long as no outage is longer than `limit`. */
+/**
+ * As `noLostRequests`, but requests may fail as long as no outage is longer than `limit`. At least one request must
+ * succeed.
+ */
 export function outageAtMost(url: string, limit: Duration, options: TrafficOptions = {}): Check<ClusterRun> {
   const limit_ms = toMillis("outageAtMost", limit)
   if (!Number.isFinite(limit_ms)) throw new TypeError("outageAtMost takes a finite duration")

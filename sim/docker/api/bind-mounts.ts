@@ -13,7 +13,8 @@ interface HostFiles {
 }
 
 /**
- * Copies the real host's folders for bind mounts, as they are now. What containers write there stays in the simulation.
+ * Copies the real host's folders for bind mounts, as they are now and up to a size limit. What containers write there
+ * stays in the simulation.
  */
 export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
   const files: Record<string, string> = {}
@@ -30,7 +31,7 @@ export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
 
 /**
  * Warnings that bind mounts are copies, which matters to a user who edits a mounted file or looks for what a container
- * has written. Compose's secrets are left out.
+ * has written. Sockets and Compose's secrets are left out.
  */
 export const copyWarnings = (mounts: ReadonlyArray<Mount>): ReadonlyArray<string> =>
   mounts

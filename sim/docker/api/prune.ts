@@ -29,7 +29,7 @@ const pruneBuilds = Effect.fnUntraced(function* (engine: LocalEngine, call: Call
 
 const labels = ["label", "label!"]
 
-/** Removes every container that is not running, including those of finished tasks. */
+/** Removes every container that is not running, including those of finished tasks, if it matches the filters. */
 const pruneContainers = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const chosen = yield* fromAnswer(choiceOf(filters, [...labels, "until"], gateway.local().now))
@@ -80,7 +80,7 @@ const isAnonymous = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
 
 /**
  * On a manager, removes the swarm's networks that no service or task uses, except ingress. Then removes the engine's
- * own unused ones.
+ * own unused ones. The request's filters apply to both.
  */
 const pruneNetworks = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())

@@ -188,7 +188,10 @@ export class Process implements Sleeper {
     }
   }
 
-  /** Like `read`, but returns undefined if a signal is caught or `until` passes before there is any data. */
+  /**
+   * Reads from a descriptor, and waits for data. Returns undefined if a signal is caught or `until` passes before there
+   * is any data.
+   */
   *readInterruptible(fd: number, max: number, until?: Instant): Run<string | undefined> {
     const file = this.descriptor(fd)
     for (;;) {
@@ -283,7 +286,7 @@ export class Process implements Sleeper {
     if (used !== undefined) yield* this.#use(used)
   }
 
-  /** Like `step`, for an interpreter, whose real computations may take seconds. */
+  /** Uses the CPU for an interpreter's computation, which may take seconds. */
   compute(used_ms: Millis): Run<void> {
     return this.#use(this.#cpu.ofComputation(used_ms))
   }
@@ -317,7 +320,10 @@ export class Process implements Sleeper {
     yield undefined
   }
 
-  /** Starts another program in a process of its own. Errors: those of `Kernel.load`. */
+  /**
+   * Starts another program in a process of its own. Errors: those of `Kernel.load`, and EAGAIN if there are too many
+   * processes.
+   */
   spawn(argv: ReadonlyArray<string>, env: ReadonlyMap<string, string> = this.env): Process {
     const found = this.kernel.load(this, argv)
     return this.#child((child) => found.program(child, found.argv.slice(1)), found.argv, env, false)
