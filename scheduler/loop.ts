@@ -10,7 +10,7 @@ export interface CycleInput {
   readonly tx: Transaction
   /**
    * Every write since this loop's last turn ended, except its own, in order. Empty on the first turn, in which the loop
-   * scans the whole store.
+   * reads what it needs from the store.
    */
   readonly changes: ReadonlyArray<Applied>
   readonly first: boolean
@@ -19,7 +19,7 @@ export interface CycleInput {
 
 /**
  * One of the leader's control loops. It exists as long as the leadership and may keep state, because everything it sees
- * is or will be committed. The first turn after an election scans the whole cluster; later turns only handle changes
+ * is or will be committed. The first turn after an election may scan the whole cluster; later turns only handle changes
  * and due timers.
  */
 export interface ControlLoop {

@@ -122,7 +122,7 @@ export function endTrafficOnDownNode(tx: Transaction, { LastResort, ...task }: T
   if (LastResort) tx.update("tasks", cutsOff ? { ...task, CutOff: true } : task)
 }
 
-/** Whether new connections go to the task. */
+/** Whether new connections go to the task, not counting those that it gets as a last resort on a lost node. */
 export const isServing = (task: Task): boolean =>
   task.Status.State === "running" && task.DesiredState === "running" && !isSpared(task)
 

@@ -73,8 +73,9 @@ export class AddressSpace {
   }
 
   /**
-   * Allocates the requested address, or else the next free one. Undefined if the requested one is taken, or none is
-   * free. The search skips addresses for which `isReserved` is true, because something outside the network has them.
+   * Allocates the requested address, or else the next free one. Undefined if the requested one is taken or outside the
+   * subnet, or if none is free. The search skips addresses for which `isReserved` is true, because something outside
+   * the network has them.
    */
   take(requested?: number, isReserved: (address: number) => boolean = () => false): number | undefined {
     const { base, size } = this.#range
@@ -115,7 +116,10 @@ export class AddressSpace {
     return `${formatIpv4(address)}/${prefixLength(this.subnet)}`
   }
 
-  /** The matching IPv6 address, at the same offset in the network's IPv6 subnet. Empty without such a subnet. */
+  /**
+   * The matching IPv6 address, at the same offset in the network's IPv6 subnet. Empty unless it has one at least as
+   * large as its IPv4 subnet.
+   */
   formatIpv6(address: number): ReadonlyArray<string> {
     const subnet = this.#subnet6
     return subnet ? [`${ipv6At(subnet, address - this.subnet.base)}/${subnet.prefix}`] : []

@@ -61,8 +61,8 @@ export class Networks {
   }
 
   /**
-   * Allocates a subnet and a VXLAN ID for a network, or those that it asks for. Undefined if its subnet overlaps
-   * another network's, its ID is taken or invalid, or the cluster's address pool is exhausted.
+   * Allocates a subnet and a VXLAN ID for a network, or those that it asks for. Undefined if a subnet is invalid or
+   * overlaps another, its ID is taken or invalid, or the cluster's address pool is exhausted.
    */
   allocate(reader: Reader, network: Network): NetworkAllocation | undefined {
     const configs = (network.Spec.IPAM?.Config ?? []).map(({ AuxiliaryAddresses: _, ...config }) => config)

@@ -15,7 +15,7 @@ const protocolNumbers = { tcp: 0, udp: 1, sctp: 2 } as const
 /** A port's identity as a number, which is far cheaper than `portKey` in a set of thousands. */
 export const portCode = (port: PortConfig): number => 3 * (port.PublishedPort ?? 0) + protocolNumbers[protocolOf(port)]
 
-/** Ports that a task publishes on its own node. */
+/** The ports with a fixed number that a task publishes on its own node. */
 export const hostPortsOf = (spec: EndpointSpec | undefined): ReadonlyArray<string> =>
   (spec?.Ports ?? []).filter((port) => isHostPort(port) && (port.PublishedPort ?? 0) !== 0).map(portKey)
 

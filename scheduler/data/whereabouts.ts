@@ -43,7 +43,8 @@ import { volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./h
 import { hadContainer, hasRefused, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
 
 /**
- * How strongly a row binds the task to its nodes. "none": placement ignores the data, and only plans and `why` name it.
+ * How strongly data binds a task to the nodes that have it. "none": placement ignores the data, and only plans and
+ * `why` name it.
  */
 export type Strength = "must" | "prefers" | "none"
 

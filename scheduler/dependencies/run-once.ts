@@ -19,7 +19,7 @@ export const runsOnce = (reader: Reader, { Spec }: Service): boolean =>
 export const isAtWork = (task: Task): boolean => task.DesiredState === "complete" && mayBeAlive(task)
 
 /**
- * Whether a task of a job's earlier run is left to finish instead of being stopped. Only a forced update stops a
+ * Whether a task of a job's earlier run is left to finish instead of being stopped. A forced update stops even a
  * migration halfway.
  */
 export function isLeftToFinish(reader: Reader, job: Service, task: Task): boolean {

@@ -53,7 +53,10 @@ export interface Room {
   readonly Unlimited: boolean
 }
 
-/** Counts how many more tasks of the service would fit, by placing them one after another. */
+/**
+ * Counts how many more tasks of the service would fit, by placing them one after another. For a global service, it
+ * counts the nodes that could take one.
+ */
 export function* roomFor(reader: Reader, now: Instant, service: Service): Work<Room> {
   const placer = new Placer()
   yield* placer.scanAll(reader)

@@ -34,7 +34,7 @@ import {
 } from "./rules.ts"
 import { hasListedServers, sharedPlacesOf } from "./standalone-servers.ts"
 
-/** How long a silent node can delay a start. */
+/** How long a survey waits for a silent node. A database may wait longer for the node that has its folder. */
 const survey_ms_max = seconds(5)
 
 /**

@@ -30,8 +30,8 @@ export type Reach = (tie: Tie) => boolean
 export const allTies: Reach = () => true
 
 /**
- * Follows firm ties, which gives the part of a group that moves as one. Readers and jobs connect no parts, so they
- * block no move.
+ * Follows firm ties, which gives the part of a group that moves as one. Readers and jobs without firm ties to other
+ * services connect no parts, so they block no move.
  */
 export const firmTies: Reach = ({ isFirm }) => isFirm
 

@@ -177,7 +177,7 @@ function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Comm
   return { Split: `${belong}, but ${state}. ${advice}${otherwise}`, Commands }
 }
 
-/** Whether all these services could run on the node if it had no other tasks. */
+/** Whether all these services could run on the node if it had no other tasks. The reservations of jobs do not count. */
 function suitsAll(services: ReadonlyArray<Service>, node: Node): boolean {
   const servers = services.filter(({ Spec }) => modeOf(Spec) === "replicated")
   const fits = (resource: "NanoCPUs" | "MemoryBytes"): boolean =>

@@ -28,7 +28,10 @@ export function mayRestart(reader: Reader, task: Task): boolean {
   })
 }
 
-/** Like `mayRestart`, but without a store. `slot` returns all tasks of the task's slot. */
+/**
+ * Whether the restart policy allows another attempt, for callers that have no store for `mayRestart`. `slot` returns
+ * all tasks of the task's slot.
+ */
 export function allowsRestart(spec: TaskSpec | undefined, task: Task, slot: () => ReadonlyArray<Task>): boolean {
   const { RestartPolicy: policy, ContainerSpec } = spec ?? {}
   const condition = policy?.Condition ?? defaultRestartPolicy.Condition

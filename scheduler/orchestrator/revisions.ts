@@ -23,7 +23,10 @@ export const presentDeploy = (service: Service): Deploy =>
 export const revisionsOf = (reader: Reader, serviceId: string): ReadonlyArray<RevisionRecord> =>
   reader.find("revisions", "service", serviceId).toSorted((a, b) => a.Deploy.Revision - b.Deploy.Revision)
 
-/** Returns the changed service with its next revision number, and stores its former spec as a revision. */
+/**
+ * Returns the changed service with its next revision number, and stores its former spec as a revision. No revision is
+ * added if the cluster keeps no history, or if neither the spec nor a job's run has changed.
+ */
 export function withRevision(
   tx: Transaction,
   before: Service,

@@ -7,8 +7,8 @@ export const firstSpecVersion = { Index: 1 } as const
 
 /**
  * A service with a new spec. Its former spec becomes the previous one, and a running update is forgotten. If
- * TaskTemplate (including ForceUpdate) or EndpointSpec changed, it gets a SpecVersion that was never used before;
- * otherwise its tasks are left as they are. Source: swarmkit manager/controlapi/service.go UpdateService.
+ * TaskTemplate (including ForceUpdate) or EndpointSpec changed, or if a rollback has taken it to an earlier
+ * SpecVersion, it gets one that was never used before. Source: swarmkit manager/controlapi/service.go UpdateService.
  */
 export function withNewSpec(service: Service, spec: ServiceSpec): Service {
   const { UpdateStatus: _, ...rest } = service

@@ -42,7 +42,8 @@ interface Start {
 /**
  * Tasks that wait in state READY until their delay has passed and all old tasks of their slot have stopped. Old tasks
  * on lost nodes, or that take over a minute, are not waited for. Source: swarmkit
- * manager/orchestrator/restart/restart.go DelayStart, which waits for one old task only.
+ * manager/orchestrator/restart/restart.go DelayStart, which waits for one old task only, as this does under Swarm's
+ * policy.
  */
 export class DelayedStarts {
   readonly #starts = new Map<string, Start>()

@@ -16,7 +16,7 @@ export const mayKeepTask = (spec: TaskSpec | undefined, node: Node): boolean =>
 
 export type NeedGroup = "release" | "permission" | "hardware"
 
-/** The group of a need. Each group has its own filter, because each has another remedy. */
+/** The group of a need. Each group has its own filter, because each has a different remedy. */
 export function groupOf({ kind }: Need): NeedGroup {
   if (kind === "feature") return "release"
   return kind === "allowance" ? "permission" : "hardware"

@@ -167,8 +167,8 @@ export const isKnownSomewhere = ({ Home, Copies, Doubt, Import }: VolumeRecord):
   Import !== undefined || Doubt !== undefined || Home !== undefined || Copies.length > 0
 
 /**
- * The number of volumes up to which a status is filled, since the screen cannot show more. Those that are moving or
- * were left behind come first, and may exceed it.
+ * How many volumes the cluster's status lists, since the screen cannot show more. Those that are moving or were left
+ * behind come first, and may exceed it.
  */
 const forStatus_max = 200
 

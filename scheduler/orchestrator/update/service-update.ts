@@ -104,7 +104,7 @@ export class ServiceUpdate {
     this.#monitorUntil = undefined
   }
 
-  /** Starts no more slots. Those in progress are finished. */
+  /** Starts no more slots. Those in progress are finished, unless they are still pulling the image. */
   stop(): void {
     this.#stopped = true
     this.#queue = []

@@ -123,7 +123,10 @@ function settleOn(context: SlotContext, slot: string, updatable: Slot, existing:
 
 const runs = (task: Task): boolean => task.Status.State === "running"
 
-/** Creates the slot's new task. Start-first keeps one old task, preferably a running one, and stops any others. */
+/**
+ * Creates the slot's new task. Start-first keeps one old task, preferably a running one, and stops any others. Under
+ * Swarm's policy, it keeps them all.
+ */
 function replace(context: SlotContext, slot: string, updatable: Slot): SlotUpdate {
   const { turn, service, startFirst } = context
   const [old] = updatable
