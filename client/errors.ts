@@ -11,7 +11,9 @@ export class CliError extends Error {
 /** Exit code after ctrl-C: 128 plus the signal's number. */
 export const interrupted = 130
 
-/** An error response of the engine. `message` is formatted like docker's. */
+/**
+ * An error response of the engine, or a 404 that the client makes in its place. `message` is formatted like docker's.
+ */
 export class ResponseError extends CliError {
   override readonly name = "ResponseError"
   readonly status: number
@@ -21,7 +23,10 @@ export class ResponseError extends CliError {
   }
 }
 
-/** The engine was not reached, or the connection broke: the request may or may not have taken effect. */
+/**
+ * A request got no complete answer, because of the connection, a timeout or an interrupt. It may or may not have taken
+ * effect.
+ */
 export class ConnectionError extends CliError {
   /** What happened, without the likely cause that the message adds. */
   readonly fact: string
@@ -78,7 +83,7 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 export const reasonOf = ({ message }: Error): string =>
   message.replace("Error response from daemon: ", "").replace(/\s+/g, " ").trim()
 
-/** Runs an action for each name in turn. Errors are reported together at the end. */
+/** Runs an action for each item in turn. CliErrors are thrown together at the end, and any other error at once. */
 export async function forEach<A>(items: ReadonlyArray<A>, act: (item: A) => Promise<void>): Promise<void> {
   const errors: string[] = []
   for (const item of items) {
@@ -100,7 +105,10 @@ export const isUncertain = (error: unknown): error is CliError =>
   error instanceof ConnectionError ||
   (error instanceof ResponseError && error.status >= 500 && error.status !== 501 && !refusals.test(error.message))
 
-/** Like `isUncertain`, but false for an engine's own refusals, which have status 500 and do not come from the swarm. */
+/**
+ * Whether an error means that the manager or its quorum was lost. Unlike `isUncertain`, it is false for an engine's own
+ * refusals, which have status 500 and do not come from the swarm.
+ */
 export const isManagerLost = (error: unknown): error is CliError =>
   isUncertain(error) &&
   !(error instanceof ResponseError && error.status === 500 && !/rpc error|leader|deadline exceeded/.test(error.message))

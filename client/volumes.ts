@@ -70,7 +70,10 @@ export async function importArchive(caller: Waiter, name: string, body: Readable
 export const describeAside = ({ LastImport }: ShownVolume): ReadonlyArray<string> =>
   LastImport?.SetAside ? [`The files that were there are now in the volume ${LastImport.SetAside}.`] : []
 
-/** Waits until the leader has ended an import, and throws if it has failed. The import does not need this client. */
+/**
+ * Waits until the leader has ended an import, and throws if it has failed or its node is down. The import does not need
+ * this client.
+ */
 export function awaitImport(caller: Waiter, name: string, id: string): Promise<ShownVolume> {
   const look = async (): Promise<ShownVolume | undefined> => {
     const volume = await findVolume(caller, name)

@@ -11,8 +11,8 @@ interface Words {
 }
 
 /**
- * The progress messages of each operation, while it runs and when it is done. Operations without any report their own
- * progress.
+ * The progress messages of each operation, while it runs and when it is done. `wait` and `pre_start` report their own
+ * progress, and `replace volume` reports none.
  */
 const words: Readonly<Record<Operation["op"], Words>> = {
   "create network": { noun: "Network", doing: "Creating", done: "Created" },

@@ -42,7 +42,7 @@ export const undrawn = (progress: Progress, isSilent = false): Progress => ({
 export const plainText = ({ id, text = "", status = "" }: ProgressLine): string =>
   ` ${shownLine(`${id} ${text} ${status}`)}\n`
 
-/** The given limit, or else COMPOSE_PARALLEL_LIMIT. Undefined if there is none. */
+/** The given limit, or else COMPOSE_PARALLEL_LIMIT. Undefined if neither is set, or the limit is not positive. */
 export function parallelLimit({ COMPOSE_PARALLEL_LIMIT: variable }: Environment, given?: number): number | undefined {
   const limit = given ?? Number(variable || -1)
   if (!Number.isInteger(limit))

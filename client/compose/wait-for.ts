@@ -27,8 +27,8 @@ export const deadlineIn = (caller: Caller, seconds: number | undefined): Deadlin
 const first_ms = 500
 
 /**
- * Waits until a service's containers meet a condition, or the signal aborts. Throws CliError if they never will, and
- * the wait is required.
+ * Waits until a service's containers meet a condition, or the signal aborts. Throws CliError once the deadline has
+ * passed, or if they never will and the wait is required.
  */
 export async function waitFor(
   caller: Caller,

@@ -207,7 +207,10 @@ async function rebuild(
 /** The most paths for one `rm`, well within the limit of a command line. */
 const removedAtOnce = 500
 
-/** Copies paths into a service's containers, in one archive. Paths that were deleted here are deleted there too. */
+/**
+ * Copies paths into a service's containers, in one archive. Paths that were deleted here are deleted in the running
+ * ones too.
+ */
 async function sync(
   caller: Caller,
   opened: OpenProject,

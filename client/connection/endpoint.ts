@@ -37,7 +37,10 @@ export function withOptions(env: Env, host: string, { config, context }: Connect
   }
 }
 
-/** Selects the engine: --host, DOCKER_HOST, docker's current context, or `fallback`. */
+/**
+ * Selects the engine: --host, DOCKER_HOST, docker's current context, `fallback`, or else the simulation's default
+ * address.
+ */
 export function chooseEndpoint(
   flag: string,
   env: Env,

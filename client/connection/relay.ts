@@ -13,8 +13,8 @@ export interface Relay {
 }
 
 /**
- * Gives a child process a private socket that forwards to our connection to an engine. Returns undefined where there
- * are no Unix sockets.
+ * Gives a child process a private socket that forwards to our connection to an engine. Returns undefined on Windows, or
+ * if no folder for the socket can be created.
  */
 export async function startRelay(dial: () => Duplex): Promise<Relay | undefined> {
   const folder = createSocketFolder()

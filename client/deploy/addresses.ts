@@ -28,7 +28,7 @@ export interface PublishedPort {
 type Asker = ReleaseCaller & Pick<Deployer, "host">
 type Locator = (host: string, port: PortConfig) => string | undefined
 
-/** Where a stack's published ports are reached, as URLs. */
+/** Where a stack's published ports are reached, as URLs. A port that could not be opened gets a remark instead. */
 export async function findAddresses(caller: Asker, stack: string): Promise<ReadonlyArray<Address>> {
   return ((await ifAnswered(findPorts(caller, stack))) ?? []).map(({ service, port, address, task }) => {
     const text = address ? `${schemeOf(port)}://${address}` : describeUnopened(port)

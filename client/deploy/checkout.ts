@@ -150,12 +150,12 @@ function entryOf(path: string, stats: Stats): Entry | undefined {
   return stats.isFile() ? file(readFileSync(path, "latin1"), attributes) : undefined
 }
 
-/** The real path of the repository that a folder is in. Throws PathError. */
+/** The real path of the repository that a folder is in. Throws PathError if git cannot read that repository. */
 export function repositoryOf(folder: string): string | undefined {
   const [root] = (kindOf(folder) === "folder" && git(folder, "rev-parse", "--show-toplevel")) || []
   return root && realpathSync(root.replace(/\r?\n$/, ""))
 }
 
-/** Whether a path has tracked files, and no others. Throws PathError. */
+/** Whether a path has tracked files, and no others. Throws PathError if git cannot read its repository. */
 export const hasOnlyTrackedFiles = (path: string): boolean =>
   Boolean(gitFiles(path)?.length) && gitFiles(path, "--others")?.length === 0

@@ -48,7 +48,8 @@ function writerOf({ project }: DeployableProject, { binds }: ProjectPath): Pick<
 
 /**
  * Packs a path as a tar archive, without .git, inner data folders, and what other mounts cover. A shipped path also
- * loses the files that git ignores, unless `withIgnored` is set. Throws PathError.
+ * loses the files that git ignores, unless `withIgnored` is set. Throws PathError if the path cannot be deployed, for
+ * example because it is missing or too large.
  */
 export function contentsOf(
   loaded: DeployableProject,

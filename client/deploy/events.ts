@@ -43,7 +43,7 @@ export type DeployEvent =
       readonly skipsChecks: boolean
       readonly folders?: ReadonlyArray<FolderPlaces>
     }
-  /** The steps of a release. Only sent if it is too large for one request. */
+  /** The steps of a release. Only sent if it takes more than one request, as a very large one does. */
   | { readonly type: "steps"; readonly steps: ReadonlyArray<ShownStep> }
   | { readonly type: "committed"; readonly stack: string; readonly release: Deployed }
   | ReleaseEvent

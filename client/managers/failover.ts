@@ -14,7 +14,7 @@ const slowRead_ms = 1_000
  * The equivalent of `slowRead_ms` for a write. It is longer, because giving up on a write leaves its outcome unknown.
  */
 const slowWrite_ms = 3_000
-/** How many managers a request tries. A swarm has at most seven. */
+/** How many managers a request tries. A swarm rarely has more than seven. */
 const attempts_max = 7
 
 /** The routes that control a simulation. Any of its hosts answers them, even a crashed one. */

@@ -62,7 +62,10 @@ export function pauseStep(context: SwarmContext): MigrationStep {
   }
 }
 
-/** The steps in which the engines leave their swarm: workers first, and the manager that is asked last. */
+/**
+ * The steps in which the engines leave their swarm: workers first, and last the manager through which the migration
+ * runs.
+ */
 export function leaveSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
   const { plan, docker } = context
   return plan.hosts

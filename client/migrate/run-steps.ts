@@ -115,7 +115,10 @@ export interface Waiting {
 const poll_ms = 250
 const report_ms = 20_000
 
-/** Polls until `missing` returns nothing. Failed requests are retried: a leader may change, or a daemon restart. */
+/**
+ * Polls until `missing` returns nothing, and throws CliError after the timeout. Failed requests are retried: a leader
+ * may change, or a daemon restart. A PermanentError is thrown at once.
+ */
 export async function waitFor(
   { user, clock, timeout_ms }: Waiting,
   missing: () => Promise<string | undefined>,

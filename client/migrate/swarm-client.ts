@@ -155,8 +155,8 @@ export class SwarmClient {
   }
 
   /**
-   * Like `remove`, for Docker's swarm. dockerd (seen in 28.5) panics if it reaps a task of a service while it removes
-   * that service, so this waits until the stopped tasks have been reaped.
+   * Stops and removes a service of Docker's swarm. dockerd (seen in 28.5) panics if it reaps a task of a service while
+   * it removes that service, so this waits until the stopped tasks have been reaped.
    */
   async removeAfterReaping({ name }: Pick<Awaited, "name">): Promise<void> {
     await this.stop([{ name }])
@@ -183,8 +183,8 @@ export class SwarmClient {
   }
 
   /**
-   * Like `awaitCreated`, and then waits a limited time for the tasks to run: the further they get, the shorter the
-   * outage that follows.
+   * Waits until the services' containers are created, and then a limited time for the tasks to run: the further they
+   * get, the shorter the outage that follows.
    */
   async awaitHeadStart(services: ReadonlyArray<Awaited>): Promise<void> {
     await this.awaitCreated(services)

@@ -17,7 +17,7 @@ export interface PreparedSpec {
 
 /**
  * The spec with a tagged image and, with `query`, the registry's digest, so that all nodes run the same image. If the
- * registry cannot be reached, `unpinned` is set. `headers` carry the login for the registry.
+ * registry does not answer or does not offer the image, `unpinned` is set. `headers` carry the login for the registry.
  */
 export async function prepareImage(
   caller: Pick<Caller, "engine">,

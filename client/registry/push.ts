@@ -17,7 +17,10 @@ export interface PushOptions {
   readonly onProgress?: ((message: ProgressMessage) => void) | undefined
 }
 
-/** Pushes an image, with the tag "latest" if the name has none. Throws CliError with the engine's reason. */
+/**
+ * Pushes an image, with the tag "latest" if the name has none, or with `allTags` all its tags. Throws CliError with the
+ * engine's reason.
+ */
 export function pushImage(
   caller: Pick<Caller, "engine" | "env" | "err" | "onInterrupt">,
   image: string,

@@ -33,8 +33,8 @@ export async function askForPreview(deadline: Deadline, send: () => Promise<Depl
 }
 
 /**
- * Sends a release until a manager accepts or refuses it. Managers recognise a release that they have already committed.
- * They hold back one that removes a service for as long as a migration runs.
+ * Sends a release until a manager accepts or refuses it, or the command gives up. Managers recognise a release that
+ * they have already committed. They hold back one that removes a service for as long as a migration runs.
  */
 export async function commit(deadline: Deadline, stack: string, send: () => Promise<Deployed>): Promise<Deployed> {
   const { caller } = deadline

@@ -15,7 +15,10 @@ export interface ClusterView {
 
 export const withTimeout = (): { readonly signal: AbortSignal } => ({ signal: AbortSignal.timeout(60_000) })
 
-/** Finds a manager that serves the cluster. It also tries workers, which may have been promoted. Throws CliError. */
+/**
+ * Finds a manager that serves the cluster. It also tries workers, which may have been promoted. Throws CliError if none
+ * serves it.
+ */
 export async function viewCluster({ context, servers }: SavedCluster): Promise<ClusterView> {
   const reasons: Array<string> = []
   for (const server of servers.toSorted((a, b) => a.role.localeCompare(b.role))) {

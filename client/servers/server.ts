@@ -49,7 +49,10 @@ export class Server {
     this.engine = httpEngine(apiAddress(destination), userAgent, undefined, async () => address)
   }
 
-  /** Logs in to a server. `askPassword` is called if sudo needs a password. Throws CliError. */
+  /**
+   * Logs in to a server. `askPassword` is called if sudo needs a password. Throws CliError if the login fails, or
+   * cannot become root.
+   */
   static async logIn(destination: Destination, askPassword: () => Promise<string>): Promise<Server> {
     const server = new Server(destination)
     const login = await server.#describeLogin()
@@ -106,7 +109,10 @@ export class Server {
     }
   }
 
-  /** Like `run`, but the script finishes even if the connection is lost, and the next one waits for it. */
+  /**
+   * Runs a shell script that changes the host. Unlike with `run`, the script finishes even if the connection is lost,
+   * and the next one waits for it.
+   */
   change(purpose: string, script: string, args: ReadonlyArray<string> = []): Promise<string> {
     const wrapper = `
       trap '' HUP

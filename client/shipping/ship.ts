@@ -67,7 +67,7 @@ export async function shipImage(
   })
 }
 
-/** Like `shipImage`, for an image whose only layer is this tar archive. */
+/** Uploads to the managers, as `shipImage` does, an image whose only layer is this tar archive. */
 export function shipFiles(
   tar: Uint8Array,
   options: ShipOptions & { readonly platform?: ImagePlatform },

@@ -61,7 +61,7 @@ export class Spool {
     }
   }
 
-  /** Like `read`, but yields copies, for a reader that reads ahead. */
+  /** Yields copies of those of these chunks that the spool has, for a reader that reads ahead. */
   async *stream(hashes: Iterable<string>): AsyncGenerator<Uint8Array> {
     for (const [, content] of this.read(hashes)) {
       yield Buffer.from(content)

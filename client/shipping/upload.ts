@@ -30,7 +30,10 @@ const announceEvery = 100
 /** How many polls, of a second each, the managers get to copy an image. They get two more for each chunk. */
 const polls_min = 120
 
-/** Repeats an action after an election or a lost manager. A client with failover then uses the next manager. */
+/**
+ * Repeats an action a few times after a temporary error, such as an election or a lost manager. A client with failover
+ * then uses the next manager.
+ */
 export async function retrying<A>(signal: AbortSignal | undefined, act: () => Promise<A>): Promise<A> {
   for (let attempt = 1; ; attempt++) {
     try {

@@ -26,7 +26,7 @@ export interface ExecOptions {
 }
 
 /**
- * Runs a command in a container and returns its exit code.
+ * Runs a command in a container and returns its exit code. With `detach`, it returns 0 without waiting.
  *
  * @example
  * const code = await runIn(caller, "web", { Cmd: ["ls", "/"] })

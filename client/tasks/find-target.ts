@@ -15,8 +15,8 @@ export type Target =
 
 /**
  * Looks for, in this order: a container of this engine by its name or ID, SERVICE, SERVICE.SLOT or SERVICE.NODE, a
- * container by a prefix of its ID, a task by its ID, a task by the ID of its container, and a name that docker
- * compose would give. Throws CliError.
+ * container by a prefix of its ID, a task by its ID, a task by the ID of its container, and a name that docker compose
+ * would give. Throws CliError if the name is unknown or ambiguous, or has no running task.
  */
 export async function findTarget(engine: Engine, name: string): Promise<Target> {
   const container = await orUndefined(api.inspectContainer(engine, name))

@@ -16,7 +16,10 @@ export interface PullOptions extends Selection {
   readonly ignoreFailures: boolean
 }
 
-/** Pulls the images of services, and reports why it skips any. Throws CliError if a pull fails. */
+/**
+ * Pulls the images of services, and reports why it skips any. Throws CliError if a pull fails, unless `ignoreFailures`
+ * is set.
+ */
 export async function pullServices(caller: Caller, opened: OpenProject, options: PullOptions): Promise<void> {
   const { project, progress } = opened
   const images = await readImages(caller, project)

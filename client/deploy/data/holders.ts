@@ -12,7 +12,7 @@ export const recordOf = ({ volume, folder }: MountUse, volumes: ReadonlyArray<Sh
     folder ? HostFolder === folder : volume === (Origin?.Kind === "path" ? Origin.Path : Name),
   )
 
-/** Whether a node has files for a mount. Undefined if it does not respond. */
+/** Whether a node has files for a mount. Undefined if a request fails or times out. */
 export const hasFiles = (
   caller: Deployer,
   nodeId: string,

@@ -44,8 +44,8 @@ export function titleOf({ loaded: { project }, selected }: ImagePlan, key: strin
 }
 
 /**
- * Builds the images of these services. It returns the failure instead of throwing, since a dry run continues after it.
- * `tagOf` gives an additional tag for a service's image.
+ * Builds the images of these services. It returns a failed build instead of throwing, since a dry run continues after
+ * it. An interrupt or a lost connection is thrown. `tagOf` gives an additional tag for a service's image.
  */
 export async function build(
   builder: Deployer,
