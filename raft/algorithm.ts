@@ -133,7 +133,10 @@ function enterTerm(state: State, message: Message): boolean {
   return true
 }
 
-/** Answers requests of an old term, so that the sender learns of the new one (§5.1). Replies of an old term are dropped. */
+/**
+ * Answers the vote requests, appends, heartbeats and snapshots of an old term, so that the sender learns of the new one
+ * (§5.1). Other messages of an old term are dropped.
+ */
 function refuseStale({ outbox, term }: State, from: MemberId, { type }: Message): void {
   if (type === "vote") outbox.sendAfterSave(from, { type: "vote-reply", term, granted: false })
   else if (type === "pre-vote") outbox.sendAfterSave(from, { type: "pre-vote-reply", term, granted: false })
@@ -201,7 +204,7 @@ function leaderWake(state: State): void {
   }
 }
 
-/** Whether a leadership transfer is in progress, or can be started now. */
+/** Starts a leadership transfer if none is in progress, and returns whether one is in progress now. */
 const isHandingOver = (state: State): boolean =>
   state.transfer !== undefined || typeof beginTransfer(state, undefined) === "number"
 

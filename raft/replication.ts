@@ -18,7 +18,7 @@ export function appendEntry(state: State, data: Uint8Array, kind: EntryKind = "c
   return index
 }
 
-/** Sends every follower the entries and the commit index that it lacks. */
+/** Sends every follower the entries and the commit index that it lacks, as far as its window allows. */
 export function broadcastAppends(state: State): void {
   for (const [id, progress] of state.progress) {
     if (id !== state.id) sendAppends(state, id, progress)

@@ -47,7 +47,7 @@ export interface RaftStatus {
   readonly transferee: MemberId | typeof none
   /**
    * When the election timeout ends or, for a leader, when the next heartbeat is due, in milliseconds. Absent for a
-   * stopped member and for a follower without a vote.
+   * stopped member and for a follower that is not a voter.
    */
   readonly timer?: number
   /** The longest duration of `timer`: the heartbeat interval for a leader, and otherwise `election_ms_max`. */

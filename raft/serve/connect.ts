@@ -32,7 +32,8 @@ export interface CallOptions {
 
 /**
  * A machine's commands and queries as async functions. They reject with `MachineError`, `NotAppliedError` or
- * `OutcomeUnknownError`. Calls that overlap may be applied in any order.
+ * `OutcomeUnknownError`, or with a TypeError for an argument that JSON cannot hold. Calls that overlap may be applied
+ * in any order.
  */
 export type MachineCalls<M extends AnyMachine> = {
   readonly [Name in keyof M["commands"]]: (

@@ -1,4 +1,7 @@
-/** The command or query threw an error, whose message this one has. The state is unchanged. */
+/**
+ * The command or query threw an error, whose message this one has, or returned something invalid. The state is
+ * unchanged.
+ */
 export class MachineError extends Error {
   /** The name of this class. */
   override readonly name = "MachineError"

@@ -43,8 +43,9 @@ export type Along = ApplicationWrites
 const partsPerCheckpoint = 4
 
 /**
- * A LogStorage in an SQLite database, in tables whose names begin with raft_. The rest of the database is the application's. Beside it are
- * SQLite's own -wal and -shm files, -mark (mark.ts) and -lock (lock.ts). Every method throws StorageError if the disk or the file system fails.
+ * A LogStorage in an SQLite database, in tables whose names begin with raft_. The rest of the database is the
+ * application's. Beside it are SQLite's own -wal and -shm files, -mark (mark.ts) and -lock (lock.ts). Opening, loading
+ * and saving throw StorageError if the disk or the file system fails.
  *
  * @example
  * const storage = new SqliteLogStorage("/var/lib/app/raft.db")

@@ -1,6 +1,7 @@
 /**
- * The part of better-sqlite3's `Database` that this package uses, so that its types do not depend on `@types/better-sqlite3`. The object is
- * the real one: with those types installed, cast it for the rest.
+ * The part of better-sqlite3's `Database` that this package uses, so that its types do not depend on
+ * `@types/better-sqlite3`. Where better-sqlite3 is loaded, the object is the real one: with those types installed, cast
+ * it for the rest. With Node's own SQLite, it has only this part.
  */
 export interface Database {
   /** The path of the file. */
