@@ -88,7 +88,7 @@ export class Rehearsal implements Stage {
   readonly #recorded: Array<string> = []
   /** After this long without a change, none is expected. */
   readonly #quietTimeout: Millis
-  /** The longest time that a health check may take to decide. */
+  /** The longest start period plus retry intervals among the health checks, without the time that the probes take. */
   readonly #undecided: Millis
   readonly #restartDelay: Millis
 
@@ -353,6 +353,6 @@ export class Rehearsal implements Stage {
   }
 }
 
-/** How long a health check may take to decide whether a container is healthy. */
+/** The start period and the retry intervals of a health check, without the time that its probes take. */
 const undecided = ({ Interval = 30e9, Retries = 3, StartPeriod = 0 }: Healthcheck): Millis =>
   nanosToMillis(StartPeriod + Interval * Retries)

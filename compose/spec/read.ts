@@ -260,8 +260,9 @@ const validated = (root: MappingNode, document: Document, context: ReadContext):
 }
 
 /**
- * Merges files into one canonical tree with absolute paths. Each file is interpolated, merged with its includes and
- * extended services, then merged into the earlier ones; the result is validated after each file.
+ * Merges files into one canonical tree. Each file is interpolated, merged with its includes and extended services, then
+ * merged into the earlier ones; the result is validated after each file. Paths become absolute. The `context` can turn
+ * off both that and the interpolation.
  */
 export const readModel = (files: ReadonlyArray<SourceFile>, scope: Scope, context: ReadContext): MappingNode => {
   const [first] = files

@@ -33,7 +33,7 @@ import { tooLittleMemory } from "./too-little-memory.ts"
 import { updateHangs } from "./update-hangs.ts"
 import { wrongPort } from "./wrong-port.ts"
 
-/** All rules, sorted by severity. Within one severity, reports list them in this order. */
+/** All rules, sorted by severity. Reports use this order for findings that otherwise rank the same. */
 export const rules: ReadonlyArray<Rule> = [
   deployRefused,
   doesNotStart,

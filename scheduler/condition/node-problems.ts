@@ -14,7 +14,7 @@ export function problemsOf({ Status }: Node, find: FindNode): ReadonlyArray<Node
   )
 }
 
-/** What a problem is about: the port, or the name of the other node. */
+/** What a problem is about, for display: the other node's name, or else `Subject` as it is, such as a port. */
 export function subjectOf({ Subject }: NodeProblem, find: FindNode): string {
   const peer = find(Subject)
   return peer ? nodeName(peer) : Subject

@@ -34,7 +34,7 @@ const processes_max = 1_000
 
 export interface KernelEnvironment {
   readonly disks: Disks
-  /** Passed on as the kernel's option `heap`. */
+  /** The real memory that the interpreters in all containers of the host may hold together. */
   readonly heap: Quota
   /** Returns a container's network. Undefined if no network is simulated. */
   readonly sandbox?: ((container: SimulatedContainer) => NetworkSandbox | undefined) | undefined
