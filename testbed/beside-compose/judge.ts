@@ -26,7 +26,7 @@ export const firstWritesConflict = "First writes on two nodes can conflict"
 export const deliberateDifferences: Readonly<Record<string, Rule>> = {
   "Crashed services restart": ({ verb, step }) => verb === "stays stopped" && !isDeploy(step),
 
-  "Health checks gate a release": ({ verb }, project) => verb === "deploys" && hasFailingCheck(project),
+  "A release waits for health checks": ({ verb }, project) => verb === "deploys" && hasFailingCheck(project),
 
   "A container's files outside its mounts and volumes are disposable": ({ verb, subject }) =>
     verb === "keeps" && subject.startsWith(`${ownFolder}/`),
