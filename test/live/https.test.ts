@@ -9,6 +9,7 @@ import { drydockIn, replaceIn } from "../../testbed/guestbook.ts"
 import { type Pebble, startPebble } from "../../testbed/https/pebble.ts"
 import { addSiteImages, copyProjects, visitSite } from "../../testbed/https/site.ts"
 import { describeVisits, visitDuring } from "../../testbed/https/visitors.ts"
+import { enter } from "../../testbed/lan.ts"
 import { cutPower, restorePower } from "../../testbed/power.ts"
 import { missingRealImages } from "../../testbed/real-images.ts"
 
@@ -37,6 +38,9 @@ describe.skipIf(isMissing)("examples/edge in front of two copies of examples/htt
 
   beforeAll(async () => {
     fleet = await startFleet({ managers: 3, workers: 0 })
+    // Debian 12's curl sometimes fails an HTTP/2 upload with error 55 when its socket's send buffer is full.
+    // So the visitors get a buffer that holds a whole request.
+    enter(fleet.outside.namespace, "sysctl", "-qw", "net.ipv4.tcp_wmem=4096 1048576 4194304")
     lasting = await startPebble(fleet.outside)
     shortLived = await startPebble(fleet.lan.add(), { validity_s: 45 })
     pebble = lasting
