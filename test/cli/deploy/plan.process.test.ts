@@ -146,15 +146,6 @@ describe("the plan", () => {
   })
 })
 
-it("refuses a leader that would not undo a failed release", async () => {
-  const shop = new Checkout()
-  shop.intercept = async ({ method, url }, send) =>
-    method === "GET" && url.endsWith("/releases") ? Response.json({ Releases: [], ChangedSince: [] }) : send()
-  shop.save({ app: sleeper })
-  expect(await shop.deploys(1)).toContain("needs Drydock 0.6.0 on all nodes")
-  expect(shop.objects().services).toEqual([])
-})
-
 it("says that a task was unhealthy, although it exited with 0", async () => {
   const shop = new Checkout()
   shop.save({ web: { image: "nginx" } })

@@ -27,18 +27,6 @@ it("the wording of events decides neither which are shown nor which are bad news
   }
 })
 
-it("the events of an older manager, which have only text, are shown in the same way", () => {
-  const { status } = troubled()
-  const events = status.events.map(({ facts: _, ...event }) => event)
-  for (const one of [status, { ...status, history: [] }]) {
-    const shown = latestEvents({ ...one, events })
-    expect(shown).toEqual(latestEvents(one))
-    expect(shown.filter(({ level }) => level === "bad").map(({ text }) => text)).toEqual(
-      expect.arrayContaining(["worker1 crashed", "worker2 cut off", expect.stringMatching(/^s_big.1 pending/)]),
-    )
-  }
-})
-
 it("the library's events have no facts, so that tests which compare them whole keep passing", () => {
   expect(troubled().cluster.events).toContainEqual({ at: expect.any(Number), kind: "machine", text: "worker1 crashed" })
 })

@@ -20,12 +20,8 @@ it.each<[string, ReadonlyArray<Mount>, ReadonlyArray<string>]>([
   expect(copies.map(({ Name }) => Name.replace(/\.rollback-3-\w{6}$/, ""))).toEqual(names)
 })
 
-it.each([
-  ["gets the job, if it makes copies", ["rollback-copies"], { State: "complete" }],
-  ["of an earlier release never starts the job", [], { State: "rejected", Err: expect.stringContaining("0.8.0") }],
-])("a node %s", (_, features, Status) => {
+it("a node gets the job of a rollback with the copies to make", () => {
   const world = new StackWorld(["node1"])
-  world.changeNode("node1", (node) => ({ ...node, Features: [...(node.Features ?? []), ...features] }))
   const deploy = { mode: "replicated-job", restart_policy: { condition: "none" } }
   const web = { image: "app:1", volumes: ["/srv/out:/out:ro"] }
   for (const V of ["1", "2"]) {
@@ -34,5 +30,7 @@ it.each([
   }
 
   world.request({ op: "stack.rollback", name: "shop" }).after(60)
-  expect(world.tasks(world.named("job").ID).filter(({ CopyFirst }) => CopyFirst)).toMatchObject([{ Status }])
+  expect(world.tasks(world.named("job").ID).filter(({ CopyFirst }) => CopyFirst)).toMatchObject([
+    { Status: { State: "complete" } },
+  ])
 })

@@ -30,16 +30,6 @@ function upload(shop: Checkout): void {
   shop.cluster.run("20s")
 }
 
-/** Takes from the answers what an older leader does not send. */
-function withOlderLeader(shop: Checkout, ...fields: ReadonlyArray<string>): void {
-  shop.intercept = async ({ url }, send) => {
-    const response = await send()
-    if (!url.includes("/drydock/stacks/") || !response.ok) return response
-    const answer = Object.entries(Object(await response.json()))
-    return Response.json(Object.fromEntries(answer.filter(([field]) => !fields.includes(field))))
-  }
-}
-
 describe("an automatic rollback past a release that failed later", () => {
   const crashingLate = { ...server, command: "sh -c 'sleep 60; exit 1'" }
 
@@ -114,32 +104,12 @@ describe("a rollback", () => {
     await shop.deploys()
     await expectQuestion(shop)
   })
-
-  describe.each([
-    ["0.6.0", ["Findings"]],
-    ["0.5.0", ["Findings", "Restored"]],
-  ])("with a leader of %s", (_, fields) => {
-    it.each(withUploads.slice(0, -1))("asks before it unmounts %s", async (_, web) => {
-      const shop = await deployed({ web: server }, { web })
-      withOlderLeader(shop, ...fields)
-      await expectQuestion(shop)
-    })
-
-    it("does not ask about other files in the same path", async () => {
-      const shop = await deployed({ web: writing("./uploads:/data") })
-      shop.write("uploads/logo", "new logo")
-      await shop.deploys()
-      withOlderLeader(shop, ...fields)
-      expect((await shop.run("stack", "rollback", "shop")).code).toBe(0)
-    })
-  })
 })
 
 describe("a deploy", () => {
-  it.each(withUploads.slice(0, 3))("asks before it unmounts %s, also with a leader of 0.6.0", async (_, web) => {
+  it.each(withUploads.slice(0, 3))("asks before it unmounts %s", async (_, web) => {
     const shop = await deployed({ web })
     upload(shop)
-    withOlderLeader(shop, "Findings")
     shop.save({ web: server }, { volumes })
     const [, answer = ""] = /--path (\S+=detach)/.exec(await shop.deploys(1)) ?? []
     expect(shop.shell("web", "cat /data/photo")).toBe("photo")

@@ -1,11 +1,9 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
 import * as api from "../../../../client/api/index.ts"
 import { httpEngine } from "../../../../client/connection/http.ts"
-import { releaseError } from "../../../../nodes/daemon/remote/linked-nodes.ts"
 import { requestType } from "../../../../nodes/daemon/remote/requests.ts"
 import { encodeExecFrame } from "../../../../nodes/protocol/exec-session.ts"
 import type { StreamHeader } from "../../../../nodes/transport/links/links.ts"
-import { describeHost } from "../../../../sim/docker/engine/description.ts"
 import { acrossNodesContract, createServices, type Hosts } from "../../../cli/container/across-nodes.ts"
 import { drydockAt, openCat } from "../../../cli/container/session.ts"
 import { eventually } from "../../../support/eventually.ts"
@@ -118,17 +116,4 @@ it("a node that stops ends its sessions with an error, and its use is unknown", 
   const engine = httpEngine(host, "test")
   await expect(api.getTaskStats(engine, id)).rejects.toThrow(Unknown)
   await eventually("it is unknown", async () => expect((await api.getClusterUsage(engine))[id]).toEqual({ Unknown }))
-})
-
-it.each([
-  ["0.1.0", true],
-  ["0.3.0", true],
-  ["0.4.0", false],
-  ["0.30.0", false],
-  ["1.0.0", false],
-])("a node of release %s is too old: %s", (release, isTooOld) => {
-  const host = describeHost("old")
-  const Description = { ...host, Engine: { ...host.Engine, Labels: { "drydock.release": release } } }
-  const message = `node old runs Drydock ${release}: exec and stats across nodes need 0.4.0 or later there`
-  expect(releaseError({ ID: "id", Description }, "remote-tasks")?.message).toBe(isTooOld ? message : undefined)
 })

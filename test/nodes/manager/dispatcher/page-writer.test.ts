@@ -16,14 +16,14 @@ const addAll = (tx: Transaction) => {
 }
 
 /** A leader whose tasks have the largest secret, and a node that confirms what it gets. */
-function start(features: ReadonlyArray<string>, before: (tx: Transaction) => void = () => {}) {
+function start(before: (tx: Transaction) => void) {
   const bench = new Bench()
   bench.cycle((tx) => {
     const secret = tx.get("secrets", "x") ?? expect.unreachable()
     tx.update("secrets", { ...secret, Spec: { Name: "x", Data: "A".repeat(secret_bytes) } })
     before(tx)
   })
-  bench.say({ ...register("a"), features })
+  bench.say(register("a"))
   const first = bench.cycle()
   const { session } = of("session", first)
   const reader = new PageReader()
@@ -44,14 +44,14 @@ function start(features: ReadonlyArray<string>, before: (tx: Transaction) => voi
     bench.say({ type: "heartbeat", session })
     bench.cycle()
   }
-  return { bench, change, ...seen }
+  return { change, ...seen }
 }
 
 const assigned = (messages: ReadonlyArray<AssignmentMessage>) =>
   messages.flatMap(({ assign }) => assign.map(({ task }) => task.ID))
 
 test("a node gets a secret once for all its replicas, also for later ones", () => {
-  const { change, sent, whole } = start(["assignment-pages"], addAll)
+  const { change, sent, whole } = start(addAll)
   change((tx) => addTask(tx, "later"))
   expect(assigned(whole)).toHaveLength(121)
   expect(whole.at(-1)?.assign[0]?.secrets?.[0]?.spec.Data).toHaveLength(secret_bytes)
@@ -59,29 +59,9 @@ test("a node gets a secret once for all its replicas, also for later ones", () =
 })
 
 test("a node forgets a secret with the last task that needs it", () => {
-  const { change, sent } = start(["assignment-pages"], (tx) => addTask(tx, "a"))
+  const { change, sent } = start((tx) => addTask(tx, "a"))
   change((tx) => desire(tx, "a", "shutdown"))
   expect(sent.at(-1)?.page?.items).toContainEqual({ type: "forget", number: 1 })
-})
-
-test("an older node gets new tasks in several plain messages", () => {
-  const { change, sent } = start([])
-  change(addAll)
-  expect(assigned(sent)).toEqual(ids)
-})
-
-test("an older node never gets a part of its first message, and is reported until its tasks fit", () => {
-  const { bench, change, sent } = start([], addAll)
-  change(() => {})
-  expect(sent).toEqual([])
-  expect(bench.nodeStatus()).toMatchObject({ State: "ready", IsOverfilled: true })
-  expect(bench.dispatcher.isOverdue(bench.now, "w1")).toBe(true)
-
-  change((tx) => {
-    for (const id of ids.slice(3)) desire(tx, id, "shutdown")
-  })
-  expect(sent.map(({ complete, assign }) => [complete, assign.length])).toEqual([[true, 120]])
-  expect(bench.nodeStatus()?.IsOverfilled).toBeUndefined()
 })
 
 test("pages give the messages from which they were made, however often each arrives", () => {

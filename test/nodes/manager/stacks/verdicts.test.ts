@@ -87,11 +87,10 @@ describe("the stored outcome of", () => {
   const undone = failed("failed", { Undo: { State: "committed", Release: 2 } })
 
   it.each([
-    ["the last release counts", true, [failed("failed")], true],
-    ["a release that another deploy has followed does not count", false, [failed("failed"), next], true],
-    ["a release that its automatic rollback has followed counts", true, [undone, next], true],
-    ["a release does not count under a leader that supervises none", false, [failed("failed")], false],
-  ])("%s", (_, counts, Releases, IsSupervised) => {
-    expect(supervisedRelease({ Releases, ChangedSince: [], IsSupervised }, 1) !== undefined).toBe(counts)
+    ["the last release counts", true, [failed("failed")]],
+    ["a release that another deploy has followed does not count", false, [failed("failed"), next]],
+    ["a release that its automatic rollback has followed counts", true, [undone, next]],
+  ])("%s", (_, counts, Releases) => {
+    expect(supervisedRelease({ Releases, ChangedSince: [], IsSupervised: true }, 1) !== undefined).toBe(counts)
   })
 })

@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import type { Role } from "../../../../core/model/node.ts"
-import { drydockVersion } from "../../../../core/version.ts"
 import { newCounters } from "../../../../nodes/transport/connection/counters.ts"
 import type { FrameSocket, FrameSocketEvents } from "../../../../nodes/transport/connection/frame-socket.ts"
 import { Intake } from "../../../../nodes/transport/connection/intake.ts"
@@ -120,7 +119,7 @@ describe("a link to a manager that is kept in reserve", () => {
 
 describe("a worker's link that carries nothing", () => {
   /** A link after two idle minutes, to a peer that answers pings until `isCut`. */
-  function idleLink(release = drydockVersion) {
+  function idleLink() {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] })
     const seen = { pings: 0, isCut: false, isClosed: false }
     let events: FrameSocketEvents | undefined
@@ -145,7 +144,6 @@ describe("a worker's link that carries nothing", () => {
     const link = new Link({
       socket,
       peer: { id: "m1", role: "manager", clusterId, notBefore: 0, notAfter: Number.MAX_SAFE_INTEGER },
-      release,
       dialled: true,
       hasWorker: true,
       counters: newCounters(),
@@ -153,7 +151,6 @@ describe("a worker's link that carries nothing", () => {
       isManager: () => true,
       rate: new TokenBucket(1, 1, 0),
       intake: new Intake(nothing),
-      untold: nothing,
       unsendable: () => {},
       envelope: nothing,
       stream: nothing,
@@ -164,22 +161,6 @@ describe("a worker's link that carries nothing", () => {
     vi.advanceTimersByTime(120_000)
     return { link, seen, events }
   }
-
-  it("sends on after an older peer has left its pings unanswered", async () => {
-    const { link, seen, events } = idleLink("0.10.0")
-    seen.isCut = true
-    for (let n = 0; n < 1_000; n++) link.send({ kind: "agent", message: { type: "leave" } })
-    await nextTurn()
-    expect(link.metrics().queued_bytes).toBeGreaterThan(0)
-    seen.isCut = false
-    for (let second = 0; second < 5; second++) {
-      events?.pinged?.()
-      vi.advanceTimersByTime(1_000)
-      await nextTurn()
-    }
-    expect(seen.isClosed).toBe(false)
-    expect(link.metrics().queued_bytes).toBe(0)
-  })
 
   it("is pinged rarely, and closed within a minute of its peer's failure", () => {
     const { seen } = idleLink()

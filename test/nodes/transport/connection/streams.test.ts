@@ -4,9 +4,9 @@ import { expect, it } from "vitest"
 import { decodeFrame } from "../../../../nodes/transport/codec/frame.ts"
 import { Streams } from "../../../../nodes/transport/connection/streams.ts"
 
-function linked(release: string) {
-  const near = new Streams({ odd: true, release, ready: () => {}, opened: () => {} })
-  const far = new Streams({ odd: false, release, ready: () => {}, opened: (_, stream) => stream.resume() })
+function linked() {
+  const near = new Streams({ odd: true, ready: () => {}, opened: () => {} })
+  const far = new Streams({ odd: false, ready: () => {}, opened: (_, stream) => stream.resume() })
   const open = (count: number, header = {}) =>
     Array.from({ length: count }, () => near.open(header)).filter((stream) => stream instanceof Duplex)
 
@@ -35,17 +35,14 @@ function linked(release: string) {
   return { open, roundTrips }
 }
 
-it.each([
-  ["0.10.0", 256, 256],
-  ["0.9.0", 224, 32],
-])("a link to a node of %s takes %i ingress streams, and then %i other streams", (release, visitors, others) => {
-  const { open } = linked(release)
-  expect(open(300, { type: "ingress" })).toHaveLength(visitors)
-  expect(open(300)).toHaveLength(others)
+it("a link takes 256 ingress streams, and then 256 other streams", () => {
+  const { open } = linked()
+  expect(open(300, { type: "ingress" })).toHaveLength(256)
+  expect(open(300)).toHaveLength(256)
 })
 
 it("sixteen busy streams get a larger window, and give it up when they close", async () => {
-  const { open, roundTrips } = linked("0.10.0")
+  const { open, roundTrips } = linked()
   const data = Buffer.alloc(2 ** 23)
   const streams = open(24)
   for (const stream of streams) stream.write(data)

@@ -8,6 +8,7 @@ import type { RootCA } from "../../../../nodes/transport/ca/root-ca.ts"
 import { encodeEnvelope } from "../../../../nodes/transport/codec/envelope.ts"
 import { encodeFrame } from "../../../../nodes/transport/codec/frame.ts"
 import type { Credentials } from "../../../../nodes/transport/credentials.ts"
+import { helloHeaders } from "../../../../nodes/transport/links/hello.ts"
 import { eventually } from "../../../support/eventually.ts"
 import { type Certified, credentials, newRoot } from "../authority.ts"
 import { type LiveNode, liveNode } from "../live-node.ts"
@@ -131,11 +132,7 @@ export function besieged(): Besieged {
     await once(socket, "secureConnect")
     return socket
   }
-  const webSocket: Besieged["webSocket"] = (
-    own,
-    headers = { "x-drydock-instance": instanceId },
-    protocol = "drydock.1",
-  ) =>
+  const webSocket: Besieged["webSocket"] = (own, headers = helloHeaders(instanceId), protocol = "drydock.1") =>
     new Promise((resolve, reject) => {
       const ws = new WebSocket(`wss://127.0.0.1:${port()}/link`, protocol, {
         rejectUnauthorized: false,

@@ -2,6 +2,7 @@ import { once } from "node:events"
 import { describe, expect, it } from "vitest"
 import { WebSocket } from "ws"
 import { hours } from "../../../../core/instant.ts"
+import { helloHeaders } from "../../../../nodes/transport/links/hello.ts"
 import { eventually, until } from "../../../support/eventually.ts"
 import { credentials } from "../authority.ts"
 import { type LiveNodeOptions, liveNode } from "../live-node.ts"
@@ -22,7 +23,7 @@ describe("Links that die", () => {
     const ws = new WebSocket(`wss://${quick.address}/link`, "drydock.1", {
       rejectUnauthorized: false,
       autoPong: false,
-      headers: { "x-drydock-instance": instanceId },
+      headers: helloHeaders(instanceId),
       ...(await credentials(siege.root, "w2", { role: "worker" }).then(({ certificate, key }) => ({
         cert: certificate,
         key,

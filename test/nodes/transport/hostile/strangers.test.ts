@@ -2,6 +2,7 @@ import { connect as connectTcp } from "node:net"
 import { connect as connectTls } from "node:tls"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { hours } from "../../../../core/instant.ts"
+import { drydockVersion } from "../../../../core/version.ts"
 import { wireLimits } from "../../../../nodes/transport/limits.ts"
 import { eventually } from "../../../support/eventually.ts"
 import { credentials, newRoot } from "../authority.ts"
@@ -73,7 +74,13 @@ describe("Unauthenticated peers", () => {
         "Sec-WebSocket-Version: 13",
         `Sec-WebSocket-Key: ${"A".repeat(22)}==`,
       ]
-      const rest = ["Sec-WebSocket-Protocol: drydock.1", `x-drydock-instance: ${instanceId}`, "", ""]
+      const rest = [
+        "Sec-WebSocket-Protocol: drydock.1",
+        `x-drydock-instance: ${instanceId}`,
+        `x-drydock-release: ${drydockVersion}`,
+        "",
+        "",
+      ]
       second.write(["GET /link HTTP/1.1", "Host: x", ...upgrade, ...rest].join("\r\n"))
       await eventually("it is answered", () => answer.includes("\r\n"))
       second.end()

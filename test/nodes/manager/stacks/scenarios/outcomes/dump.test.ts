@@ -127,21 +127,6 @@ it("stack deploy says what a rollback will do with pre_start jobs, which have th
   expect(text).not.toContain("no effect")
 })
 
-it("a deploy with the label names the managers that would ignore it", async () => {
-  const shop = new Checkout({ workers: 0 })
-  shop.intercept = async (request, send) => {
-    const response = await send()
-    if (!new URL(request.url).pathname.endsWith("/nodes")) return response
-    const [node] = JSON.parse(await response.text())
-    node.Description.Engine.Labels = { ...node.Description.Engine.Labels, "drydock.release": "0.7.0" }
-    return Response.json([node])
-  }
-  save(shop, 1, { dump: withLabel("skip") })
-  expect(await shop.deploys(0, "--dry-run")).toContain(
-    "before Drydock 0.8.0 ignores drydock.rollback. Upgrade manager1",
-  )
-})
-
 it("the library's rollback follows the label, and its deploy refuses a wrong one", () => {
   const cluster = new Cluster({ seed: "dump", managers: 1, workers: 0 })
   const deploy = (version: number, label: string): void => {
