@@ -47,8 +47,6 @@ export type RaftOutput =
   | { readonly type: "read"; readonly index: Index; readonly contexts: ReadonlyArray<ReadContext> }
   /** The leader changed before these reads were confirmed: request them again. */
   | { readonly type: "read-lost"; readonly contexts: ReadonlyArray<ReadContext> }
-  /** The result of Raft.forward(). */
-  | { readonly type: "forwarded"; readonly request: number; readonly result: ForwardedProposal }
   /** For observers: the role, the term or the known leader has changed. */
   | { readonly type: "role"; readonly role: Role; readonly term: Term; readonly leader: MemberId | typeof none }
   /** For observers: the configuration of the entry at `index` is in use. It need not be committed yet. */
@@ -56,15 +54,6 @@ export type RaftOutput =
 
 /** An identifier of a read, chosen by the caller. */
 export type ReadContext = number | string
-
-/**
- * The outcome of a forwarded proposal. "unknown" means that the leader changed before it answered, so the proposal may
- * or may not be committed.
- */
-export type ForwardedProposal =
-  | { readonly outcome: "appended"; readonly index: Index; readonly term: Term }
-  | { readonly outcome: "refused" }
-  | { readonly outcome: "unknown" }
 
 /** A refused request, with the reason. */
 interface Refused<Error> {
@@ -106,11 +95,6 @@ export type ChangeError =
   | "already a member"
   | "not caught up"
   | "no voter would be left"
-
-/** Result of Raft.forward(). If accepted, the output `forwarded` with this request follows. */
-export type ForwardResult =
-  | { readonly accepted: true; readonly request: number; readonly outputs: ReadonlyArray<RaftOutput> }
-  | Refused<"leader" | "no leader" | "not allowed" | "entry too large" | "too many waiting" | "stopped">
 
 /** Result of a read request. If accepted, the output `read` or `read-lost` follows. */
 export type ReadResult =

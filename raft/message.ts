@@ -123,22 +123,6 @@ export interface TimeoutNow {
   readonly term: Term
 }
 
-/** A follower passes a proposal on to the leader. `request` is unique within a process. */
-export interface Propose {
-  readonly type: "propose"
-  readonly term: Term
-  readonly request: number
-  readonly data: Uint8Array
-}
-
-/** Reply to Propose, with the index of the entry; 0: refused, without effect. */
-export interface ProposeReply {
-  readonly type: "propose-reply"
-  readonly term: Term
-  readonly request: number
-  readonly index: Index
-}
-
 /** Tells the receiver that its removal from the group is committed. */
 export interface Removed {
   readonly type: "removed"
@@ -161,6 +145,4 @@ export type Message =
   | ReadIndex
   | ReadIndexReply
   | TimeoutNow
-  | Propose
-  | ProposeReply
   | Removed

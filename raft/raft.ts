@@ -13,7 +13,6 @@ import { proposeChange } from "./confchange/propose-change.ts"
 import { InvariantViolation } from "./invariant.ts"
 import type {
   ChangeResult,
-  ForwardResult,
   ProposeResult,
   RaftInput,
   RaftOutput,
@@ -117,25 +116,6 @@ export class Raft {
     const index = proposeBatch(state, datas)
     if (typeof index === "string") return this.#refuse(index)
     return { accepted: true, index, term: state.term, outputs: this.#finish() }
-  }
-
-  /**
-   * On a follower: passes a proposal on to the leader. The output `forwarded` tells what became of it. Needs `behaviour.forwardProposals`.
-   *
-   * @deprecated Send the command to the leader, which `propose()` names, over a link of your own: it can then answer whoever asked.
-   */
-  forward(now: number, data: Uint8Array): ForwardResult {
-    checkCommand(data)
-    const state = this.#begin(now)
-    const { role, leader, limits, forwarding, behaviour } = state
-    if (role === "stopped") return this.#refuse("stopped")
-    if (role === "leader") return this.#refuse("leader")
-    if (behaviour.forwardProposals !== true) return this.#refuse("not allowed")
-    if (leader === none) return this.#refuse("no leader")
-    if (data.length > limits.entry_bytes_max) return this.#refuse("entry too large")
-    if (forwarding.waiting >= limits.waiting_max) return this.#refuse("too many waiting")
-    const request = forwarding.send(state, data)
-    return { accepted: true, request, outputs: this.#finish() }
   }
 
   /**

@@ -34,7 +34,6 @@ function report(state: State, before: Reported): Reported {
   if (!sameRole) {
     state.outbox.output(now.role)
     state.reads.abandon(state)
-    state.forwarding.abandon(state)
   }
   if (now.configuration !== before.configuration) {
     const index = state.log.configurations.latestIndex

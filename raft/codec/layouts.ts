@@ -135,22 +135,7 @@ export const layouts: Layouts = {
     write: empty,
     read: (_, term) => ({ type: "timeout-now", term }),
   },
-  propose: {
-    tag: 14,
-    write: (w, m) => {
-      w.uint(m.request)
-      w.bytes(m.data)
-    },
-    read: (r, term) => ({ type: "propose", term, request: r.uint(), data: r.bytes() }),
-  },
-  "propose-reply": {
-    tag: 15,
-    write: (w, m) => {
-      w.uint(m.request)
-      w.uint(m.index)
-    },
-    read: (r, term) => ({ type: "propose-reply", term, request: r.uint(), index: r.uint() }),
-  },
+  // Tags 14 and 15 are retired.
   removed: {
     tag: 16,
     write: empty,

@@ -74,8 +74,6 @@ const types: Readonly<Record<Message["type"], true>> = {
   "read-index": true,
   "read-index-reply": true,
   "timeout-now": true,
-  propose: true,
-  "propose-reply": true,
   removed: true,
 }
 

@@ -1,6 +1,6 @@
-import type { ForwardedProposal, RaftOutput } from "../io.ts"
+import type { RaftOutput } from "../io.ts"
 import { type MemberId, none } from "../types.ts"
-import { showConfiguration, showEntries, showRequest, showSnapshot } from "./show.ts"
+import { showConfiguration, showEntries, showSnapshot } from "./show.ts"
 
 type Told = Exclude<RaftOutput, { readonly type: "send" | "save" }>
 
@@ -21,8 +21,6 @@ export function showOutput(id: MemberId, output: Told): string {
       return `${id} answers ${output.contexts.map((context) => `read ${context}`).join(", ")} with the state at ${output.index}`
     case "read-lost":
       return `${id} gives up ${output.contexts.map((context) => `read ${context}`).join(", ")}`
-    case "forwarded":
-      return `${id} learns that ${showRequest(output.request)} ${showForwarded(output.result)}`
   }
 }
 
@@ -33,23 +31,11 @@ function showRole({ role, term, leader }: Extract<RaftOutput, { type: "role" }>)
   return `is follower of ${leader} in term ${term}`
 }
 
-function showForwarded(result: ForwardedProposal): string {
-  switch (result.outcome) {
-    case "appended":
-      return `is entry ${result.index}/${result.term}`
-    case "refused":
-      return "was refused"
-    case "unknown":
-      return "may be committed or not"
-  }
-}
-
 /** The order in which the outputs of one step are printed. It only serves readers of a transcript. */
 const ranks: Readonly<Record<RaftOutput["type"], number>> = {
   role: 0,
   configuration: 1,
   "read-lost": 2,
-  forwarded: 2,
   send: 3,
   save: 4,
   restore: 5,

@@ -85,10 +85,6 @@ export function showMessage(message: Message): string {
       return `${start} ${showRequest(message.request)}`
     case "read-index-reply":
       return `${start} ${showRequest(message.request)} index ${message.index}`
-    case "propose":
-      return `${start} ${showRequest(message.request)} ${JSON.stringify(textOf(message.data))}`
-    case "propose-reply":
-      return `${start} ${showRequest(message.request)} ${message.index === 0 ? "refused" : `index ${message.index}`}`
     case "timeout-now":
     case "removed":
       return start

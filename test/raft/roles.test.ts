@@ -26,7 +26,7 @@ function chunk(term: number): Message {
 
 /** The mail has only what the last event has caused. */
 function after(events: ReadonlyArray<Event>): Group {
-  const group = new Group({ size: 3, behaviour: { forwardProposals: true } })
+  const group = new Group({ size: 3, behaviour: { preVote: true, checkQuorum: true } })
   for (const event of events) {
     group.take()
     if (event === "timeout") group.wake(1)
@@ -78,19 +78,6 @@ describe("a member's role", () => {
       "a candidate that is told to take over begins no further term",
       { role: "candidate", term: 1 },
       [...candidate, [2, timeoutNow]],
-    ],
-    [
-      "a follower appends no forwarded command",
-      { lastIndex: 0 },
-      [
-        [2, heartbeat(1)],
-        [3, { type: "propose", term: 1, request: 1, data }],
-      ],
-    ],
-    [
-      "a leader appends no empty command",
-      { role: "leader", lastIndex: 1 },
-      [...candidate, [2, voted(1)], [3, { type: "propose", term: 1, request: 1, data: new Uint8Array(0) }]],
     ],
     [
       "a leader ignores the reply of a stranger",

@@ -26,15 +26,6 @@ export const requestCommands: Readonly<Record<string, Command>> = {
     ask(group, asked, "propose", (raft, now) => raft.propose(now, data))
   }),
 
-  forward: define(
-    both(running, text),
-    "Let a follower pass a command on to its leader (after `set forward=on`)",
-    (group, [asked, words]) => {
-      const data = new TextEncoder().encode(words)
-      ask(group, asked, "forward", (raft, now) => raft.forward(now, data))
-    },
-  ),
-
   read: define(
     both(running, text),
     "Request a linearizable read; the text identifies its answer",

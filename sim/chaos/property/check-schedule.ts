@@ -101,7 +101,9 @@ function checkRaftSchedule(schedule: ShortRaftSchedule): void {
   checkOptionNames("a schedule", schedule, ["target", "seed", "size", "spares", ...parts, "fromStart", "steps"])
   checkOptionNames("timing", schedule.timing ?? {}, Object.keys(defaultTiming))
   checkOptionNames("limits", schedule.limits ?? {}, Object.keys(defaultLimits))
-  checkOptionNames("behaviour", schedule.behaviour ?? {}, Object.keys(defaultBehaviour))
+  // Schedules that were saved before 0.14.0 have `forwardProposals`, which never changed a run.
+  const { forwardProposals: _, ...behaviour }: Record<string, unknown> = { ...schedule.behaviour }
+  checkOptionNames("behaviour", behaviour, Object.keys(defaultBehaviour))
   linkConditions.check(schedule.network ?? {}, "network", {})
   linkConditions.check(schedule.clientNetwork ?? {}, "clientNetwork", {})
   diskConditions.check(schedule.disk ?? {}, "disk", {})

@@ -63,8 +63,6 @@ const fields: Arbitraries = {
   "read-index": fc.record({ request: uint }),
   "read-index-reply": fc.record({ request: uint, index }),
   "timeout-now": fc.constant({}),
-  propose: fc.record({ request: uint, data }),
-  "propose-reply": fc.record({ request: uint, index }),
   removed: fc.constant({}),
 }
 
