@@ -1,7 +1,7 @@
 // Excuses a problem, so that it does not fail the rehearsal, if the user has accepted it or the baseline has it too.
 import { seconds } from "../core/instant.ts"
 import type { Acceptance } from "./file/settings.ts"
-import { type Finding, identityOf } from "./finding.ts"
+import type { Finding } from "./finding.ts"
 import { ruleOf } from "./findings/all.ts"
 import { staleAcceptance } from "./findings/stale-acceptance.ts"
 
@@ -30,7 +30,7 @@ export function withAcceptances(
     const facts = { finding, ...(applies && { until }) }
     return [
       {
-        ...identityOf(staleAcceptance),
+        id: staleAcceptance.id,
         service,
         level: "problem",
         severity: staleAcceptance.severity,
@@ -46,9 +46,9 @@ export function withAcceptances(
   return [...marked, ...ended]
 }
 
-/** The fields that a baseline needs of a finding. The reports of every Drydock version have them. */
+/** The fields that a baseline needs of a finding. */
 export interface EarlierFinding
-  extends Pick<Finding, "theme" | "service" | "level" | "harm_ms" | "accepted" | "condition"> {
+  extends Pick<Finding, "id" | "service" | "level" | "harm_ms" | "accepted" | "condition"> {
   /**
    * The finding's proposal. If an earlier note has one, it counts as a problem, as it would once the proposal was
    * tested.
@@ -69,7 +69,7 @@ export const withBaseline = (
   findings.map((one) => {
     const { noise_ms = seconds(5), isOfChange } = ruleOf(one.id)
     if (isOfChange || one.inDeployment !== undefined) return one
-    const before = baseline.find(({ theme, service }) => theme === one.theme && service === one.service)
+    const before = baseline.find(({ id, service }) => id === one.id && service === one.service)
     if (one.isDoubtful && before === undefined && services.includes(one.service)) return { ...one, level: "problem" }
     if (one.level !== "problem" || before === undefined || before.accepted !== undefined) return one
     if (before.level === "note" && (before.proposal === undefined || before.condition)) return one

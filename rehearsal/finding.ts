@@ -8,7 +8,6 @@ import {
   replacesTasks,
 } from "./findings/conditions.ts"
 import { doesNotStart } from "./findings/does-not-start.ts"
-import { hasNoVolume } from "./findings/has-no-volume.ts"
 import {
   type Draft,
   forGood,
@@ -32,12 +31,8 @@ import { listed } from "./words.ts"
 export interface Finding extends Told<unknown>, Location {
   /** The ID of its rule. */
   readonly id: string
-  /** The ID with spaces, as reports of 0.2.0 have it. */
-  readonly theme: string
   readonly severity: Severity
   readonly condition?: string | undefined
-  /** The unmounted data folder of a has-no-volume finding. It repeats `facts` for readers of 0.2.0's reports. */
-  readonly folder?: string
   /** The outcomes that show the finding, worst first. */
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
   /** The harm in the scenario that shows the finding worst, as the length of an outage. */
@@ -51,8 +46,6 @@ export interface Finding extends Told<unknown>, Location {
   /** The finding's effect, in words, if the rehearsed deployment triggers it. */
   readonly inDeployment?: string
 }
-
-export const identityOf = ({ id }: Rule): Pick<Finding, "id" | "theme"> => ({ id, theme: id.replaceAll("-", " ") })
 
 export function harmIn(outcome: ScenarioOutcome | undefined, rule: Rule, service: string): Millis | undefined {
   const own = outcome && outcomeOf(outcome, service)
@@ -97,7 +90,7 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
     const inDeployment = isUpdated ? rule.inDeployment?.(rest.facts, subject) : undefined
     return [
       {
-        ...identityOf(rule),
+        id: rule.id,
         service: rule.isOfStack ? wholeStack : service,
         severity: rule.severity,
         ...rest,
@@ -106,7 +99,6 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
         harm_ms,
         outcomes,
         ...(inDeployment && { inDeployment }),
-        ...(rule === hasNoVolume && rest.facts !== "" && { folder: String(rest.facts) }),
       },
     ]
   })

@@ -1,4 +1,6 @@
+import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
+import { EarlierScenarios } from "../../rehearsal/baseline.ts"
 import { withAcceptances, withBaseline } from "../../rehearsal/excuses.ts"
 import { examine, verdictOf } from "../../rehearsal/finding.ts"
 import { subjectsOf } from "../../rehearsal/play.ts"
@@ -29,6 +31,15 @@ describe("a baseline or an acceptance", () => {
       opened(app("image: a", `x-rehearsal: { accept: [{ service: app, ${keys} }] }`))
     expect(accepting("finding: one-node")).toThrow("reason")
     expect(accepting("finding: one-nod, reason: a")).toThrow("did you mean one-node?")
+  })
+
+  it("knows a finding by its ID, or by its theme in a report of 0.2.0", () => {
+    const verdicts = (name: object) => {
+      const findings = [{ ...name, service: "app", level: "problem", harm_ms: found[0]?.harm_ms }]
+      return withBaseline(found, Schema.decodeUnknownSync(EarlierScenarios)({ findings }).findings).map(verdictOf)
+    }
+    const names = [{ id: "listens-on-loopback" }, { theme: "listens on loopback" }, { id: "one-node" }]
+    expect(names.flatMap(verdicts)).toEqual(["known", "known", "problem"])
   })
 
   it("lets pass what the baseline has, unless it has become much worse", () => {

@@ -280,7 +280,7 @@ describe("stack rollback", () => {
       await project.deploy(file)
     expect((await rollBack(project)).code).toBe(0)
     expect(running(project)).toEqual(["nginx:1.25"])
-    expect((await project.run("stack", "history", "shop")).text).toMatch(/^2 .* deploy \(failed\) +failed/m)
+    expect((await project.run("stack", "history", "shop")).text).toMatch(/^2 .* deploy +failed/m)
   })
 
   it("does not return to a release whose service was rolled back by hand", async () => {
