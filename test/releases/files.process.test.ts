@@ -11,7 +11,7 @@ import { keptFile } from "./kept-file.ts"
 const keptFolder = (release: string): string => fileURLToPath(new URL(release, import.meta.url))
 
 /** The releases that have `drydock deploy`. */
-const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"]
+const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"]
 
 interface Findings {
   readonly findings: ReadonlyArray<{
@@ -49,6 +49,7 @@ it.each([
   ["0.11.0", "compose.yaml", "baseline-project.json"],
   ["0.12.0", "voting-app.yml", "baseline.json"],
   ["0.12.0", "compose.yaml", "baseline-project.json"],
+  ["0.13.0", "voting-app.yml", "baseline.json"],
 ])("the problems that %s found in %s do not count as new", (release, file, name) => {
   const folder = dirname(keptFile(release, file))
   const baseline: Findings = JSON.parse(readFileSync(keptFile(release, name), "utf8"))
@@ -73,7 +74,7 @@ it.each(withProjects)("a project that passed its rehearsal as a deploy in %s pas
 })
 
 describe.each(["0.3.0", "0.4.0", ...withProjects])("a file that a user of %s has kept", (release) => {
-  const folder = keptFolder(release)
+  const folder = dirname(keptFile(release, "snapshot-complete.yml"))
 
   it.each(["snapshot.yml", "snapshot-complete.yml"])("is a swarm to rehearse on: %s", (name) => {
     const [network, label] = withProjects.includes(release) ? ["front", "zone == b"] : ["mynet", "disk == ssd"]
@@ -113,7 +114,7 @@ x-rehearsal:
     const { exitCode, output } = await migrate()
     expect(exitCode, output).toBe(0)
     const shown: ReadonlyArray<{ readonly Spec: { readonly Name: string } }> = JSON.parse(
-      readFileSync(join(folder, "inspect.json"), "utf8"),
+      readFileSync(keptFile(release, "inspect.json"), "utf8"),
     )
     const names = (services: typeof shown) => services.map(({ Spec }) => Spec.Name).sort()
     expect(names(site.new.services())).toEqual(names(shown))

@@ -69,19 +69,19 @@ describe("from 0.11.0,", () => {
   })
 })
 
-describe("from 0.12.0,", () => {
-  const tasksOf = (store: Reader, name: string) =>
-    [...store.find("services", "name", name)].flatMap(({ ID }) => store.find("tasks", "service", ID))
+const tasksOf = (store: Reader, name: string) =>
+  [...store.find("services", "name", name)].flatMap(({ ID }) => store.find("tasks", "service", ID))
 
+describe.each(["0.12.0", "0.13.0"])("from %s,", (release) => {
   it("a manager leaves a lost database its traffic, and starts no second server on network storage", async () => {
-    const store = await storeOf("0.12.0", "lost")
+    const store = await storeOf(release, "lost")
     expect(tasksOf(store, "quay_db").filter(servesOnDownNode)).toHaveLength(1)
     expect(tasksOf(store, "quay_web").filter(servesOnDownNode)).toEqual([])
     expectNoSecondServers(store)
   })
 
   it("a backup keeps those databases waiting for their lost node too", async () => {
-    const { cluster } = await restored("0.12.0/lost.backup")
+    const { cluster } = await restored(`${release}/lost.backup`)
     expect([...cluster.running("nas_db"), ...cluster.running("nas_outer")]).toEqual([])
   })
 
@@ -91,4 +91,17 @@ describe("from 0.12.0,", () => {
       expect(new Set(nodes.map(({ Description }) => Description?.Hostname))).toEqual(new Set(["away"]))
     }
   }
+})
+
+describe("from 0.13.0,", () => {
+  it("a manager keeps a replaced task on a lost node cut off", async () => {
+    const store = await storeOf("0.13.0", "cut")
+    expect(tasksOf(store, "cache").filter(({ CutOff }) => CutOff)).toHaveLength(1)
+    expect(tasksOf(store, "cache").filter(servesOnDownNode)).toEqual([])
+  })
+
+  it("a backup knows that a database has run on its volume", async () => {
+    const store = (await restored("0.13.0/cut.backup")).cluster.world.bestStore() ?? expect.unreachable()
+    expect(JSON.stringify(store.get("volumes", "till_rows"))).toContain('"HasRun":true')
+  })
 })

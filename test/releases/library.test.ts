@@ -24,7 +24,7 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"]
 const schedules = releases.flatMap((release) =>
   ["chaos-raft.json", "chaos-cluster.json"].map((name) => [release, name] as const),
 )
@@ -61,6 +61,18 @@ it.each([
   const { failure, steps } = runSchedule(schedule, [invariants()], { setup, strict: true })
   expect(failure).toBeUndefined()
   expect(steps).toHaveLength(outcome.steps.length)
+})
+
+it("a kept schedule of 0.13.0 with clean stops leaves down a Swarm service that restarts only on failure", () => {
+  const { schedule, stack } = JSON.parse(readFileSync(keptFile("0.13.0", "chaos-clean-stops.json"), "utf8"))
+  const clusters: Array<Cluster> = []
+  const setup = (cluster: Cluster): void => {
+    clusters.push(cluster)
+    cluster.deploy({ text: stack }, "site")
+    cluster.converge()
+  }
+  expect(runSchedule(schedule, [oneLeaderPerTerm()], { setup, strict: true }).failure).toBeUndefined()
+  expect(clusters.map((cluster) => cluster.running("site_web"))).toEqual([[]])
 })
 
 interface Lock {
@@ -110,6 +122,8 @@ it.each(["0.9.0", "0.10.0", "0.11.0"])(
   "a Raft schedule that %s printed without its defaults means the same as the whole one",
   (release) => {
     const { schedule, whole } = JSON.parse(readFileSync(`test/releases/${release}/chaos-raft-short.json`, "utf8"))
+    // An outcome repeats its schedule, and this setting is gone.
+    delete whole.behaviour.forwardProposals
     const outcome = runSchedule(schedule, [invariants()])
     expect(outcome.failure).toBeUndefined()
     const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value))

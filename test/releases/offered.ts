@@ -90,7 +90,7 @@ function routes(): ReadonlyArray<string> {
     .sort()
 }
 
-/** What an earlier release had, and this one lacks. */
+/** What the previous release had, and this one lacks. */
 export const missing = (then: Names, now: Names): ReadonlyArray<string> =>
   Object.entries(then).flatMap(([name, members]) => {
     const present = now[name]

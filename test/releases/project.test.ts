@@ -21,6 +21,7 @@ it.each([
   { release: "0.10.0", day: "2027-01-03", Home: "manager3", more: ["themes-3c3e2c_8cccdf1a", "app.1_scratch-ad8614"] },
   { release: "0.11.0", day: "2027-01-05", Home: "manager1", more: ["themes-3c3e2c_ceb8c732", "app.1_scratch-ad8614"] },
   { release: "0.12.0", day: "2027-01-05", Home: "manager1", more: ["themes-3c3e2c_c8b43735", "app.1_scratch-ad8614"] },
+  { release: "0.13.0", day: "2027-01-05", Home: "manager1", more: ["themes-3c3e2c_b8459a96", "app.1_scratch-ad8614"] },
 ])(
   "a project of $release keeps the names and homes of its volumes, and can be rolled back",
   async ({ release, day, Home, more }) => {
@@ -41,6 +42,7 @@ it.each([
   ["0.10.0", "2027-01-03"],
   ["0.11.0", "2027-01-05"],
   ["0.12.0", "2027-01-05"],
+  ["0.13.0", "2027-01-05"],
 ])("the releases of %s keep their outcomes, commits and users", async (release, day) => {
   const managers = await managersOf(release, day)
   for (const name of ["shop", "notes"]) {

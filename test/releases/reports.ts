@@ -11,7 +11,7 @@ type Reports = Readonly<Record<string, unknown>>
 
 const inputs = fileURLToPath(new URL("inputs", import.meta.url))
 
-/** The fields of each JSON report that a built release gives for the same inputs. Reports that it does not have are left out. */
+/** The fields of each JSON report that a built release gives for the same inputs. */
 export async function reportFields(main: string): Promise<Names> {
   const reports = { ...(await rehearsalReports(main)), ...(await clusterReports(main)) }
   return Object.fromEntries(
@@ -37,7 +37,7 @@ function fieldsOf(value: unknown, path: string): ReadonlyArray<string> {
 
 /** Exit code 1 is usual here: the inputs have problems. */
 function printedJson(main: string, args: ReadonlyArray<string>): Promise<unknown> {
-  // Not every release has --offline. Nothing listens at this proxy, so none of them reaches a registry.
+  // Nothing listens at this proxy, so no registry is reached.
   const env = { PATH: process.env.PATH, HTTPS_PROXY: "http://127.0.0.1:1" }
   return new Promise((resolve) => {
     execFile(process.execPath, [main, ...args], { cwd: inputs, env, maxBuffer: 2 ** 26 }, (_, stdout) =>
@@ -51,10 +51,9 @@ async function rehearsalReports(main: string): Promise<Reports> {
   const sarif = join(folder, "report.sarif")
   const small = ["--managers", "1", "--workers", "2"]
   try {
-    // Releases without SARIF refuse the option.
     const stack = await printedJson(main, ["rehearse", "--json", ...small, "--sarif", sarif, "stack.yml"])
     return {
-      "rehearse --json, of a stack": stack ?? (await printedJson(main, ["rehearse", "--json", ...small, "stack.yml"])),
+      "rehearse --json, of a stack": stack,
       "rehearse --json, of tests": await printedJson(main, ["rehearse", "--json", ...small, "tests.yml"]),
       "rehearse --json, of a project": await printedJson(main, ["rehearse", "--json", "compose.yaml"]),
       "rehearse --sarif": existsSync(sarif) ? JSON.parse(readFileSync(sarif, "utf8")) : undefined,

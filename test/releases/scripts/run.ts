@@ -71,8 +71,6 @@ export async function startSharedCluster(main: string): Promise<Cluster> {
 
 const sourceOf = (script: string): string => readFileSync(pathOf(`cases/${script}.sh`), "utf8")
 
-export const usesPrivateRegistry = (script: string): boolean => sourceOf(script).includes("$private")
-
 /** A script that would disturb others has the line "# Needs its own cluster." */
 export async function runScript(main: string, name: string, shared: Cluster, signal: AbortSignal): Promise<Result> {
   const file = pathOf(`cases/${name}.sh`)

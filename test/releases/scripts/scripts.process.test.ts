@@ -1,16 +1,30 @@
-// Scripts that were written against a release keep working. ../README.md says how to add one, and how to record a release.
+// Scripts that were written against the previous release keep working. ../README.md says how to add one.
 
-import { execFileSync } from "node:child_process"
-import { realpathSync } from "node:fs"
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
+import { readFileSync, realpathSync } from "node:fs"
+import { beforeAll, expect, it, vi } from "vitest"
 import { mustBeBuilt, main as todaysMain } from "../../support/processes.ts"
-import { differences } from "./differences.ts"
-import { compareReleases, readRecording, releases, saveRecording } from "./recordings.ts"
-import { type Cluster, type Facts, runScript, scripts, startSharedCluster, usesPrivateRegistry } from "./run.ts"
+import { type Cluster, type Facts, runScript, scripts, startSharedCluster } from "./run.ts"
 
-/** The command of a built release, whose results are then saved instead of checked. */
-const recordedCommand = process.env.DRYDOCK_RECORD_SCRIPTS
-const main = recordedCommand ? realpathSync(recordedCommand) : todaysMain
+/** The command under test, which may be that of another built release. */
+const main = realpathSync(process.env.DRYDOCK_SCRIPTS_COMMAND ?? todaysMain)
+
+const expected: Readonly<Record<string, Facts>> = JSON.parse(
+  readFileSync(new URL("expected.json", import.meta.url), "utf8"),
+)
+
+/** Texts in the output of a script's steps, from which its author learns what has happened, or what to pass. */
+const hints: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "deploy-after-local-tests": { deploy: "./logs" },
+  "drain-strands-volume": { drain: "--force" },
+  "push-private-beside-database": { deploy: "--pull" },
+  "push-private-database": { deploy: "--pull" },
+  "push-public-with-volume": { diff: "--pull", deploy: "--pull" },
+  "rename-volume": { deploy: "--path rename-volume_old=detach", rollback: "--change-volumes" },
+  "rollback-with-dump": { rollback: "_dump does not run again" },
+  "rollback-with-migration": { rollback: "--rerun-jobs" },
+  "second-stack-on-volume": { ps: "drydock.share=true" },
+  "test-without-password": { ps: "non-zero exit (1)" },
+}
 
 // A script spends half of its time waiting for the cluster.
 vi.setConfig({ maxConcurrency: 3 })
@@ -22,71 +36,14 @@ beforeAll(async () => {
   return cluster.stop
 })
 
-if (recordedCommand) {
-  describe("a release", recordRelease)
-} else {
-  describe("today's build", checkBuild)
-  describe("the recordings", checkRecordings)
-}
+it.concurrent.for(scripts)("the script %s gives its expected result", async (script, { expect, signal }) => {
+  const { facts, outputs, log } = await runScript(main, script, cluster, signal)
 
-function recordRelease(): void {
-  // Up to 0.6.0, a simulated manager sent no login when it looked up a digest, which a real one does. The command decides
-  // which version of a tag is deployed, so for a private registry the release's command runs against today's cluster.
-  let todaysCluster: Cluster
-  beforeAll(async () => {
-    todaysCluster = await startSharedCluster(todaysMain)
-    return todaysCluster.stop
-  })
+  expect(facts, log).toEqual(expected[script])
+  for (const [step, text] of Object.entries(hints[script] ?? {}))
+    expect(outputs[step], `the output of "${step}"`).toContain(text)
+})
 
-  const found: Record<string, Facts> = {}
-  afterAll(() => {
-    const printed = execFileSync(process.execPath, [main, "--version"], { encoding: "utf8" })
-    const release = /\d+\.\d+\.\d+/.exec(printed)?.[0]
-    if (release === undefined) throw new Error(`no version in: ${printed}`)
-    saveRecording(release, found)
-  })
-
-  it.concurrent.for(scripts)("is recorded with %s", async (script, { signal }) => {
-    const { facts, log } = await runScript(main, script, usesPrivateRegistry(script) ? todaysCluster : cluster, signal)
-    found[script] = facts
-    // An exit code does not tell whether a command failed for the reason that the script expects.
-    console.log(`${script}:\n${log}`)
-  })
-}
-
-function checkBuild(): void {
-  it.concurrent.for(scripts)("gives the promised result for %s", async (script, { expect, signal }) => {
-    const { holds = {}, overrules = {}, says = {} } = differences[script] ?? {}
-
-    const { facts, outputs, log } = await runScript(main, script, cluster, signal)
-
-    expect(facts, log).toEqual({ ...holds, ...compareReleases(script).agreed, ...overrules })
-    for (const [step, text] of Object.entries(says)) expect(outputs[step], `the output of "${step}"`).toContain(text)
-  })
-}
-
-function checkRecordings(): void {
-  it.each(releases)("of %s have every script, and no other", (release) => {
-    expect(Object.keys(readRecording(release))).toEqual(scripts)
-  })
-
-  it("differ in exactly the facts that the table of differences decides", () => {
-    const disputed = scripts.flatMap((script) => compareReleases(script).disputed.map((fact) => `${script}: ${fact}`))
-    const decided = Object.entries(differences).flatMap(([script, { holds = {} }]) =>
-      Object.keys(holds).map((fact) => `${script}: ${fact}`),
-    )
-    expect(decided.sort()).toEqual(disputed.sort())
-  })
-
-  it.each(Object.entries(differences))("have each result that holds for %s", (script, { holds = {} }) => {
-    const recorded = releases.map((release) => readRecording(release)[script] ?? {})
-    const unrecorded = Object.entries(holds).filter(([fact, value]) => !recorded.some((facts) => facts[fact] === value))
-    expect(unrecorded).toEqual([])
-  })
-
-  it.each(Object.entries(differences))("need the row for %s", (script, { holds = {}, overrules = {} }) => {
-    expect({ ...holds, ...overrules }).not.toEqual({})
-    const { agreed } = compareReleases(script)
-    for (const [fact, value] of Object.entries(overrules)) expect([undefined, value]).not.toContain(agreed[fact])
-  })
-}
+it("every expected result and hint belongs to a script", () => {
+  expect(scripts).toEqual(expect.arrayContaining(Object.keys({ ...expected, ...hints })))
+})

@@ -11,6 +11,7 @@ import type { Input } from "../../../sim/cluster/input.ts"
 import { RecordingWriter, readRecording } from "../../../sim/session/recording.ts"
 import { runOfRecording } from "../../../sim/session/run.ts"
 import { PageCluster } from "../../../web/simulation/page-cluster.ts"
+import { keptFile } from "../../releases/kept-file.ts"
 
 const keptOf = (release: string): string =>
   fileURLToPath(new URL(`../../releases/${release}/recording.jsonl`, import.meta.url))
@@ -69,6 +70,7 @@ describe("a recording of another release", () => {
     ["0.10.0", "recording.jsonl", "2d9e322ac493"],
     ["0.11.0", "recording.jsonl", "5d6c42db2010"],
     ["0.12.0", "recording.jsonl", "67735e1fa2ad"],
+    ["0.13.0", "recording.jsonl", "c970039367a8"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -79,10 +81,10 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"])(
+  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"])(
     "of %s with requests to a published port ends with its rollback",
     async (release) => {
-      const { services } = (await replayFile(`test/releases/${release}/recording-ports.jsonl`)).end.status
+      const { services } = (await replayFile(keptFile(release, "recording-ports.jsonl"))).end.status
       expect(services).toMatchObject([
         { Spec: { Name: "site_web", TaskTemplate: { ContainerSpec: { Image: "nginx:1.26" } } } },
       ])
@@ -97,9 +99,19 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["swarm", "kill-daemon"])("of 0.12.0 in which a daemon is down (%s) ends with its update", async (name) => {
-    const { services } = (await replayFile(`test/releases/0.12.0/recording-${name}.jsonl`)).end.status
+  it.each([
+    ["0.12.0", "swarm"],
+    ["0.12.0", "kill-daemon"],
+    ["0.13.0", "swarm"],
+    ["0.13.0", "kill-daemon"],
+  ])("of %s in which a daemon is down (%s) ends with its update", async (release, name) => {
+    const { services } = (await replayFile(keptFile(release, `recording-${name}.jsonl`))).end.status
     expect(services).toMatchObject([{ Spec: { TaskTemplate: { ContainerSpec: { Image: "nginx:1.27" } } } }])
+  })
+
+  it("of 0.13.0 with clean stops ends with its service down", async () => {
+    const { tasks } = (await replayFile(keptFile("0.13.0", "recording-clean-stop.jsonl"))).end.status
+    expect(tasks.map(({ Status }) => Status.State)).toEqual(["complete"])
   })
 
   it("of 0.4.0 ends with the services, the rollback and the drained node that its screen showed", async () => {

@@ -14,6 +14,5 @@ observe "version of web" version_of web
 observe "version of worker" version_of worker
 
 history=$(drydock stack history "$stack")
-observe "releases with (failed)" awk '/\(failed\)/ { print $1 }' <<<"$history"
 observe "releases with the outcome failed" awk '/  failed  / { print $1 }' <<<"$history"
 observe "fifth word of release 2" awk '$1 == 2 { print $5 }' <<<"$history"
