@@ -1,3 +1,5 @@
+import { compareVersions } from "../../core/api-version.ts"
+import { isTooOld, oldestPeer, releaseOf, waysToUpgrade } from "../../core/model/features.ts"
 import * as api from "../api/index.ts"
 import { httpEngine } from "../connection/http.ts"
 import type { Engine } from "../engine-client.ts"
@@ -82,4 +84,22 @@ export function checkQuorumWithout(node: Node, nodes: ReadonlyArray<Node>): void
     throw new CliError(
       `restarting ${nameOf(node)} would lose the quorum. Unreachable: ${absent.map(nameOf).join(", ")}`,
     )
+}
+
+/**
+ * Throws CliError if upgrading these nodes to `release`, one at a time, would cut off a node that is too old for it.
+ * Workers go first, so an older worker among them is no obstacle. Nor is a node that is alone.
+ */
+export function checkReleases(release: string, upgraded: ReadonlyArray<Node>, nodes: ReadonlyArray<Node>): void {
+  if (compareVersions(release.replace(/-.*/, ""), oldestPeer) <= 0) return
+  // Under a leader of that release, the older nodes are cut off already.
+  if (nodes.some((node) => node.ManagerStatus?.Leader && releaseOf(node) === release)) return
+  const served = nodes.filter((node) => node.Status.State !== "down")
+  const older = served.filter((node) => isTooOld(releaseOf(node) ?? oldestPeer))
+  const isSafe = older.every((node) => upgraded.includes(node) && (!isManager(node) || served.length === 1))
+  if (isSafe) return
+  const names = older.map((node) => `${nameOf(node)} (${releaseOf(node)})`).join(", ")
+  throw new CliError(
+    `Drydock ${release} cannot run beside ${names}. Nothing was changed. To go on, ${waysToUpgrade}. See "From an older release" in the manual's guides/upgrading.md`,
+  )
 }

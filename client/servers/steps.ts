@@ -65,12 +65,13 @@ export async function installRequirements(server: Server, { hasDocker, hasDocker
 
 /**
  * Installs the uploaded package. With `restarts`, this restarts the daemon if the package has not, which the host's
- * policy-rc.d may forbid.
+ * policy-rc.d may forbid. The caller has then checked the releases of all nodes, so the package's preinst does not.
  */
 export async function installPackage(server: Server, { restarts }: { readonly restarts: boolean }): Promise<void> {
   const script = `${apt}
     invocation() { systemctl show --property InvocationID drydock; }
     before=$(invocation)
+    if ${restarts}; then export DRYDOCK_RELEASES_CHECKED=1; fi
     install_packages --reinstall ${uploaded}
     rm ${uploaded}
     if ${restarts} && [ "$(invocation)" = "$before" ]; then systemctl restart drydock; fi`

@@ -45,9 +45,8 @@ export const isProblem = (finding: ProblemOrConsequence): finding is Problem => 
 export function isOutOfAction({ reader, hosts }: ClusterFacts, nodeId: string): boolean {
   const node = reader.get("nodes", nodeId)
   const fault = hosts?.get(nodeId)
-  return (
-    node === undefined || isNodeDown(node) || isStopped(node.Status) || (fault !== undefined && fault !== "disk full")
-  )
+  if (node === undefined || isNodeDown(node) || isStopped(node.Status) || node.Status.RefusedRelease) return true
+  return fault !== undefined && fault !== "disk full"
 }
 
 export const isOpen = (facts: ClusterFacts, node: Node | undefined): boolean =>

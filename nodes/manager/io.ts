@@ -32,6 +32,8 @@ export type ManagerInput =
   | { readonly type: "managers"; readonly managers: ReadonlyArray<ManagerAddress> }
   /** The link to another node broke; it may come back. */
   | { readonly type: "link-down"; readonly nodeId: string; readonly timedOut?: boolean }
+  /** A node has asked for a link, and its release is too old. */
+  | { readonly type: "release-refused"; readonly nodeId: string; readonly release: string }
   /** Nodes' messages have been waiting this long, so their heartbeats may be among them. */
   | { readonly type: "links-behind"; readonly waited_ms: number }
   /** This manager is about to stop: if it leads, it transfers leadership. */

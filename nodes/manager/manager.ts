@@ -193,6 +193,9 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         if (this.store.get("nodes", input.nodeId)) this.#leadership.unlinked.add(input.nodeId)
         state.leader?.dispatcher.linkDown(now, input.nodeId)
         break
+      case "release-refused":
+        state.leader?.dispatcher.refusedNodes.refused(input.nodeId, input.release)
+        break
       case "links-behind":
         state.leader?.dispatcher.resumed(now, input.waited_ms)
         break

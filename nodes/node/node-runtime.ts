@@ -244,6 +244,11 @@ export class NodeRuntime {
     this.#agent?.input({ type: "clone-refused", clone: { nodeId, address } })
   }
 
+  /** Reports that this host has refused a link to a node whose release is too old. */
+  releaseRefused(nodeId: string, release: string): void {
+    this.#manager?.input({ type: "release-refused", nodeId, release })
+  }
+
   /** Reports that a link has dropped a message that its peer would refuse. */
   unsendable(reason: string): void {
     this.#agent?.input({ type: "unsent", reason })

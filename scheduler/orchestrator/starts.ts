@@ -110,8 +110,7 @@ export class DelayedStarts {
   }
 
   #check(tx: Transaction, now: Instant, start: Start): void {
-    const slotFreeAt = (): Instant => (isOccupied(tx, start) ? start.timeoutAt : now)
-    const until = now < start.notBefore ? start.notBefore : slotFreeAt()
+    const until = now < start.notBefore ? start.notBefore : slotFreeAt(tx, now, start)
     if (now < until) {
       this.#timers.set(start.taskId, until)
       return
@@ -134,11 +133,14 @@ export class DelayedStarts {
   }
 }
 
-/** Whether a stopping task of the slot may still run on a node that is not down. */
-function isOccupied(reader: Reader, { slot, awaited }: Start): boolean {
-  return reader.find("tasks", "slot", slot).some((task) => {
-    if (isDesiredRunning(task) || !mayBeAlive(task) || task.ID !== (awaited ?? task.ID)) return false
+/** Until when a start waits for the stopping tasks of its slot that may still run on a node that is not down. */
+function slotFreeAt(reader: Reader, now: Instant, { slot, awaited, timeoutAt }: Start): Instant {
+  const nodes = reader.find("tasks", "slot", slot).flatMap((task) => {
+    if (isDesiredRunning(task) || !mayBeAlive(task) || task.ID !== (awaited ?? task.ID)) return []
     const node = reader.get("nodes", task.NodeID ?? "")
-    return node !== undefined && node.Status.State !== "down" && !isStranded(task, node)
+    return node !== undefined && node.Status.State !== "down" && !isStranded(task, node) ? [node] : []
   })
+  // A node that is refused for its release has not been told to stop, so its task does not time out.
+  if (nodes.some(({ Status }) => Status.RefusedRelease)) return now + oldTaskTimeout
+  return nodes.length > 0 ? timeoutAt : now
 }

@@ -32,7 +32,7 @@ export function makeDeb(release) {
       .join(""),
   )
   write(join(root, "DEBIAN/md5sums"), run("md5sum", files, { cwd: root }))
-  for (const name of ["conffiles", "postinst", "prerm", "postrm"])
+  for (const name of ["conffiles", "preinst", "postinst", "prerm", "postrm"])
     copy(`packaging/debian/${name}`, join(root, "DEBIAN", name))
   normalise(root, release)
   const file = join(release.out, `drydock_${release.version}_${architecture}.deb`)

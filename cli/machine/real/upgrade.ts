@@ -2,6 +2,7 @@ import * as api from "../../../client/api/index.ts"
 import { CliError, ifAnswered } from "../../../client/errors.ts"
 import {
   checkQuorumWithout,
+  checkReleases,
   isManager,
   isWell,
   labelOf,
@@ -64,6 +65,7 @@ export async function upgradeServers(cli: Cli, names: ReadonlyArray<string>, opt
 
   const upgrade = { cli, cluster, unlockKey: await askUnlockKey(cli, cluster, targets) }
   const { nodes } = await viewCluster(cluster)
+  await refuseOlderNodes(targets, nodes)
   for (const { server } of targets.filter((target) => isUpgraded(target, nodes))) await discardPackage(server)
   const steps = planUpgrade(upgrade, targets, nodes)
   if (steps.length > 0) {
@@ -82,6 +84,17 @@ export async function upgradeServers(cli: Cli, names: ReadonlyArray<string>, opt
  * The release of a package's version. Debian writes 1.0.0-rc.1 as 1.0.0~rc.1, and a rebuilt package may have a suffix.
  */
 const releaseOf = ({ version }: Target): string => version.replace(/[+-].*/, "").replace("~", "-")
+
+/** Throws CliError if a node is too old for the package, and then removes the package from the hosts again. */
+async function refuseOlderNodes(targets: ReadonlyArray<Target>, nodes: ReadonlyArray<Node>): Promise<void> {
+  const upgraded = targets.flatMap((target) => nodeOf(target, nodes) ?? [])
+  try {
+    for (const target of targets) checkReleases(releaseOf(target), upgraded, nodes)
+  } catch (error) {
+    for (const { server } of targets) await discardPackage(server)
+    throw error
+  }
+}
 
 const isUpgraded = (target: Target, nodes: ReadonlyArray<Node>): boolean =>
   target.facts.isRunning &&

@@ -89,9 +89,6 @@ export class UpdateSupervisor implements ControlLoop {
       if (isNewGoal(change.before, change.after)) services.add(change.id)
     } else if (change.table === "nodes") {
       for (const id of this.#unconfirmed) due.add(id)
-      // A node that was downgraded to an older Drydock answers no prefetch, so updates have to stop waiting for it.
-      if (change.before?.Features?.length !== change.after?.Features?.length)
-        for (const id of this.#updates.keys()) due.add(id)
       if (change.after && isOpen(change.after) && !isUnchanged(change.before, change.after)) {
         for (const id of outdatedServicesOn(turn, change.id)) services.add(id)
         for (const [id, { spec }] of this.#updates) if (modeOf(spec) === "global") due.add(id)
