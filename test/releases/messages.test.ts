@@ -4,7 +4,7 @@ import { createServer } from "node:https"
 import type { AddressInfo } from "node:net"
 import { afterEach, describe, expect, it } from "vitest"
 import { WebSocket, WebSocketServer } from "ws"
-import { oldestPeer, releaseLabel } from "../../core/model/features.ts"
+import { oldestPeer, releaseLabel, waysToUpgrade } from "../../core/model/features.ts"
 import { decodeChangeSet } from "../../core/store/change.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { Envelope } from "../../nodes/protocol/envelope.ts"
@@ -12,7 +12,7 @@ import { decodeEnvelope } from "../../nodes/transport/codec/envelope.ts"
 import { encodeFrame } from "../../nodes/transport/codec/frame.ts"
 import { wireLimits } from "../../nodes/transport/limits.ts"
 import { credentials, newRoot } from "../nodes/transport/authority.ts"
-import { type LiveNode, liveNode } from "../nodes/transport/live-node.ts"
+import { type LiveNode, type LiveNodeOptions, liveNode } from "../nodes/transport/live-node.ts"
 import { eventually } from "../support/eventually.ts"
 import { keptFile } from "./kept-file.ts"
 
@@ -38,8 +38,11 @@ afterEach(async () => {
   for (const end of running.splice(0).reverse()) await end()
 })
 
-const start = async (root: Awaited<ReturnType<typeof newRoot>>): Promise<LiveNode> => {
-  const node = await liveNode({ id: "m1", role: "manager", credentials: await credentials(root, "m1") })
+const start = async (
+  root: Awaited<ReturnType<typeof newRoot>>,
+  more: Partial<LiveNodeOptions> = {},
+): Promise<LiveNode> => {
+  const node = await liveNode({ id: "m1", role: "manager", credentials: await credentials(root, "m1"), ...more })
   running.push(() => node.stop())
   return node
 }
@@ -137,5 +140,37 @@ describe("a node of the previous release", () => {
     node.links.setAddress("m2", await listen(root, "drydock.1", helloOf(oldestPeer)))
     node.links.send("m2", { kind: "join", member: 1, addr: "10.0.0.1:2377" })
     await eventually("there is a link", () => node.links.peers().some(({ id }) => id === "m2"))
+  })
+})
+
+describe.each([
+  ["0.12.0", helloOf("0.12.0")],
+  ["0.2.0", { "x-drydock-instance": instanceId }],
+  ["0.1.0", { "x-drydock-life": instanceId }],
+])("a node of %s", (release, hello) => {
+  it("is refused when it dials, and the manager learns its release", async () => {
+    const root = await newRoot()
+    const refusals: Array<unknown> = []
+    const node = await start(root, { refused: (...refusal) => refusals.push(refusal) })
+    const { certificate, key, trust } = await credentials(root, "w1", { role: "worker" })
+    const tls = { cert: certificate, key, ca: trust, servername: "m1" }
+    const ws = new WebSocket(`wss://${node.address}/link`, "drydock.1", { ...tls, headers: hello })
+    const answer = await new Promise<IncomingMessage>((resolve) => {
+      ws.once("unexpected-response", (_, response) => resolve(response))
+    })
+    answer.destroy()
+    expect(answer.statusCode).toBe(426)
+    expect(refusals).toMatchObject([[{ id: "w1" }, expect.stringContaining(waysToUpgrade), release]])
+  })
+
+  it("gets no link when it is dialled, and the reason names both ways to go on", async () => {
+    const root = await newRoot()
+    const node = await start(root)
+    node.links.setAddress("m2", await listen(root, "drydock.1", hello))
+    node.links.send("m2", { kind: "join", member: 1, addr: "10.0.0.1:2377" })
+    await eventually("it is refused", () => node.seen.reasons.length > 0)
+    expect(node.seen.reasons[0]).toContain(`it runs Drydock ${release}, which is too old`)
+    expect(node.seen.reasons[0]).toContain(waysToUpgrade)
+    expect(node.links.peers()).toEqual([])
   })
 })

@@ -26,6 +26,8 @@ export interface Transition {
   readonly to: TaskState
   readonly message: string
   readonly err?: string
+  /** The revision whose image the node has pulled ahead. The state of the task stays. */
+  readonly pulled?: number
 }
 
 /** The agents of all nodes, which bring tasks about as their images behave. */
@@ -33,6 +35,8 @@ export class ScriptedAgents {
   readonly #store: Reader
   /** By image. */
   readonly behaviours = new Map<string, Behaviour>()
+  /** Whether agents pull the image of an update at once. Otherwise a test gives their answers. */
+  pullsAhead = true
   /** What agents will report, by task. */
   readonly #steps = new Map<string, ReadonlyArray<Transition>>()
   /** Nodes whose agents do not answer. */
@@ -80,6 +84,8 @@ export class ScriptedAgents {
   report(tx: Transaction, now: Instant, step: Transition): void {
     const task = tx.get("tasks", step.taskId)
     if (!task || task.Status.State !== step.from || this.#dead.has(task.NodeID ?? "")) return
+    if (step.pulled !== undefined)
+      return void tx.update("tasks", { ...task, Status: { ...task.Status, Prefetched: { Revision: step.pulled } } })
     const stopping = stateRank(task.DesiredState) > stateRank("complete")
     if (stopping && step.to !== "shutdown" && !isTerminal(step.to)) return
     const { exit, failure, volumes } = this.#behaviourOf(task)
@@ -133,6 +139,8 @@ export class ScriptedAgents {
       case "starting":
         return step(behaviour.start ?? 100, "running", "started")
       case "running":
+        if (this.pullsAhead && task.Prefetch && task.Prefetch.Revision !== task.Status.Prefetched?.Revision)
+          return { ...step(0, "running", "started"), pulled: task.Prefetch.Revision }
         if (!behaviour.exit) return undefined
         return behaviour.exit.code === 0
           ? step(behaviour.exit.after, "complete", "finished")

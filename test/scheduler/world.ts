@@ -167,6 +167,11 @@ export class World {
     return this.#agents.behaviours
   }
 
+  /** From now on, agents leave it to the test to answer when an update asks for a pull. */
+  protected holdPulls(): void {
+    this.#agents.pullsAhead = false
+  }
+
   /** From now on. */
   behave(image: string, behaviour: Behaviour): this {
     this.behaviours.set(image, behaviour)

@@ -25,6 +25,7 @@ export interface LiveNodeOptions {
   readonly role: Role
   readonly credentials: Credentials
   readonly removed?: (id: string) => boolean
+  readonly refused?: (peer: unknown, reason: string, tooOld: string | undefined) => void
   readonly admit?: AdmissionDecider
   readonly rootCertificate?: string
   readonly timing?: { readonly ping_ms: number; readonly silence_ms: number }
@@ -50,6 +51,7 @@ export const liveNode = (options: LiveNodeOptions): Promise<LiveNode> =>
           clusterId,
           links,
           removed,
+          ...(options.refused && { refused: options.refused }),
           rootCertificate: () => options.rootCertificate,
           admit: options.admit ?? nobody,
         })

@@ -2,7 +2,6 @@
 
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
-import { announcedFeatures } from "../../../core/model/features.ts"
 import { stoppedLabel } from "../../../core/model/lifecycle.ts"
 import { leftDetail, type NodeStatus } from "../../../core/model/node.ts"
 import { servesOnDownNode } from "../../../core/model/task.ts"
@@ -77,13 +76,12 @@ describe("a task whose replacement is starting on another node", () => {
 describe("the open connections of a task with data", () => {
   it("are cut when the user gives its volume to another node", () => {
     const world = new LostWorld(protectedVolume).after(60)
-    world.changeNode("node2", (node) => ({ ...node, Features: announcedFeatures }))
     expect(world.isCutOff).toBe(false)
     expect(world.request({ op: "volume.use", name: "shop_data", node: "node2", empty: true }).isCutOff).toBe(true)
   })
 
   it.each<readonly [string, (world: StackWorld) => unknown]>([
-    ["an update", (world) => world.setImage("web", "app:2")],
+    ["an update", (world) => world.setImage("web", "app:2").after(0)],
     ["a drain", (world) => world.availability("node1", "drain")],
     ["a scaling to 0", (world) => world.setReplicas("web", 0)],
   ])("stay through %s, whether its node is up or nothing replaces it", (_, act) => {
@@ -147,7 +145,6 @@ describe("a task that no other node can replace", () => {
     { op: "volume.import", name: "shop_data", node: "node2", id: "import" },
   ] as const)("loses it at $op, even if it only reads", (request) => {
     const world = new LostWorld({ ...protectedVolume, volumes: ["data:/data:ro"] })
-    world.changeNode("node2", (node) => ({ ...node, Features: announcedFeatures }))
     expect(world.hasTraffic).toBe(true)
     expect(world.request(request).hasTraffic).toBe(false)
   })

@@ -295,7 +295,7 @@ describe("an update of a service with a protected volume", () => {
   const duringCopy = (world: MovingWorld, image: string) => world.move().setImage("db", image).after(10)
 
   it.each<readonly [string, string, ReadonlyArray<number>, (world: MovingWorld) => unknown]>([
-    ["stops first, whatever its order", "updating", [2], (world) => world.setImage("db", "db:2")],
+    ["stops first, whatever its order", "updating", [2], (world) => world.setImage("db", "db:2").after(0)],
     ["waits for a copy of the volume", "updating", [1], (world) => duringCopy(world, "db:2")],
     [
       "monitors the task that the move starts",

@@ -46,8 +46,7 @@ export class WebWorld extends World {
   withPrefetch(): this {
     const service = this.service(this.web)
     this.commit((tx) => tx.update("services", { ...service, Deploy: presentDeploy(service) }))
-    for (const { ID } of [...this.store.all("nodes")])
-      this.changeNode(ID, (node) => ({ ...node, Features: ["prefetch"] }))
+    this.holdPulls()
     return this
   }
 

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { beforeEach, describe, expect, it } from "vitest"
@@ -8,11 +8,14 @@ import { processContext } from "../../../../cli/process.ts"
 import { main } from "../../../../cli/run.ts"
 import { contextFile, findContext } from "../../../../client/connection/context.ts"
 import { chooseEndpoint, type ServerUse, simulatedCluster } from "../../../../client/connection/endpoint.ts"
-import { checkQuorumWithout, hasJoined, upgradeRank } from "../../../../client/servers/cluster.ts"
+import { checkQuorumWithout, checkReleases, hasJoined, upgradeRank } from "../../../../client/servers/cluster.ts"
 import { defaultServers } from "../../../../client/servers/default.ts"
 import { isPublic } from "../../../../client/servers/ports.ts"
 import { savedCluster } from "../../../../client/servers/saved.ts"
 import type { Node } from "../../../../client/types.ts"
+import { oldestPeer, releaseLabel, waysToUpgrade } from "../../../../core/model/features.ts"
+import { unknownDescription } from "../../../../core/model/node.ts"
+import { drydockVersion } from "../../../../core/version.ts"
 import { swarmModeWarning } from "../../../../nodes/daemon/engine/swarm-mode.ts"
 import { drydock } from "../../helper.ts"
 
@@ -171,21 +174,54 @@ describe("an upgrade", () => {
     expect([..."Lwfu"].sort((a, b) => upgradeRank(node(a)) - upgradeRank(node(b))).join("")).toBe("uwfL")
   })
 
+  /** After its kind, a node has o for an older release, p for the previous one or n for this one. It is left out with -, and down with !. */
+  function checkOf(cluster: string, release: string): () => void {
+    const releases: Record<string, string> = { o: "0.12.0", p: oldestPeer, n: drydockVersion }
+    const words = cluster.split(" ")
+    const nodes = words.map((word): Node => {
+      const Labels = { [releaseLabel]: releases[word.charAt(1)] ?? "" }
+      const Status = { State: word.includes("!") ? "down" : "ready" } as const
+      return {
+        ...node(word.charAt(0)),
+        Status,
+        Description: { ...unknownDescription, Engine: { EngineVersion: "", Labels } },
+      }
+    })
+    const upgraded = nodes.filter((_, at) => !words[at]?.includes("-"))
+    return () => checkReleases(release, upgraded, nodes)
+  }
+
+  it.each(["Lo fo fo", "Lo wo", "Lo- wo", "Lp fp fo", "Lp wo-"])(
+    "is refused where it would cut off a node: %s",
+    (cluster) => {
+      expect(checkOf(cluster, drydockVersion)).toThrow(waysToUpgrade)
+      expect(checkOf(cluster, oldestPeer)).not.toThrow()
+    },
+  )
+
+  it.each(["Lp fp fn wp", "Lo", "Lp wo", "Lp wo!-", "Ln fn uo wo-"])(
+    "goes on where it cuts off no node: %s",
+    (cluster) => {
+      expect(checkOf(cluster, drydockVersion)).not.toThrow()
+    },
+  )
+
+  it("with the Debian package alone has the same oldest release", () => {
+    expect(readFileSync("packaging/debian/preinst", "utf8")).toContain(`oldest=${oldestPeer}\n`)
+  })
+
   it("restarts no manager that the quorum needs while another is down", () => {
     for (const kinds of ["fLu", "Lffu", "fLfuu"]) expect(restartFirst(kinds), kinds).toThrow("lose the quorum")
     for (const kinds of ["L", "fL", "fLf", "uLf", "wLfu", "fLffu"]) expect(restartFirst(kinds), kinds).not.toThrow()
   })
 })
 
-it.each([{ SwarmModeWarning: "in any words" }, { Warnings: [swarmModeWarning] }])(
-  "a deploy to a host that is only in Docker's own swarm says so (%#)",
-  async (warning) => {
-    const body = { Swarm: { LocalNodeState: "inactive" }, ...warning }
-    const stdin = "services: { web: { image: nginx } }"
-    const { stderr } = await drydock(["stack", "deploy", "-c", "-", "shop"], { "GET /info": { body } }, { stdin })
-    expect(stderr).toContain("sudo drydock swarm init")
-  },
-)
+it("a deploy to a host that is only in Docker's own swarm says so", async () => {
+  const body = { Swarm: { LocalNodeState: "inactive" }, SwarmModeWarning: swarmModeWarning }
+  const stdin = "services: { web: { image: nginx } }"
+  const { stderr } = await drydock(["stack", "deploy", "-c", "-", "shop"], { "GET /info": { body } }, { stdin })
+  expect(stderr).toContain("sudo drydock swarm init")
+})
 
 it("a demotion is sent again if a new leader has written to the node meanwhile", async () => {
   let Index = 0
