@@ -134,7 +134,7 @@ export const limits = {
    */
   assignmentPageBytes: 1024 * 1024,
   /**
-   * The most bytes of network records in a message without pages, or of tasks for a node that does not support pages. A
+   * The most bytes of network records in a message without pages. A
    * link accepts six times as much.
    */
   unpagedBytes: 8 * 1024 * 1024,

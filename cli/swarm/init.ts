@@ -51,7 +51,7 @@ export const command = define({
     cli.out("To add a manager to this swarm, run 'drydock swarm join-token manager' and follow the instructions.\n")
     if (flags.autolock) printUnlockCommand(cli, await unlockKey(cli))
     const info = await api.getInfo(cli.engine).catch(() => undefined)
-    const warning = info && api.swarmModeWarningOf(info)
+    const warning = info?.SwarmModeWarning
     if (warning) cli.err(`\n${warning}\n`)
   },
 })

@@ -102,7 +102,6 @@ export const getClusterUsage = (engine: Engine): Promise<ClusterUsage> => getObj
 
 /**
  * Measures the running tasks of a node for about a second. If `serviceIds` has any, only their tasks are measured.
- * Nodes before 0.12.0 ignore `taskIds`.
  */
 export const getTaskStats = (
   engine: Engine,
@@ -121,9 +120,6 @@ export const inspectHost = (engine: Engine): Promise<HostReport> => getObject(en
 /** The hosts that are down or cut off. Only the relay of nodes in containers serves this. */
 export const getOutages = (relay: Engine): Promise<HostOutages> => getObject(relay, "/drydock/relay/outages")
 
-/** The published ports that are open on this host. Only the relay of nodes in containers serves this. */
-export const listOpenPorts = (relay: Engine): Promise<List<number>> => getList(relay, "/drydock/relay/ports")
-
 /** For each published TCP port, the port of 127.0.0.1 that forwards to it. */
 export type LocalPorts = Readonly<Record<number, number>>
 
@@ -140,7 +136,7 @@ export const createMachine = (engine: Engine, options?: RequestOptions): Promise
 export const listNodeVolumes = (engine: Engine, nodeId: string): Promise<List<NodeVolume>> =>
   getList(engine, at("drydock/nodes", nodeId, "/volumes"))
 
-/** Inspects a volume's content on a node. Fails if the node or the manager runs a release before 0.8.0. */
+/** Inspects a volume's content on a node. */
 export const inspectNodeVolume = (engine: Engine, nodeId: string, name: string): Promise<VolumeContent> =>
   getObject(engine, at("drydock/nodes", nodeId, `/volumes/${encodeURIComponent(name)}`))
 

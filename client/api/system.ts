@@ -3,13 +3,6 @@ import type { TlsInfo } from "../types.ts"
 import { type GoList, getList, getObject, type List, postObject } from "./call.ts"
 import type { RemovedImage } from "./images.ts"
 
-/**
- * The warning that the daemon's engine is in Docker's own swarm. A daemon before 0.7.0 has it only among its other
- * warnings.
- */
-export const swarmModeWarningOf = ({ SwarmModeWarning, Warnings }: Info): string | undefined =>
-  SwarmModeWarning ?? Warnings?.find((text) => text.includes("own swarm mode"))
-
 /** The response of GET /info, with the fields that are displayed. Durations are in nanoseconds. */
 export interface Info {
   readonly ID?: string

@@ -44,7 +44,7 @@ export async function explainSkippedJobs(caller: ReleaseCaller, stack: string): 
     .join("")
 }
 
-/** Diagnoses a service in the client, for Docker's swarm and managers before 0.7.0. */
+/** Diagnoses a service in the client, for Docker's swarm. */
 async function diagnoseHere(caller: ReleaseCaller, { id, name }: Followed): Promise<ReadonlyArray<Problem>> {
   const { engine } = caller
   const { problemsInLists } = await import("../problems/listed.ts")

@@ -7,7 +7,7 @@ import type { Task } from "../types.ts"
 import type { ReleaseCaller } from "./deadline.ts"
 import { type StackView, unlessNotFound } from "./stack-view.ts"
 
-/** Applies the leader's rules where no leader gives verdicts: in Docker's swarm, before Drydock 0.7.0, and without a release. */
+/** Applies the leader's rules where no leader gives verdicts: in Docker's swarm and without a release. */
 export class FallbackJudge {
   readonly #caller: ReleaseCaller
   readonly #failsFast: boolean

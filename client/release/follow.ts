@@ -2,7 +2,7 @@ import { isCheck } from "../../core/model/check.ts"
 import { complete } from "../../core/work.ts"
 import { conditionInDeploy, type Look } from "../../nodes/manager/stacks/judge.ts"
 import { supervisedRelease } from "../../nodes/manager/stacks/verdicts.ts"
-import { type Deployed, kindOfWait, type ShownRelease } from "../../nodes/protocol/release.ts"
+import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
 import { blamedTask, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import * as api from "../api/index.ts"
 import { type CliError, isCliError } from "../errors.ts"
@@ -137,7 +137,7 @@ class StackWatch {
       return this.#reportWait(watched, reason.message, isRoutine ?? false)
     }
     const wait = this.release?.WaitsFor?.find(({ Name }) => Name === name)
-    if (wait && kindOfWait(wait) === "one-shot") return this.#reportWait(watched, wait.Reason, false)
+    if (wait?.Kind === "one-shot") return this.#reportWait(watched, wait.Reason, false)
 
     // A starting task has an error if its node holds the container back, or keeps it running although its health check
     // fails.

@@ -5,7 +5,7 @@ import { linesOf } from "../tasks/output.ts"
 import type { ReleaseCaller } from "./deadline.ts"
 
 const askSimulation = async (caller: ReleaseCaller, stack: string): Promise<Why> =>
-  (await isSimulated(caller)) ? api.explainState(caller.engine, stack) : { Statements: [] }
+  (await isSimulated(caller)) ? api.explainState(caller.engine, stack) : { Statements: [], Problems: [] }
 
 /** Whether a statement is about a placeholder, or about a port that is open under another number. */
 const isNote = ({ IsPlaceholder, MovedPort }: WhyStatement): boolean =>
@@ -23,7 +23,7 @@ export async function readPlaceholders(
 
 /** Says which parts of a stack a simulated cluster could not judge, and which ports it could not open. */
 export async function showSimulationNotes(caller: ReleaseCaller, stack: string): Promise<void> {
-  const { Statements, Problems = [] } = await askSimulation(caller, stack)
+  const { Statements, Problems } = await askSimulation(caller, stack)
   caller.err(linesOf(Statements.filter(isNote).map(({ What }) => What)))
   for (const { ClosedPort, Cause, Advice } of Problems)
     if (ClosedPort !== undefined) caller.err(linesOf([`Warning: ${Cause}`, `  fix: ${Advice}`]))
@@ -34,7 +34,7 @@ export async function unopenedPortsOf(
   caller: ReleaseCaller,
   stack: string,
 ): Promise<ReadonlyMap<number, number | undefined>> {
-  const { Statements, Problems = [] } = await askSimulation(caller, stack)
+  const { Statements, Problems } = await askSimulation(caller, stack)
   const ports = new Map<number, number | undefined>()
   for (const { ClosedPort } of Problems) if (ClosedPort !== undefined) ports.set(ClosedPort, undefined)
   for (const { MovedPort } of Statements) if (MovedPort) ports.set(MovedPort.Published, MovedPort.Local)

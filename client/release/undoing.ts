@@ -1,4 +1,4 @@
-import { kindOfWait, type StackHistory } from "../../nodes/protocol/release.ts"
+import type { StackHistory } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
 import { isCliError } from "../errors.ts"
 import { poll } from "../poll.ts"
@@ -46,7 +46,7 @@ export async function watchUndo(
 
 function progressOf({ Releases, UndoneSteps = [] }: StackHistory, release: number): Undoing {
   const { Restores, Copies = [] } = Releases.find(({ Undoes }) => Undoes === release) ?? {}
-  const migration = Releases.at(-1)?.WaitsFor?.find((wait) => kindOfWait(wait) === "migration")
+  const migration = Releases.at(-1)?.WaitsFor?.find((wait) => wait.Kind === "migration")
   return { restores: Restores, steps: UndoneSteps, copies: Copies, migration }
 }
 

@@ -41,7 +41,7 @@ export async function importImage(
   try {
     return await request()
   } catch (error) {
-    // Managers before 0.7.0 lack the route, and so do simulated ones.
+    // Simulated managers lack the route.
     if (isNotFound(error)) return shipImage(manager, reference, options)
     if (!(error instanceof ConnectionError)) throw error
   }

@@ -62,7 +62,7 @@ export const tableNames: ReadonlyArray<TableName> = [
   "images",
 ]
 
-/** The first format of the store that has a table, for those that format 1 lacks. See cluster-format.ts. */
+/** The first format of the store that has a table, for those that format 1 lacks. */
 export const tableFormats: Readonly<Partial<Record<TableName, number>>> = {
   revisions: 2,
   history: 2,

@@ -158,18 +158,16 @@ export interface NodeAccess {
    * of the last container that mounted that data is preferred.
    */
   readonly image: (nodeId: string, name: string, data?: string) => Effect.Effect<NodeImage, ApiError>
-  /**
-   * Pulls a service's images on a node, and returns once it has them. Fails if the node runs a release before 0.11.0.
-   */
+  /** Pulls a service's images on a node, and returns once it has them. */
   readonly pull: (nodeId: string, serviceId: string) => Effect.Effect<unknown, ApiError>
-  /** Describes a host folder on a node. Fails if the node runs a release before 0.10.0. */
+  /** Describes a host folder on a node. */
   readonly folder: (nodeId: string, path: string) => Effect.Effect<NodeFolder, ApiError>
-  /** Lists a container's processes, like `docker top`. Fails if the node runs a release before 0.11.0. */
+  /** Lists a container's processes, like `docker top`. */
   readonly processes: (nodeId: string, containerId: string) => Effect.Effect<NodeProcesses, ApiError>
-  /** Sends SIGKILL to a task's container. Fails if the node runs a release before 0.11.0. */
+  /** Sends SIGKILL to a task's container. */
   readonly kill: (nodeId: string, containerId: string) => Effect.Effect<null, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
-  /** Reports whether a volume on a node is empty and has a writer. Fails if the node runs a release before 0.8.0. */
+  /** Reports whether a volume on a node is empty and has a writer. */
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>
   /**
    * The name of the node that has a protected volume's data, if that is not this node. Workers can call this too.
@@ -180,10 +178,7 @@ export interface NodeAccess {
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
   readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>
   readonly stageVolume: (nodeId: string, volume: string) => Effect.Effect<ArchiveUpload, ApiError, Scope>
-  /**
-   * Starts or restarts a container's replica on a node, and returns once it runs. Fails if the node runs a release
-   * before 0.9.0.
-   */
+  /** Starts or restarts a container's replica on a node, and returns once it runs. */
   readonly startReplica: (nodeId: string, request: ContainerStart) => Effect.Effect<unknown, ApiError>
   /** Measures the running tasks of a node for about a second. */
   readonly taskStats: (nodeId: string, wanted: MeasuredTasks) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError>

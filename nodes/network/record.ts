@@ -91,10 +91,7 @@ export interface Endpoint {
   readonly names: ReadonlyArray<string>
   /** Whether the task may get new connections: it is running, healthy and not about to stop. */
   readonly isActive: boolean
-  /**
-   * Set if the endpoint is inactive although its task has been running, as before a stop. Leaders before 0.11.0 do not
-   * set it.
-   */
+  /** Set if the endpoint is inactive although its task has been running, as before a stop. */
   readonly hasServed?: true
   /**
    * Set for a task of a Compose project that is not healthy yet. It gets connections only while no endpoint is active.
@@ -112,8 +109,7 @@ export interface Endpoint {
   readonly isWithdrawn?: true
   /**
    * Set if the task is inactive only because its node is down. If its host answers probes, it gets connections while no
-   * other task serves, and keeps the additional `names` while no other container has them. Nodes before 0.12.0 send it
-   * nothing.
+   * other task serves, and keeps the additional `names` while no other container has them.
    */
   readonly lost?: { readonly names: ReadonlyArray<string> }
   /**

@@ -73,22 +73,19 @@ export type AgentMessage =
       readonly session: string
       /** Why the node's engine does not answer; absent while it does. */
       readonly engineError?: string
-      /** What the node knows to be broken, up to `nodeProblems_max` problems. Managers before 0.5.0 ignore it. */
+      /** What the node knows to be broken, up to `nodeProblems_max` problems. */
       readonly problems?: ReadonlyArray<NodeProblem>
-      /**
-       * The IDs of nodes that are down, but whose hosts respond to this node's probes. Managers before 0.12.0 ignore
-       * it.
-       */
+      /** The IDs of nodes that are down, but whose hosts respond to this node's probes. */
       readonly answering?: ReadonlyArray<string>
       /** What is wrong with the node's disk. Absent while the disk is healthy. */
       readonly disk?: DiskReport
       /**
        * The marks of the protected volumes on the node's disk. They are sent after each registration, until a heartbeat
-       * with them is acknowledged. Managers before 0.6.0 ignore them.
+       * with them is acknowledged.
        */
       readonly marks?: ReadonlyArray<MarkedVolume>
       readonly clone?: RefusedClone
-      /** What the node cannot send, and why. Managers before 0.11.0 ignore it. */
+      /** What the node cannot send, and why. */
       readonly unsent?: string
       /** Answers the roll call with this `at`: all that the node knew of its tasks then is committed. */
       readonly confirms?: number
@@ -115,7 +112,7 @@ export type AgentMessage =
       readonly type: "draining"
       readonly session: string
       readonly tasks: ReadonlyArray<string>
-      /** The host is shutting down: withdraw these tasks from traffic first. Managers before 0.5.0 ignore it. */
+      /** The host is shutting down: withdraw these tasks from traffic first. */
       readonly withdraw?: boolean
     }
   | {
@@ -237,7 +234,7 @@ export interface AssignmentMessage {
   readonly unchanged?: ReadonlyArray<string>
   /** In a complete message: the node's digest of its tasks was right, so it keeps them, and `assign` is empty. */
   readonly keepsTasks?: true
-  /** In a complete message: the cluster's `RestoredAt`. Leaders before 0.7.0 do not send it. */
+  /** In a complete message: the cluster's `RestoredAt`. */
   readonly restoredAt?: number
   /**
    * All of the node's orders for volumes. If absent, the orders stay as they are, or in a complete message there are

@@ -71,8 +71,8 @@ export interface WhyStatement extends Statement {
 /** The response to GET /drydock/why/NAME. */
 export interface Why {
   readonly Statements: ReadonlyArray<WhyStatement>
-  /** The problems that `Statements` describe. Absent before release 0.7.0. */
-  readonly Problems?: ReadonlyArray<Problem>
+  /** The problems that `Statements` describe. */
+  readonly Problems: ReadonlyArray<Problem>
 }
 
 /** A statement as one sentence. `formatTime` gets an RFC 3339 time; without it, times are left out. */

@@ -79,10 +79,8 @@ export interface LogMember {
   readonly hostname: string
   /** Whether its node has a session with the leader. */
   readonly reachable: boolean
-  /**
-   * Whether its node sends heartbeats, or still has time to find a new leader. Leaders before 0.11.0 do not send this.
-   */
-  readonly isAwaited?: boolean
+  /** Whether its node sends heartbeats, or still has time to find a new leader. */
+  readonly isAwaited: boolean
 }
 
 /** A batch of log lines from an agent. `batchId` is unique in the cluster, for ever. */

@@ -4,7 +4,7 @@ export interface NodeImage {
   readonly Volumes: ReadonlyArray<string>
   /** The image's names with digests in registries, such as "nginx@sha256:...". */
   readonly RepoDigests: ReadonlyArray<string>
-  /** When the image was built. Nodes before 0.11.0 do not send this. */
+  /** When the image was built. */
   readonly Created?: string
   /** The container through which the image was found, if any. The image's tag may refer to another image by now. */
   readonly Container?: string

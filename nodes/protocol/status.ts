@@ -29,15 +29,15 @@ export interface ClusterStatus {
   readonly tasks: ReadonlyArray<Task>
   /** The homes and moves of volumes. A large cluster shows only some. */
   readonly volumes?: ReadonlyArray<ShownVolume>
-  /** The kept releases of all stacks. Absent before release 0.6.0. */
+  /** The kept releases of all stacks. */
   readonly releases?: ReadonlyArray<ReleaseView>
   /** By the ID of their spec: the images of running tasks that are older than their service's spec. */
   readonly earlierImages?: Readonly<Record<string, string>>
-  /** What is wrong, root causes first. Absent before release 0.7.0. */
+  /** What is wrong, root causes first. */
   readonly problems?: ReadonlyArray<Problem>
   /** The latest events, newest last. */
   readonly events: ReadonlyArray<StatusEvent>
-  /** The latest events of the replicated history, with their causes, newest last. Absent before release 0.4.0. */
+  /** The latest events of the replicated history, with their causes, newest last. */
   readonly history?: ReadonlyArray<ShownEvent>
   /** The log index up to which the responding manager had applied its log. */
   readonly index: number
@@ -56,7 +56,7 @@ export const hostOutagesOf = (status: ClusterStatus): HostOutages | undefined =>
 /** The part of the status that only a simulation knows. */
 export interface SimulationView extends HostOutages {
   readonly seed: string
-  /** What is simulated. Absent before 0.12.0. */
+  /** What is simulated. */
   readonly orchestrator?: Orchestrator
   /** The speed of virtual time. 0 means that the simulation is paused. */
   readonly speed: number
@@ -98,7 +98,7 @@ export interface ManagerView {
    * it has confirmed) is known too.
    */
   readonly partial?: true
-  /** The node IDs of the voters in its Raft configuration. Absent while it knows none, and before release 0.6.0. */
+  /** The node IDs of the voters in its Raft configuration. Absent while it knows none. */
   readonly voters?: ReadonlyArray<string>
   /** Why the manager does not do its part although it runs. Only a simulation knows that a manager is frozen. */
   readonly fault?: "frozen" | "disk full"
@@ -185,7 +185,7 @@ export interface StatusEvent {
   readonly kind: "raft" | "node" | "service" | "task" | "network" | "machine"
   readonly text: string
   /**
-   * What the text says, for code that decides by it. Absent before release 0.5.0, and in the library's
+   * What the text says, for code that decides by it. Absent in the library's
    * `cluster.events`.
    */
   readonly facts?: EventFacts

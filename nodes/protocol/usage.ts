@@ -30,9 +30,9 @@ export interface ContainerUsage {
 /** Selects the tasks to measure. An empty list of IDs matches every task. */
 export interface MeasuredTasks {
   readonly serviceIds: ReadonlyArray<string>
-  /** The IDs of the tasks to measure. Absent before 0.12.0. */
-  readonly taskIds?: ReadonlyArray<string>
+  /** The IDs of the tasks to measure. */
+  readonly taskIds: ReadonlyArray<string>
 }
 
-export const isMeasured = ({ serviceIds, taskIds = [] }: MeasuredTasks, serviceId: string, taskId: string): boolean =>
+export const isMeasured = ({ serviceIds, taskIds }: MeasuredTasks, serviceId: string, taskId: string): boolean =>
   (serviceIds.length === 0 || serviceIds.includes(serviceId)) && (taskIds.length === 0 || taskIds.includes(taskId))

@@ -5,8 +5,7 @@ import { separatedHomes, separatedWriters, surplusWriters } from "./separated-da
 import { takenData } from "./taken-data.ts"
 
 /**
- * Finds what a change of a stack does to its data. Clients also call this themselves, because a leader that runs
- * Drydock 0.6.0 reports no findings.
+ * Finds what a change of a stack does to its data.
  *
  * @param staying - The stack's present services, without those that the change removes.
  */

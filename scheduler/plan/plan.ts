@@ -66,10 +66,10 @@ export interface Plan {
   readonly LeftBehind?: ReadonlyArray<LeftBehind>
   /**
    * Tasks that would start without their host folders. They are not in `LeftBehind`, because entries there make a drain
-   * from a script fail. Leaders before 0.8.0 do not report them.
+   * from a script fail.
    */
   readonly LeftFolders?: ReadonlyArray<LeftFolder>
-  /** Replicas that would take their ports or socket to another node. Leaders before 0.9.0 do not report them. */
+  /** Replicas that would take their ports or socket to another node. */
   readonly MovedTies?: ReadonlyArray<MovedTies>
   /** Volumes that would be copied to another node. That takes time which the plan does not count. */
   readonly Moves?: ReadonlyArray<PlannedMove>

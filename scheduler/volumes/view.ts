@@ -85,11 +85,11 @@ export interface ClusterVolumes {
    * stack.
    */
   readonly Unrecorded?: ReadonlyArray<Pick<ShownVolume, "Name" | "Origin">>
-  /** Warnings about the data of that stack's services. Managers before 0.10.0 have none. */
+  /** Warnings about the data of that stack's services. */
   readonly Warnings?: ReadonlyArray<string>
-  /** The host folders that projects write to. Managers before 0.11.0 do not report them. */
+  /** The host folders that projects write to. */
   readonly Folders?: ReadonlyArray<ShownFolder>
-  /** The databases that may be running on network storage. Managers before 0.12.0 do not report them. */
+  /** The databases that may be running on network storage. */
   readonly Holders?: ReadonlyArray<ShownHolder>
 }
 

@@ -103,7 +103,7 @@ function describeFile(change: Change, isRollback: boolean): string {
 }
 
 /** Captures the target of a mount, and the field that changes unless the whole mount is added or removed. */
-export const mountPath: RegExp = /^TaskTemplate\.ContainerSpec\.Mounts\.\[(.*?)\](?:\.(.*))?$/s
+const mountPath = /^TaskTemplate\.ContainerSpec\.Mounts\.\[(.*?)\](?:\.(.*))?$/s
 
 function describeMount(change: Change): string | undefined {
   const [, target = "", field] = mountPath.exec(change.path) ?? []

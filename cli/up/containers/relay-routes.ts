@@ -56,8 +56,6 @@ async function answer(
       return listMachines(relay)
     case "GET /drydock/relay/outages":
       return outagesOf(machines)
-    case "GET /drydock/relay/ports":
-      return Object.keys(await ports.update()).map(Number)
     case "GET /drydock/relay/local-ports":
       return ports.update()
     case "POST /drydock/network/cut":

@@ -50,7 +50,7 @@ function leadershipLines({ leadership, status, past, unicode }: State, count: nu
   const remark = last.length === 0 ? emptyText : leader === undefined && "no leader now"
   const heading: Line = [span(" LEADERSHIP", titleStyle), span(remark ? `  ${remark}` : "", faint)]
   const lines = last.toReversed().map(({ at, text, facts }, i): Line => {
-    // The last winner of an election may have crashed since, or lost its quorum. Releases before 0.5.0 send no facts.
+    // The last winner of an election may have crashed since, or lost its quorum.
     const leads = i === 0 && leader !== undefined && (facts?.name ?? leader.name) === leader.name
     return [
       span(` ${clock(at)}  `, faint),

@@ -34,7 +34,7 @@ export async function measureLink(
     }
     return true
   } catch (error) {
-    // Managers before 0.10.0 lack the route. If the manager is lost, the upload reports that.
+    // If the manager is lost, the upload reports that.
     if (!signal.aborted && !isTemporary(error)) reportUnless("cannot measure the link to the manager", error)
     return false
   }

@@ -52,7 +52,7 @@ export type VolumeOrder = {
       readonly type: "guard"
       readonly services: ReadonlyArray<string>
       readonly expected?: ExpectedCopy
-      /** Who may write at the same time. Leaders before 0.6.0 do not send this, and do not record revisions either. */
+      /** Who may write at the same time. */
       readonly sharing?: Sharing
       /** Set if another host has a copy of this node's disk. A new revision tells the two apart. */
       readonly isCloned?: true
@@ -133,7 +133,7 @@ export interface VolumeReport {
   /** With "plain": the volume's mark, if the node can read marks. */
   readonly mark?: CopyMark | "none"
   readonly isEmpty?: boolean
-  /** The facts of a host folder that exists. Nodes before 0.12.0 send none if it is empty. */
+  /** The facts of a host folder that exists. */
   readonly facts?: FolderFacts
   /** With "not-local": what the volume mounts over the network. */
   readonly share?: string

@@ -106,7 +106,7 @@ export class GuardJob extends Job<GuardOrder> {
     this.context.resume(start.taskId)
   }
 
-  /** Who may write to the volume together. Leaders before 0.6.0 do not send this. */
+  /** Who may write to the volume together. */
   get sharing(): Sharing | undefined {
     return this.order.sharing && { containers: this.#sharers ?? [], ...this.order.sharing }
   }

@@ -22,11 +22,12 @@ const Message = Schema.Union([
    */
   message("ready", {
     isComplete: Schema.Boolean,
+    // Always true. Only a sender of the previous release reads these two.
     compares: Schema.optionalKey(Schema.Boolean),
     takesAside: Schema.optionalKey(Schema.Boolean),
   }),
   /**
-   * Asks the target to compare files between passes, if it has announced `compares`. The payload has paths and their
+   * Asks the target to compare files between passes. The payload has paths and their
    * shapes (`Entry.shape`), each ended by a zero byte.
    */
   message("compare", {}),
@@ -59,10 +60,7 @@ const Message = Schema.Union([
   message("pass-end", {}),
   /** Carries a piece of the manifest of a project path's copy. */
   message("manifest", {}),
-  /**
-   * Carries a piece of the archive of files that were set aside beside a project path's copy. It is only sent to a
-   * target that has announced `takesAside`.
-   */
+  /** Carries a piece of the archive of files that were set aside beside a project path's copy. */
   message("aside", {}),
   message("seal", { digest: Schema.String, labels: Schema.Record(Schema.String, Schema.String) }),
   message("sealed", {}),

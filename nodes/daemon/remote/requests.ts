@@ -25,7 +25,7 @@ const NodeRequest = Schema.Union([
   Schema.Struct({
     op: Schema.Literal("task-stats"),
     serviceIds: Schema.Array(Id),
-    taskIds: Schema.optionalKey(Schema.Array(Id)),
+    taskIds: Schema.Array(Id),
   }),
   Schema.Struct({ op: Schema.Literal("usage") }),
   Schema.Struct({ op: Schema.Literal("image"), name: Schema.String, data: Schema.optional(Schema.String) }),

@@ -70,7 +70,7 @@ function statusNews(before: Node, after: Node): ReadonlyArray<NodeNews> {
   if (State === "disconnected") return [{ Action: "disconnected", ...(Message && { Detail: Message }) }]
   if (isStopped(after.Status)) return [{ Action: "stopped" }]
   // After each election all nodes are unknown for a moment, which is not worth an event.
-  const wasOut = before.Status.State !== "unknown" || isStopped(before.Status)
+  const wasOut = before.Status.State !== "unknown" || isStopped(before.Status) || before.Status.RefusedRelease
   return State === "ready" && wasOut ? [{ Action: "ready" }] : []
 }
 

@@ -63,7 +63,7 @@ function subscribe(
 }
 
 /** The selected tasks that have a node. */
-function membersOf(store: Reader, selector: LogSelector): ReadonlyArray<Omit<LogMember, "reachable">> {
+function membersOf(store: Reader, selector: LogSelector): ReadonlyArray<Omit<LogMember, "reachable" | "isAwaited">> {
   const tasks = [
     ...selector.services.flatMap((service) => store.find("tasks", "service", service)),
     ...selector.tasks.flatMap((task) => store.get("tasks", task) ?? []),

@@ -32,7 +32,7 @@ import { mayBeOneShot } from "./one-shots.ts"
 import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
 /** A service that does not work yet. */
-export interface Undecided extends Required<ReleaseWait> {
+export interface Undecided extends ReleaseWait {
   /** Whether something has gone wrong with the service, for which no lost node is to blame. */
   readonly isUnwell: boolean
 }

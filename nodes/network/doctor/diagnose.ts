@@ -13,20 +13,19 @@ export interface NetworkReport {
    * if the subnet collides.
    */
   readonly hasNames?: boolean
-  /** Whether the engine's rule for outside access is missing; absent before 0.5.0. */
+  /** Whether the engine's rule for outside access is missing. */
   readonly lacksNat?: boolean
   /** The host's other interfaces that have routes into the network's subnet. */
   readonly conflicts: ReadonlyArray<string>
-  /** The addresses of nodes that are in the network's subnet; absent before 0.4.0. */
+  /** The addresses of nodes that are in the network's subnet. */
   readonly nodeAddresses?: ReadonlyArray<string>
-  /** The addresses of the node's host and containers on the network. Earlier releases do not report them. */
+  /** The addresses of the node's host and containers on the network. */
   readonly addresses?: ReadonlyArray<string>
   /**
    * On the ingress network: the IDs of the nodes whose tasks get only small packets from this node's published ports.
-   * Absent before 0.10.0.
    */
   readonly losesFullPacketsTo?: ReadonlyArray<string>
-  /** Like `losesFullPacketsTo`, for the nodes whose tasks get no small packets either. Absent before 0.12.0. */
+  /** Like `losesFullPacketsTo`, for the nodes whose tasks get no small packets either. */
   readonly losesAllPacketsTo?: ReadonlyArray<string>
 }
 

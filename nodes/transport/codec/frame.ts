@@ -7,10 +7,7 @@ import { crc32 } from "node:zlib"
 const wireVersion = 1
 
 export const lanes = ["control", "log", "bulk", "content"] as const
-/**
- * A channel for the parts of large envelopes. The receiver assembles one envelope at a time in each lane. Nodes before
- * 0.5.0 lack the lane "content".
- */
+/** A channel for the parts of large envelopes. The receiver assembles one envelope at a time in each lane. */
 export type Lane = (typeof lanes)[number]
 
 export type Frame =

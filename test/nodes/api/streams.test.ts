@@ -109,6 +109,7 @@ const member = {
   name: "web.1.t1",
   hostname: "host",
   reachable: true,
+  isAwaited: false,
 }
 
 describe("logs", () => {

@@ -150,7 +150,7 @@ describe("nothing is removed", () => {
     expect(shippedOn(shop, "manager1")).toHaveLength(1)
   })
 
-  it("until a manager of 0.5.0, which does not read the question, is upgraded", async () => {
+  it("while a manager answers without a review", async () => {
     const { shop, cluster, image } = await withOldImage()
     const { serve } = ImageServer.prototype
     const old = vi.spyOn(ImageServer.prototype, "serve").mockImplementation(function (

@@ -87,7 +87,7 @@ export const containerLabel: JsonLabel<ContainerKeys> = new JsonLabel("drydock.c
 export const containerKeysOf = (spec: TaskSpec | undefined): ContainerKeys =>
   containerLabel.value(spec?.ContainerSpec?.Labels)
 
-/** A container label with the ports to expose: "80/tcp,53/udp". Nodes before 0.6.0 ignore it. */
+/** A container label with the ports to expose: "80/tcp,53/udp". */
 export const exposeLabel = "drydock.expose"
 
 /** A security option that clients implement: the engine does not know it. */

@@ -2,7 +2,15 @@ import { expect, test } from "vitest"
 import { LogSubscription } from "../../../../nodes/manager/log-broker/subscription.ts"
 
 const options = { follow: true, stdout: true, stderr: true }
-const member = { taskId: "t", serviceId: "s", nodeId: "w1", name: "web.1.t", hostname: "w1", reachable: true }
+const member = {
+  taskId: "t",
+  serviceId: "s",
+  nodeId: "w1",
+  name: "web.1.t",
+  hostname: "w1",
+  reachable: true,
+  isAwaited: false,
+}
 
 test("a node that sends on without waiting for the reader fills no memory, and loses nothing that it repeats", () => {
   const reading = new LogSubscription("r", { services: ["s"], tasks: [] }, options, 0)
@@ -19,7 +27,7 @@ test("a node that sends on without waiting for the reader fills no memory, and l
   expect(reading.chunks()).toMatchObject([{ parts: [{ entries: [{ data: "2\n" }] }] }])
 })
 
-test("a removed task's log ends with an error if its node falls silent, as one of an earlier release does", () => {
+test("a removed task's log ends with an error if its node falls silent", () => {
   const reading = new LogSubscription("r", { services: ["s"], tasks: [] }, options, 0)
   reading.members(0, { type: "members", id: "r", members: [member], gone: false })
   reading.members(60_000, { type: "members", id: "r", members: [], gone: true })

@@ -53,15 +53,6 @@ test.each<[string, ReadonlyArray<Span>, string]>([
     whole,
   ],
   [
-    "continues after an election among older leaders",
-    [
-      [1, { reachable: true }],
-      [20, undefined],
-      [2, { reachable: true }],
-    ],
-    whole,
-  ],
-  [
     "fails, and blames no node, if no leader is elected",
     [
       [1, alive],

@@ -342,7 +342,7 @@ describe("a waiting client", () => {
   /** By the keys of the services. */
   function verdictsIn(world: StackWorld, failsFast?: boolean, awaited?: string) {
     const record = lastOf(world)
-    const WaitsFor = [{ Name: `shop_${awaited}`, Reason: "not yet" }]
+    const WaitsFor = [{ Name: `shop_${awaited}`, Reason: "not yet", Kind: "other" as const }]
     const release = awaited ? { ...record.Release, At: record.CreatedAt, Images: {}, WaitsFor } : undefined
     const verdicts = complete(new Examiner().verdicts(world.store.begin(world.now), record, release, 0, failsFast))
     const keyOf = (id: string) => world.service(id).Spec.Name.replace("shop_", "")

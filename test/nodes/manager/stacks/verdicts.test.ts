@@ -32,7 +32,7 @@ const release = (Outcome: ReleaseOutcome, more: Partial<ShownRelease> = {}): Sho
 const failed = (Verdict: ServiceFailure["Verdict"], more: Partial<ReleaseOutcome> = {}): ShownRelease =>
   release({ State: "failed", Failures: [{ Name: "web", Verdict, Reason: "stored" }], ...more })
 
-const awaiting = (Name: string) => release({ State: "deploying" }, { WaitsFor: [{ Name, Reason: "" }] })
+const awaiting = (Name: string) => release({ State: "deploying" }, { WaitsFor: [{ Name, Reason: "", Kind: "other" }] })
 
 const behind = (Name: string, Service: string) =>
   subject({ ...service({ Name }), Hold: { For: [{ Service, Condition: "service_started" }] } }, [])

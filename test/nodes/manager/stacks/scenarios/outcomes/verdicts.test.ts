@@ -1,25 +1,25 @@
 import { describe, expect, it } from "vitest"
-import { kindOfWait, type StackHistory } from "../../../../../../nodes/protocol/release.ts"
+import type { StackHistory } from "../../../../../../nodes/protocol/release.ts"
 import { VersionedShop } from "./versions.ts"
 
 const asksForVerdicts = ({ url }: Request): boolean => url.includes("verdicts=")
 
-/** A manager with Drydock 0.6.0 ignores the query. */
-function ledBy(isOlder: (look: number) => boolean): VersionedShop {
+/** A shop whose leader gives no verdicts at the looks for which `isMute` holds. */
+function ledBy(isMute: (look: number) => boolean): VersionedShop {
   const shop = new VersionedShop()
   let look = 0
   shop.intercept = (request, send) =>
-    asksForVerdicts(request) && isOlder(look++) ? send(new Request(request.url.replace(/\?.*/, ""), request)) : send()
+    asksForVerdicts(request) && isMute(look++) ? send(new Request(request.url.replace(/\?.*/, ""), request)) : send()
   return shop
 }
 
 describe.each([
   ["gives verdicts", () => false],
   ["gives none", () => true],
-  ["changes its version during the deploy", (look: number) => look < 30 && look % 2 === 0],
-])("with a leader that %s", (_, isOlder) => {
+  ["gives them only now and then", (look: number) => look < 30 && look % 2 === 0],
+])("with a leader that %s", (_, isMute) => {
   it("a deploy exits with 0, 4 after a rollback, and 3 after a pause", async () => {
-    const shop = ledBy(isOlder)
+    const shop = ledBy(isMute)
     await shop.push(1)
     await shop.push(2, { kind: "crashing" }, 4)
     expect(shop.versions()).toEqual([1])
@@ -27,7 +27,7 @@ describe.each([
   })
 
   it("each deploy gives a crashing service that it leaves alone its whole time, and then exits with 2", async () => {
-    const shop = ledBy(isOlder)
+    const shop = ledBy(isMute)
     await shop.push(1, { kind: "late-crashing" })
     shop.cluster.run(150_000)
     for (const _attempt of [1, 2]) {
@@ -74,12 +74,4 @@ it("a follower gets verdicts from each leader, and the deploy lists no tasks whi
   await shop.push(1, { migration_s: 120 })
   expect([...new Set(verdictCounts)]).toEqual([4])
   expect(lists).toBeLessThan(verdictCounts.length / 2)
-})
-
-it.each([
-  ["migration", "it is left to finish (if it hangs, deploy or roll back with --stop-migrations)"],
-  ["one-shot", "waiting for it to finish, as it did last time. It counts as a server at the timeout"],
-])("a wait for a %s is recognized by its reason only if the manager reports no kind", (kind, Reason) => {
-  expect(kindOfWait({ Name: "shop_job", Reason })).toBe(kind)
-  expect(kindOfWait({ Name: "shop_job", Reason, Kind: "other" })).toBe("other")
 })
