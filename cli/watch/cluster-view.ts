@@ -1,4 +1,3 @@
-import { problemsIn } from "../../client/problems/listed.ts"
 import { namespaceLabel } from "../../client/release/namespace.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { Instant } from "../../core/instant.ts"
@@ -61,7 +60,7 @@ export function clusterViewOf(status: ClusterStatus, glyphs: Glyphs): ClusterVie
   })
   const quorum = quorumOf(status)
   const nodes = nodeRows(status, { tasks: nodeTasks(known, style, glyphs), outages: known.outages, quorum, clean })
-  const problems = problemsIn(status)
+  const { problems } = status
   const services = serviceRows(status, known, colours, glyphs, problems)
   const own = status.simulation ? undefined : status.managers.find(({ partial }) => !partial)
   return {

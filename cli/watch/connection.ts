@@ -7,7 +7,6 @@ import { CliError, ConnectionError, messageOf } from "../../client/errors.ts"
 import { failoverEngine } from "../../client/managers/failover.ts"
 import { Managers } from "../../client/managers/managers.ts"
 import { LastLines } from "../../client/problems/last-lines.ts"
-import { problemsIn } from "../../client/problems/listed.ts"
 import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { adviseOn } from "../up/advice.ts"
@@ -41,7 +40,7 @@ export function connectScreen({
       managers.observe(latest)
       // A simulation reads the logs itself.
       if (latest.simulation && latest.problems) return latest
-      return { ...latest, problems: await lastLines.addTo(problemsIn(latest), quorumOf(latest).problem === undefined) }
+      return { ...latest, problems: await lastLines.addTo(latest.problems, quorumOf(latest).problem === undefined) }
     } catch (error) {
       // Once a manager has answered, the error's advice to start a cluster would be wrong, so it is left out.
       if (!hasAnswered) throw error

@@ -5,40 +5,8 @@ import { type SpecRecord, specId } from "../../core/model/task.ts"
 import { listReader } from "../../core/store/list-reader.ts"
 import { complete } from "../../core/work.ts"
 import { diagnose } from "../../nodes/diagnosis/diagnose.ts"
-import type { HostFault } from "../../nodes/diagnosis/facts.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
-import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Node, Service, Task } from "../types.ts"
-
-/**
- * The problems in a status. If the manager reports none of its own, as before 0.7.0 and in Docker's swarm, the client
- * diagnoses them from the status's lists.
- */
-
-export function problemsIn(status: ClusterStatus): ReadonlyArray<Problem> {
-  if (status.problems) return status.problems
-  const { now, managers, nodes, services, tasks, volumes = [], simulation } = status
-
-  const specs = services.flatMap((service) => {
-    const { Spec, SpecVersion, PreviousSpec, PreviousSpecVersion } = service
-    const previous = PreviousSpec && PreviousSpecVersion ? [specRecord(service, PreviousSpecVersion, PreviousSpec)] : []
-    return [specRecord(service, SpecVersion, Spec), ...previous]
-  })
-  const releases = (status.releases ?? []).map(({ Stack, At, ...Release }) => {
-    const meta = { ID: `${Stack}.${Release.Number}`, Version: { Index: 0 }, CreatedAt: At, UpdatedAt: At }
-    return { ...meta, Stack, Release, Services: [], Networks: [] }
-  })
-
-  const hosts = new Map<string, HostFault>()
-  const cutOff = [...(simulation?.isolated ?? []), ...(simulation?.cutFromLeader ?? [])]
-  for (const { ID, Description } of nodes) {
-    if (simulation?.down?.includes(Description.Hostname)) hosts.set(ID, "crashed")
-    else if (cutOff.includes(Description.Hostname)) hosts.set(ID, "cut off")
-  }
-
-  const reader = listReader({ nodes, services, tasks, specs, releases })
-  return complete(diagnose({ reader, now, managers, ...(simulation && { hosts }), listed: { volumes } }))
-}
 
 interface ApiLists {
   readonly nodes: ReadonlyArray<Node>
@@ -72,7 +40,7 @@ export function problemsInLists(
   })
 
   const reader = listReader({ nodes: lists.nodes, services, tasks, specs })
-  return complete(diagnose({ reader, now, listed: { volumes: [] } }))
+  return complete(diagnose({ reader, now, listed: true }))
 }
 
 const specRecord = (

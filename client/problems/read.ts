@@ -3,7 +3,6 @@ import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Engine } from "../engine-client.ts"
 import { readQuotes } from "./last-lines.ts"
-import { problemsIn } from "./listed.ts"
 
 /** How many problems' logs are read. Root causes come first. */
 const quoted_max = 20
@@ -13,5 +12,5 @@ export function readProblems(engine: Engine, status: ClusterStatus): Promise<Rea
   const count = quorumOf(status).problem === undefined ? quoted_max : 0
   const read = async (problem: Problem, index: number): Promise<Problem> =>
     index < count ? { ...problem, ...(await readQuotes(engine, problem)) } : problem
-  return Promise.all(problemsIn(status).map(read))
+  return Promise.all(status.problems.map(read))
 }

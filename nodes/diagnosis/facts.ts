@@ -3,7 +3,6 @@ import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isNodeDown } from "../../scheduler/condition/in-store.ts"
-import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { isStopped } from "../manager/dispatcher/node-records.ts"
 import type { Problem, Subject } from "../protocol/problem.ts"
 import type { Member } from "../protocol/quorum.ts"
@@ -26,7 +25,7 @@ export interface ClusterFacts {
    * Set if the reader has only what a client can list. That is too little to tell whether a repair is safe, so none is
    * offered.
    */
-  readonly listed?: { readonly volumes: ReadonlyArray<ShownVolume> }
+  readonly listed?: boolean
 }
 
 /** What a lost node does to a service. It becomes part of that node's problem. */

@@ -35,7 +35,7 @@ import { hostAnswers } from "./nodes.ts"
 /** Services that run without their data or have lost it, and moves that are stuck. */
 export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
-  const volumes = [...(facts.listed?.volumes ?? [])]
+  const volumes: Array<ShownVolume> = []
   const records = new Set([...reader.find("volumes", "state", "left"), ...reader.find("volumes", "state", "moving")])
   yield* each(records, (record) => volumes.push(showVolume(reader, record)))
 
@@ -148,12 +148,7 @@ export function examineVolumeWait(
   const own = (Cause: string, Advice: string): ReadonlyArray<Problem> => [
     { ...about("volume", ofService(service)), Cause, Advice },
   ]
-  if (facts.listed) {
-    const isBusy = facts.listed.volumes.some(
-      ({ Move, Import, Services }) => (Move || Import) && Services.includes(Name),
-    )
-    return isBusy ? [] : own(`${Name} is ${task.Status.Err}`, "make the node with its data available")
-  }
+  if (facts.listed) return own(`${Name} is ${task.Status.Err}`, "make the node with its data available")
   const taken = volumeOfOtherReplica(reader, task)
   if (taken)
     return own(

@@ -34,7 +34,7 @@ export interface ClusterStatus {
   /** By the ID of their spec: the images of running tasks that are older than their service's spec. */
   readonly earlierImages?: Readonly<Record<string, string>>
   /** What is wrong, root causes first. */
-  readonly problems?: ReadonlyArray<Problem>
+  readonly problems: ReadonlyArray<Problem>
   /** The latest events, newest last. */
   readonly events: ReadonlyArray<StatusEvent>
   /** The latest events of the replicated history, with their causes, newest last. */

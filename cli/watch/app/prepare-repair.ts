@@ -1,7 +1,6 @@
 import * as api from "../../../client/api/index.ts"
 import { at, type Engine, engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
-import { problemsIn } from "../../../client/problems/listed.ts"
 import { findVolume } from "../../../client/volumes.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import type { Repair, RepairAction } from "../../../nodes/protocol/problem.ts"
@@ -20,7 +19,7 @@ export async function prepareRepair(engine: Engine, { Command, Action }: Repair)
     lines: [`$ ${Command}`, ...prepared.lines],
     async apply(current) {
       // Whether a command is safe depends on more than its object: the node with the data may have gone meanwhile.
-      const problems = problemsIn(await fetchStatus(current, "the manager"))
+      const { problems } = await fetchStatus(current, "the manager")
       if (!problems.some(({ Repair }) => Repair?.Command === Command))
         throw new CliError("nothing was done: the problem has changed since the dry run")
       await prepared.apply(current)

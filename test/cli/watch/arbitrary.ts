@@ -2,6 +2,7 @@ import fc from "fast-check"
 import { unicodeGlyphs } from "../../../cli/watch/glyphs.ts"
 import type { TaskState } from "../../../core/model/task.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
+import { diagnosed } from "./diagnosed.ts"
 import { manager, node, now, service, task } from "./fixture.ts"
 
 /** Texts as they come from outside: escape sequences, wide characters, combining marks, nothing at all. */
@@ -96,3 +97,4 @@ export const anyStatus: fc.Arbitrary<ClusterStatus> = fc
       events: fc.array(event, { maxLength: 60 }),
     })
   })
+  .map(diagnosed)

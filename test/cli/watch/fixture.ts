@@ -3,6 +3,7 @@ import type { Node } from "../../../core/model/node.ts"
 import type { Service, ServiceMode } from "../../../core/model/service.ts"
 import type { Task, TaskState } from "../../../core/model/task.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../../nodes/protocol/status.ts"
+import { diagnosed } from "./diagnosed.ts"
 
 /** Sunday, 2 March 2025, 12:03:27 UTC. */
 export const now = Date.UTC(2025, 2, 2, 12, 3, 27, 250)
@@ -113,8 +114,8 @@ const events: ReadonlyArray<StatusEvent> = [
   event(200, "service", "voting_redis created"),
   event(200, "service", "voting_vote created, 3 replicas"),
   event(41, "raft", "manager1 became leader in term 4"),
-  event(30, "machine", "worker3 crashed"),
-  event(22, "node", "worker3 is down: heartbeat failure"),
+  { ...event(30, "machine", "worker3 crashed"), facts: { name: "worker3", fault: "crash" } },
+  { ...event(22, "node", "worker3 is down: heartbeat failure"), facts: { name: "worker3", state: "down" } },
   event(22, "task", "voting_redis.1 moved from worker3 to worker1"),
   event(9, "node", "worker2 availability drain"),
   event(5, "task", "voting_worker.1 failed on worker1: task: non-zero exit (1)"),
@@ -124,7 +125,7 @@ const events: ReadonlyArray<StatusEvent> = [
 /** The voting app on three managers and three workers, in the middle of some trouble. */
 export function votingApp(changes: Partial<ClusterStatus> = {}): ClusterStatus {
   const stack = "voting"
-  return {
+  return diagnosed({
     now,
     simulation: { seed: "42", speed: 1, started: now - seconds(207) },
     index: 318,
@@ -170,7 +171,7 @@ export function votingApp(changes: Partial<ClusterStatus> = {}): ClusterStatus {
     ],
     events,
     ...changes,
-  }
+  })
 }
 
 /** Many nodes, each with its share of many tasks. */
@@ -182,6 +183,7 @@ export function largeCluster(nodes: number, tasks: number): ClusterStatus {
   return {
     now,
     index: 12_345,
+    problems: [],
     managers: [1, 2, 3, 4, 5].map((n) => manager(`node${n}`, n === 1 ? "leader" : "follower")),
     nodes: names.map((name, i) => node(name, i < 5 ? { raftId: i + 1 } : {})),
     services,

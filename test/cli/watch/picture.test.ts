@@ -150,7 +150,16 @@ describe("the picture", () => {
   })
 
   it("shows an empty cluster", () => {
-    const empty: ClusterStatus = { now: 0, managers: [], nodes: [], services: [], tasks: [], events: [], index: 0 }
+    const empty: ClusterStatus = {
+      now: 0,
+      managers: [],
+      nodes: [],
+      services: [],
+      tasks: [],
+      events: [],
+      problems: [],
+      index: 0,
+    }
     expect(text(empty, 80, 24)[0]).toContain("no leader")
   })
 })

@@ -13,7 +13,7 @@ const note = (text: string) =>
 
 const clock = { Now: 5, Started: 1, Seed: "x", Paused: true, Speed: 0 }
 
-const then = { now: 1, managers: [], nodes: [], services: [], tasks: [], events: [], index: 7 }
+const then = { now: 1, managers: [], nodes: [], services: [], tasks: [], events: [], problems: [], index: 7 }
 const past = { Event: 3, At: 4, End: { Event: 5, At: 6 }, Status: then }
 
 const simulation: Simulation = {

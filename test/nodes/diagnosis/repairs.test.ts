@@ -156,7 +156,7 @@ describe("the command that is offered", () => {
   it("by a client that sees only what it can list is none", () => {
     const world = opened(app(on("node1")))
     drain(world)
-    const problems = problemsOf(world.after(5), { listed: { volumes: [] } })
+    const problems = problemsOf(world.after(5), { listed: true })
     expect([problems.length, commandsOf(problems)]).toEqual([1, []])
   })
 })

@@ -1,7 +1,6 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { LastLines } from "../../../../client/problems/last-lines.ts"
-import { problemsIn } from "../../../../client/problems/listed.ts"
 import { quoteOf } from "../../../../nodes/diagnosis/log-lines.ts"
 import { dashboardFacts } from "../../../../web/dashboard/facts.ts"
 import { file, hostPort, script, server, Troubled, unwrapped, where } from "./troubled.ts"
@@ -57,23 +56,6 @@ it("the log of a task with secrets is not quoted where no manager removes them",
   const { text } = await world.deploy(printsSecret)
   expect(text).toContain("its log may contain secrets")
   expect(text).not.toContain("bad key")
-})
-
-it("a client finds the same causes in the status of an older manager, but offers no command", async () => {
-  const world = new Troubled()
-  await world.release(
-    file(
-      script("exit 1"),
-      `b: { ${server("replicas: 4", hostPort)} }, c: { ${server(where("node.hostname==worker1"))} }`,
-    ),
-  )
-  await world.type("node update --availability drain worker1")
-
-  const { problems = [], ...older } = world.status()
-  expect([problems.length, world.commands.length]).toEqual([3, 1])
-  expect(problemsIn(older).map(({ Cause, Repair }) => [Cause, Repair])).toEqual(
-    problems.map(({ Cause }) => [Cause, undefined]),
-  )
 })
 
 it("a failed deploy is diagnosed from the Engine API alone where the managers explain nothing", async () => {
