@@ -110,7 +110,7 @@ export interface HostFolders {
   /** Whether a container has mounted a folder of the real host, now or earlier. */
   areMounted: boolean
   /**
-   * Whether another user of the host has sent a POST or an upgrade request. Builds and containers then get none of the
+   * Whether a client that cannot be identified has sent a POST or an upgrade request. Builds and containers then get none of the
    * npm packages of the user who runs the cluster.
    */
   hasGuests?: boolean

@@ -1,21 +1,29 @@
 import type { IncomingMessage } from "node:http"
 import { type ApiError, apiError } from "../../../core/errors.ts"
+import { parseAddress } from "../../../core/ip.ts"
 import { guestHeader, type HostFolders } from "../backend.ts"
-import { isOwnClient } from "./own-client.ts"
+import { canIdentifyClients, isOwnClient } from "./own-client.ts"
 
 /**
- * Protects the files of the user who runs a simulated cluster from other users of the host, who can all reach its API.
- * Only that user and root may mount host folders. Once a folder is mounted, other users are refused altogether, because
- * there are many ways to read a container's files.
+ * Protects a simulated cluster, which has its user's variables and files, from the other users of the host. Only that
+ * user and root are served on loopback. A client that nobody can identify, because it is remote or the system does not
+ * tell, is a guest: it may mount no host folder, and is refused once one is mounted.
  */
 export function guestError(request: IncomingMessage, folders: HostFolders): ApiError | undefined {
-  if (request.method !== "POST" && request.headers.upgrade === undefined && !folders.areMounted) return undefined
-  if (isOwnClient(request.socket)) return undefined
-  if (folders.areMounted)
-    return apiError(403, "this cluster has mounted its user's directories, so only that user may connect")
+  const { socket } = request
+  if (isOwnClient(socket)) return undefined
+  if (folders.areMounted || (!isRemote(socket.remoteAddress) && canIdentifyClients()))
+    return apiError(403, "this simulated cluster serves only the user who has started it")
+  if (request.method !== "POST" && request.headers.upgrade === undefined) return undefined
   folders.hasGuests = true
   request.headers[guestHeader] = "1"
   // A proxied request is rebuilt from its raw headers.
   request.rawHeaders.push(guestHeader, "1")
   return undefined
+}
+
+/** Whether a client's address is known, and not on loopback. */
+function isRemote(address = ""): boolean {
+  const parsed = parseAddress(address.replace(/^::ffff:(?=\d+\.)/, ""))
+  return parsed !== undefined && parsed.range() !== "loopback"
 }

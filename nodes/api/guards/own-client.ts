@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process"
+import { execFileSync, spawnSync } from "node:child_process"
 import { existsSync, readFileSync } from "node:fs"
 import type { Socket } from "node:net"
 import { endianness } from "node:os"
@@ -15,14 +15,33 @@ export interface Ends {
 
 const known = new WeakMap<Socket, boolean>()
 
-/** Whether the client is a local process of the same user or of root. False if that cannot be determined. */
+/** Whether the client is a local process of the same user or of root, or of the user who has started this one with sudo. False if that cannot be determined. */
 export function isOwnClient(socket: Socket): boolean {
   const before = known.get(socket)
   if (before !== undefined) return before
   const uid = existsSync(tables[0]) ? ownerInTable(socket) : ownerByLsof(socket)
-  const isOwn = uid !== undefined && (uid === 0 || uid === process.getuid?.())
+  const isOwn = uid !== undefined && ownUsers().includes(uid)
   known.set(socket, isOwn)
   return isOwn
+}
+
+const ownUsers = (): ReadonlyArray<number | undefined> => {
+  const uid = process.getuid?.()
+  return [0, uid, uid === 0 && process.env.SUDO_UID ? Number(process.env.SUDO_UID) : undefined]
+}
+
+let canIdentify: boolean | undefined
+
+/**
+ * Whether this system tells which user a local client belongs to. Ask only while this process listens on a port. The
+ * answer depends on no connection, so that no client can hide from it.
+ */
+export function canIdentifyClients(): boolean {
+  // Some sandboxes have the tables, but list no socket in them.
+  canIdentify ??= existsSync(tables[0])
+    ? tables.some((table) => existsSync(table) && /^\s*\d+: /m.test(readFileSync(table, "latin1")))
+    : process.getuid !== undefined && spawnSync("lsof", ["-v"], { stdio: "ignore" }).error === undefined
+  return canIdentify
 }
 
 const tables = ["/proc/net/tcp", "/proc/net/tcp6"] as const
@@ -33,9 +52,9 @@ function ownerInTable(ends: Ends): number | undefined {
   for (const table of tables) {
     const lines = existsSync(table) ? readFileSync(table, "latin1").split("\n") : []
     for (const line of lines) {
-      const [, local = "", remote = "", state, , , , uid, , inode] = line.trim().split(/\s+/)
+      const [, local = "", remote = "", , , , , uid, , inode] = line.trim().split(/\s+/)
       // Skip closed sockets: they are listed with uid 0, and would pass for root's.
-      if (state !== "01" || inode === "0") continue
+      if (inode === "0") continue
       if (short(local) === client[0] && short(remote) === client[1]) return Number(uid)
     }
   }

@@ -1,12 +1,16 @@
 import { execFile, spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { connect, createServer, type Socket } from "node:net"
+import { IncomingMessage } from "node:http"
+import { connect, createServer, Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { text } from "node:stream/consumers"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
 import { file } from "../../../core/files/entry.ts"
 import { pack, unpack } from "../../../core/tar/tar.ts"
+import { guestHeader } from "../../../nodes/api/backend.ts"
+import { guestError } from "../../../nodes/api/guards/host-folders-guard.ts"
 import { isOwnClient, ownerByLsof } from "../../../nodes/api/guards/own-client.ts"
 import { readHostFolder } from "../../../sim/docker/api/host-folders.ts"
 import { hang_ms } from "../../support/eventually.ts"
@@ -56,25 +60,38 @@ describe("a simulated cluster", () => {
     expect((await ask("GET", "/containers/reader/logs?stdout=1")).text).toContain("mine alone")
   })
 
-  it.skipIf(!isRoot)("serves another user, except for bind mounts, and only until a folder is mounted", async () => {
-    expect((await ask("POST", "/images/create?fromImage=busybox&tag=latest", undefined, nobody)).status).toBe(200)
-    for (const path of [folder, "/nowhere", `${folder}/..`]) {
-      const refused = await ask("POST", "/containers/create?name=thief", withBind(path), nobody)
-      expect([refused.status, refused.text]).toEqual([403, expect.stringContaining("only for the user")])
-    }
-    const encoded = await ask("POST", "/containers/%63reate", withBind(folder), nobody)
-    expect(encoded.status).toBe(403)
-    const mounts = { Image: "busybox", HostConfig: { Mounts: [{ Type: "bind", Source: folder, Target: "/x" }] } }
-    expect((await ask("POST", "/containers/create", mounts, nobody)).status).toBe(403)
-    expect((await ask("POST", "/containers/create?name=plain", { Image: "busybox" }, nobody)).status).toBe(201)
-    expect((await ask("GET", "/nodes", undefined, nobody)).status).toBe(200)
-
-    expect((await ask("POST", "/containers/create?name=reader", withBind(folder))).status).toBe(201)
-    for (const path of ["/containers/reader/archive?path=/x/secret", "/containers/reader/export", "/nodes", "/_ping"]) {
-      const refused = await ask("GET", path, undefined, nobody)
-      expect([refused.status, refused.text]).toEqual([403, expect.stringContaining("only that user may connect")])
+  it.skipIf(!isRoot)("refuses another user from its start", async () => {
+    for (const [method, path] of [
+      ["GET", "/services"],
+      ["GET", "/_ping"],
+      ["POST", "/images/create?fromImage=busybox"],
+    ] as const) {
+      const refused = await ask(method, path, undefined, nobody)
+      expect([refused.status, refused.text]).toEqual([403, expect.stringContaining("serves only the user")])
     }
     expect((await ask("GET", "/nodes")).status).toBe(200)
+  })
+
+  it.skipIf(!isRoot)("serves the user who has started it with sudo", async () => {
+    vi.stubEnv("SUDO_UID", String(nobody))
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect((await ask("GET", "/nodes", undefined, nobody)).status).toBe(200)
+  })
+
+  it("serves its user's client that has closed its sending side", async () => {
+    const socket = connect({ port: Number(new URL(host).port), host: "127.0.0.1" })
+    socket.end("GET /_ping HTTP/1.0\r\n\r\n")
+    expect(await text(socket)).toContain(" 200 ")
+  })
+
+  it("mounts no folder for a guest", async () => {
+    await ask("POST", "/images/create?fromImage=busybox&tag=latest")
+    const mounts = { Image: "busybox", HostConfig: { Mounts: [{ Type: "bind", Source: folder, Target: "/x" }] } }
+    for (const body of [withBind(folder), withBind("/nowhere"), mounts]) {
+      const headers = { "Content-Type": "application/json", [guestHeader]: "1" }
+      const url = `${host.replace("tcp:", "http:")}/containers/create`
+      expect((await fetch(url, { method: "POST", headers, body: JSON.stringify(body) })).status).toBe(403)
+    }
   })
 
   /** The output of a build that installs a package which only this machine has. */
@@ -100,18 +117,9 @@ describe("a simulated cluster", () => {
     return (await fetch(`${host.replace("tcp:", "http:")}/build`, { method: "POST", headers, body })).text()
   }
 
-  it.skipIf(!isRoot)("answers only its user once a build has taken that user's npm packages", async () => {
+  it("gives a build its user's npm packages", async () => {
     expect(await buildWithPrivatePackage()).toContain("added 1 package")
-    expect((await ask("GET", "/images/json", undefined, nobody)).status).toBe(403)
   })
-
-  it.skipIf(!isRoot)(
-    "gives builds none of its user's npm packages once another user has changed something",
-    async () => {
-      await ask("POST", "/images/create?fromImage=node&tag=latest", undefined, nobody)
-      expect(await buildWithPrivatePackage()).toMatch(/NOT installed.*unpublished/)
-    },
-  )
 
   /** The head of the answer to a request that wants to leave HTTP. */
   const upgrade = (path: string, headers: ReadonlyArray<string>) =>
@@ -136,6 +144,15 @@ describe("a simulated cluster", () => {
       expect(await upgrade(path, ["Host: localhost"])).toMatch(/ (101|404) /)
     },
   )
+})
+
+it("a remote client is a guest, and is refused once a folder is mounted", () => {
+  const request = Object.assign(new IncomingMessage(new Socket()), { method: "POST" })
+  Object.defineProperty(request.socket, "remoteAddress", { value: "192.0.2.1" })
+  const folders = { areMounted: false }
+  expect(guestError(request, folders)).toBeUndefined()
+  expect([request.headers[guestHeader], folders]).toEqual(["1", { areMounted: false, hasGuests: true }])
+  expect(guestError(request, { areMounted: true })?.status).toBe(403)
 })
 
 describe("the user at the other end of a connection", () => {
