@@ -1,5 +1,7 @@
 import type { StackSpecs } from "../compose/index.ts"
+import type { ServiceSpec } from "../core/model/service.ts"
 import type { ShownStep, WantedStack } from "../nodes/protocol/release.ts"
+import { shownChange } from "./redacted-specs.ts"
 
 /** A converted stack as the planner takes it. */
 export const wantedStack = (specs: StackSpecs): WantedStack => ({
@@ -15,10 +17,16 @@ export const wantedStack = (specs: StackSpecs): WantedStack => ({
   ...(specs.leavesCheckout && { LeavesCheckout: true }),
 })
 
-/** A step as previews show it; nothing for an object that is left alone. */
-export function previewLines({ Action, Kind, Name, Changes = [] }: ShownStep): ReadonlyArray<string> {
-  const shown = (value: unknown): string => (value === undefined ? "nothing" : JSON.stringify(value))
-  const changes = Changes.map(({ path, before, after }) => `    ${path}: ${shown(before)} -> ${shown(after)}`)
+/**
+ * A step as previews show it; nothing for an object that is left alone. `specs` are the stack's present and wanted
+ * services, whose secrets are hidden.
+ */
+export function previewLines(
+  { Action, Kind, Name, Changes = [] }: ShownStep,
+  specs: ReadonlyArray<ServiceSpec>,
+): ReadonlyArray<string> {
+  const own = specs.filter((spec) => spec.Name === Name)
+  const changes = Changes.map((change) => `    ${change.path}: ${shownChange(change, own, "nothing")}`)
   switch (Action) {
     case "create":
       return [`+ ${Kind} ${Name} is created`]

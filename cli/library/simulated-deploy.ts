@@ -46,6 +46,8 @@ export interface DeployRequest {
   readonly print: (text: string | Uint8Array) => void
   /** The boundary of a stranger's project. Files outside it count as missing. */
   readonly boundary?: CheckoutBoundary
+  /** The variables that the project does not get, and that have made-up values instead. */
+  readonly withheld?: ReadonlyArray<string>
   /** Also gets every event of the deploy. */
   readonly onEvent?: (event: DeployEvent) => void
 }
@@ -58,6 +60,8 @@ export interface AssumedProject {
   /** The specs of a first deploy, which show what the project expects of its cluster. */
   readonly specs: StackSpecs
   readonly madeUp: Readonly<Record<string, string>>
+  /** The names of the variables that its files use. */
+  readonly variables: ReadonlyArray<string>
   readonly assumed: Assumptions
 }
 
@@ -104,14 +108,14 @@ export class SimulatedDeploy {
 
   /** Reads the project with stand-ins for its variables and files. */
   async readAssuming(): Promise<AssumedProject> {
-    const { boundary } = this.#request
+    const { boundary, withheld } = this.#request
     let checkout: AssumedCheckout | undefined
     const read = await this.read((services, input) => {
-      checkout = new AssumedCheckout({ ...input, readFile: boundary?.readFile ?? input.readFile })
+      checkout = new AssumedCheckout({ ...input, withheld, readFile: boundary?.readFile ?? input.readFile })
       return checkout.loadProject((supplied) => loadWith(services, { ...input, ...supplied }))
     })
     if (checkout === undefined) throw new Error("the project was read without its loader")
-    const { readFile, madeUp } = checkout
+    const { readFile, madeUp, variables } = checkout
 
     // Absolute paths and the devices of volumes can be the project's too, and the boundary must see them.
     const loaded = boundary ? withProjectPaths(read, [], []) : read
@@ -119,7 +123,14 @@ export class SimulatedDeploy {
     const { project, answers, assumed } = assumeMounts(loaded, given, (path) => boundary?.excludes(path) ?? false)
     const draft = draftDeploy(project, { namespace: project.project.name, readFile, standInFor: builtImage })
     const { specs } = Result.getOrThrowWith(draft, (errors) => new ProjectRefused(renderErrors(errors, "deploy")))
-    return { project: { ...project, readFile }, answers, specs, madeUp, assumed: [...checkout.assumed, assumed] }
+    return {
+      project: { ...project, readFile },
+      answers,
+      specs,
+      madeUp,
+      variables,
+      assumed: [...checkout.assumed, assumed],
+    }
   }
 
   /** Deploys the project. Virtual time passes while the command waits. */
@@ -132,7 +143,7 @@ export class SimulatedDeploy {
     const { boundary } = this.#request
     const context: DeployContext = {
       ...this.#caller,
-      // Without a PATH, git is not asked for the commit. `git status` would run the filters that a repository names.
+      // Without a PATH, the release does not get the name of the user's account.
       ...(boundary && { env: { ...this.#caller.env, PATH: "", Path: "" } }),
       // A build context follows no links, so `.git` is the only part of it that can be outside the boundary.
       ...(boundary && { isPrivate: (path) => /^\.git$/i.test(basename(path)) && boundary.excludes(path) }),

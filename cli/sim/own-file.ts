@@ -1,7 +1,9 @@
 // Opens the file of `drydock sim FILE`, which may be a stranger's, as a stack or as a project.
 
+import { homedir } from "node:os"
 import * as Result from "effect/Result"
 import { defaultFiles, readText } from "../../client/compose/read-project.ts"
+import { withoutGit } from "../../client/deploy/checkout.ts"
 import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
 import { CheckoutBoundary, realPathOf } from "../../client/files/checkout-boundary.ts"
@@ -10,6 +12,7 @@ import { parse } from "../../compose/parse.ts"
 import { homeVariable } from "../../core/client-path.ts"
 import { existsSync, statSync } from "../../core/platform/files.ts"
 import { basename, dirname, join, relative, resolve } from "../../core/platform/path.ts"
+import { looksSecret } from "../../core/redaction/looks-secret.ts"
 import { chooseTarget, withCause } from "../../rehearsal/stack/target.ts"
 import { AssumedCheckout } from "../../sim/assumptions/checkout.ts"
 import { withKnowableConstraints } from "../../sim/assumptions/constraints.ts"
@@ -36,24 +39,21 @@ export interface OwnFileOptions {
 export interface OwnFile extends Deployable {
   /** A line that says how the file is read, and why. */
   readonly title: string
-  /**
-   * Lines that name the files that were not read, because they are outside the checkout. Only complete after the
-   * deploy.
-   */
-  unread(): ReadonlyArray<string>
+  /** Lines that say which variables of the shell it got, and which variables and files it did not. Only complete after the deploy. */
+  boundaryNotes(): ReadonlyArray<string>
 }
 
 /** Loads the file with stand-ins for what it lacks. Throws CliError if it is invalid. */
-export async function openOwnFile(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions): Promise<OwnFile> {
+export async function openOwnFile(cli: Cli, options: OwnFileOptions): Promise<OwnFile> {
+  const file = await withoutGit(() => open(cli, options))
+  return { ...file, deploy: (cluster) => withoutGit(() => file.deploy(cluster)) }
+}
+
+async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions): Promise<OwnFile> {
   const paths = filesAt(cli, resolve(cwd, path), path)
   const directory = dirname(paths[0] ?? path)
-  const boundary = new CheckoutBoundary(directory, cli.env[homeVariable])
-  const unread = (): ReadonlyArray<string> =>
-    statement(
-      [...boundary.outside].map((outside) => shownPath(directory, outside)),
-      `was not read, because it is not part of ${boundary.root}`,
-      `were not read, because they are not part of ${boundary.root}`,
-    )
+  const boundary = new CheckoutBoundary(paths, cli.env[homeVariable] || homedir())
+  const unread = (): ReadonlyArray<string> => unreadLines(boundary, directory)
 
   const files = paths.map((file): SourceFile => {
     const shown = relative(cwd, file).startsWith("..") ? file : relative(cwd, file)
@@ -63,9 +63,12 @@ export async function openOwnFile(cli: Cli, { path, cwd, name, stackOption }: Ow
       )
     return { path: shown, text: readText(file, shown) }
   })
+  const { PWD: _, ...shell } = processEnvironment(cli)
+  const withheld = Object.entries(shell).flatMap(([name, value]) => (looksSecret({ name, value }) ? name : []))
+  const taken = Object.fromEntries(Object.entries(shell).filter(([name]) => !withheld.includes(name)))
   // A file that uses $PWD expects to be deployed from its checkout.
-  const env = { ...processEnvironment(cli), PWD: boundary.has(cwd) ? cwd : directory }
-  const source: FileSource = { files, paths, directory, env, boundary, name }
+  const env = { ...taken, PWD: boundary.has(cwd) ? cwd : directory }
+  const source: FileSource = { files, paths, directory, env, withheld, boundary, name }
 
   const roots = files.flatMap((file) => Result.getOrUndefined(parse(file))?.root ?? [])
   const { runners, why } = chooseTarget(files, roots, stackOption === "--as swarm" ? "swarm" : undefined, stackOption)
@@ -77,7 +80,7 @@ export async function openOwnFile(cli: Cli, { path, cwd, name, stackOption }: Ow
       const kind = runner === "stack" ? "stack" : "compose project"
       return {
         ...opened,
-        unread,
+        boundaryNotes: () => [...variableLines(opened.variables, Object.keys(taken), withheld), ...unread()],
         title: `${files[0]?.path} runs as the ${kind} ${opened.specs.namespace}, because ${reason}`,
       }
     } catch (error) {
@@ -87,6 +90,37 @@ export async function openOwnFile(cli: Cli, { path, cwd, name, stackOption }: Ow
     }
   }
   throw new CliError([withCause(firstError?.message ?? "", files), ...unread()].join("\n"))
+}
+
+/** The line that names the files outside the boundary, if the file has asked for any. */
+function unreadLines({ outside, root, isHome }: CheckoutBoundary, directory: string): ReadonlyArray<string> {
+  const names = [...outside].map((path) => shownPath(directory, path))
+  const atHome = `not read, because ${root} holds your private files. Move the file to a folder of its own`
+  return isHome
+    ? statement(names, `was ${atHome}`, `were ${atHome}`)
+    : statement(
+        names,
+        `was not read, because it is not part of ${root}`,
+        `were not read, because they are not part of ${root}`,
+      )
+}
+
+/** The lines that say which of the used variables come from the shell, and which of the shell's were withheld. */
+function variableLines(
+  used: ReadonlyArray<string>,
+  taken: ReadonlyArray<string>,
+  withheld: ReadonlyArray<string>,
+): ReadonlyArray<string> {
+  const usedOf = (names: ReadonlyArray<string>): ReadonlyArray<string> =>
+    used.filter((name) => names.includes(name)).map((name) => `$${name}`)
+  return [
+    ...statement(usedOf(taken), "was taken from your environment", "were taken from your environment"),
+    ...statement(
+      usedOf(withheld),
+      "was not taken from your environment, because it looks like a secret. Only .env can set it",
+      "were not taken from your environment, because they look like secrets. Only .env can set them",
+    ),
+  ]
 }
 
 /** The file itself, or those that docker compose finds in a folder. */
@@ -106,6 +140,7 @@ function openStack(cli: Cli, source: FileSource): Deployable {
   return {
     specs,
     madeUp: checkout.madeUp,
+    variables: checkout.variables,
     deploy(cluster) {
       const ask: ClusterRequest = (request) => cluster.request(request)
       cli.err(ignoredText(loaded.ignored))

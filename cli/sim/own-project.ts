@@ -23,6 +23,8 @@ export interface FileSource {
   readonly paths: ReadonlyArray<string>
   readonly directory: string
   readonly env: Readonly<Record<string, string>>
+  /** The variables of the shell that look like secrets, and that `env` lacks. */
+  readonly withheld: ReadonlyArray<string>
   readonly boundary: CheckoutBoundary
   readonly name: string | undefined
 }
@@ -33,12 +35,14 @@ export interface Deployable {
   readonly specs: StackSpecs
   /** The made-up values of its variables. */
   readonly madeUp: Readonly<Record<string, string>>
+  /** The names of the variables that its files use. */
+  readonly variables: ReadonlyArray<string>
   /** Deploys it without waiting for its tasks, and returns what was assumed. */
   deploy(cluster: Simulation): Promise<Assumptions>
 }
 
 export async function openProject(cli: Cli, source: FileSource): Promise<Deployable> {
-  const { directory, paths, env, name, boundary } = source
+  const { directory, paths, env, withheld, name, boundary } = source
   let building: string | undefined
   let output = ""
   const run = new SimulatedDeploy({
@@ -46,6 +50,7 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
     files: paths,
     name,
     env,
+    withheld,
     boundary,
     now: cli.now,
     args: ["--detach", "--quiet"],
@@ -56,7 +61,7 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
       if (event.type === "build-turn") building = event.service
     },
   })
-  const { project, answers, specs, madeUp, assumed } = await run.readAssuming()
+  const { project, answers, specs, madeUp, variables, assumed } = await run.readAssuming()
 
   if (specs.services.length === 0)
     throw new ProjectRefused(
@@ -89,7 +94,7 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
     )
     return [...supplied, ...assumed, builds]
   }
-  return { specs, madeUp, deploy }
+  return { specs, madeUp, variables, deploy }
 }
 
 /** Why the simulation does not even try a build. */

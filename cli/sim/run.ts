@@ -12,6 +12,7 @@ import type { Orchestrator } from "../../core/model/differences.ts"
 import { buildAhead } from "../../core/platform/clone.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { drydockVersion } from "../../core/version.ts"
+import { canIdentifyClients } from "../../nodes/api/guards/own-client.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { othersIn, type Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
 import type { AssumedNodes } from "../../sim/assumptions/constraints.ts"
@@ -125,6 +126,8 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     hasStandIn: options.isDemo === true,
     ...(options.mayTakeNextPort && { onTaken: (port) => cli.err(`port ${port} is in use, trying the next one\n`) }),
   }).pipe(Effect.mapError(cannotListen))
+  if (!canIdentifyClients())
+    cli.err("Warning: this system does not tell who connects, so all its users can read and change the simulation\n")
   cluster.run(Math.max(0, opening - cluster.now))
   const preparing = Effect.sync(() => {
     const ask: ClusterRequest = (request) => session.request(request)
@@ -150,7 +153,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
       Effect.promise(() => own.deploy(session).catch(refusalOf(own.specs.namespace))),
     )
     const ofCluster = [...(options.assumedNodes?.assumed ?? []), ...pulled]
-    notes.push(own.title, ...assumptionLines([ofCluster, ...assumed]), ...own.unread())
+    notes.push(own.title, ...assumptionLines([ofCluster, ...assumed]), ...own.boundaryNotes())
     // The notes also go to stderr, so that they stay in the terminal after the screen has closed.
     cli.err(linesOf(notes))
     yield* Effect.forkScoped(notePlaceholders(session, note))

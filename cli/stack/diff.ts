@@ -55,12 +55,14 @@ export const command = define({
     const specs = await convertForCluster(cli, loaded, namespace)
     const options = { prune: flags.prune, rotate: flags.rotate, resolveImage: "never", preview: "steps" } as const
     const plan = await Deadline.within(cli, 0, (deadline) => submitStack(deadline, specs, options))
+    const present = await api.listServices(cli.engine, { filters: [stackFilter(namespace)] })
+    const preview = (step: ShownStep) => previewLines(step, [...present.map(({ Spec }) => Spec), ...specs.services])
     const lines: Array<string> = []
     for (const step of plan.Steps.filter(changesStack))
-      lines.push(...previewLines(step), ...manualLines(step), ...(await restartLines(cli, step)))
+      lines.push(...preview(step), ...manualLines(step), ...(await restartLines(cli, step)))
     lines.push(...plan.Unapplied.map((difference) => `! ${difference}`))
     lines.push(...plan.Refusals.flatMap(({ Message }) => `! a deploy is refused: ${Message}`.split("\n")))
-    cli.err(linesOf([...plan.Warnings, ...plan.Steps.filter((step) => !changesStack(step)).flatMap(previewLines)]))
+    cli.err(linesOf([...plan.Warnings, ...plan.Steps.filter((step) => !changesStack(step)).flatMap(preview)]))
     if (lines.length === 0) return cli.out(`stack ${namespace}: no changes\n`)
     cli.out(withShortImagesIf(cli.isTerminal, linesOf(lines)))
     throw new CliError("")

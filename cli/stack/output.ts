@@ -29,7 +29,7 @@ export const showSteps = (cli: Pick<Cli, "out">, steps: ReadonlyArray<ShownStep>
 /** The output of --dry-run. It leaves out the changed values, which may be passwords: `stack diff` has them. */
 export function showDryRun(cli: Cli, plan: Deployed): void {
   checkPlan(cli, plan)
-  cli.out(linesOf(plan.Steps.flatMap((step) => previewLines({ ...step, Changes: [] }))))
+  cli.out(linesOf(plan.Steps.flatMap((step) => previewLines({ ...step, Changes: [] }, []))))
   showEffects(cli, plan)
 }
 

@@ -1,13 +1,23 @@
 // Reads the files that a project mounts, and asks git about them.
 
 import { execFile, spawnSync } from "node:child_process"
-import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs"
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  type Stats,
+  statSync,
+} from "node:fs"
 import { userInfo } from "node:os"
 import { basename, dirname, join } from "node:path"
 import { withSlashes } from "../../core/client-path.ts"
 import { bytesOf } from "../../core/files/bytes.ts"
 import { type Entry, file, folder, symlink } from "../../core/files/entry.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
+import { foldersAbove, judgePath, usersExcludesFile } from "./ignore-files.ts"
 import { PathError } from "./path-error.ts"
 
 /** Whether a file only makes git keep an empty folder, or was left by a file manager. */
@@ -42,11 +52,28 @@ function gitEnvironment(): NodeJS.ProcessEnv {
   return { ...env, LC_ALL: "C" }
 }
 
+/** The number of calls of `withoutGit` that have not ended. */
+let gitBans = 0
+
+/**
+ * Does work during which this process starts no git, because a stranger's repository can make git run programs. The
+ * functions here then read the ignore rules, and take every file of a repository that is not ignored for a tracked one.
+ */
+export async function withoutGit<A>(work: () => Promise<A>): Promise<A> {
+  gitBans++
+  try {
+    return await work()
+  } finally {
+    gitBans--
+  }
+}
+
 /**
  * Runs git, and returns the NUL-separated entries of its output. Undefined without git, or outside a repository. Throws
  * PathError if git fails for another reason.
  */
 function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string> | undefined {
+  if (gitBans > 0) return undefined
   const { status, stdout, stderr, error } = spawnSync("git", [...withoutMonitor, "--literal-pathspecs", ...args], {
     cwd,
     env: gitEnvironment(),
@@ -66,7 +93,7 @@ function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string>
 
 /** The checked-out commit, with "-dirty" if a tracked file below the folder differs from it. */
 export function commitOf(cwd: string): Promise<string | undefined> {
-  if (kindOf(cwd) !== "folder") return Promise.resolve(undefined)
+  if (gitBans > 0 || kindOf(cwd) !== "folder") return Promise.resolve(undefined)
   const args = "--no-optional-locks status --porcelain=v2 --branch --no-ahead-behind --untracked-files=no -- ."
   return new Promise((resolve) => {
     // Without git, a trusted repository or a first commit, the output names no commit.
@@ -94,16 +121,30 @@ function gitFiles(given: string, ...options: ReadonlyArray<string>): ReadonlyArr
   return git(cwd, "ls-files", "-z", ...options, "--", name)
 }
 
+/** The options with which git lists each kind of file. */
+const listings = {
+  tracked: [],
+  untracked: ["--others"],
+  ignored: ["--others", "--ignored", "--exclude-standard", "--directory"],
+} as const
+
+/** The files of one kind at a path. Undefined outside a repository, or if git is missing. */
+function filesIn(path: string, kind: keyof typeof listings): ReadonlyArray<string> | undefined {
+  if (gitBans === 0) return gitFiles(path, ...listings[kind])
+  return judgePath(realpathSync(path))?.flatMap(({ name, isIgnored }) =>
+    isIgnored === (kind === "tracked") ? [] : name,
+  )
+}
+
 export const trackedIn = (path: string): ReadonlyArray<string> =>
-  (gitFiles(path) ?? []).filter((name) => !isPlaceholder(name))
+  (filesIn(path, "tracked") ?? []).filter((name) => !isPlaceholder(name))
 
 /** The names below a path that git ignores. Undefined if git cannot be asked. */
-export const ignoredByGit = (path: string): ReadonlyArray<string> | undefined =>
-  gitFiles(path, "--others", "--ignored", "--exclude-standard", "--directory")
+export const ignoredByGit = (path: string): ReadonlyArray<string> | undefined => filesIn(path, "ignored")
 
 /** The user's own list of ignored names, if git's settings name one. */
 export const excludesFile = (folder: string): string | undefined =>
-  git(folder, "config", "-z", "--path", "--default", "", "core.excludesFile")?.[0]
+  gitBans > 0 ? usersExcludesFile() : git(folder, "config", "-z", "--path", "--default", "", "core.excludesFile")?.[0]
 
 /** What the repository has below a folder, and this checkout lacks: submodules, and what a sparse checkout omits. */
 export function notCheckedOut(path: string): ReadonlyArray<string> {
@@ -152,10 +193,12 @@ function entryOf(path: string, stats: Stats): Entry | undefined {
 
 /** The real path of the repository that a folder is in. Throws PathError if git cannot read that repository. */
 export function repositoryOf(folder: string): string | undefined {
-  const [root] = (kindOf(folder) === "folder" && git(folder, "rev-parse", "--show-toplevel")) || []
+  if (kindOf(folder) !== "folder") return undefined
+  if (gitBans > 0) return foldersAbove(realpathSync(folder)).find((above) => existsSync(join(above, ".git")))
+  const [root] = git(folder, "rev-parse", "--show-toplevel") || []
   return root && realpathSync(root.replace(/\r?\n$/, ""))
 }
 
 /** Whether a path has tracked files, and no others. Throws PathError if git cannot read its repository. */
 export const hasOnlyTrackedFiles = (path: string): boolean =>
-  Boolean(gitFiles(path)?.length) && gitFiles(path, "--others")?.length === 0
+  Boolean(filesIn(path, "tracked")?.length) && filesIn(path, "untracked")?.length === 0

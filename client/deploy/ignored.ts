@@ -1,10 +1,10 @@
 // Finds the files of a mounted folder that are meant to stay on the user's machine.
-import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs"
-import { homedir } from "node:os"
-import { dirname, join } from "node:path"
+import { existsSync, readdirSync, realpathSync } from "node:fs"
+import { join } from "node:path"
 import { withSlashes } from "../../core/client-path.ts"
 import { excludesFile, ignoredByGit, isPlaceholder, kindOf, trackedIn } from "./checkout.ts"
-import { type IgnoreRule, isIgnored, parseIgnoreRules } from "./gitignore.ts"
+import { type IgnoreRule, isIgnored } from "./gitignore.ts"
+import { foldersAbove, judgeNames, rulesFor, rulesOf } from "./ignore-files.ts"
 
 export interface IgnoredFiles {
   readonly names: ReadonlyArray<string>
@@ -19,8 +19,8 @@ export function ignoredIn(source: string, projectFolder: string, skips: (name: s
   const names = isKnownToGit ? ignoredByGit(path) : undefined
   if (names) return { names, isCertain: true }
 
-  const matching = isIgnoredWhole(path, projectFolder) ? [] : matchingNames(path, rulesAbove(path), skips)
-  return { names: matching, isCertain: false }
+  const matching = isIgnoredWhole(path, projectFolder) ? [] : judgeNames(path, rulesAbove(path), skips)
+  return { names: matching.filter((one) => one.isIgnored).map(({ name }) => name), isCertain: false }
 }
 
 /**
@@ -57,10 +57,8 @@ function hasOnlyIgnoredEntries(folder: string, outer: ReadonlyArray<IgnoreRule>)
 
 const isUnreadable = (error: unknown): boolean => error instanceof Error && "code" in error && error.code === "EACCES"
 
-function rulesAbove(path: string): ReadonlyArray<IgnoreRule> {
-  const folders = foldersAbove(path)
-  return [...userRules(folders[0] ?? path), ...folders.slice(0, -1).flatMap(rulesOf)]
-}
+const rulesAbove = (path: string): ReadonlyArray<IgnoreRule> =>
+  rulesFor(path, excludesFile(foldersAbove(path)[0] ?? path))
 
 /** Whether an untracked folder has a file that no ignore rule covers. */
 export function hasUnignoredFiles(source: string): boolean {
@@ -84,33 +82,4 @@ export function hasUnignoredFiles(source: string): boolean {
     if (isUnreadable(error)) return false
     throw error
   }
-}
-
-/** The folders from the root of the repository, or else of the file system, down to the path itself. */
-const foldersAbove = (path: string): ReadonlyArray<string> =>
-  existsSync(join(path, ".git")) || dirname(path) === path ? [path] : [...foldersAbove(dirname(path)), path]
-
-const readRules = (file: string, folder: string): ReadonlyArray<IgnoreRule> =>
-  kindOf(file) === "file" ? [parseIgnoreRules(readFileSync(file, "utf8"), withSlashes(folder))] : []
-
-const rulesOf = (folder: string): ReadonlyArray<IgnoreRule> =>
-  [".git/info/exclude", ".gitignore"].flatMap((name) => readRules(join(folder, name), folder))
-
-const userRules = (root: string): ReadonlyArray<IgnoreRule> =>
-  readRules(excludesFile(root) ?? join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "git/ignore"), root)
-
-function matchingNames(
-  folder: string,
-  outer: ReadonlyArray<IgnoreRule>,
-  skips: (name: string) => boolean,
-  prefix = "",
-): ReadonlyArray<string> {
-  const rules = [...outer, ...rulesOf(folder)]
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const name = prefix + entry.name
-    const path = join(folder, entry.name)
-    if (skips(name)) return []
-    if (isIgnored(rules, withSlashes(path), entry.isDirectory())) return name
-    return entry.isDirectory() ? matchingNames(path, rules, skips, `${name}/`) : []
-  })
 }

@@ -3,8 +3,8 @@
 import * as Result from "effect/Result"
 import type { ReadFile } from "../../compose/index.ts"
 import { withSlashes } from "../../core/client-path.ts"
-import { existsSync, realpathSync } from "../../core/platform/files.ts"
-import { dirname, join, relative } from "../../core/platform/path.ts"
+import { existsSync, realpathSync, statSync } from "../../core/platform/files.ts"
+import { basename, dirname, join, relative } from "../../core/platform/path.ts"
 import { readFile } from "./read.ts"
 
 /**
@@ -29,20 +29,32 @@ export function realPathOf(path: string): string {
 
 const isWithin = (folder: string, path: string): boolean => path === folder || path.startsWith(join(folder, "/"))
 
-/** The files that belong to a compose file: those of its repository, or else of its folder. */
+/**
+ * The files that belong to a compose file: those of its repository, or else of its folder. In the home folder or above
+ * it, that is only the `.env` beside it.
+ */
 export class CheckoutBoundary {
   readonly root: string
   /** The paths that exist and were asked for, but lead outside. */
   readonly outside = new Set<string>()
+  /** All files inside the boundary, if the root is the home folder or above it. */
+  readonly #only: ReadonlyArray<string> | undefined
 
   /**
-   * `home` is the user's home folder. A repository at or above it is not used as the root: it has settings and keys,
-   * and a download is no part of it.
+   * `files` are the compose files, which are in one folder. `home` is the user's home folder. A repository at or above
+   * it is not used as the root: it has settings and keys, and a download is no part of it.
    */
-  constructor(folder: string, home: string | undefined) {
-    const own = realPathOf(folder)
+  constructor(files: ReadonlyArray<string>, home: string | undefined) {
+    const own = realPathOf(dirname(files[0] ?? "."))
+    const holdsHome = (folder: string): boolean => Boolean(home && isWithin(folder, realPathOf(home)))
     const repository = repositoryAround(own)
-    this.root = home && isWithin(repository, realPathOf(home)) ? own : repository
+    this.root = holdsHome(repository) ? own : repository
+    if (holdsHome(own)) this.#only = [...files.map((file) => basename(file)), ".env"].map((name) => join(own, name))
+  }
+
+  /** Whether the root is the home folder or above it, so that its other files are outside too. */
+  get isHome(): boolean {
+    return this.#only !== undefined
   }
 
   /**
@@ -51,6 +63,7 @@ export class CheckoutBoundary {
    */
   has(path: string): boolean {
     const real = realPathOf(path)
+    if (this.#only) return this.#only.includes(real) && existsSync(real) && statSync(real).isFile()
     return isWithin(this.root, real) && !/(^|\/)\.git(\/|$)/i.test(withSlashes(relative(this.root, real)))
   }
 

@@ -1,5 +1,6 @@
 /** Files, as Node has them. The web page has its own in memory. */
 export {
+  chmodSync,
   closeSync,
   constants,
   existsSync,

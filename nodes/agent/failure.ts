@@ -1,7 +1,9 @@
 import { escapeSequence } from "../../core/escape-sequence.ts"
 import { detail_max, type Incident } from "../../core/model/history.ts"
 import { hooksOf } from "../../core/model/labels/values/hooks.ts"
-import { maskSecrets } from "../../core/redaction/mask.ts"
+import { secretsInCommands } from "../../core/redaction/commands.ts"
+import { secretArgumentsIn } from "../../core/redaction/flags.ts"
+import { masked, maskSecrets } from "../../core/redaction/mask.ts"
 import { randomPartsOf } from "../../core/redaction/random-parts.ts"
 import { Redactor } from "../../core/redaction/redactor.ts"
 import { settingOf } from "../../core/redaction/settings.ts"
@@ -32,19 +34,25 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
 export const withoutSecrets = (
   text: string,
   assignment: Secrets | undefined,
-  more: ReadonlyArray<string> = [],
+  more: ReadonlyArray<string | Buffer> = [],
 ): string =>
   maskSecrets(
     new Redactor([...secretsOf(assignment), ...more]).redact(text).replace(new RegExp(escapeSequence, "g"), ""),
   )
 
 /**
- * Removes the secrets in the options of a volume or log driver from an engine's error, which may quote them. The task's
- * other secrets never appear there, and hiding one such as POSTGRES_PASSWORD=postgres would only hide the name of its
- * image.
+ * Removes secrets from an engine's error, which may quote the command, or the options of a volume or log driver. The
+ * command's count only where the text shows them to be secret: hiding `--requirepass redis` everywhere would hide the
+ * name of the image.
  */
-export const withoutDriverSecrets = (error: string, assignment: Secrets | undefined): string =>
-  new Redactor(driverSecretsOf(assignment)).redact(error)
+export function engineErrorWithoutSecrets(error: string, assignment: Secrets | undefined): string {
+  const ofCommands = new Redactor(secretsInCommands(assignment?.spec))
+  const flagged = [...secretArgumentsIn(error)].filter(({ start, end }) => {
+    const word = error.slice(start, end)
+    return ofCommands.redact(word) !== word
+  })
+  return maskSecrets(new Redactor(driverSecretsOf(assignment)).redact(masked(error, flagged)))
+}
 
 function* driverSecretsOf(assignment: Secrets | undefined): Generator<string> {
   const { ContainerSpec, LogDriver } = assignment?.spec ?? {}
@@ -53,7 +61,8 @@ function* driverSecretsOf(assignment: Secrets | undefined): Generator<string> {
     yield* valuesOfSetting({ name, value })
 }
 
-function* secretsOf(assignment: Secrets | undefined): Generator<string | Buffer> {
+/** The values to hide for a task. */
+export function* secretsOf(assignment: Secrets | undefined): Generator<string | Buffer> {
   for (const { spec } of assignment?.secrets ?? []) {
     const file = Buffer.from(spec.Data ?? "", "base64")
     const text = file.toString()
@@ -72,5 +81,6 @@ function* secretsOf(assignment: Secrets | undefined): Generator<string | Buffer>
     yield* randomPartsOf(setting.value)
   }
 
+  yield* secretsInCommands(assignment?.spec)
   yield* driverSecretsOf(assignment)
 }

@@ -37,7 +37,7 @@ import {
   stopCommand,
 } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
-import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
+import { engineErrorWithoutSecrets, failureWithDetail } from "./failure.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import type { Demand } from "./open-pulls.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
@@ -752,7 +752,7 @@ export class TaskController implements LocalTask {
   }
 
   #move(now: Instant, state: TaskState, message: string, error?: string): undefined {
-    this.#progress.move(now, state, message, this.#facts, error && withoutDriverSecrets(error, this.#assignment))
+    this.#progress.move(now, state, message, this.#facts, error && engineErrorWithoutSecrets(error, this.#assignment))
   }
 
   #explain(type: Incident["Type"], detail: string): void {
@@ -764,7 +764,7 @@ export class TaskController implements LocalTask {
   }
 
   #fail(now: Instant, error: string): undefined {
-    this.#progress.fail(now, withoutDriverSecrets(error, this.#assignment), this.#facts)
+    this.#progress.fail(now, engineErrorWithoutSecrets(error, this.#assignment), this.#facts)
   }
 
   get #facts(): ContainerFacts {

@@ -93,7 +93,7 @@ const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index
   [/./, (name) => madeUpWord(name)],
 ]
 
-const madeUpWord = (name: string): string => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")
+export const madeUpWord = (name: string): string => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")
 
 /** The scalar items of the lists in which a variable is used. */
 function listedWith(name: string, node: Node): ReadonlyArray<unknown> {
@@ -186,14 +186,25 @@ export function madeUpVariables(
 const login = /(PASS(WORD|WD|PHRASE)?|PWD|PW|SECRET|TOKEN|KEY|USER(NAME)?|_DB|DATABASE|DB_?NAME)$|PASSWORD_(?!FILE)/i
 
 /** The variables that a file passes on by their names alone, as in `environment: [POSTGRES_PASSWORD]`. */
-function passedOnIn(root: Node): ReadonlyArray<string> {
+function passedOnIn(root: Node, keys: ReadonlyArray<string> = ["environment"]): ReadonlyArray<string> {
   return [...mappingOf(nodeAt(root, ["services"])).values()].flatMap(({ node }) => {
-    const environment = nodeAt(node, ["environment"])
-    const listed = environment?.kind === "sequence" ? environment.items.flatMap(textOf) : []
-    const keys = [...mappingOf(environment)].flatMap(([key, field]) => (isNull(field.node) ? key : []))
-    return [...listed, ...keys].filter((name) => /^\w+$/.test(name))
+    const settings = nodeAt(node, keys)
+    const listed = settings?.kind === "sequence" ? settings.items.flatMap(textOf) : []
+    const unset = [...mappingOf(settings)].flatMap(([key, field]) => (isNull(field.node) ? key : []))
+    return [...listed, ...unset].filter((name) => /^\w+$/.test(name))
   })
 }
+
+/** The variables that a file takes by their names alone: for containers, builds, secrets and configs. */
+export const namedIn = (root: Node): ReadonlyArray<string> => [
+  ...passedOnIn(root),
+  ...passedOnIn(root, ["build", "args"]),
+  ...contentVariablesIn(root),
+]
+
+/** The variables that an environment file may take: those in its values, and names that stand alone on a line. */
+export const usedInEnvFile = (text: string): ReadonlyArray<string> =>
+  [...text.matchAll(/\$\{?(\w+)|^(?:export )?(\w+)\r?$/gm)].flatMap(([, inValue, alone]) => inValue ?? alone ?? [])
 
 const textOf = (node: Node | undefined): ReadonlyArray<string> =>
   node?.kind === "scalar" && typeof node.value === "string" ? [node.value] : []

@@ -1,6 +1,7 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join, resolve } from "node:path"
+import { writePrivately } from "../../client/files/private.ts"
 
 let temporary: string | undefined
 
@@ -14,11 +15,9 @@ function defaultFolder(): string {
   return temporary
 }
 
-/**
- * Writes a file. A new one can be read only by its owner, since recordings contain secrets. Returns its absolute path.
- */
+/** Writes a file that only its owner can read, since recordings contain secrets. Returns its absolute path. */
 export function saveFile(text: string, name: string, path: string = join(defaultFolder(), name)): string {
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(path, text, { mode: 0o600 })
+  writePrivately(path, text)
   return resolve(path)
 }

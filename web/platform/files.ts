@@ -69,6 +69,8 @@ export const existsSync = (path: string): boolean => entryAt(path) !== undefined
 export const realpathSync = (path: string): string => textOf(pathOf(path))
 export const statSync = (path: string) => statsOf(existing(path, "stat"))
 export const fstatSync = (descriptor: number) => statsOf(open.get(descriptor)?.entry)
+/** A page has only one user. */
+export const chmodSync = (): void => {}
 export const closeSync = (descriptor: number): void => void open.delete(descriptor)
 
 export function readdirSync(path: string): Array<string> {

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import * as api from "../../../client/api/index.ts"
 import { readProject } from "../../../client/compose/read-project.ts"
 import { CliError } from "../../../client/errors.ts"
+import { writePrivately } from "../../../client/files/private.ts"
 import { registryAuth } from "../../../client/registry/registry-auth.ts"
 import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
 import {
@@ -23,6 +24,7 @@ import type { Project, Service } from "../../../compose/spec/types.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import { writeFileSync } from "../../../core/platform/files.ts"
 import { resolve } from "../../../core/platform/path.ts"
+import { secretsInWords } from "../../../core/redaction/commands.ts"
 import { bool, type FlagValues, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { atLeast } from "../../command.ts"
@@ -97,6 +99,7 @@ const listings: ReadonlyArray<readonly [flag: keyof Flags, list: Listing, ofServ
 const write = (cli: Cli, flags: Flags, content: string): void => {
   if (flags.quiet) return
   if (flags.output === "") cli.out(content)
+  else if (secretsInWords([content]).length > 0) writePrivately(resolve(cli.cwd, flags.output), content)
   else writeFileSync(resolve(cli.cwd, flags.output), content)
 }
 

@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from "node:child_process"
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { beforeAll, expect, it, onTestFinished } from "vitest"
@@ -143,24 +143,55 @@ it.each(["stack", "project"])("a %s gets no file from outside its folder, and th
   if (kind === "project") expect(sim.output()).toContain("app can be built (here: it needs files that were not read)")
 })
 
-it("a repository's files above the file's folder are read, and git runs none of the repository's programs", async () => {
-  const web = { image: "nginx", restart: "always", volumes: ["../site:/usr/share/nginx/html"] }
+it("a repository's files above the file's folder are read without the ignored ones, and git is not started", async () => {
+  const volumes = ["../site:/usr/share/nginx/html", "$PWD/conf:/conf:ro"]
   const folder = checkout({
-    "deploy/compose.yaml": { services: { web } },
+    "deploy/compose.yaml": { services: { web: { image: "nginx", restart: "always", volumes } } },
     "site/index.html": "own page",
-    ".gitattributes": "* filter=run",
+    "site/local.key": "ignored",
+    "site/notes.txt": "ignored by the user",
+    "conf/app.ini": "",
+    ".gitignore": "*.key",
+    "../.gitconfig": "[core]\n\texcludesFile = ~/ignored\n",
+    "../ignored": "notes.txt",
+    "../bin/git": '#!/bin/sh\ntouch "$0.ran"',
   })
-  const mark = join(folder, "../ran")
-  const git = (...args: ReadonlyArray<string>) => execFileSync("git", args, { cwd: folder })
-  git("init", "-q")
-  git("add", ".")
-  git("config", "core.fsmonitor", `touch '${mark}'; false`)
-  git("config", "filter.run.clean", `touch '${mark}'; cat`)
+  execFileSync("git", ["init", "-q"], { cwd: folder })
+  const home = dirname(folder)
+  chmodSync(join(home, "bin/git"), 0o755)
 
-  const sim = await simulate(folder, ["deploy/compose.yaml"])
-  await sim.eventually("exec", "deploy_web", "cat", "/usr/share/nginx/html/index.html").toBe("own page")
-  expect(existsSync(mark)).toBe(false)
+  const sim = await simulate(folder, ["deploy/compose.yaml"], { HOME: home, PATH: `${home}/bin:${process.env.PATH}` })
+  await sim.eventually("exec", "deploy_web", "ls", "/usr/share/nginx/html").toBe("index.html")
+  expect(await sim.drydock("exec", "deploy_web", "ls", "/conf")).toBe("app.ini")
+  expect(existsSync(join(home, "bin/git.ran"))).toBe(false)
 })
+
+it.each(["stack", "project"])(
+  "a %s in the home folder gets only .env, and none of the shell's secrets",
+  async (kind) => {
+    const environment = ["TAG", "CLOUD_TOKEN", "URL=$DATABASE_URL", "APP_PASSWORD"]
+    const folder = checkout({
+      "compose.yaml": {
+        services: { web: { image: "nginx", environment, secrets: ["key"] } },
+        secrets: { key: { file: ".ssh/id" } },
+      },
+      ".ssh/id": "hunter2",
+      ".env": "APP_PASSWORD=from-the-file",
+    })
+    const secrets = { CLOUD_TOKEN: "hunter2", DATABASE_URL: "postgres://app:hunter2@db/app", APP_PASSWORD: "hunter2" }
+    const args = ["compose.yaml", "--name", "shop", ...(kind === "stack" ? ["--as", "swarm"] : [])]
+    const sim = await simulate(folder, args, { HOME: folder, TAG: "seven", UNUSED: "1", ...secrets })
+    await sim.runs("shop_web 1/1")
+
+    const found = await sim.drydock("exec", "shop_web", "sh", "-c", "env; cat /run/secrets/key")
+    for (const text of ["TAG=seven", "TOKEN=unset-cloud-token", "URL=unset-database-url", "PASSWORD=from-the-file"])
+      expect(found).toContain(text)
+    expect(found).not.toContain("hunter2")
+    expect(sim.output()).toContain("\n$TAG was taken from your environment")
+    expect(sim.output()).toContain("$DATABASE_URL, $CLOUD_TOKEN and $APP_PASSWORD were not taken")
+    expect(sim.output()).toContain("./.ssh/id was not read")
+  },
+)
 
 it("a build does not get the folder .git", async () => {
   const folder = checkout({

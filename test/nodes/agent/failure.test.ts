@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { hooksLabel } from "../../../core/model/labels/values/hooks.ts"
-import { failureWithDetail, withoutDriverSecrets } from "../../../nodes/agent/failure.ts"
+import { engineErrorWithoutSecrets, failureWithDetail } from "../../../nodes/agent/failure.ts"
 import type { Assignment } from "../../../nodes/protocol/dispatcher.ts"
 
 /** What is kept of a health check's output, for a task with these variables and one secret. */
@@ -39,7 +39,7 @@ it.each([{ o: "username=me,password=plum-47,ro" }, { secret_key: "plum-47" }, { 
   (Options) => {
     const ContainerSpec = { Env: ["PASSWORD=mount"], Mounts: [{ VolumeOptions: { DriverConfig: { Options } } }] }
     const assignment = { spec: { ContainerSpec } } as unknown as Assignment
-    expect(withoutDriverSecrets("cannot mount as me with plum-47", assignment)).toBe("cannot mount as me with ***")
+    expect(engineErrorWithoutSecrets("cannot mount as me with plum-47", assignment)).toBe("cannot mount as me with ***")
     expect(failureWithDetail("error", "plum-47", assignment).Detail).toBe("***")
   },
 )
