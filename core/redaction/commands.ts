@@ -3,6 +3,7 @@ import { hooksOf } from "../model/labels/values/hooks.ts"
 import type { TaskSpec } from "../model/task-spec.ts"
 import { secretArgumentsOf } from "./flags.ts"
 import { randomPartsOf } from "./random-parts.ts"
+import { settingOf } from "./settings.ts"
 import { valuesOfSecret, valuesOfSetting } from "./values.ts"
 
 /** Patterns for the passwords of clients whose flags have no telling name. */
@@ -33,7 +34,8 @@ export function secretsInCommands(spec: TaskSpec | undefined): ReadonlyArray<str
   const { Command = [], Args = [], Env = [], Healthcheck } = spec?.ContainerSpec ?? {}
   const { PreStart = [], PostStart = [], PreStop = [] } = hooksOf(spec)
   const hooks = [...PreStart, ...PostStart, ...PreStop]
-  const variables = [...Env, ...hooks.flatMap((hook) => hook.Env ?? [])].map((variable) => [variable])
+  const variables = [...Env, ...hooks.flatMap((hook) => hook.Env ?? [])].map(settingOf)
   const commands = [[...Command, ...Args], Healthcheck?.Test ?? [], ...hooks.map(({ Cmd = [] }) => Cmd)]
-  return [...commands, ...variables].flatMap(secretsInWords)
+  const named = variables.flatMap((setting) => [...valuesOfSetting(setting)])
+  return [...named, ...[...commands, ...variables.map(({ value }) => [value])].flatMap(secretsInWords)]
 }
