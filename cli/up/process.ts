@@ -1,6 +1,8 @@
-import { type SpawnOptions, spawn } from "node:child_process"
+import { type SpawnOptions, spawn, spawnSync } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 
 /** The drydock command itself. */
 export const drydockProgram = fileURLToPath(new URL("../main.js", import.meta.url))
@@ -26,18 +28,32 @@ export function startInBackground(args: ReadonlyArray<string>, logFile: string):
   }
 }
 
-/**
- * Whether a process is the daemon of a data folder. Process IDs can be reused, so on Linux its command line is checked.
- * On other systems, any living process counts.
- */
+/** Whether a process is the daemon of a data folder. Process IDs are reused, so its command line decides. */
 export function isDaemonOf(pid: number, dataDir: string): boolean {
   if (!isAlive(pid)) return false
-  if (process.platform !== "linux") return true
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0").includes(dataDir)
-  } catch {
-    return false
-  }
+  const line = ` ${commandLineOf(pid)} `
+  return line.includes(" daemon ") && [` ${dataDir} `, ` "${dataDir}" `].some((word) => line.includes(word))
+}
+
+/** The words of a process's command, with spaces between them. Empty if the process has ended. */
+function commandLineOf(pid: number): string {
+  if (process.platform === "linux")
+    return Result.getOrElse(
+      Result.try(() => readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ")),
+      () => "",
+    )
+  const query = `[Console]::OutputEncoding = [Text.Encoding]::UTF8; (Get-CimInstance Win32_Process -Filter 'ProcessId=${pid}').CommandLine`
+  const [program, args] =
+    process.platform === "win32"
+      ? (["powershell.exe", ["-NoProfile", "-Command", query]] as const)
+      : (["ps", ["-ww", "-o", "command=", "-p", String(pid)]] as const)
+  // In another locale, ps escapes the letters of a path that are not ASCII.
+  const { stdout, error } = spawnSync(program, args, {
+    encoding: "utf8",
+    env: { ...process.env, LC_ALL: "en_US.UTF-8" },
+  })
+  if (error) throw new CliError(`cannot tell whether process ${pid} is a daemon: ${error.message}`)
+  return stdout.trim()
 }
 
 export function isAlive(pid: number): boolean {

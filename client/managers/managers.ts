@@ -1,4 +1,4 @@
-import { reportUnless } from "../../core/unexpected.ts"
+import { reporting, reportUnless } from "../../core/unexpected.ts"
 import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import * as api from "../api/index.ts"
@@ -85,7 +85,11 @@ export class Managers {
   async search(signal?: AbortSignal): Promise<void> {
     if (signal?.aborted) return
     const stop = new AbortController()
-    this.#search ??= { done: this.#searchUntil(stop.signal), stop, waiting: 0 }
+    this.#search ??= {
+      done: this.#searchUntil(stop.signal).catch(reporting("cannot search for a manager")),
+      stop,
+      waiting: 0,
+    }
     const search = this.#search
     search.waiting++
     await new Promise<void>((resolve) => {
@@ -105,11 +109,14 @@ export class Managers {
     if (this.#maySimulate) await this.#askSimulation(signal)
     const hosts = [...new Set([this.#host, ...this.named, ...this.#found.keys()])]
     if (hosts.length === 1) return
-    const probe = (host: string, ended: AbortSignal): Promise<Standing> =>
-      api.getInfo(this.client(host), { signal: branchOf(ended) }).then(
-        (info) => this.judge(host, info),
-        () => "unusable",
-      )
+    const probe = async (host: string, ended: AbortSignal): Promise<Standing> => {
+      try {
+        return this.judge(host, await api.getInfo(this.client(host), { signal: branchOf(ended) }))
+      } catch {
+        // Even making the client can fail, for example for a wrong address.
+        return "unusable"
+      }
+    }
     this.#switchTo((await searchManager(hosts, probe, signal)) ?? this.#host)
   }
 

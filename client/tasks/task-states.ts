@@ -11,5 +11,12 @@ const counted: ReadonlyArray<string> = taskStates.slice(0, taskStates.indexOf("r
 export const stateNumber = (state: string): number => counted.indexOf(state) + 1
 export const isOver = (state: string): boolean => stateNumber(state) > stateNumber("running")
 
+/** Filters that every task passes. A list by label alone would leave out the removed tasks of nodes that are down. */
+const anyDesiredState = ["ready", "running", "complete", "shutdown", "remove"].map(
+  (state) => ["desired-state", state] as const,
+)
+
 export const unfinishedTasks = async (caller: Pick<Caller, "engine">, stack: string): Promise<ReadonlyArray<Task>> =>
-  (await api.listTasks(caller.engine, { filters: [stackFilter(stack)] })).filter(({ Status }) => !isOver(Status.State))
+  (await api.listTasks(caller.engine, { filters: [stackFilter(stack), ...anyDesiredState] })).filter(
+    ({ Status }) => !isOver(Status.State),
+  )

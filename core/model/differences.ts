@@ -142,12 +142,27 @@ export const differences = {
     swarm: "loses its status, and is no longer rolled back",
     isSimulated: true,
   },
+  guardsRollbackFiles: {
+    area: "Deploys and updates",
+    when: "a secret or config of the previous spec is removed",
+    drydock:
+      "[refused during the update](release-reference.md#change-a-secret-or-config), and afterwards the rollback is",
+    swarm: "a rollback starts tasks that fail",
+    isSimulated: true,
+  },
   forgetsRemovedNetworks: {
     area: "Deploys and updates",
     when: "a deploy right after `stack rm`",
     drydock: "works",
     swarm:
       "fails with `network … not found` while an old task is stopping on that manager. On other nodes, new tasks wait for the old ones",
+    isSimulated: true,
+  },
+  unlistsLostTasks: {
+    area: "Deploys and updates",
+    when: "`docker stack rm --detach=false` while a node is `Down`",
+    drydock: "ends, because a list by label alone leaves out that node's tasks of removed services",
+    swarm: "waits for the node, unless another task of the stack ends meanwhile",
     isSimulated: true,
   },
   pullsBeforeStop: {

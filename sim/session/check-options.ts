@@ -4,15 +4,28 @@ import type { HostSizes } from "../cluster/world.ts"
 import { isEngineVersion } from "../docker/engine/description.ts"
 import type { SessionOptions } from "./session.ts"
 
+/** The largest cluster that is accepted. */
+export interface NodeLimits {
+  readonly managers: number
+  readonly workers: number
+}
+
+/** The limits for a file that the user has chosen, which are beyond what a simulation can hold. */
+const fileLimits: NodeLimits = { managers: 1_000, workers: 100_000 }
+
 /** Checks the untrusted options of a session. Returns them, or the reason why they are invalid. */
-export function optionsOf(json: Readonly<Record<string, unknown>>): Result.Result<SessionOptions, string> {
+export function optionsOf(
+  json: Readonly<Record<string, unknown>>,
+  max = fileLimits,
+): Result.Result<SessionOptions, string> {
   const { seed, managers, workers, start, sizes, nodes, images, orchestrator, raftLimits, raftTiming, strict } = json
   if (typeof seed !== "string" || !isCount(managers) || !isCount(workers) || !isCount(start))
     return Result.fail("the recording's first line is incomplete")
   if (seed.length > 1_000 || start > 8e15) return Result.fail("invalid seed or start time")
-  if (managers > 7 || workers > 1_000 || managers + workers === 0) return Result.fail("invalid number of nodes")
+  if (managers > max.managers || workers > max.workers || managers + workers === 0)
+    return Result.fail("invalid number of nodes")
   if (sizes !== undefined && !areSizes(sizes)) return Result.fail("invalid machine size")
-  if ((nodes !== undefined && !areNodes(nodes)) || (images !== undefined && !areImages(images)))
+  if ((nodes !== undefined && !areNodes(nodes, max)) || (images !== undefined && !areImages(images)))
     return Result.fail("invalid nodes or images")
   if (orchestrator !== undefined && !isOrchestrator(orchestrator)) return Result.fail("invalid orchestrator")
   if (raftLimits !== undefined && !areLimits(raftLimits)) return Result.fail("invalid limits")
@@ -56,9 +69,9 @@ const isOrchestrator = (json: unknown): json is NonNullable<SessionOptions["orch
 const arePlugins = (json: unknown): boolean =>
   Array.isArray(json) && json.every((plugin) => isRecord(plugin) && typeof plugin.Name === "string")
 
-const areNodes = (json: unknown): json is NonNullable<SessionOptions["nodes"]> =>
+const areNodes = (json: unknown, max: NodeLimits): json is NonNullable<SessionOptions["nodes"]> =>
   Array.isArray(json) &&
-  json.length <= 1_007 &&
+  json.length <= max.managers + max.workers &&
   json.every((node) => isRecord(node) && isHostName(node.name) && (node.role === "manager" || node.role === "worker"))
 
 const areImages = (json: unknown): json is NonNullable<SessionOptions["images"]> =>

@@ -17,6 +17,7 @@ import { hasDecisions } from "./sharing/decisions.ts"
 type Json = Readonly<Record<string, unknown>>
 
 /** The limits of a link, which bound the work of whoever opens it. */
+const nodes_max = { managers: 15, workers: 1_000 }
 const entries_max = 20_000
 const span_ms_max = hours(48)
 const acts_max = 5_000
@@ -25,7 +26,7 @@ const line_max = 10_000
 /** Checks an untrusted run before any of it is executed. Returns the run, or a text that says why it is invalid. */
 export function checkedRun(json: unknown): Run | string {
   if (!isRecord(json) || !isRecord(json.options) || !Array.isArray(json.entries)) return "it has no run"
-  const options = optionsOf(json.options)
+  const options = optionsOf(json.options, nodes_max)
   if (Result.isFailure(options)) return options.failure
   const { start } = options.success
   const { end, from, acts = [] } = json

@@ -7,6 +7,7 @@ import type { IdentityStorage, StoredIdentity } from "../../node/platform.ts"
 import { open, parseUnlockKey, seal } from "../../transport/autolock/sealing.ts"
 import { flushFolder } from "../files/flush.ts"
 import { PrivateFileError, readPrivateFile, savePrivateFile } from "../files/private-file.ts"
+import { credentialDamage } from "./credential-damage.ts"
 import { IdentityRecord } from "./identity-record.ts"
 
 /** The context that the encrypted box is bound to. */
@@ -54,7 +55,11 @@ export class IdentityFile implements IdentityStorage {
   load(): StoredIdentity {
     const file = this.#read()
     if (file === undefined) return { state: "none" }
-    return "box" in file ? { state: "locked" } : { state: "open", identity: file.identity }
+    if ("box" in file) return { state: "locked" }
+    const damage = credentialDamage(file.identity)
+    if (damage)
+      throw new PrivateFileError({ message: `${this.#path} cannot be read: it is damaged (${damage}). ${advice}` })
+    return { state: "open", identity: file.identity }
   }
 
   save(identity: Identity, unlockKey: string | undefined, durable: () => void): void {

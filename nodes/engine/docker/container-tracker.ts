@@ -27,16 +27,21 @@ interface TrackedContainer {
   ended: { readonly exitCode: number; readonly runsAgain?: true } | undefined
 }
 
+/** The causes of an exit, at the start of each run. */
+const unharmed = {
+  outOfMemoryAt: Number.NEGATIVE_INFINITY,
+  wasSignalled: false,
+  wasStopped: false,
+  gotKillSignal: false,
+}
+
 const untracked: Readonly<TrackedContainer> = {
   running: false,
   starting: false,
   stops: 0,
   health: undefined,
   early: undefined,
-  outOfMemoryAt: Number.NEGATIVE_INFINITY,
-  wasSignalled: false,
-  wasStopped: false,
-  gotKillSignal: false,
+  ...unharmed,
   ended: undefined,
 }
 
@@ -227,18 +232,17 @@ export class ContainerTracker {
     if (container.ended === undefined || container.starting || container.stops > 0) return []
     const { exitCode, runsAgain } = container.ended
     const wasKilled = this.#now() - container.outOfMemoryAt <= dying_ms_max
-    container.outOfMemoryAt = untracked.outOfMemoryAt
-    container.ended = undefined
-    container.running = false
+    const { wasSignalled, wasStopped, gotKillSignal } = container
+    Object.assign(container, { ...unharmed, ended: undefined, running: false })
     return [
       {
         type: "exited",
         containerId,
         exitCode,
         ...(wasKilled && exitCode !== 0 && { outOfMemory: true }),
-        ...(container.wasSignalled && exitCode === 0 && { wasSignalled: true }),
-        ...(container.wasStopped && { wasStopped: true }),
-        ...(container.gotKillSignal && !container.wasStopped && { wasKilled: true }),
+        ...(wasSignalled && exitCode === 0 && { wasSignalled: true }),
+        ...(wasStopped && { wasStopped: true }),
+        ...(gotKillSignal && !wasStopped && { wasKilled: true }),
       },
       ...(runsAgain ? this.runs(containerId) : []),
     ]

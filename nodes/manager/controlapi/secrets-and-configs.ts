@@ -5,8 +5,10 @@ import { newId } from "../../../core/id.ts"
 import { limits } from "../../../core/limits.ts"
 import type { Config, ConfigSpec, Secret, SecretSpec } from "../../../core/model/secrets-and-configs.ts"
 import type { Service } from "../../../core/model/service.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import type { ControlContext } from "./context.ts"
 import { withShownVersion } from "./context.ts"
+import { formerUsersOf } from "./data-users.ts"
 import { hasLabels, unknownFilter, valuesOf } from "./filters.ts"
 import { type Listing, listing } from "./listing.ts"
 import type { Filters } from "./request.ts"
@@ -80,13 +82,18 @@ export function updateData(
   return Result.succeed(null)
 }
 
-export function removeData({ tx }: ControlContext, table: DataTable, name: string): Answer<null> {
+export function removeData({ tx, isRelease }: ControlContext, table: DataTable, name: string): Answer<null> {
   const found = resolve(tx, table, name)
   if (Result.isFailure(found)) return Result.fail(found.failure)
   const { ID, Spec } = found.success
   const { kind } = kinds[table]
   const error = inUseError(kind, Spec.Name, tx.find("services", kind, ID))
   if (error) return Result.fail(error)
+  // A release removes only the versions that no rollback needs, and replaces their tasks.
+  const isGuarded = !isRelease && policyOf(tx).guardsRollbackFiles
+  const stillNeeded = inUseError(kind, Spec.Name, isGuarded ? formerUsersOf(tx, ID) : [])
+  if (stillNeeded)
+    return Result.fail({ ...stillNeeded, message: `${stillNeeded.message}, until the update has completed` })
   tx.delete(table, ID)
   return Result.succeed(null)
 }

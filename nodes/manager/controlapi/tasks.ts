@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import type { ApiTask } from "../../../core/model/responses.ts"
 import { type Task, taskStates } from "../../../core/model/task.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import type { ControlContext } from "./context.ts"
@@ -23,6 +24,9 @@ export function listTasks(context: ControlContext, filters: Filters): Answer<Lis
   if (Result.isFailure(nodes)) return Result.fail(nodes.failure)
   const invalidState = invalidFilterValue(filters, "desired-state", taskStates)
   if (invalidState) return Result.fail(invalidState)
+  // The docker CLI waits until a removed stack has no tasks, and asks by its label alone.
+  const isByLabel = filterKeys.every((key) => valuesOf(filters, key).length > 0 === (key === "label"))
+  const skipsLost = isByLabel && policyOf(tx).unlistsLostTasks
   return Result.succeed(
     listing({
       reader: tx,
@@ -31,11 +35,16 @@ export function listTasks(context: ControlContext, filters: Filters): Answer<Lis
       matches: (task, reader) =>
         isOneOf(task.ServiceID, services.success) &&
         isOneOf(task.NodeID ?? "", nodes.success) &&
-        matches(reader, task, filters),
+        matches(reader, task, filters) &&
+        !(skipsLost && isLostAndRemoved(reader, task)),
       render: (task, reader) => renderTask(reader, task),
     }),
   )
 }
+
+/** Whether a task's service was removed while its node is down, so that nobody can report its end. */
+const isLostAndRemoved = (reader: Reader, { ServiceID, NodeID = "" }: Task): boolean =>
+  reader.get("services", ServiceID) === undefined && reader.get("nodes", NodeID)?.Status.State === "down"
 
 /** Resolves services or nodes by ID, name or prefix. An unknown one fails the request. */
 function idsOf(

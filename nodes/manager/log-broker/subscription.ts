@@ -243,7 +243,8 @@ export class LogSubscription {
     const endless = this.#options.follow && this.#selector.services.length > 0 && !this.#gone
     if (endless) return
     const open = [...this.#members.keys()].some((taskId) => this.#isOpen(taskId))
-    if (!open) this.#end(this.#hasGap ? "incomplete log stream: some lines are missing" : undefined)
+    const isIncomplete = this.#hasGap || [...this.#missing].some((taskId) => !this.#done.has(taskId))
+    if (!open) this.#end(isIncomplete ? "incomplete log stream: some lines are missing" : undefined)
     else this.#renewAt = Math.min(this.#renewAt, now + renew_ms)
   }
 

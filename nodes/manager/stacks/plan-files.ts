@@ -22,6 +22,8 @@ import { type FileStep, type Remarks, refusalOf, type Step } from "./steps.ts"
 
 export const rotateHint = "its content has changed; --rotate deploys it as a new version"
 
+const driverHint = "its driver or template_driver has changed; --rotate deploys it as a new version"
+
 export const haveSameEntries = (a: Labels, b: Labels): boolean =>
   Object.keys({ ...a, ...b }).every((name) => a[name] === b[name])
 
@@ -86,6 +88,10 @@ function hasSameContent({ Spec }: Secret, file: WantedFile): boolean | undefined
   return digest === undefined ? undefined : digest === contentDigest(file)
 }
 
+/** Whether an existing object has a file's drivers, which are as immutable as its content. */
+const hasSameDrivers = ({ Spec }: Secret, file: WantedFile): boolean =>
+  isEqualSpec([Spec.Driver, Spec.Templating], [file.Driver, file.Templating])
+
 function planFile(
   Kind: FileKind,
   file: WantedFile,
@@ -95,7 +101,7 @@ function planFile(
 ): FileStep {
   // Earlier releases could create a second version with the same content. Services use the newer one.
   const newestFirst = versions.toSorted((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt))
-  const same = newestFirst.find((version) => hasSameContent(version, file))
+  const same = newestFirst.find((version) => hasSameContent(version, file) && hasSameDrivers(version, file))
   const present = same ?? (nextVersion ? undefined : versions.find(({ Spec }) => Spec.Name === file.Name))
   if (present === undefined) {
     const Spec = nextVersion?.() ?? file
@@ -104,7 +110,7 @@ function planFile(
     if (error) remarks.Refusals.push(refusalOf(step, error))
     return step
   }
-  const { Name, Labels: has = {}, Driver, Templating } = present.Spec
+  const { Name, Labels: has = {} } = present.Spec
   const marks = Object.entries(has).filter(
     ([name]) => name === versionOfLabel || (name === contentLabel && Kind === "config"),
   )
@@ -113,10 +119,9 @@ function planFile(
   const step = { Action, Kind, Name, ID: present.ID, Spec: { ...file, Name, Labels } } as const
   if (same === undefined && hasSameContent(present, file) === false)
     remarks.Refusals.push(refusalOf(step, onlyLabels, rotateHint))
+  else if (!hasSameDrivers(present, file)) remarks.Refusals.push(refusalOf(step, onlyLabels, driverHint))
   if (Kind === "secret" && Name.endsWith(`.${contentDigest(file).slice(0, 12)}`))
     remarks.Warnings.push(`Warning: secret ${file.Name} has a hash of its value in its name. Change the value`)
-  if (!isEqualSpec([Driver, Templating], [file.Driver, file.Templating]))
-    remarks.Unapplied.push(`${Kind} ${Name} keeps its driver and template_driver. To change them, rename it`)
   return step
 }
 
@@ -128,11 +133,12 @@ function asVersion(kind: FileKind, file: WantedFile, versions: ReadonlyArray<Sec
   // A secret is named after its predecessors, so that a preview and its deploy agree, and no name is used twice.
   const earlier = [...versions.map(({ ID }) => ID), ...state.released.flatMap(referencesOf).map(({ id }) => id)]
   const prefix = versionPrefix(file.Name)
-  const unique = createHash("sha256")
-    .update(`${file.Name} ${content ?? earlier.sort()}`)
-    .digest("hex")
-  const suffix = content && prefix === file.Name ? content : unique
-  return { ...file, Name: `${prefix}.${suffix.slice(0, 12)}`, Labels }
+  const hash = (text: string): string => createHash("sha256").update(`${file.Name} ${text}`).digest("hex")
+  const nameWith = (suffix: string): string => `${prefix}.${suffix.slice(0, 12)}`
+  const usual = nameWith(content && prefix === file.Name ? content : hash(`${content ?? earlier.sort()}`))
+  // A config's name is taken if only its template_driver has changed.
+  const isTaken = versions.some(({ Spec }) => Spec.Name === usual)
+  return { ...file, Name: isTaken ? nameWith(hash(`${content} ${earlier.sort()}`)) : usual, Labels }
 }
 
 /** The steps that remove the hash labels which release 0.5.0 put on secrets, where no other step touches the secret. */

@@ -14,6 +14,7 @@ import type { ControlLoop, CycleInput } from "../../loop.ts"
 import { isEqualSpec } from "../../spec-equality.ts"
 import { isDesiredRunning, newestOf } from "../../tasks.ts"
 import { isOtherNode, mayGetTask } from "../nodes.ts"
+import { rollbackObstacle } from "../rollback-obstacle.ts"
 import { type Slot, slotsOf } from "../slots.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { isSlotDirty } from "./dirty.ts"
@@ -185,9 +186,11 @@ export class UpdateSupervisor implements ControlLoop {
     const service = turn.tx.get("services", update.serviceId)
     if (!service || (!service.UpdateStatus && !policyOf(turn.tx).keepsUpdateStatus)) return
     // A failure of a task that was only moved is no reason to roll back the spec.
-    const back = action === "rollback" && update.isOfSpec ? rolledBackIn(turn.tx, service, message, failed) : undefined
+    const wantsBack = action === "rollback" && update.isOfSpec
+    const obstacle = wantsBack ? rollbackObstacle(turn.tx, service) : undefined
+    const back = wantsBack && !obstacle ? rolledBackIn(turn.tx, service, message, failed) : undefined
     if (back) yield* this.#consider(turn, back)
-    else paused(turn.tx, service, message)
+    else paused(turn.tx, service, obstacle ? `${message.replace("rolled back", "paused")}; ${obstacle}` : message)
   }
 
   #drop(id: string): void {

@@ -79,7 +79,7 @@ const Manifest = Schema.Array(
   }),
 )
 
-/** How many images of one archive are read. */
+/** The most images in one archive. */
 const images_max = 200
 
 /** An image in an archive. Its content is read when it is asked for. */
@@ -89,8 +89,8 @@ interface Packed {
 }
 
 /**
- * Reads what `packImages` or a real engine has written, up to `images_max` images. Errors: 500 if it is not such an
- * archive.
+ * Reads what `packImages` or a real engine has written. Errors: 500 if it is not such an archive, or has
+ * more than `images_max` images.
  */
 export const unpackImages = (archive: Uint8Array): Effect.Effect<ReadonlyArray<Packed>, ApiError> => {
   const entries = new Map([...new TarReader(archive).read()].map((one) => [one.path.replace(/^(\.?\/)+/, ""), one]))
@@ -113,7 +113,11 @@ export const unpackImages = (archive: Uint8Array): Effect.Effect<ReadonlyArray<P
     const manifest = yield* Effect.mapError(Schema.decodeUnknownEffect(Schema.fromJsonString(Manifest))(text), () =>
       apiError(500, "invalid manifest"),
     )
-    return manifest.slice(0, images_max).map(({ Config, RepoTags, Layers }) => ({
+    if (manifest.length > images_max) {
+      const text = `the archive has ${manifest.length} images, and a simulated engine loads at most ${images_max} at once`
+      return yield* Effect.fail(apiError(500, text))
+    }
+    return manifest.map(({ Config, RepoTags, Layers }) => ({
       names: (RepoTags ?? []).filter((name) => imageReferenceError(name) === undefined).map(familiarName),
       content: Effect.gen(function* () {
         const description = (yield* read(Config)).toString("utf8")

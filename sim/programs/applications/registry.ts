@@ -1,3 +1,4 @@
+import { queryOf } from "../../../core/url-query.ts"
 import { type AppHost, type Application, keep, recall, text } from "../../docker/engine/containers/application.ts"
 import { sha256 } from "../../docker/engine/images/image.ts"
 import type { AppRequest, AppResponse } from "../../docker/http/request.ts"
@@ -24,7 +25,8 @@ const texts = (value: unknown): Readonly<Record<string, string>> =>
 export const registry: Application = (request, host) => {
   const { method, path: url, body = "" } = request
   const { files } = host
-  const [path = "", query = ""] = url.split("?")
+  const [path = ""] = url.split("?")
+  const query = queryOf(url)
   if (isRefused(request, host)) {
     const refused = error(401, "UNAUTHORIZED", "authentication required")
     const realm = `Basic realm="${host.env.get("REGISTRY_AUTH_HTPASSWD_REALM")}"`

@@ -309,6 +309,19 @@ describe("an update whose tasks fail", () => {
     expect(world.service(id).UpdateStatus).toMatchObject({ State: "rollback_completed", Message: "rollback completed" })
   })
 
+  it("pauses instead of rolling back to a removed secret, and names it", () => {
+    const [world, id] = deployed(3, { FailureAction: "rollback" })
+    world.image(id, "bad")
+    const Secrets = [{ SecretID: "removed", SecretName: "key_v1" }]
+    const PreviousSpec = { ...world.service(id).Spec, TaskTemplate: { ContainerSpec: { Image: "app:1", Secrets } } }
+    world.commit((tx) => tx.update("services", { ...world.service(id), PreviousSpec }))
+    world.run(5_000)
+    expect(world.service(id).UpdateStatus).toMatchObject({
+      State: "paused",
+      Message: expect.stringMatching(/^update paused .*; cannot roll back: secret key_v1 /),
+    })
+  })
+
   it("ends with one task per slot, although a start-first replacement failed and was replaced", () => {
     const [world, id] = deployed(2, { FailureAction: "continue", Order: "start-first" })
     world.image(id, "missing")

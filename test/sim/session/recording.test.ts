@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { defaultStart } from "../../../sim/cluster/world.ts"
 import { LiveSession, SessionLog } from "../../../sim/session/live-session.ts"
-import { readRecording } from "../../../sim/session/recording.ts"
+import { RecordingWriter, readRecording } from "../../../sim/session/recording.ts"
 
 const options = { seed: "a recording", managers: 3, workers: 1, start: defaultStart }
 
@@ -76,6 +76,11 @@ describe("a recording", () => {
     expect(lineOf(errorOf(withLine(text, 4, () => "null")))).toBe("4")
   })
 
+  it.each([{ managers: 9 }, { workers: 1_001 }])("is read back with %j", (size) => {
+    const header = new RecordingWriter().header({ ...options, ...size }, "9.9.9")
+    expect(Result.getOrThrow(readRecording(header)).options).toMatchObject(size)
+  })
+
   it("is refused if it is another kind of file, or has an unknown version or an invalid header", () => {
     for (const foreign of ["", "\n", "hello\n", "{}\n", "[1]\n", '{"version":1}\n', "\u0000\u0001"]) {
       expect(errorOf(foreign)).toBe("1: not a recording of drydock sim")
@@ -83,7 +88,7 @@ describe("a recording", () => {
     const later = text.replace('"version":3', '"version":4')
     expect(errorOf(later)).toBe("1: a recording of version 4; this drydock reads versions 1 to 3")
     expect(errorOf(text.replace('"workers":1', '"workers":-1'))).toBe("1: the recording's first line is incomplete")
-    expect(errorOf(text.replace('"managers":3', '"managers":9'))).toBe("1: invalid number of nodes")
+    expect(errorOf(text.replace('"managers":3', '"managers":9000'))).toBe("1: invalid number of nodes")
   })
 })
 

@@ -3,6 +3,7 @@ import * as Predicate from "effect/Predicate"
 import { type ApiError, apiError } from "../../../../core/errors.ts"
 import type { Network } from "../../../../core/model/network.ts"
 import { orReport } from "../../../../core/or-report.ts"
+import { queryOf } from "../../../../core/url-query.ts"
 import { isOverlay } from "../../../../scheduler/allocator/networks.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { ask } from "../../../api/control-request.ts"
@@ -72,7 +73,7 @@ export const withEngineNames =
     const asked = named(objectAt(body), verb === undefined ? creation : connection)
     const endpoints = objectAt(asked, "NetworkingConfig", "EndpointsConfig")
     const wanted = verb === undefined ? networksIn(asked) : [decodeURIComponent(segment)]
-    const containerName = new URLSearchParams(url.split("?")[1]).get("name") ?? ""
+    const containerName = new URLSearchParams(queryOf(url)).get("name") ?? ""
     return Effect.gen(function* () {
       const leases = new Map<string, NetworkLease>()
       const release = () => {

@@ -135,3 +135,11 @@ test.for([
   now += after_ms
   expect(tracker.died("a", 1)).toEqual([{ type: "exited", containerId: "a", exitCode: 1, outOfMemory: expected }])
 })
+
+test.each([9, 15])("the signal %i is not blamed for the exit of a later run", (signal) => {
+  const tracker = running()
+  tracker.signalled("c", signal)
+  expect(tracker.died("c", 0)).toMatchObject([{ wasSignalled: true }])
+  tracker.runs("c")
+  expect(tracker.died("c", 0)).toEqual(exited(0))
+})

@@ -128,6 +128,7 @@ describe("revisions", () => {
     const File = { Name: "key", UID: "0", GID: "0", Mode: 0o444 }
     setContainer(cluster, "s_web", { Secrets: [{ SecretID, SecretName: "key", File }] })
     setContainer(cluster, "s_web", { Secrets: [] })
+    cluster.run("1m")
     cluster.request({ op: "secret.remove", name: "key" })
     expect(() => cluster.request({ op: "service.restore", name: "s_web", revision: 2 })).toThrow(
       "secret not found: key",

@@ -30,7 +30,8 @@ function output(spans: ReadonlyArray<Span>, subscription = subscribe()): string 
 
 const alive = { reachable: true, isAwaited: true }
 const whole = "the line; ok"
-const unreachable = "drydock: node1 is unreachable: the logs of web.1.t are missing\n; ok"
+const unreachable =
+  "drydock: node1 is unreachable: the logs of web.1.t are missing\n; incomplete log stream: some lines are missing"
 
 test.each<[string, ReadonlyArray<Span>, string]>([
   ["waits for a node that sends heartbeats while its engine searches", [[600, alive]], whole],

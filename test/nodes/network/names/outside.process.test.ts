@@ -210,3 +210,28 @@ test.each([
   expect([await first, await second]).toEqual([expected, expected])
   if (!answers) expect(await ask("www.example")).toBe("denied")
 })
+
+test("a server that answers only its own zone keeps its rank once it has known a name", async () => {
+  const { ask, arrive, events, leaked } = await office("127.0.0.1", /^(?!.*corp)/)
+  expect(await ask("db.corp")).toBe("found")
+  void ask("www.example")
+  const probed = once(events, "db.corp")
+  vi.advanceTimersByTime(500)
+  await probed
+  for (let i = 0; i < 2; i++) await arrive()
+  vi.advanceTimersByTime(3_000)
+  expect(await ask("mail.corp")).toBe("found")
+  expect(leaked).not.toContain("mail.corp")
+})
+
+test("a server that counts as dead gets the names that the others deny, and is back once it knows one", async () => {
+  const { ask, arrive, passTurn, events } = await office("127.0.0.1", /^(?!.*corp)/)
+  const first = ask("www.example")
+  await passTurn()
+  for (let i = 0; i < 2; i++) await arrive()
+  vi.advanceTimersByTime(2_500)
+  await first
+  await Promise.all([once(events, "db.corp"), ask("db.corp")])
+  await arrive()
+  expect(await ask("db.corp")).toBe("found")
+})
