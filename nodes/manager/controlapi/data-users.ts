@@ -20,7 +20,8 @@ export const formerUsersOf = (reader: Reader, id: string): ReadonlyArray<Service
 
 function mayRollBackTo(reader: Reader, { Spec, PreviousSpec, UpdateStatus }: Service, id: string): boolean {
   if (PreviousSpec === undefined || !uses(PreviousSpec, id)) return false
-  if (UpdateStatus?.State === "updating" || UpdateStatus?.State === "paused") return true
+  if (UpdateStatus?.State === "paused") return true
+  if (UpdateStatus?.State === "updating" && Spec.UpdateConfig?.FailureAction === "rollback") return true
   // A release that fails also undoes the services whose own update has completed.
   return releasesOf(reader, stackNameOf(Spec) ?? "").at(-1)?.Release.Outcome?.State === "deploying"
 }

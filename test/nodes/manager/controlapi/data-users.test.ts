@@ -35,6 +35,18 @@ describe.each(["secret", "config"] as const)("a %s that an update drops", (kind)
     expect(cluster.containers("shop_app")).toHaveLength(2)
   })
 
+  it("can be removed once no task uses it, if the update does not roll back by itself", () => {
+    const { cluster, remove } = rotating()
+    cluster.run("5m")
+    const { ID, Version, Spec } = cluster.service("shop_app")
+    const TaskTemplate = { ContainerSpec: { Image: "nginx:1.27" } }
+    const spec = { ...Spec, TaskTemplate, UpdateConfig: { Parallelism: 0, Monitor: 600e9 } }
+    cluster.request({ op: "service.update", name: ID, version: Version.Index, spec, rollback: false })
+    cluster.run("1m")
+    expect(cluster.service("shop_app").UpdateStatus?.State).toBe("updating")
+    expect(remove).not.toThrow()
+  })
+
   it("cannot be removed while a task of two updates ago uses it", () => {
     const { deploy, remove } = rotating()
     deploy("key_v2")
