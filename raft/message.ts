@@ -117,6 +117,22 @@ export interface ReadIndexReply {
   readonly index: Index
 }
 
+/** A recovering member asks the leader which entries it needs to vote again. Its log ends at `lastIndex`. */
+export interface Recover {
+  readonly type: "recover"
+  readonly term: Term
+  readonly request: number
+  readonly lastIndex: Index
+}
+
+/** Reply to Recover, once a quorum has confirmed the leader: the member needs the entries up to `index`. */
+export interface RecoverReply {
+  readonly type: "recover-reply"
+  readonly term: Term
+  readonly request: number
+  readonly index: Index
+}
+
 /** The leader asks an up-to-date follower to start an election at once (dissertation, §3.10). */
 export interface TimeoutNow {
   readonly type: "timeout-now"
@@ -144,5 +160,7 @@ export type Message =
   | SnapshotRefused
   | ReadIndex
   | ReadIndexReply
+  | Recover
+  | RecoverReply
   | TimeoutNow
   | Removed

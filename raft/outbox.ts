@@ -9,6 +9,13 @@ interface WaitingMessage {
   readonly message: Message
 }
 
+/** The part of State that is saved as the hard state. */
+interface Voter {
+  readonly term: Term
+  readonly vote: MemberId
+  readonly recovering?: object | undefined
+}
+
 /**
  * Outputs of the present step, and messages that wait for the disk: sendAfterSave() holds a message back until all state at the end of its step
  * is durable, so that a member still knows after a crash what it told others.
@@ -46,14 +53,18 @@ export class Outbox {
   }
 
   /** Outputs a save if anything has changed, and returns whether it did. Then sends the messages that need not wait. */
-  flush(log: Log, { term, vote }: { readonly term: Term; readonly vote: MemberId }): boolean {
+  flush(log: Log, { term, vote, recovering }: Voter): boolean {
     const before = this.#hardState
-    const newTerm = term !== before.term || vote !== before.vote || this.#hardStateLost
+    const hasRecovered = before.recovering === true && recovering === undefined
+    const newTerm = term !== before.term || vote !== before.vote || hasRecovered || this.#hardStateLost
     const saves = newTerm || log.hasUnsaved
     if (saves) {
       const ticket = ++this.#lastTicket
       const { entries, truncateFrom, snapshot, compactTo } = log.startSave(ticket)
-      const hardState = newTerm || log.commit !== before.commit ? { term, vote, commit: log.commit } : undefined
+      const hardState =
+        newTerm || log.commit !== before.commit
+          ? { term, vote, commit: log.commit, ...(recovering && { recovering: true as const }) }
+          : undefined
       if (hardState !== undefined) this.#hardState = hardState
       if (newTerm) this.#voteTicket = ticket
       this.#hardStateLost = false

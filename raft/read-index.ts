@@ -22,8 +22,10 @@ interface ReadState {
   readonly termStart: Index
 }
 
-/** Who requested a read: a caller of this member, or another member that forwards its reads. */
-type ReadRequester = { readonly context: ReadContext } | { readonly member: MemberId; readonly request: number }
+/** Who requested a read: a caller of this member, or another member that forwards its reads or is recovering. */
+type ReadRequester =
+  | { readonly context: ReadContext }
+  | { readonly member: MemberId; readonly request: number; readonly reply: "read-index-reply" | "recover-reply" }
 
 interface Waiting {
   readonly requester: ReadRequester
@@ -58,11 +60,11 @@ export class ReadIndexQueue {
     return this.#waiting.length + this.#confirmed.length
   }
 
-  /** Leader: adds a read. Returns whether a heartbeat round must start for it. */
-  addRead(state: ReadState, requester: ReadRequester): boolean {
+  /** Leader: adds a read that must see the entries up to `atLeast` too. Returns whether a heartbeat round must start for it. */
+  addRead(state: ReadState, requester: ReadRequester, atLeast: Index = 0): boolean {
     // Until an entry of its own term is committed, a leader does not know the true commit index, so wait for that
     // entry.
-    const index = Math.max(state.log.commit, state.termStart)
+    const index = Math.max(state.log.commit, state.termStart, atLeast)
     this.#waiting.push({ requester, index, round: state.round + 1 })
     this.confirm(state)
     return this.needsRound(state)
@@ -144,8 +146,8 @@ export class ReadIndexQueue {
   #answer(state: ReadState, requester: ReadRequester, index: Index): void {
     if ("context" in requester) this.#confirmed.push({ context: requester.context, index })
     else {
-      const { member, request } = requester
-      state.outbox.send(member, { type: "read-index-reply", term: state.term, request, index })
+      const { member, request, reply } = requester
+      state.outbox.send(member, { type: reply, term: state.term, request, index })
     }
   }
 

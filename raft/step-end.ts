@@ -1,4 +1,5 @@
 import { advanceConfiguration } from "./confchange/propose-change.ts"
+import { finishRecovery } from "./empty-member.ts"
 import type { RaftOutput } from "./io.ts"
 import type { Configuration } from "./quorum/configuration.ts"
 import { announceSnapshot } from "./snapshot/compaction.ts"
@@ -18,6 +19,7 @@ export const reportOf = (state: State): Reported => ({ role: roleOf(state), conf
  */
 export function finishStep(state: State, reported: Reported): Reported {
   advanceConfiguration(state)
+  finishRecovery(state)
   const now = report(state, reported)
   save(state)
   deliver(state)

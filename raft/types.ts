@@ -30,6 +30,8 @@ export interface HardState {
   readonly vote: MemberId | typeof none
   /** A lower bound of the commit index, because it is saved only along with other changes. */
   readonly commit: Index
+  /** Set while the member recovers from an empty storage (`Behaviour.recoverEmpty`). */
+  readonly recovering?: true
 }
 
 export const initialHardState: HardState = { term: 0, vote: none, commit: 0 }

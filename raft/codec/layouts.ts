@@ -130,6 +130,22 @@ export const layouts: Layouts = {
     },
     read: (r, term) => ({ type: "read-index-reply", term, request: r.uint(), index: r.uint() }),
   },
+  recover: {
+    tag: 18,
+    write: (w, m) => {
+      w.uint(m.request)
+      w.uint(m.lastIndex)
+    },
+    read: (r, term) => ({ type: "recover", term, request: r.uint(), lastIndex: r.uint() }),
+  },
+  "recover-reply": {
+    tag: 19,
+    write: (w, m) => {
+      w.uint(m.request)
+      w.uint(m.index)
+    },
+    read: (r, term) => ({ type: "recover-reply", term, request: r.uint(), index: r.uint() }),
+  },
   "timeout-now": {
     tag: 13,
     write: empty,

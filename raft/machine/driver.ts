@@ -65,7 +65,17 @@ export class Driver {
     this.#platform = platform
     this.#sessionLimits = { ...defaultSessionLimits, ...sessions }
     const random = (): number => platform.random()
-    this.#raft = new Raft({ id, voters, timing, limits, random, now: platform.now(), restored: platform.load() })
+    const behaviour = { recoverEmpty: true }
+    this.#raft = new Raft({
+      id,
+      voters,
+      timing,
+      limits,
+      behaviour,
+      random,
+      now: platform.now(),
+      restored: platform.load(),
+    })
   }
 
   status(): RaftStatus {

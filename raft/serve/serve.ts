@@ -52,13 +52,16 @@ export interface ServeOptions {
 export interface MachineServer {
   /** The member's role, term and leader, and the indexes of its log. */
   status(): RaftStatus
-  /** Why the member cannot connect to other members or write to its disk, in sentences. Empty if all is well. */
+  /** Why the member cannot connect to other members, write to its disk or vote, in sentences. Empty if all is well. */
   problems(): ReadonlyArray<string>
   /** Stops the member, and closes its port and its database. */
   close(): Promise<void>
   /** Resolves after `close`. Rejects if the member stops on an error, which ends the process unless you handle it. */
   readonly closed: Promise<void>
 }
+
+const recoveringProblem =
+  "this member started with an empty folder and is recovering: it waits for a first election, or for a leader that the others have elected"
 
 /**
  * Runs one member of a machine's group, with its log in SQLite. Resolves when it listens.
@@ -157,6 +160,7 @@ export async function serve(machine: AnyMachine, options: ServeOptions): Promise
     problems: () => [
       ...[...links].flatMap(([to, { problem }]) => (problem ? [`member ${to}: ${problem}`] : [])),
       ...(diskProblem ? [diskProblem] : []),
+      ...(driver.status().recovering ? [recoveringProblem] : []),
     ],
     close() {
       settle(stop())

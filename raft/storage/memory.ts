@@ -1,7 +1,7 @@
 import { type Entry, type HardState, type Index, initialHardState, type Save, type Snapshot } from "../types.ts"
 import { checkSave, type LogStorage, type PersistentState } from "./log-storage.ts"
 
-/** A LogStorage in memory, for tests and simulations. A member that loses it must not rejoin under its ID. */
+/** A LogStorage in memory, for tests and simulations. A member that loses it may rejoin under its ID only with `Behaviour.recoverEmpty`. */
 export class MemoryLogStorage implements LogStorage {
   #hardState: HardState = initialHardState
   #snapshot: Snapshot | undefined

@@ -71,6 +71,8 @@ const types: Readonly<Record<Message["type"], true>> = {
   snapshot: true,
   "snapshot-reply": true,
   "snapshot-refused": true,
+  recover: true,
+  "recover-reply": true,
   "read-index": true,
   "read-index-reply": true,
   "timeout-now": true,

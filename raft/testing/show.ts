@@ -85,6 +85,10 @@ export function showMessage(message: Message): string {
       return `${start} ${showRequest(message.request)}`
     case "read-index-reply":
       return `${start} ${showRequest(message.request)} index ${message.index}`
+    case "recover":
+      return `${start} has ${message.lastIndex}`
+    case "recover-reply":
+      return `${start} index ${message.index}`
     case "timeout-now":
     case "removed":
       return start

@@ -103,11 +103,12 @@ export class Disk<Stored> {
  */
 export class RaftDisk<Storage extends LogStorage = LogStorage> {
   readonly disk: Disk<Save | undefined>
-  readonly storage: Storage
+  /** The medium. Replace it after a crash to simulate its loss. */
+  storage: Storage
 
   constructor(queue: EventQueue, random: Random, storage: Storage, conditions: Partial<DiskConditions> = {}) {
     this.storage = storage
-    this.disk = new Disk<Save | undefined>(queue, random, (save) => save && storage.save(save), conditions)
+    this.disk = new Disk<Save | undefined>(queue, random, (save) => save && this.storage.save(save), conditions)
   }
 
   save(save: Save, durable: () => void): void {

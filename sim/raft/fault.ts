@@ -54,6 +54,8 @@ interface RaftActions extends MemberActions {
   "short-appends": NoArguments
   /** Damages the member's disk. The member never starts again. */
   damage: OnMember & { readonly damage: Damage }
+  /** The member restarts with an empty disk, unless the others could then elect no leader without it. */
+  wipe: OnMember
 }
 
 /** A fault or request injected into a simulated group. Plain data, so that a schedule can be printed, shrunk and replayed. */
@@ -230,6 +232,18 @@ export const raftRows: GroupRows<RaftActions, RaftCluster> = {
     },
     describe: ({ member, damage }) => `the disk of member${member} has a ${damage}`,
     draw: ({ member, random }) => ({ member, damage: random.pick(damages) ?? "flipped bit" }),
+  },
+  wipe: {
+    fields: { member },
+    apply({ member }, cluster) {
+      const { length } = cluster.members
+      const intact = cluster.members.filter((one) => one.id !== member && one.disk.lastIndex > 0 && !one.isRecovering)
+      // In a group of two, the other member has every committed entry.
+      if (intact.length < Math.min(Math.floor(length / 2) + 1, length - 1)) return
+      cluster.member(member).wipe()
+      cluster.member(member).start()
+    },
+    describe: ({ member }) => `member${member} restarts with an empty disk`,
   },
 }
 

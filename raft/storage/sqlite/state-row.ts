@@ -31,10 +31,13 @@ type Columns = [
   applied: number,
 ]
 
+/** Converts a vote to the negative number that stands for it while the member is recovering, and back. */
+const flipVote = (vote: number): number => -1 - vote
+
 const columnsOf = ({ saves, hardState, extent, applied }: StateRow): Columns => [
   saves,
   hardState.term,
-  hardState.vote,
+  hardState.recovering ? flipVote(hardState.vote) : hardState.vote,
   hardState.commit,
   extent.firstIndex,
   extent.lastIndex,
@@ -54,7 +57,9 @@ export function readState(database: Database): StateRow | "damaged" {
   if (!isRow(row)) return "damaged"
   const [, saves, term, vote, commit, firstIndex, lastIndex, snapshotIndex, applied, checksum] = row
   const extent = { firstIndex, lastIndex, snapshotIndex }
-  const state = { saves, hardState: { term, vote, commit }, extent, applied }
+  const hardState: HardState =
+    vote < 0 ? { term, vote: flipVote(vote), commit, recovering: true } : { term, vote, commit }
+  const state = { saves, hardState, extent, applied }
   return checksumOf(columnsOf(state)) === checksum ? state : "damaged"
 }
 

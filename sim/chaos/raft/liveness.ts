@@ -63,7 +63,9 @@ function checkWhole(world: World): string | undefined {
 
 function drawCore({ configurations, cluster, random }: World): ReadonlyArray<MemberId> {
   const alive = cluster.members.filter(({ lost }) => !lost)
-  const order = alive.map(({ id }) => ({ id, at: random.next() })).sort((a, b) => a.at - b.at)
+  // A recovering member needs a quorum of the others, so it comes last.
+  const rank = (member: SimulatedMember): number => (member.status()?.recovering ? 1 : 0) + random.next()
+  const order = alive.map((member) => ({ id: member.id, at: rank(member) })).sort((a, b) => a.at - b.at)
   return quorumOfAll(
     configurations.possible,
     order.map(({ id }) => id),

@@ -48,7 +48,20 @@ export function drawPlan(seed: number): RaftPlan {
         { fault: { type: "heal" }, run_ms: 0 },
       ]
     : []
-  return { ...plan, steps: [...short, ...stall, ...plan.steps] }
+  const whole = { ...plan, steps: [...short, ...stall, ...plan.steps] }
+  return random.chance(0.3) ? withWipes(whole, random) : whole
+}
+
+/** Adds wiped disks to a plan, and the behaviour that survives them. A plan that cannot have it stays as it is. */
+export function withWipes(plan: RaftPlan, random: Random): RaftPlan {
+  const isFixed =
+    plan.spares === 0 && plan.steps.every(({ fault }) => fault.type !== "change" && fault.type !== "damage")
+  if (!isFixed || plan.size < 2 || !plan.behaviour.preVote) return plan
+  const steps = plan.steps.flatMap((step): ReadonlyArray<TimedFault> => {
+    if (!random.chance(0.15)) return [step]
+    return [step, { fault: { type: "wipe", member: random.range(1, plan.size) }, run_ms: random.range(0, 500) }]
+  })
+  return { ...plan, behaviour: { ...plan.behaviour, recoverEmpty: true }, steps }
 }
 
 /** A plan without the faults that a few seeds begin with. */

@@ -8,7 +8,7 @@ import type {
   RaftStatus,
   Term,
 } from "../../../raft/index.ts"
-import type { Checker, MemberView, Observation } from "../observation.ts"
+import type { Checker, LogView, MemberView, Observation } from "../observation.ts"
 
 /** A committed entry is durable on a quorum; in a joint configuration, on a quorum of each set of voters. */
 export class CommittedIsDurable implements Checker {
@@ -20,8 +20,14 @@ export class CommittedIsDurable implements Checker {
   #durable: Index | undefined
   /** Each member's configuration before this event, which may have changed it. */
   readonly #before = new Map<MemberId, ConfigurationData>()
+  /** Every disk that each member has had. A leader cannot know that an acknowledged entry was wiped since. */
+  readonly #disks = new Map<MemberId, Set<LogView>>()
 
   observe(event: Observation, members: ReadonlyArray<MemberView>): string | undefined {
+    if (event.type === "crashed") {
+      const { id, disk } = event.member
+      this.#disks.set(id, (this.#disks.get(id) ?? new Set<LogView>()).add(disk))
+    }
     this.#durable ??= event.member.log.snapshot?.index ?? 0
     if (event.type === "started") this.#before.set(event.member.id, event.status.configuration)
     if (event.type !== "stepped") return undefined
@@ -43,7 +49,9 @@ export class CommittedIsDurable implements Checker {
   ): string | undefined {
     const term = member.log.entry(index)?.term
     if (term === undefined) return `member ${member.id} has committed entry ${index} and does not have it`
-    const holders = members.filter((other) => holds(other, index, term)).map(({ id }) => id)
+    const holders = members
+      .filter(({ id, disk }) => [disk, ...(this.#disks.get(id) ?? [])].some((one) => holds(one, index, term)))
+      .map(({ id }) => id)
     if (!configurations.some((configuration) => isQuorum(configuration, holders))) {
       const on = holders.join(", ") || "none"
       return `member ${member.id} has committed entry ${index} of term ${term}, which is on the disks of: ${on}`
@@ -53,7 +61,7 @@ export class CommittedIsDurable implements Checker {
   }
 }
 
-const holds = ({ disk }: MemberView, index: Index, term: Term): boolean =>
+const holds = (disk: LogView, index: Index, term: Term): boolean =>
   disk.entry(index)?.term === term || (disk.snapshot?.index ?? 0) >= index
 
 export function isQuorum({ voters, outgoing }: ConfigurationData, holders: ReadonlyArray<MemberId>): boolean {
@@ -110,7 +118,7 @@ const describe = (message: Message): string => JSON.stringify(message)
 export class Monotonic implements Checker {
   readonly name = "monotonic"
   readonly #before = new Map<MemberId, RaftStatus>()
-  readonly #disk = new Map<MemberId, HardState>()
+  readonly #disk = new Map<LogView, HardState>()
 
   observe(event: Observation): string | undefined {
     const { member } = event
@@ -128,9 +136,9 @@ export class Monotonic implements Checker {
   }
 
   #checkDisk({ id, disk }: MemberView): string | undefined {
-    const before = this.#disk.get(id)
+    const before = this.#disk.get(disk)
     const { hardState } = disk
-    this.#disk.set(id, hardState)
+    this.#disk.set(disk, hardState)
     if (before === undefined || before === hardState) return undefined
     const changedVote = before.term === hardState.term && before.vote !== 0 && before.vote !== hardState.vote
     if (hardState.term >= before.term && hardState.commit >= before.commit && !changedVote) return undefined

@@ -46,6 +46,8 @@ export class VotingRules implements Checker {
       if (saved.term === term && saved.vote === vote) return undefined
       return `member ${id} starts in term ${term} with the vote ${vote}, but saved ${JSON.stringify(saved)}`
     }
+    // A member that has recovered records its leader as its vote.
+    if (before?.recovering && vote === event.status.leader) return undefined
     if (vote !== none && (before?.vote !== vote || before.term !== term)) return this.#checkVote(event)
     if (before?.role !== "candidate") return undefined
     const voters = this.#campaigns.get(`${term} ${id}`)?.voters ?? []
@@ -94,7 +96,7 @@ export class ReplicationRules implements Checker {
       if (leader?.status.term === term && differ(event.member.disk, leader.member.log, index))
         return `member ${id} acknowledges entry ${index}, but its disk has another one than the leader`
     }
-    if (lastIndex >= (acknowledged.get(id) ?? 0)) return undefined
+    if (event.status.recovering || lastIndex >= (acknowledged.get(id) ?? 0)) return undefined
     return `member ${id} drops entry ${lastIndex + 1}, which it has acknowledged in term ${term}`
   }
 }

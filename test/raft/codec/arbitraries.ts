@@ -60,6 +60,8 @@ const fields: Arbitraries = {
   snapshot: fc.record({ snapshot: snapshotMetadata, size: uint, offset: uint, data, checksum }),
   "snapshot-reply": fc.record({ index, offset: uint }),
   "snapshot-refused": fc.record({ index }),
+  recover: fc.record({ request: index, lastIndex: index }),
+  "recover-reply": fc.record({ request: index, index }),
   "read-index": fc.record({ request: uint }),
   "read-index-reply": fc.record({ request: uint, index }),
   "timeout-now": fc.constant({}),

@@ -35,6 +35,17 @@ export function logStorageContract(name: string, open: () => StorageUnderTest): 
       expect(reopen().load().hardState).toEqual({ term: 2, vote: 0, commit: 0 })
     })
 
+    it("keeps that its member is recovering, until a hard state says otherwise", () => {
+      const { storage, reopen } = open()
+      storage.save({ hardState: { term: 1, vote: 0, commit: 0, recovering: true }, entries: [] })
+      storage.save({ entries: logOf(1) })
+      expect(reopen().load().hardState).toEqual({ term: 1, vote: 0, commit: 0, recovering: true })
+      storage.save({ hardState: { term: 1, vote: 2, commit: 0, recovering: true }, entries: [] })
+      expect(reopen().load().hardState).toEqual({ term: 1, vote: 2, commit: 0, recovering: true })
+      storage.save({ hardState: { term: 1, vote: 2, commit: 1 }, entries: [] })
+      expect(reopen().load().hardState).toEqual({ term: 1, vote: 2, commit: 1 })
+    })
+
     it("cuts the log before it appends", () => {
       const { storage, reopen } = open()
       storage.save({ entries: logOf(1, 1, 1, 1) })

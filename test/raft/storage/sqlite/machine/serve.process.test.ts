@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, fork } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -82,6 +82,32 @@ it("keeps an exact count while its processes are killed in turn, and then togeth
   expect(counts.toSorted((a, b) => a - b)).toEqual(counts.map((_, at) => at + 1))
   expect(await call.count()).toBe(counts.length)
 }, 120_000)
+
+it("waits after a lost folder, says why, and goes on with a copy of the last member's files", async () => {
+  const members = await freeMembers(3)
+  const folder = newFolder()
+  const { call } = connected({ members, timeout_ms: 60_000 })
+  const founders = await Promise.all([1, 2].map((id) => served(counter, { id, members, folder })))
+  await call.add(5)
+  await expect.poll(() => founders.some((one) => one.status().recovering), { timeout: hang_ms }).toBe(false)
+  for (const founder of founders) await founder.close()
+
+  const waiting = [
+    await served(counter, { id: 1, members, folder }),
+    await served(counter, { id: 2, members, folder: newFolder() }),
+  ]
+  await expect(connected({ members, timeout_ms: 3_000 }).call.count()).rejects.toThrow(NotAppliedError)
+  expect(waiting[1]?.status().recovering).toBe(true)
+  expect(waiting[1]?.problems().join()).toContain("is recovering")
+  for (const member of waiting) await member.close()
+
+  const copy = newFolder()
+  for (const name of readdirSync(folder).filter((one) => one.startsWith("member-1.")))
+    copyFileSync(join(folder, name), join(copy, name.replace("-1", "-2")))
+  await served(counter, { id: 1, members, folder })
+  await served(counter, { id: 2, members, folder: copy })
+  expect(await call.count()).toBe(5)
+})
 
 describe("authentication", () => {
   const handshake = (url: string, headers: Record<string, string>): Promise<string> =>
