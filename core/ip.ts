@@ -22,6 +22,10 @@ export const isUnicast = (text: string): boolean => {
   return address !== undefined && !["multicast", "unspecified"].includes(address.range()) && !/^2[45]\d\./.test(text)
 }
 
+/** Whether an address is public. The range of carrier-grade NAT is not, because VPNs such as Tailscale use it. */
+export const isPublic = (address: string): boolean =>
+  !["private", "uniqueLocal", "carrierGradeNat", "linkLocal", "loopback"].includes(parseAddress(address)?.range() ?? "")
+
 export function parseCidr(text: string): Cidr | undefined {
   const [, head = "", digits] = /^([^/]*)\/(\d{1,3})$/.exec(text) ?? []
   const address = parseAddress(head)

@@ -29,7 +29,7 @@ export const command = declare({
     "log-level": text('Set the logging level ("debug", "info", "warn", "error") (default "info")'),
     "metrics-addr": text("Address to serve Prometheus metrics on, at /metrics (default: disabled)"),
     "data-path": text(
-      'Transport between hosts: "vxlan" (UDP), or "tunnel" through the encrypted links between nodes (default vxlan)',
+      'Transport between hosts: "vxlan" (UDP, unencrypted), "tunnel" (encrypted), or "auto": the tunnel at a public address (default auto)',
     ),
     "node-name": text("Name of the node in the swarm (default: the host name)"),
     "on-problem": text(

@@ -80,7 +80,7 @@ export function daemonConfig(flags: DaemonFlags, env: Env): DaemonConfig {
     listenAddr: hostPort("listen-addr", choose(flags["listen-addr"], env.DRYDOCK_LISTEN_ADDR, "0.0.0.0:2377"), 2377),
     ...(advertise !== "" && { advertiseAddr: advertise }),
     ...(publishAddr === "none" ? { publishAddr: wildcardAddress(), opensNoPorts: true } : { publishAddr }),
-    dataPath: word("data-path", choose(flags["data-path"], env.DRYDOCK_DATA_PATH, "vxlan"), dataPaths),
+    dataPath: word("data-path", choose(flags["data-path"], env.DRYDOCK_DATA_PATH, "auto"), dataPaths),
     ...(allowed.length > 0 && { allowed: [...new Set(allowed)] }),
     ...(nameServers.length > 0 && { nameServers }),
     ...(nodeName !== "" && { nodeName }),

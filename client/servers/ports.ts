@@ -1,7 +1,6 @@
 // Tests the ports between hosts before anything is installed, when `network doctor` has no overlay to probe yet. The
 // probes are written in Perl, which every Debian and Ubuntu host has.
 import { randomUUID } from "node:crypto"
-import { parseAddress } from "../../core/ip.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { fieldOf, type Server } from "./server.ts"
 
@@ -20,10 +19,6 @@ export interface Path {
   readonly protocol: "tcp" | "udp"
   readonly port: number
 }
-
-/** Whether an address is public. The range of carrier-grade NAT is not, because VPNs such as Tailscale use it. */
-export const isPublic = (address: string): boolean =>
-  !["private", "carrierGradeNat", "linkLocal", "loopback"].includes(parseAddress(address)?.range() ?? "")
 
 /** The address from which a host reaches another; empty without a route. It sends nothing. */
 export async function addressTowards(server: Server, address: string): Promise<string> {

@@ -22,7 +22,7 @@ export interface TlsFiles {
   readonly key: string
 }
 
-export const dataPaths = ["vxlan", "tunnel"] as const
+export const dataPaths = ["auto", "vxlan", "tunnel"] as const
 export type DataPath = (typeof dataPaths)[number]
 
 export interface DaemonConfig {

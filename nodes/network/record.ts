@@ -16,7 +16,7 @@ export interface AttachedNetwork {
 /** The usual UDP port of the data path (IANA). */
 export const vxlanPort = 4789
 
-/** The engine label of nodes that others reach through the links between nodes alone: "tunnel". */
+/** The engine label with a node's own choice of its data path: "tunnel", through the links between nodes, or "vxlan". */
 export const dataPathLabel = "drydock.data-path"
 
 export { dataPathAddrLabel } from "../../core/model/host-addresses.ts"

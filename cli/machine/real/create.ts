@@ -12,7 +12,6 @@ import {
 } from "../../../client/servers/cluster.ts"
 import { type Facts, readFacts } from "../../../client/servers/facts.ts"
 import { apiAddress, type Role, type SavedServer } from "../../../client/servers/metadata.ts"
-import { isPublic } from "../../../client/servers/ports.ts"
 import {
   checkOwnContext,
   readCluster,
@@ -29,6 +28,7 @@ import {
   uploadPackage,
 } from "../../../client/servers/steps.ts"
 import { surveyServers } from "../../../client/servers/survey.ts"
+import { isPublic } from "../../../core/ip.ts"
 import type { Cli } from "../../cli.ts"
 import { passphraseIn } from "../../swarm/backup/passphrase.ts"
 import { type CheckedBackup, checkBackup } from "../../swarm/backup/send.ts"

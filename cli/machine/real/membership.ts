@@ -17,7 +17,6 @@ import {
   addressTowards,
   describeBlocked,
   isOpen,
-  isPublic,
   type Path,
   type Peer,
   pathsBetween,
@@ -25,6 +24,7 @@ import {
 import type { SavedCluster } from "../../../client/servers/saved.ts"
 import type { Server } from "../../../client/servers/server.ts"
 import type { Node } from "../../../client/types.ts"
+import { isPublic } from "../../../core/ip.ts"
 import { dataPathLabel, vxlanPort } from "../../../nodes/network/record.ts"
 import type { Cli } from "../../cli.ts"
 import { logIn } from "./interaction.ts"

@@ -258,7 +258,7 @@ const dockerRunner: (
         ...(routes !== "" && { [routesLabel]: routes }),
         ...(features?.hasZones && { [sourcePortsLabel]: "any" }),
         ...(missing && { [networksLabel]: "host" }),
-        ...(options.dataPath === "tunnel" && { [dataPathLabel]: options.dataPath }),
+        ...(options.dataPath !== "auto" && { [dataPathLabel]: options.dataPath }),
       }
       const { Engine } = description
       return { ...description, Engine: { ...Engine, Labels: { ...withHostOffer(Engine.Labels ?? {}, info), ...own } } }

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
-import { isUnicast, withoutPrefix } from "../../../core/ip.ts"
+import { isPublic, isUnicast, withoutPrefix } from "../../../core/ip.ts"
+import { runsThisRelease } from "../../../core/model/features.ts"
 import { earlyNamesLabel, isOfProject, opensNetwork } from "../../../core/model/labels/project-labels.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
@@ -128,7 +129,18 @@ function recordsOf(store: Reader, change: Applied, side: "before" | "after"): Re
 const ofNetwork = (network: Network): ReadonlyArray<NetworkRecord> =>
   network.Allocation ? [{ kind: "network", networkId: network.ID, network }] : []
 
-function ofNode(store: Reader, { ID, Attachments = [], Status, Description }: Node): ReadonlyArray<NetworkRecord> {
+/**
+ * Whether a node's frames travel through the tunnel. Unless it has chosen, they do if VXLAN would go to a public address.
+ * Deciding this here gives both ends of a path the same answer. A node of the previous release does not report that it
+ * has chosen VXLAN, so it keeps that.
+ */
+function usesTunnel(node: Node, dataPathAddr: string): boolean {
+  const chosen = node.Description?.Engine.Labels?.[dataPathLabel]
+  return chosen === undefined ? runsThisRelease(node) && isPublic(dataPathAddr) : chosen === "tunnel"
+}
+
+function ofNode(store: Reader, node: Node): ReadonlyArray<NetworkRecord> {
+  const { ID, Attachments = [], Status, Description } = node
   const labels = Description?.Engine.Labels ?? {}
   const dataPathAddr = labels[dataPathAddrLabel] ?? Status.Addr
   const port = [...store.all("clusters")][0]?.DataPathPort ?? vxlanPort
@@ -136,7 +148,7 @@ function ofNode(store: Reader, { ID, Attachments = [], Status, Description }: No
   const dataPath = {
     dataPathAddr,
     ...(port !== vxlanPort && { dataPathPort: port }),
-    ...(labels[dataPathLabel] === "tunnel" && { isTunnelled: true }),
+    ...(usesTunnel(node, dataPathAddr) && { isTunnelled: true }),
     // A node that has not registered yet counts as accepting any source port. That is safe, because it has no tasks.
     ...((labels[sourcePortsLabel] === "any" || Description?.Hostname === "") && { takesAnySourcePort: true }),
   }

@@ -89,7 +89,7 @@ export class LiveMachine {
       listenAddr: { host: this.address, port: 2377 },
       advertiseAddr: this.address,
       publishAddr: this.address,
-      dataPath: "vxlan",
+      dataPath: "auto",
       nodeName: this.name,
       logLevel: "debug",
       logFormat: "text",
