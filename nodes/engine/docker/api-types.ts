@@ -76,6 +76,9 @@ export interface NetworkInspect {
   readonly Name: string
   readonly Created: string
   readonly Labels?: Readonly<Record<string, string>>
+  readonly Scope?: string
+  /** The endpoints on this engine. A list leaves them out. */
+  readonly Containers?: Readonly<Record<string, unknown>> | null
   readonly ConfigOnly?: boolean
   readonly EnableIPv4?: boolean
   readonly EnableIPv6?: boolean
