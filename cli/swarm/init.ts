@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { emptyClusterSpec } from "../../core/model/cluster.ts"
+import { returnWaitNotice } from "../../core/model/node.ts"
 import { bool, commaList, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
@@ -51,6 +52,7 @@ export const command = define({
     cli.out("To add a manager to this swarm, run 'drydock swarm join-token manager' and follow the instructions.\n")
     if (flags.autolock) printUnlockCommand(cli, await unlockKey(cli))
     const info = await api.getInfo(cli.engine).catch(() => undefined)
+    if (flags["force-new-cluster"] && (info?.Swarm?.Nodes ?? 0) > 1) cli.err(`\n${returnWaitNotice}\n`)
     const warning = info?.SwarmModeWarning
     if (warning) cli.err(`\n${warning}\n`)
   },

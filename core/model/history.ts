@@ -166,7 +166,28 @@ export interface RebalanceEvent {
   readonly By?: Actor
 }
 
-export type HistoryEvent = DeployEvent | ServiceEvent | TaskEvent | NodeEvent | ElectionEvent | RebalanceEvent
+/** A backup that a manager has made. */
+export interface BackupEvent extends OfNode {
+  readonly Kind: "backup"
+  readonly By?: Actor
+}
+
+/** A restore or a forced new cluster, after which the node is the only manager. */
+export interface RecoveryEvent extends OfNode {
+  readonly Kind: "recovery"
+  /** For a restore: when its backup was made. */
+  readonly BackupAt?: string
+}
+
+export type HistoryEvent =
+  | DeployEvent
+  | ServiceEvent
+  | TaskEvent
+  | NodeEvent
+  | ElectionEvent
+  | RebalanceEvent
+  | BackupEvent
+  | RecoveryEvent
 
 /** An event in the table "history". IDs count up from "1", and `CreatedAt` is the event's time. */
 export interface HistoryRecord extends Meta {

@@ -117,8 +117,11 @@ export interface Task extends Meta {
    * the Engine API).
    */
   readonly DrainDeadline?: number
-  /** Set while the task's host shuts down, so that new connections go to the service's other tasks. */
-  readonly Withdrawn?: true
+  /**
+   * True while the task's host shuts down, so that new connections go to the service's other tasks. "silent" while its
+   * node is awaited after a recovery. It then gets none at all, because the managers may have forgotten its replacement.
+   */
+  readonly Withdrawn?: true | "silent"
   /**
    * Set if the task kept its traffic when its node went down, with the service's spec version at that time. See
    * `servesOnDownNode`. The name is stored, and has nothing to do with a problem's last resort.

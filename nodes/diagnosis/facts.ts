@@ -45,6 +45,7 @@ export function isOutOfAction({ reader, hosts }: ClusterFacts, nodeId: string): 
   const node = reader.get("nodes", nodeId)
   const fault = hosts?.get(nodeId)
   if (node === undefined || isNodeDown(node) || isStopped(node.Status) || node.Status.RefusedRelease) return true
+  if (node.Status.IsAwaited) return true
   return fault !== undefined && fault !== "disk full"
 }
 

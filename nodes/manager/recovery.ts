@@ -1,5 +1,6 @@
 import { limits } from "../../core/limits.ts"
 import { type Node, unknownDescription } from "../../core/model/node.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { MemberId } from "../../raft/index.ts"
@@ -39,10 +40,32 @@ export const isBeforeRecovery = (reader: Reader, recoveredAt: number | undefined
 export function continueAlone(tx: Transaction, nodeId: string, RaftID: MemberId): void {
   unconfirmHomes(tx, tx.find("nodes", "group", "member").length)
   retireManagers(tx, nodeId)
+  awaitNodes(tx, nodeId)
   pauseSchedules(tx)
   const node = tx.get("nodes", nodeId)
   if (node) tx.update("nodes", { ...node, Role: "manager", RaftID, Spec: { ...node.Spec, Role: "manager" } })
 }
+
+/**
+ * Gives the other nodes `returnWait_ms` to reconnect. Their daemons may have been stopped for the recovery, while their
+ * containers run on.
+ */
+export function awaitNodes(tx: Transaction, survivorId: string): void {
+  if (!policyOf(tx).judgesSilenceByCause) return
+  for (const node of [...tx.all("nodes")]) {
+    const { State, Addr, RefusedRelease } = node.Status
+    if (node.ID === survivorId || State === "down" || RefusedRelease) continue
+    const Message = "the managers were recovered, and wait for the node to reconnect"
+    tx.update("nodes", {
+      ...node,
+      Status: { State: "unknown", Message, ...(Addr && { Addr }), IsUnseen: true, IsAwaited: true },
+    })
+  }
+}
+
+/** Whether a node that has not reconnected since a recovery still keeps its tasks. */
+export const awaitsNodes = (reader: Reader | undefined): boolean =>
+  [...(reader?.all("nodes") ?? [])].some(({ Status }) => Status.IsAwaited)
 
 /** Whether a node that has a certificate of this cluster, but is not in the store, may have been lost in a recovery. */
 export function mayBeForgotten(reader: Reader, nodeId: string): boolean {

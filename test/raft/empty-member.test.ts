@@ -139,6 +139,10 @@ describe("chaos with wiped disks", () => {
     expect(plans.some((plan) => play(without(plan)).failure?.what.includes("without entry"))).toBe(true)
   })
 
+  it("causes no storm of appends if an acknowledgement from before the loss arrives late", () => {
+    expect(play(withWipes(drawBasicPlan(2334), new Random(2334))).failure).toBeUndefined()
+  })
+
   it("finds nothing with it", () => {
     expect(plans.map((plan) => ({ seed: plan.seed, ...play(plan).failure })).filter(({ what }) => what)).toEqual([])
   })

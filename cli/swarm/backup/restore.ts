@@ -1,4 +1,5 @@
 import { volumesIfKnown } from "../../../client/volumes.ts"
+import { returnWaitNotice } from "../../../core/model/node.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import type { Restored } from "../../../nodes/node/backup/restore.ts"
 import { text } from "../../args/flag.ts"
@@ -46,7 +47,8 @@ async function report(cli: Cli, restored: Restored): Promise<void> {
     lines.push("Run `drydock swarm leave --force` on each, and join it again.")
   } else if (OtherNodes > 0) {
     lines.push(
-      "The other nodes reconnect by themselves, as workers. One whose certificate has expired must join again.",
+      "Start the daemons that you have stopped. The other nodes reconnect by themselves, as workers. One whose certificate has expired must join again.",
+      ...returnWaitNotice.split("\n"),
     )
   }
   cli.out(`${lines.map(shownLine).join("\n")}\n\n`)

@@ -68,6 +68,7 @@ export interface ControlAnswers {
   explain: { readonly Tasks: ReadonlyArray<Explanation> }
   capacity: Capacity
   rebalance: Rebalanced
+  "backup.record": null
   plan: Plan
   why: Why
   history: History

@@ -99,6 +99,8 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   explain: (context, request) => explain(context, request.name),
   capacity: (context, request) => showCapacity(context, request.service),
   rebalance: (context, request) => rebalance(context, request.moves, request.dryRun),
+  // `HistoryRecorder` writes the event.
+  "backup.record": () => Result.succeed(null),
   plan: (context, request) => plan(context, request.requests, handleRequest),
   why: (context, request) => why({ reader: context.tx, now: context.now }, request.name),
   history: (context, request) => listHistory(context.tx, request),

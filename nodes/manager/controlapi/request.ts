@@ -126,6 +126,8 @@ export type ControlRequest =
   /** The nodes' resources and reservations; with `service`, how many more of its tasks would fit. */
   | { readonly op: "capacity"; readonly service: string | undefined }
   | ({ readonly op: "rebalance"; readonly moves: number; readonly dryRun: boolean } & Attributed)
+  /** Adds to the history that this manager has made a backup. */
+  | ({ readonly op: "backup.record"; readonly nodeId: string } & Attributed)
   /** What led to the present state of a service, a task or a node. */
   | { readonly op: "why"; readonly name: string }
   /** The last events of the cluster, or of a service. `since`: milliseconds since 1970. */

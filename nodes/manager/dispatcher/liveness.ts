@@ -1,5 +1,6 @@
 import { earliest, hours, type Instant, type Millis, seconds } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
+import { returnWait_ms } from "../../../core/model/node.ts"
 import type { Random } from "../../../core/random.ts"
 import { Timers } from "../../../core/timers.ts"
 
@@ -61,6 +62,8 @@ export class Liveness {
   #crowd = new Set<string>()
   /** Nodes whose daemons have announced their stop. */
   readonly #stopped = new Set<string>()
+  /** Silent nodes whose deadline was extended after a recovery. */
+  readonly #awaited = new Set<string>()
   readonly #orphaned = new Set<string>()
   /** No node is declared silent before this time. */
   #heldUntil: Instant = Number.NEGATIVE_INFINITY
@@ -90,7 +93,20 @@ export class Liveness {
   }
 
   isExpected(nodeId: string): boolean {
-    return this.#unheard.has(nodeId)
+    return this.#unheard.has(nodeId) && !this.#awaited.has(nodeId)
+  }
+
+  /** Extends a silent node's deadline to `returnWait_ms` after it was first expected. Returns false if it was extended before. */
+  awaitReturn(now: Instant, nodeId: string): boolean {
+    if (this.#awaited.has(nodeId)) return false
+    this.#awaited.add(nodeId)
+    this.#silence.set(nodeId, (this.#heardAt.get(nodeId) ?? now) + returnWait_ms)
+    return true
+  }
+
+  /** Ends the extension of a node's deadline, if it has one. */
+  stopAwaiting(now: Instant, nodeId: string): void {
+    if (this.#awaited.has(nodeId)) this.#silence.set(nodeId, now)
   }
 
   /** Notes that all expected nodes will register at once. If they exceed one cycle's limit, some have to queue. */
@@ -103,6 +119,7 @@ export class Liveness {
     if (this.#crowd.delete(nodeId)) this.#heldUntil = Math.max(this.#heldUntil, now + crowdPause_ms)
     this.#unheard.delete(nodeId)
     this.#stopped.delete(nodeId)
+    this.#awaited.delete(nodeId)
     this.heartbeat(now, nodeId)
   }
 
@@ -130,7 +147,7 @@ export class Liveness {
    * Moves a node's deadline to one heartbeat period from now, unless it is earlier or the node has announced its stop.
    */
   shorten(now: Instant, nodeId: string): void {
-    if (this.#stopped.has(nodeId) || !this.judgesByCause) return
+    if (this.#stopped.has(nodeId) || this.#awaited.has(nodeId) || !this.judgesByCause) return
     const due = this.#silence.at(nodeId)
     if (due === undefined) return
     this.#unlinked.add(nodeId)
@@ -198,6 +215,7 @@ export class Liveness {
     this.#unheard.delete(nodeId)
     this.#crowd.delete(nodeId)
     this.#stopped.delete(nodeId)
+    this.#awaited.delete(nodeId)
   }
 
   /** Forgets a node that was removed from the swarm. */

@@ -210,7 +210,7 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
   const { ID, ServiceID, NodeID, NetworksAttachments = [], Status } = task
   const isPlaced = NodeID !== undefined && isOnNode(Status.State)
   if (!isPlaced || NetworksAttachments.length === 0) return []
-  const isActive = isServing(task)
+  const isActive = isServing(task) && task.Withdrawn !== "silent"
   const name = taskName(store, task)
   const isOnHost = specOf(store, task)?.Networks?.some(({ Target }) => Target === "host") ?? false
   const own = specRecordOf(store, task)?.EndpointSpec

@@ -202,6 +202,14 @@ export function describeEvent(event: HistoryEvent, findDeploy: FindDeploy): Stat
       const after = event.Previous === undefined ? "" : ` after ${event.Previous}`
       return { What: `${event.Node} was elected leader${after} (term ${event.Term})`, Level: "info" }
     }
+    case "backup":
+      return { What: `${event.Node} made a backup`, ...(event.By && { By: event.By }), Level: "info" }
+    case "recovery": {
+      const how = event.BackupAt
+        ? `restored the backup of ${event.BackupAt.replace(/\.\d+Z$/, "Z")}`
+        : "forced a new cluster"
+      return { What: `${event.Node} ${how}, and became the only manager`, Level: "warning" }
+    }
     case "rebalance":
       return {
         What: `${event.Moves} ${event.Moves === 1 ? "task was" : "tasks were"} rebalanced`,

@@ -14,8 +14,9 @@ import { pauseSchedules } from "../../../scheduler/triggers/runs.ts"
 import { unconfirmHomes } from "../../../scheduler/volumes/recovery.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
+import { recordRestore } from "../../manager/history/recorder.ts"
 import { managersIn } from "../../manager/member-directory.ts"
-import { retireManagers } from "../../manager/recovery.ts"
+import { awaitNodes, retireManagers } from "../../manager/recovery.ts"
 import type { ManagerAddress } from "../../protocol/dispatcher.ts"
 import { type Addresses, addressesOf } from "../addresses.ts"
 import { wallTime } from "../certificate-validity.ts"
@@ -113,7 +114,10 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const raftId = retireManagers(tx)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
   unconfirmHomes(tx, members.length)
+  // At another address, no node would find this manager.
+  if (others.length < managers.length) awaitNodes(tx, nodeId)
   pauseSchedules(tx)
+  recordRestore(tx, { NodeID: nodeId, Node: hostName(host.hostname), BackupAt: header.CreatedAt })
 
   const index = store.index + 1
   store.apply(tx.changeSet(), index)

@@ -1,5 +1,7 @@
 import { seconds } from "../../../core/instant.ts"
+import { returnWait_ms } from "../../../core/model/node.ts"
 import { heartbeatPeriodOf } from "../../../nodes/manager/dispatcher/desired-node.ts"
+import { awaitsNodes } from "../../../nodes/manager/recovery.ts"
 import { undoFaults } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
@@ -44,6 +46,8 @@ export function checkFailover(cluster: Cluster, losses: ReadonlyArray<Loss>, run
   // A change of membership that was under way may have made a lost manager necessary. Raft has checks of its own.
   const canDecide = (): boolean => quorumProblem(world) === undefined
   if (!runUntil(canDecide, seconds(30))) return undefined
+  // After a recovery, a lost node rightly keeps its tasks for minutes.
+  if (awaitsNodes(world.bestStore())) runUntil(() => !awaitsNodes(world.bestStore()), returnWait_ms + seconds(30))
 
   const overdueIn = watchDetection(world, lost)
   let overdue: string | undefined

@@ -127,6 +127,7 @@ export const requests: Decisions<ControlRequest, "op"> = {
   why: named,
   history: { service: "text", since: "plain", limit: "plain" },
   rebalance: { ...attributed, moves: "plain", dryRun: "plain" },
+  "backup.record": { ...attributed, nodeId: "text" },
   plan: { requests: "text" },
   "swarm.info": {},
 }

@@ -65,6 +65,10 @@ describe("drydock swarm backup", () => {
     expect(statSync(inFolder("swarm.backup")).mode & 0o777).toBe(0o600)
   })
 
+  it("is recorded in the history", async () => {
+    expect((await drydock(0, "history")).text).toContain("machine0 made a backup")
+  })
+
   it("writes plain gzip, with a warning, only when asked to", async () => {
     expect((await drydock(0, "swarm backup --no-encrypt plain")).text).toContain("Warning: the file is not encrypted")
     expect(gunzipSync(readFileSync(inFolder("plain"))).toString()).toContain(btoa("correct horse"))
