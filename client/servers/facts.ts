@@ -1,4 +1,3 @@
-import { isIPv4 } from "node:net"
 import { CliError } from "../errors.ts"
 import { fieldOf, type Server } from "./server.ts"
 
@@ -7,7 +6,6 @@ export interface Facts {
   readonly system: string
   /** The architecture as Debian names it, such as amd64. */
   readonly architecture: string
-  readonly addresses: ReadonlyArray<string>
   readonly hasDocker: boolean
   /** Whether the docker command is installed. In Debian 13, it is not in the engine's package. */
   readonly hasDockerCommand: boolean
@@ -68,7 +66,6 @@ flock /run/drydock-machine.lock true
 ${readOptions}
 set +e
 echo "architecture=$(dpkg --print-architecture)"
-echo "addresses=$(hostname --all-ip-addresses)"
 echo "dockerd=$(command -v dockerd)"
 echo "docker=$(command -v docker)"
 echo "swarm=$(docker -H unix:///var/run/docker.sock info --format '{{.Swarm.LocalNodeState}}')"
@@ -98,7 +95,6 @@ export async function readFacts(server: Server): Promise<Facts> {
   return {
     system: field("system"),
     architecture: field("architecture"),
-    addresses: field("addresses").split(" ").filter(isIPv4),
     hasDocker: field("dockerd") !== "",
     hasDockerCommand: field("docker") !== "",
     isInDockerSwarm: field("swarm") ? field("swarm") !== "inactive" : field("swarmFile") !== "",

@@ -28,7 +28,6 @@ import {
   uploadPackage,
 } from "../../../client/servers/steps.ts"
 import { surveyServers } from "../../../client/servers/survey.ts"
-import { isPublic } from "../../../core/ip.ts"
 import type { Cli } from "../../cli.ts"
 import { passphraseIn } from "../../swarm/backup/passphrase.ts"
 import { type CheckedBackup, checkBackup } from "../../swarm/backup/send.ts"
@@ -154,8 +153,6 @@ async function setUpSteps(cli: Cli, situation: Situation, options: CreateOptions
   const role = await chooseRole(cli, name, nodes, options)
   const own = await planPeer(server, role, nodes, options)
   if (view) await checkPorts(cli, own, cluster, view)
-  const exposed = own.isTunnelled ? undefined : facts.addresses.find(isPublic)
-  if (exposed) cli.err(`VXLAN has no authentication: keep its UDP port (4789) closed at ${exposed}, or pass --tunnel\n`)
   const content = readPackage(cli, options.package, facts.architecture)
 
   const start = async (): Promise<void> => {

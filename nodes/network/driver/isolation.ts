@@ -4,17 +4,33 @@ import { nodeProbePort } from "./prober.ts"
 export const isolationTable = "inet drydock-isolation"
 
 /**
+ * Who may send to a host's VXLAN port, on which the kernel listens at every address: nobody but the tunnel, or only
+ * private addresses to private ones.
+ */
+export interface VxlanGuard {
+  readonly port: number
+  readonly admits: "tunnel" | "private"
+}
+
+const privateRanges = "{ 10.0.0.0/8, 100.64.0.0/10, 169.254.0.0/16, 172.16.0.0/12, 192.168.0.0/16 }"
+
+function guardRules({ port, admits }: VxlanGuard): ReadonlyArray<string> {
+  const fromOutside = `udp dport ${port} iifname != lo`
+  if (admits === "tunnel") return [`${fromOutside} drop`]
+  return ["saddr", "daddr"].map((field) => `${fromOutside} ip ${field} != ${privateRanges} drop`)
+}
+
+/**
  * The nftables rules that keep containers away from the host, which has an address on every bridge. `internal` are the
- * bridges of internal networks. `ingress` is that of the ingress network, which their tasks may be on too. `closedPort`
- * is the VXLAN port of a node that uses only the tunnel. The kernel listens on it at every address.
+ * bridges of internal networks. `ingress` is that of the ingress network, which their tasks may be on too.
  */
 export function isolationRules(
   internal: ReadonlyArray<string>,
   ingress: string | undefined,
-  closedPort?: number,
+  guard?: VxlanGuard,
 ): string {
   const bridges = [...internal, ...(ingress ? [ingress] : [])]
-  if (bridges.length === 0 && closedPort === undefined) return ""
+  if (bridges.length === 0 && guard === undefined) return ""
   return [
     `table ${isolationTable} {}`,
     `flush table ${isolationTable}`,
@@ -32,7 +48,7 @@ export function isolationRules(
     "}",
     "chain input {",
     "type filter hook input priority -10;",
-    ...(closedPort === undefined ? [] : [`udp dport ${closedPort} iifname != lo drop`]),
+    ...(guard ? guardRules(guard) : []),
     ...bridges.map((bridge) => `iifname ${bridge} jump isolated`),
     "}",
     // The engine isolates internal networks too, but published ports are let through before its rules.

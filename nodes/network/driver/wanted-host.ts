@@ -1,4 +1,4 @@
-import { withoutPrefix } from "../../../core/ip.ts"
+import { isPublic, withoutPrefix } from "../../../core/ip.ts"
 import type { Network } from "../../../core/model/network.ts"
 import type { KernelOptions } from "../host/kernel.ts"
 import type { HostState, WantedHost } from "../host/state.ts"
@@ -8,10 +8,10 @@ import { tunnelParts, tunnelTable } from "../tunnel/device.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
 import { cutOffRules, cutOffTable } from "./cut-off.ts"
-import { dataPathOf } from "./data-path.ts"
+import { dataPathOf, directPeers, localAddressOf, type Nat } from "./data-path.ts"
 import { flowsTable } from "./flow-mover.ts"
 import { type IngressNetwork, ingressBridge, ingressDevice, ingressSettings } from "./ingress-network.ts"
-import { isolationRules, isolationTable } from "./isolation.ts"
+import { isolationRules, isolationTable, type VxlanGuard } from "./isolation.ts"
 import { bridgeName, deviceName, leftovers, overlayDevices } from "./overlay.ts"
 import { forwardsByPathMtu } from "./packet-sizes.ts"
 import { rangesTable } from "./port-ranges.ts"
@@ -137,6 +137,22 @@ function standbyRoutingOn(id: string, { view, nodeId }: HostUses, have: HostStat
   )
 }
 
+/**
+ * The guard of this host's VXLAN port, which has no authentication. There is none if the node exchanges VXLAN at a
+ * public address, as with `--data-path vxlan`.
+ */
+export function vxlanGuardOf(view: NetworkView, nodeId: string, nat?: Nat): VxlanGuard | undefined {
+  const records = view.networks.flatMap((id) => ownPeer(view, nodeId, id) ?? [])
+  const [first] = records
+  if (first === undefined) return undefined
+  const port = first.dataPathPort ?? vxlanPort
+  if (records.some(({ isTunnelled }) => isTunnelled)) return { port, admits: "tunnel" }
+
+  const peers = records.flatMap((own) => directPeers(view.network(own.networkId), own, view.peers(own.networkId)))
+  const addresses = new Set([localAddressOf(first, nat), ...[first, ...peers].map(({ dataPathAddr }) => dataPathAddr)])
+  return [...addresses].some(isPublic) ? undefined : { port, admits: "private" }
+}
+
 /** Adds what keeps the overlays out of the host's own networks and servers. */
 function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState): WantedHost {
   const overlays = localOverlays(uses, have)
@@ -146,12 +162,11 @@ function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState)
   // Until the published ports are known, the ingress network stays as it is.
   const ingress = wanted.devices.get(ingressBridge) ?? have.devices.get(ingressBridge) ?? "gone"
   const ofIngress = (all: ReadonlySet<string>) => [...all].filter((rule) => rule.endsWith(` ${ingressMark}`))
-  const own = uses.view.networks.map((id) => ownPeer(uses.view, uses.nodeId, id)).find((peer) => peer?.isTunnelled)
   const hasVxlan = [ingressDevice, ...uses.view.networks.map(deviceName)].some(
     (name) => (wanted.devices.get(name) ?? have.devices.get(name) ?? "gone") !== "gone",
   )
-  const closedPort = own && hasVxlan ? (own.dataPathPort ?? vxlanPort) : undefined
-  const isolation = isolationRules(internal.sort(), ingress === "gone" ? undefined : ingressBridge, closedPort)
+  const guard = hasVxlan ? vxlanGuardOf(uses.view, uses.nodeId, uses.underlay.nat) : undefined
+  const isolation = isolationRules(internal.sort(), ingress === "gone" ? undefined : ingressBridge, guard)
   // The host's own packets to a published port still name the interface that they had before their translation.
   const matchOf = (id: string): string =>
     uses.view.network(id)?.Spec.Ingress ? `meta mark ${ingressMark}` : `oifname ${bridgeName(id)}`
