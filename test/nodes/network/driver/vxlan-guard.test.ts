@@ -21,7 +21,11 @@ const peer = (nodeId: string, dataPathAddr: string, isTunnelled = false): Peer =
 
 it.each<[string, ReadonlyArray<Peer>, string | undefined]>([
   ["only private addresses in a private cluster", [peer("own", "10.1.0.1"), peer("b", "100.64.0.2")], "private"],
-  ["only private addresses if the public nodes use the tunnel", [peer("own", "10.1.0.1"), peer("b", "192.0.2.2", true)], "private"],
+  [
+    "only private addresses if the public nodes use the tunnel",
+    [peer("own", "10.1.0.1"), peer("b", "192.0.2.2", true)],
+    "private",
+  ],
   ["only the tunnel on a node that uses it", [peer("own", "192.0.2.1", true), peer("b", "10.1.0.2")], "tunnel"],
   ["all if a public node sends VXLAN to it", [peer("own", "10.1.0.1"), peer("b", "192.0.2.2")], undefined],
   ["all on a public node that has chosen VXLAN", [peer("own", "192.0.2.1"), peer("b", "10.1.0.2")], undefined],
