@@ -9,22 +9,9 @@
 
 import type { Message, PreVote, Recover, RecoverReply, Vote } from "./message.ts"
 import { Progress } from "./progress.ts"
-import type { State } from "./state.ts"
+import type { Recovering, State } from "./state.ts"
 import type { PersistentState } from "./storage/log-storage.ts"
-import type { Index, MemberId, Term } from "./types.ts"
-
-/** What a recovering member has learned since its process started. */
-export interface Recovering {
-  /** The number in this process's requests, which tells their replies from those to an earlier process. */
-  readonly request: number
-  requestedAt: number
-  /** Whether any member is known to have entries, so that the first election is over. */
-  hasSeenEntries: boolean
-  /** The candidates that got this process's pre-vote. A vote request of another may date from before the loss. */
-  readonly preVoted: Set<MemberId>
-  /** The confirmed leader, and the index that must be committed here. It holds only for its term. */
-  goal: { readonly leader: MemberId; readonly term: Term; readonly index: Index } | undefined
-}
+import type { Index, MemberId } from "./types.ts"
 
 /** Whether nothing was ever saved. Every first save has a term. */
 export const isEmpty = ({ hardState }: PersistentState): boolean => hardState.term === 0
