@@ -183,6 +183,8 @@ describe("swarm backup", () => {
     const other = new Checkout({ seed: "other", workers: 0 })
     await other.run("swarm", "leave", "--force")
     expect(await other.run("swarm", "restore", backup)).toMatchObject({ code: 0 })
+    for (const { ID, Spec } of other.cluster.nodes())
+      if (Spec.Role === "worker") expect(await other.run("node", "rm", ID)).toMatchObject({ code: 0 })
     other.cluster.run(90_000)
     expect(other.shell("web", "cat /site/page")).toBe("two")
     expect(await other.run("stack", "rollback", "shop")).toMatchObject({ code: 0 })
