@@ -209,6 +209,15 @@ describe("swarm backup", () => {
     await expectBothReleases(join(shop.folder, "file"))
   })
 
+  it("is restored with a notice of how long the other nodes have to return", async () => {
+    const shop = await twoReleases(3)
+    await shop.run("swarm", "backup", "--no-encrypt", "file")
+    const other = new Checkout({ seed: "other", workers: 0 })
+    await other.run("swarm", "leave", "--force")
+    const { text } = await other.run("swarm", "restore", join(shop.folder, "file"))
+    expect(text).toContain("The other nodes have 5 minutes to reconnect")
+  })
+
   it("names the images that no manager has, and saves the rest", async () => {
     const shop = await twoReleases(1)
     shop.cluster.world.host("manager1")?.chunks.clear()
