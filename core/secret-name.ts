@@ -1,5 +1,5 @@
 const secretName =
-  /pass(wd|word|wort|phrase|code)|passe?$|pwd$|(^|[-_.])p(w|in)\d*$|kennwort|contrase|secret|token|credential|api[-_.]?keys?|(^|[-_.])keys?$|[-_.]pat$|(auth|access|private|signing|encryption|license|account|master|unlock|ssh)[-_.]?keys?|cookie|bearer|authorization|[-_.]auth$|masterauth$|basic[-_.]?auth|jwt|salt$|signature|connection[-_.]?string|dsn$/i
+  /pass(wd|word|wort|phrase|code)|passe?$|pwd$|_(pass|pwd)_|(^|[-_.])p(w|in)\d*$|kennwort|contrase|secret|token|credential|api[-_.]?keys?|(^|[-_.])keys?$|[-_.]pat$|(auth|access|private|signing|encryption|license|account|master|unlock|ssh)[-_.]?keys?|cookie|bearer|authorization|[-_.]auth$|auth[-_.]config$|masterauth$|basic[-_.]?auth|jwt|salt$|signature|connection[-_.]?string|dsn$/i
 
 /**
  * Whether a value with this name is secret, whatever it looks like. `DB_PASSWORD_FILE` is not: it only says where the

@@ -22,8 +22,15 @@ const urlInSetting = /(?<![a-z\d+.-])([a-z\d+.-]{0,40}):\/\/((?:(?!:\/\/).){1,50
 /** Matches the password in Go's `user:password@tcp(host)/db`. */
 const goInLog = /(?<=\w:)(?!\/\/)(?:(?!:\/\/|":)\S){1,500}(?=@(?:tcp[46]?|unix)\()/g
 
-/** Matches Go's form with its optional parts left out, and Oracle's `jdbc:oracle:thin:user/password@host`. */
-const dataSourceNames = [/^[^:]*:(?!\/\/)(.+)@\w*(?:\([^()]*\))?\//d, /^jdbc:oracle:\w+:[^/@]+\/(.+)@/d]
+/**
+ * Matches Go's form with its optional parts left out, Oracle's `jdbc:oracle:thin:user/password@host`, and a proxy's
+ * `user:password@host:port`.
+ */
+const dataSourceNames = [
+  /^[^:]*:(?!\/\/)(.+)@\w*(?:\([^()]*\))?\//d,
+  /^jdbc:oracle:\w+:[^/@]+\/(.+)@/d,
+  /^[\w.-]+:(?!\/\/)(\S{1,500})@[\w.-]{1,253}:\d{2,5}\/?$/d,
+]
 
 /** Matches the schemes in which a user without a password is usually a token. */
 const takesToken = /(^|\+)(https?|wss?|nats|rediss?)$/i

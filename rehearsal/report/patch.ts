@@ -3,6 +3,7 @@ import { isMap, isScalar, type YAMLMap } from "yaml"
 import { shellWord } from "../../core/shell-word.ts"
 import { parseYaml } from "../stack/locate.ts"
 import { listed } from "../words.ts"
+import { withoutPasswords } from "./file-passwords.ts"
 
 /** The services and the other top-level keys of a file, each with its first line. */
 function ownersIn(text: string): ReadonlyArray<{ readonly name: string; readonly line: number }> {
@@ -15,8 +16,10 @@ function ownersIn(text: string): ReadonlyArray<{ readonly name: string; readonly
 }
 
 function hunksOf(before: string, after: string) {
-  const { hunks } = structuredPatch("", "", before, after, undefined, undefined, { context: 1 })
-  const owners = hunks.length > 0 ? ownersIn(after) : []
+  if (before === after) return []
+  const [from, to] = [withoutPasswords(before), withoutPasswords(after)]
+  const { hunks } = structuredPatch("", "", from, to, undefined, undefined, { context: 1 })
+  const owners = ownersIn(after)
   return hunks.map(({ oldStart, newStart, lines }) => {
     const added = lines
       .filter((line) => /^[ +]/.test(line))
@@ -29,7 +32,7 @@ function hunksOf(before: string, after: string) {
   })
 }
 
-/** The changes to a file, each under its service and line. Empty if there are none. */
+/** The changes to a file, each under its service and line, and without its passwords. Empty if there are none. */
 export const patchLines = (before: string, after: string): ReadonlyArray<string> =>
   hunksOf(before, after).flatMap(({ place, lines }) => [`@@ ${place} @@`, ...lines])
 
