@@ -1,7 +1,7 @@
 import { createPrivateKey, sign, verify, X509Certificate } from "node:crypto"
 import * as Result from "effect/Result"
 import type { Identity } from "../../node/identity.ts"
-import { splitCertificates } from "../../transport/ca/root-ca.ts"
+import { rootName, splitCertificates } from "../../transport/ca/root-ca.ts"
 import type { Credentials } from "../../transport/credentials.ts"
 import { credentialsOf } from "./credentials.ts"
 
@@ -16,6 +16,10 @@ export function credentialDamage(identity: Identity): string | undefined {
   )
 }
 
+/** Whether a swarm's root is a CA of the user's that another has signed, so that its signature cannot be checked here. */
+const isIntermediate = ({ subject, issuer }: X509Certificate): boolean =>
+  subject !== issuer && subject !== rootName && issuer !== rootName
+
 /** Throws if a key or certificate cannot be parsed. */
 function mismatchIn({ certificate, key, trust }: Credentials): string | undefined {
   const parse = (text: string) => splitCertificates(text).map((pem) => new X509Certificate(pem))
@@ -29,6 +33,7 @@ function mismatchIn({ certificate, key, trust }: Credentials): string | undefine
   const roots = parse(trust)
   const issuers = [...roots, ...parse(certificate).slice(1)]
   const isSigned = (one: X509Certificate): boolean => issuers.some(({ publicKey }) => one.verify(publicKey))
-  if (roots.length === 0 || !roots.every(isSigned)) return "a root certificate has a wrong signature"
+  if (roots.length === 0 || !roots.every((root) => isIntermediate(root) || isSigned(root)))
+    return "a root certificate has a wrong signature"
   return isSigned(own) ? undefined : "its certificate has a wrong signature"
 }

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { hours, type Instant, type Millis } from "../../../core/instant.ts"
 import type { Role } from "../../../core/model/node.ts"
 import { authorityName, memberName, unitOf } from "./identity.ts"
-import { type RootCA, type RootKeys, splitCertificates, toPem } from "./root-ca.ts"
+import { type RootCA, type RootKeys, rootName, splitCertificates, toPem } from "./root-ca.ts"
 import { algorithm, CertificateError, exportKey, firstCertificate, importKey, newKeyPair, x509 } from "./x509.ts"
 
 export interface IssueOptions {
@@ -90,9 +90,6 @@ export function signedBy(CACert: string, certificate: string): string {
 const isP256 = (key: Algorithm): boolean =>
   key.name === algorithm.name && "namedCurve" in key && key.namedCurve === algorithm.namedCurve
 type Algorithm = { readonly name: string }
-
-/** The subject of the root certificates that Drydock creates, as in Swarm. */
-const rootName = "CN=swarm-ca"
 
 /** How long a new root certificate is valid: 20 years, as swarmkit's RootCAExpiration. */
 const rootExpiry_ms = hours(24 * 365 * 20)

@@ -21,6 +21,9 @@ export interface RootCA extends RootKeys {
 /** A certificate as PEM, with a final newline as in Go: the digest in join tokens includes it. */
 export const toPem = (certificate: { toString(format: "pem"): string }): string => `${certificate.toString("pem")}\n`
 
+/** The subject of the root certificates that Drydock creates, as in Swarm. */
+export const rootName = "CN=swarm-ca"
+
 const block = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
 /** All certificates in a text, each as PEM. */

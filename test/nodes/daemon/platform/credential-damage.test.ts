@@ -1,7 +1,10 @@
+import { webcrypto } from "node:crypto"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { credentialsOf, encodeCredentials } from "../../../../nodes/daemon/platform/credentials.ts"
+import { toPem } from "../../../../nodes/transport/ca/root-ca.ts"
+import { x509 } from "../../../../nodes/transport/ca/x509.ts"
 import { identityIn, unpacked } from "../../../releases/stored-cluster.ts"
 
 it.each(["key", "certificate", "trust"] as const)(
@@ -23,3 +26,24 @@ it.each(["key", "certificate", "trust"] as const)(
     }
   },
 )
+
+it("a node opens if it also trusts a CA that is not self-signed", async () => {
+  const folder = join(await unpacked("0.13.0", "cut"), "gone")
+  const path = join(folder, "node.json")
+  const file = JSON.parse(readFileSync(path, "utf8"))
+  const credentials = credentialsOf(identityIn(folder)) ?? expect.unreachable()
+  const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" }
+  const newKeys = () => webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"])
+  const intermediate = await x509.X509CertificateGenerator.create({
+    subject: "CN=department",
+    issuer: "CN=company",
+    publicKey: (await newKeys()).publicKey,
+    signingKey: (await newKeys()).privateKey,
+    signingAlgorithm: algorithm,
+  })
+
+  const trust = credentials.trust + toPem(intermediate)
+  file.identity.certificate.material = encodeCredentials({ ...credentials, trust })
+  writeFileSync(path, JSON.stringify(file))
+  expect(credentialsOf(identityIn(folder))?.trust).toBe(trust)
+})
