@@ -13,6 +13,7 @@ runBuilt("npm run chaos -- [SUITE] [OPTIONS]", hasSuite ? args : ["raft", ...arg
   sizes: { file: "sim/chaos/main.js", about: "the largest inputs, on slow links", args: ["--sizes"] },
   serving: { file: "sim/chaos/main.js", about: "requests while a daemon or an engine is away", args: ["--serving"] },
   writers: { file: "sim/chaos/main.js", about: "second servers on a database's files", args: ["--writers"] },
+  stacks: { file: "sim/chaos/main.js", about: "the data of a stack without labels", args: ["--stacks"] },
   live: { file: "bench/live/chaos.js", about: "real daemons" },
   drains: { file: "bench/live/drains.js", about: "drains of real hosts under Postgres and a web service" },
   redeploy: { file: "bench/live/redeploy.js", about: "repeated deployments on real engines, under load" },

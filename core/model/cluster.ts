@@ -128,7 +128,15 @@ export interface Cluster extends Meta {
   readonly StoreFormat?: number
   /** Set in a simulation that behaves like Docker's swarm. See core/store/policy.ts. */
   readonly Imitates?: "swarm"
-  /** The policy for volumes whose services have no label, "per-node" by default (not shown by the Engine API). */
+  /**
+   * Set once all managers have run 0.14.0 or later. Until then, data is kept as a leader of 0.13.0 would keep it (not
+   * shown by the Engine API).
+   */
+  readonly HasSafeDefaults?: true
+  /**
+   * The policy for volumes whose services have no label. Without it, a volume with one owner follows that owner (not
+   * shown by the Engine API).
+   */
   readonly VolumePolicy?: VolumePolicy
   /** The projects that run in place. An entry outlasts its stack (not shown by the Engine API). */
   readonly Checkouts?: ReadonlyArray<{ readonly Stack: string; readonly Checkout: Checkout }>

@@ -186,6 +186,13 @@ export const differences = {
     swarm: "starts beside it, even with `stop-first`",
     isSimulated: true,
   },
+  waitsForGracePeriod: {
+    area: "Deploys and updates",
+    when: "a replica needs over a minute to stop",
+    drydock: "its replacement waits for the `stop_grace_period`",
+    swarm: "its replacement starts after a minute, even with `stop-first`",
+    isSimulated: true,
+  },
   dropsUnstartedTasks: {
     area: "Deploys and updates",
     when: "a task is replaced before it has started",
@@ -262,6 +269,13 @@ export const differences = {
     when: "a task's local volume",
     drydock: "attracts the next task, and [can move with it](volumes.md#keep-a-service-with-its-data)",
     swarm: "is ignored, and stays behind",
+    isSimulated: true,
+  },
+  guardsStackData: {
+    area: "Scheduling",
+    when: "a volume has one owner, or a service is a known database",
+    drydock: "the task [stays with its data](volumes.md#keep-a-service-with-its-data), and gets no second server",
+    swarm: "the task may start on an empty volume, or beside another server",
     isSimulated: true,
   },
   waitsForOldWriter: {

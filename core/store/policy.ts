@@ -16,8 +16,12 @@ export const policies: Readonly<Record<Orchestrator, Policy>> = {
   swarm: policyFor("swarm"),
 }
 
+/** The policy of a cluster in which a manager still runs the previous release, and of that release's recordings. */
+export const previousPolicy: Policy = { ...policies.drydock, guardsStackData: false, waitsForGracePeriod: false }
+
 /** The policy of the cluster in this store. Code without a store gets the same from the node's `Platform`. */
 export function policyOf(reader: Reader): Policy {
-  for (const cluster of reader.all("clusters")) return policies[cluster.Imitates ?? "drydock"]
+  for (const { Imitates, HasSafeDefaults } of reader.all("clusters"))
+    return Imitates ? policies[Imitates] : HasSafeDefaults ? policies.drydock : previousPolicy
   return policies.drydock
 }

@@ -1,6 +1,7 @@
 import type { ClusterSpec } from "../../core/model/cluster.ts"
 import type { Availability, Role } from "../../core/model/node.ts"
 import type { JoinTokens, RootCa } from "../../core/model/root-ca.ts"
+import { type Policy, previousPolicy } from "../../core/store/policy.ts"
 import type { MemberId } from "../../raft/index.ts"
 
 /** The contents of a new swarm. */
@@ -16,6 +17,8 @@ export interface BootstrapOptions {
   readonly dataPathPort: number
   /** Makes the swarm behave like Docker's. Only simulations set this. */
   readonly imitates?: "swarm"
+  /** Makes the swarm begin as one of the previous release. Only replays of that release's recordings set this. */
+  readonly isPreviousRelease?: true
   /** The swarm's first nodes. After `swarm init`, that is one manager. */
   readonly nodes: ReadonlyArray<InitialMember>
 }
@@ -34,3 +37,9 @@ export interface InitialMember {
 /** The first voters of the consensus group; none for a manager that joins one. */
 export const initialMembersOf = (founding: BootstrapOptions | undefined): ReadonlyArray<MemberId> =>
   (founding?.nodes ?? []).flatMap(({ raftId }) => (raftId === undefined ? [] : [raftId]))
+
+/** The options that give a new swarm the policy of its first node. */
+export function foundedWith(policy: Policy | undefined): Pick<BootstrapOptions, "imitates" | "isPreviousRelease"> {
+  if (policy?.orchestrator === "swarm") return { imitates: "swarm" }
+  return policy === previousPolicy ? { isPreviousRelease: true } : {}
+}

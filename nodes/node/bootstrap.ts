@@ -1,6 +1,6 @@
 import { newId } from "../../core/id.ts"
 import type { ClusterSpec } from "../../core/model/cluster.ts"
-import type { BootstrapOptions } from "../manager/initial-members.ts"
+import { type BootstrapOptions, foundedWith } from "../manager/initial-members.ts"
 import type { RootKeys } from "../transport/ca/root-ca.ts"
 import type { Addresses } from "./addresses.ts"
 import type { Identity } from "./identity.ts"
@@ -34,7 +34,7 @@ export function bootstrapSwarm(
       tokens,
       ...addressing,
       ...(isLocked && { unlockKey }),
-      ...(policy?.orchestrator === "swarm" && { imitates: "swarm" }),
+      ...foundedWith(policy),
       nodes: [
         {
           nodeId,

@@ -1,10 +1,10 @@
 import { newId } from "../../core/id.ts"
 import type { Instant } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
-import type { Orchestrator } from "../../core/model/differences.ts"
 import type { Role } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
-import type { BootstrapOptions } from "../../nodes/manager/initial-members.ts"
+import type { Policy } from "../../core/store/policy.ts"
+import { type BootstrapOptions, foundedWith } from "../../nodes/manager/initial-members.ts"
 import type { Identity } from "../../nodes/node/identity.ts"
 import { testCertificate, testRoot, testTokens } from "./test-ca.ts"
 
@@ -23,7 +23,7 @@ export function initialIdentities(
   nodes: ReadonlyArray<Founder>,
   random: Random,
   now: Instant,
-  orchestrator: Orchestrator,
+  policy: Policy,
 ): ReadonlyMap<string, Identity> {
   const root = testRoot(random, now)
   const members = nodes.map((node, i) => ({
@@ -39,7 +39,7 @@ export function initialIdentities(
     defaultAddrPool: [],
     subnetSize: 24,
     dataPathPort: 4789,
-    ...(orchestrator === "swarm" && { imitates: "swarm" }),
+    ...foundedWith(policy),
     nodes: members,
   }
   const managers = members.flatMap(({ nodeId, managerAddr }) => (managerAddr ? [{ nodeId, addr: managerAddr }] : []))

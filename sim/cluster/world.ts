@@ -3,7 +3,7 @@ import { hours, type Instant } from "../../core/instant.ts"
 import type { Orchestrator } from "../../core/model/differences.ts"
 import type { Role } from "../../core/model/node.ts"
 import { Random } from "../../core/random.ts"
-import { type Policy, policies } from "../../core/store/policy.ts"
+import { type Policy, policies, previousPolicy } from "../../core/store/policy.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
@@ -52,6 +52,8 @@ export interface WorldOptions {
   readonly observeRaft?: HostEnvironment["observeRaft"]
   /** What to simulate: "drydock", the default, or "swarm" for Docker's. */
   readonly orchestrator?: Orchestrator | undefined
+  /** For replays: the release whose defaults the nodes have, so that its recordings keep their course. */
+  readonly defaultsOf?: "0.13.0" | undefined
   /** Whether tasks fail where real ones would. Default: only those of projects do, and others cause a warning. */
   readonly strict?: boolean | undefined
   /** How images behave that the engines do not know, or that should differ from their defaults. */
@@ -106,7 +108,8 @@ export class World {
     this.seed = String(options.seed)
     this.start = options.start ?? defaultStart
     this.#random = new Random(this.seed)
-    this.policy = options.orchestrator === "swarm" ? policies.swarm : policies.drydock
+    const own = options.defaultsOf === undefined ? policies.drydock : previousPolicy
+    this.policy = options.orchestrator === "swarm" ? policies.swarm : own
     this.#raft = {
       raftLimits: options.raftLimits,
       raftTiming: options.raftTiming ?? (this.policy.electsQuickly ? undefined : swarmTiming),
@@ -265,12 +268,7 @@ export class World {
     const made = plan.map((machine) => ({ ...machine, host: this.addHost(machine.name, sizes[machine.name] ?? size) }))
     const nodes = made.flatMap(({ role, nodeId, host }) => (role ? [{ role, nodeId, addr: host.addr }] : []))
     if (nodes.length === 0) return
-    const identities = initialIdentities(
-      nodes,
-      new Random(`${this.seed}/secrets`),
-      this.start,
-      this.policy.orchestrator,
-    )
+    const identities = initialIdentities(nodes, new Random(`${this.seed}/secrets`), this.start, this.policy)
     for (const { host, nodeId } of made) {
       const identity = identities.get(nodeId)
       if (identity) host.presetIdentity(identity)

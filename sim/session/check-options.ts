@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { atLeast } from "../../core/api-version.ts"
 import { timingFrom } from "../../raft/arguments.ts"
 import type { HostSizes } from "../cluster/world.ts"
 import { isEngineVersion } from "../docker/engine/description.ts"
@@ -13,9 +14,13 @@ export interface NodeLimits {
 /** The limits for a file that the user has chosen, which are beyond what a simulation can hold. */
 const fileLimits: NodeLimits = { managers: 1_000, workers: 100_000 }
 
-/** Checks the untrusted options of a session. Returns them, or the reason why they are invalid. */
+/**
+ * Checks the untrusted options of a session. Returns them, or the reason why they are invalid. `program` is the version
+ * that recorded the session, which the first releases left out of their links.
+ */
 export function optionsOf(
   json: Readonly<Record<string, unknown>>,
+  program: unknown,
   max = fileLimits,
 ): Result.Result<SessionOptions, string> {
   const { seed, managers, workers, start, sizes, nodes, images, orchestrator, raftLimits, raftTiming, strict } = json
@@ -31,7 +36,10 @@ export function optionsOf(
   if (raftLimits !== undefined && !areLimits(raftLimits)) return Result.fail("invalid limits")
   if (raftTiming !== undefined && !isTiming(raftTiming)) return Result.fail("invalid timeouts")
 
+  // A run of an earlier release keeps its defaults, also when it is continued and recorded again.
+  const isEarlier = json.defaultsOf === "0.13.0" || typeof program !== "string" || !atLeast(program, "0.14")
   const more = {
+    ...(isEarlier && { defaultsOf: "0.13.0" as const }),
     ...(typeof strict === "boolean" && { strict }),
     ...(raftTiming && { raftTiming }),
     ...(raftLimits && { raftLimits }),

@@ -26,7 +26,7 @@ const line_max = 10_000
 /** Checks an untrusted run before any of it is executed. Returns the run, or a text that says why it is invalid. */
 export function checkedRun(json: unknown): Run | string {
   if (!isRecord(json) || !isRecord(json.options) || !Array.isArray(json.entries)) return "it has no run"
-  const options = optionsOf(json.options, nodes_max)
+  const options = optionsOf(json.options, json.program, nodes_max)
   if (Result.isFailure(options)) return options.failure
   const { start } = options.success
   const { end, from, acts = [] } = json

@@ -127,7 +127,7 @@ function headerOf(line: string): Result.Result<Pick<Recording, "program" | "opti
     )
   }
   if (writer === undefined) return Result.fail("the recording's first line is incomplete")
-  return Result.map(optionsOf(options), (options) => ({ program: writer, options }))
+  return Result.map(optionsOf(options, writer), (options) => ({ program: writer, options }))
 }
 
 /**

@@ -81,6 +81,7 @@ export class World {
         SubnetSize: 24,
         DataPathPort: 4789,
         RootRotationInProgress: false,
+        HasSafeDefaults: true,
       })
       if (options.ingress === false) return
       tx.create("networks", { ID: "ingress", Spec: { Name: "ingress", Driver: "overlay", Ingress: true } })

@@ -1,0 +1,117 @@
+/*
+ * Judges a stack without labels by its containers and their files, and asks none of the product's rules.
+ *
+ * - rows: the database and the app start only on files that have every row which they have acknowledged.
+ * - one server: no agent starts a server beside another on the same files.
+ * - no needless wait: a task without data of its own is never held back.
+ * - all run: after the faults, each service has all its containers.
+ */
+
+import { type Instant, seconds } from "../../../core/instant.ts"
+import { replicasOf } from "../../../core/model/defaults.ts"
+import type { World } from "../../cluster/world.ts"
+import { OrchestrationViolation } from "../cluster/observation.ts"
+import { describeOn, filesOf, listRunning, type Running } from "../writers/containers.ts"
+import { servicesOf } from "../writers/operations.ts"
+import { dataTarget, serverImage } from "../writers/project.ts"
+import { type Layout, uploads, withoutData } from "./stack.ts"
+
+const isServer = ({ spec }: Running): boolean => spec.Image?.startsWith(serverImage) ?? false
+
+const taskIdOf = ({ container }: Running): string => container.Request.labels["com.docker.swarm.task.id"] ?? ""
+
+export class Referee {
+  readonly counts = { "rows written": 0, "starts on rows": 0 }
+  readonly #world: World
+  readonly #layout: Layout
+  readonly #started: Array<Running> = []
+  /** The containers that have been started. Only a user starts one again. */
+  readonly #known = new Set<string>()
+  /** The last acknowledged row of each file. */
+  readonly #rows = new Map<string, number>()
+  #dueAt: Instant = 0
+
+  constructor(world: World, layout: Layout) {
+    this.#world = world
+    this.#layout = layout
+    world.listen((host, { Action, Actor }) => {
+      const container = Action === "start" && !this.#known.has(Actor.ID) && host.engine.container(Actor.ID)
+      if (!container) return
+      this.#known.add(Actor.ID)
+      this.#started.push(describeOn(host, container))
+    })
+  }
+
+  /** Checks the rules, and throws the first violation. Call it after every event. */
+  check(): undefined {
+    const isDue = this.#world.now >= this.#dueAt
+    if (this.#started.length === 0 && !isDue) return
+    const running = listRunning(this.#world)
+    for (const started of this.#started.splice(0)) this.#checkStart(started, running)
+    if (!isDue) return
+
+    this.#dueAt = this.#world.now + seconds(2)
+    for (const writer of running) this.#writeRow(writer)
+    this.#checkWaits()
+  }
+
+  /** The first service that has another number of containers than of replicas, in words. */
+  shortfall(): string | undefined {
+    const running = listRunning(this.#world)
+    for (const { Spec } of servicesOf(this.#world)) {
+      const count = running.filter(({ service }) => service === Spec.Name).length
+      if (count !== replicasOf(Spec)) return `${Spec.Name} has ${count} containers for ${replicasOf(Spec)} replicas`
+    }
+    return undefined
+  }
+
+  fail(checker: string, what: string): never {
+    throw new OrchestrationViolation(checker, this.#world.now, what)
+  }
+
+  /** The file in which a container keeps its rows. Simulated hosts share no files, so a share has none. */
+  #fileOf({ service }: Running): string | undefined {
+    if (service === "shop_app") return `${uploads}/rows`
+    return service === "shop_db" && this.#layout.storage !== "share" ? `${dataTarget}/rows` : undefined
+  }
+
+  #checkStart(started: Running, running: ReadonlyArray<Running>): void {
+    const { host, container, spec, service } = started
+    const files = filesOf(spec, host)
+    const other = running.find(
+      (other) => other.container.Id !== container.Id && isServer(other) && filesOf(other.spec, other.host) === files,
+    )
+    if (isServer(started) && spec.Mounts?.length && other)
+      this.fail("one server", `${container.Name} has started on ${files} beside ${other.container.Name}`)
+
+    const path = this.#fileOf(started)
+    const wanted = this.#rows.get(path ?? "")
+    if (path === undefined || wanted === undefined) return
+    const disk = host.engine.files(container)
+    const found = disk.find(path) ? Number(disk.read(path)) : 0
+    if (found < wanted) this.fail("rows", `${service} has started on ${host.name} with ${found} of ${wanted} rows`)
+    this.counts["starts on rows"]++
+  }
+
+  /** Writes a row into a container that gets requests, which it does once the managers know that it runs. */
+  #writeRow(writer: Running): void {
+    const path = this.#fileOf(writer)
+    const task = this.#world.bestStore()?.get("tasks", taskIdOf(writer))
+    if (path === undefined || task?.Status.State !== "running") return
+    const row = (this.#rows.get(path) ?? 0) + 1
+    writer.host.engine.files(writer.container).write(path, String(row))
+    this.#rows.set(path, row)
+    this.counts["rows written"]++
+  }
+
+  #checkWaits(): void {
+    const store = this.#world.bestStore()
+    for (const spec of withoutData) {
+      const service = store?.find("services", "name", spec.Name)[0]
+      const held = store
+        ?.find("tasks", "service", service?.ID ?? "")
+        .find(({ WaitsFor, Status }) => WaitsFor ?? Status.Err?.startsWith("waiting for"))
+      if (held) this.fail("no needless wait", `${spec.Name} is held back: ${held.Status.Err ?? held.Status.Message}`)
+    }
+  }
+}

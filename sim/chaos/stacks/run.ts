@@ -1,0 +1,144 @@
+import { minutes, seconds } from "../../../core/instant.ts"
+import { Random } from "../../../core/random.ts"
+import { type Choice, nth } from "../../actions/cluster-row.ts"
+import { type Action, perform } from "../../actions/table.ts"
+import type { Cluster } from "../../cluster/cluster.ts"
+import type { World } from "../../cluster/world.ts"
+import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
+import type { RunUntil } from "../property/target.ts"
+import { listRunning, type Running } from "../writers/containers.ts"
+import { recover, servicesOf } from "../writers/operations.ts"
+import { Referee } from "./referee.ts"
+import { database, type Layout, stackOf, storages } from "./stack.ts"
+
+type Count = keyof Referee["counts"]
+
+/** Tests that a stack without labels keeps its data, and that nothing else waits. */
+export const stackSuite: ReleaseSuite<Count> = releaseSuite({
+  script: "chaos stacks",
+  draw: drawPlan,
+  counts: ["rows written", "starts on rows"],
+  prepare,
+})
+
+interface Scene {
+  readonly cluster: Cluster
+  readonly layout: Layout
+}
+
+type Aim = (choice: Choice, scene: Scene) => Action | ReadonlyArray<Action> | undefined
+
+const withData = ["shop_db", "shop_db", "shop_app", "shop_set"]
+
+/** A container with data, most often the database's. */
+const findContainer = ({ world, n, m }: Choice): Running | undefined =>
+  nth(
+    listRunning(world).filter(({ service }) => service === nth(withData, n)),
+    m,
+  )
+
+const atHost =
+  (...faults: ReadonlyArray<"crash" | "start" | "isolate" | "kill-daemon" | "engine-down" | "drain" | "pause">): Aim =>
+  (choice) =>
+    faults.map((fault) => ({ do: fault, host: findContainer(choice)?.host.name ?? choice.host }))
+
+/** `docker kill` of a container with data, or `docker restart` if it `startsAgain`. */
+const stopContainer =
+  (startsAgain: boolean): Aim =>
+  (choice, { cluster }) => {
+    const found = findContainer(choice)
+    if (!found?.host.hasEngine) return undefined
+    const [host, containerId] = [found.host.name, found.container.Id]
+    cluster.apply({ type: "engine", host, request: { op: "stop", containerId, grace_ms: 0 } })
+    if (startsAgain) cluster.apply({ type: "engine", host, request: { op: "start", containerId } })
+    return undefined
+  }
+
+/** Scales the database. Each replica has its own unnamed volume, and a host folder of each node. */
+const scale =
+  (replicas: number): Aim =>
+  (_, { layout: { storage } }) =>
+    replicas > 1 && (storage === "unnamed volume" || storage === "host folder")
+      ? undefined
+      : { do: "scale", service: "shop_db", replicas }
+
+const renamed = "shop_postgres"
+
+const removeRenamed = (world: World): ReadonlyArray<Action> =>
+  servicesOf(world).some(({ Spec }) => Spec.Name === renamed) ? [{ do: "remove-service", service: renamed }] : []
+
+const operations = {
+  "crash host": atHost("crash"),
+  "reboot host": atHost("crash", "start"),
+  "isolate host": atHost("isolate"),
+  "kill daemon": atHost("kill-daemon"),
+  "stop engine": atHost("engine-down"),
+  "drain host": atHost("drain"),
+  "pause host": atHost("pause"),
+  "kill container": stopContainer(false),
+  "restart container": stopContainer(true),
+  update: ({ n }) => ({ do: "force-update", service: nth(withData, n) ?? "" }),
+  "scale to 0": scale(0),
+  "scale to 1": scale(1),
+  "scale to 3": scale(3),
+  // Without --prune, the old service stays.
+  rename: (_, { layout }) => ({ do: "create-service", spec: database(layout, "postgres", ["-c", "fsync=on"]) }),
+  "remove renamed": ({ world }) => removeRenamed(world),
+  "hand over": () => ({ do: "transfer" }),
+  recover: ({ world }) => recover(world),
+} satisfies Record<string, Aim>
+
+function drawPlan(seed: number): ReleasePlan {
+  const random = new Random(`stacks ${seed}`)
+  const kinds = Object.keys(operations)
+  const drawRound = (): ReadonlyArray<string> => [
+    ...Array.from({ length: random.range(1, 3) }, () => random.pick(kinds) ?? ""),
+    "recover",
+  ]
+  const steps = Array.from({ length: random.range(2, 4) }, drawRound)
+    .flat()
+    .map((kind) => ({
+      act: { kind, n: random.int(1_000), m: random.int(1_000) },
+      run_ms: random.range(0, random.pick([seconds(2), seconds(40), seconds(90)]) ?? 0),
+    }))
+  return { seed, steps }
+}
+
+function prepare(seed: number): ReleaseRun<Count> {
+  const layout: Layout = { storage: nth(storages, seed) ?? "volume", order: seed % 2 ? "start-first" : "stop-first" }
+  let scene: Scene | undefined
+  let referee: Referee | undefined
+  const rows = Object.entries(operations).map(([kind, aim]: readonly [string, Aim]) => {
+    const pick = (choice: Choice) => scene && aim(choice, scene)
+    return [kind, { weight: 1, pick }] as const
+  })
+  return {
+    operations: Object.fromEntries(rows),
+    checkers: [],
+    checks: [{ name: "stacks", watch: () => ({ event: () => referee?.check() }) }],
+    setup(cluster) {
+      scene = { cluster, layout }
+      referee = new Referee(cluster.world, layout)
+      for (const spec of stackOf(layout)) cluster.createService(spec)
+      cluster.converge()
+    },
+    settle: (cluster, _, runUntil) => referee && settle(cluster, referee, runUntil),
+    count: () => referee?.counts ?? { "rows written": 0, "starts on rows": 0 },
+  }
+}
+
+/** Ends the faults, and leaves one database with one replica. Nobody has to choose a copy after that. */
+function settle(cluster: Cluster, referee: Referee, runUntil: RunUntil): undefined {
+  const { world } = cluster
+  const act = (actions: ReadonlyArray<Action>): void => {
+    for (const action of actions) perform(cluster, action)
+    runUntil(() => false, seconds(20))
+  }
+  act(recover(world))
+  act(world.hosts.map(({ name: host }) => ({ do: "activate", host })))
+  act([...removeRenamed(world), { do: "scale", service: "shop_db", replicas: 1 }])
+  runUntil(() => referee.shortfall() === undefined, minutes(3))
+
+  const shortfall = referee.shortfall()
+  if (shortfall !== undefined) referee.fail("all run", shortfall)
+}
