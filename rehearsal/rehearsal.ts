@@ -120,7 +120,8 @@ export class Rehearsal implements Stage {
       images: behaviours,
       strict: true,
       ...worldOf(nodes),
-      ...(as && { orchestrator: as }),
+      // The user's servers may run Docker's swarm, so a rehearsal does not count on Drydock to keep the data.
+      ...(as ? { orchestrator: as } : { unguarded: true as const }),
     }
     const write = (line: string) => this.#recorded.push(line) > 0
     this.#session = record === undefined ? undefined : new LiveSession({ ...world, program: record, record: write })

@@ -246,8 +246,9 @@ function dataLeftBehind(
   if (cluster.leader() === undefined) return undefined
   const container = Spec.TaskTemplate.ContainerSpec ?? {}
   // A task with protected volumes runs on another node only once they have moved there.
-  if (cluster.world.policy.knowsVolumes && boundClaims(Spec).length > 0 && boundData(container) === undefined)
-    return undefined
+  const { knowsVolumes, guardsStackData } = cluster.world.policy
+  const isBound = knowsVolumes && boundClaims(Spec, guardsStackData ? "follow" : "per-node").length > 0
+  if (isBound && boundData(container) === undefined) return undefined
   const volume =
     boundData(container) ?? writableMounts(container, "").find(({ kind, isData }) => kind === "local" && isData)?.source
   const homes = Object.keys(placed).filter((node) => placed[node]?.includes(descope(namespace, Spec.Name)))

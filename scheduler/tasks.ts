@@ -119,7 +119,7 @@ export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remov
 
 /** Ends the traffic that a task has kept on a node that is down. With `cutsOff`, its open connections end too. */
 export function endTrafficOnDownNode(tx: Transaction, { LastResort, ...task }: Task, cutsOff: boolean): void {
-  if (LastResort) tx.update("tasks", cutsOff ? { ...task, CutOff: true } : task)
+  if (LastResort || cutsOff) tx.update("tasks", cutsOff ? { ...task, CutOff: true } : task)
 }
 
 /** Whether new connections go to the task, not counting those that it gets as a last resort on a lost node. */

@@ -18,7 +18,7 @@ import { describePausedSchedules } from "../../core/model/job-advice.ts"
 import { createPathLabel, optionalPath } from "../../core/model/labels/project-labels.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
-import { anchorTarget, imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
+import { anchorTarget, imageVolume, isMeantToSpread, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { kindOf } from "../../core/model/service-kind.ts"
 import { descope, scope } from "../../core/model/stack.ts"
@@ -26,6 +26,7 @@ import { togetherLabel } from "../../core/model/together.ts"
 import { copyErrorLabel } from "../../core/model/volume.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import { pinningAnchors, pinningMounts } from "../../scheduler/data/awaited.ts"
+import { commonFoldersOf } from "../../scheduler/folders/local-folders.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
@@ -193,6 +194,16 @@ function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }:
     ),
     ...rowFor(
       "host",
+      where(
+        (spec) =>
+          commonFoldersOf(spec).length > 0 &&
+          pinningAnchors(spec, specs.services, volumes).length === 0 &&
+          constraintsOf(spec.TaskTemplate).every(({ key }) => !/^node\.(hostname|id)$/i.test(key)),
+      ),
+      `stays on one node with its folder, unless that is on network storage. For a folder on each node, set ${volumeLabel}=per-node`,
+    ),
+    ...rowFor(
+      "host",
       anchored(true),
       "stays on the node of its first run, with that folder. To choose the node, mount a volume of a service there",
     ),
@@ -200,15 +211,15 @@ function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }:
 }
 
 /**
- * Warns that replicas on different nodes do not share a host folder, as they do under compose. Each deploy repeats this
- * until the user chooses.
+ * Warns that replicas which need several nodes do not share a host folder, as they do under compose. Each deploy repeats
+ * this until the user chooses.
  */
 function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyArray<Row> {
   const { specs, namespace } = deployment
   return specs.services.flatMap((spec) =>
     usesOf(spec).flatMap(({ kind, volume = "", target }) => {
       const hasAnchor = kind === "host" && mountPointsOf(spec).includes(anchorTarget(volume))
-      if (!hasAnchor || runsOnOneNode(spec, deployment, plan)) return []
+      if (!hasAnchor || !isMeantToSpread(spec) || runsOnOneNode(spec, deployment, plan)) return []
 
       const fact = `its replicas spread over the nodes, and each node has its own ${volume}`
       const toShare = `To share the files, ${sharingAdvice(spec, volume, deployment)}`

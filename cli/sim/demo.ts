@@ -4,18 +4,14 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { hasPlainVolume } from "../../scheduler/volumes/claims.ts"
 
 /**
- * Changes the demo's database as the manual advises: protected, and on a worker if there is one. The example is an
- * ordinary Swarm stack with its database on any manager, and the demo invites a crash of the leader.
+ * Puts the demo's database on a worker, if there is one. The example has it on any manager, and the demo invites a crash
+ * of the leader, for which the database would wait.
  */
-export function withSafeData(specs: StackSpecs, workers: number): StackSpecs {
+export function withDatabaseOnWorker(specs: StackSpecs, workers: number): StackSpecs {
   const placement = workers > 0 && { Placement: { Constraints: ["node.role == worker"] } }
-  const protect = (spec: ServiceSpec): ServiceSpec => ({
-    ...spec,
-    Labels: { ...spec.Labels, [volumeLabel]: "follow" },
-    TaskTemplate: { ...spec.TaskTemplate, ...placement },
-  })
+  const place = (spec: ServiceSpec): ServiceSpec => ({ ...spec, TaskTemplate: { ...spec.TaskTemplate, ...placement } })
   return {
     ...specs,
-    services: specs.services.map((spec) => (hasPlainVolume(spec.TaskTemplate) ? protect(spec) : spec)),
+    services: specs.services.map((spec) => (hasPlainVolume(spec.TaskTemplate) ? place(spec) : spec)),
   }
 }

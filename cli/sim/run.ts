@@ -30,7 +30,7 @@ import { Servers } from "../../sim/interactive/servers.ts"
 import { isPreloading } from "../../sim/programs/runtimes/preloader.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import type { Cli } from "../cli.ts"
-import { withSafeData } from "./demo.ts"
+import { withDatabaseOnWorker } from "./demo.ts"
 import type { NodeSetup } from "./node-setup.ts"
 import type { OwnFile } from "./own-file.ts"
 import { completePlaceholderJobs, notePlaceholders } from "./placeholders.ts"
@@ -138,7 +138,9 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     const { namespace } = stack.specs
     const specs = orRefuse(namespace, () => convertFor(ask, stack.loaded, namespace))
     for (const note of specs.notes ?? []) cli.err(`Note: ${note}\n`)
-    explainingConstraints(stack.loaded, () => deploy(options.isDemo ? withSafeData(specs, workers) : specs, cli, ask))
+    explainingConstraints(stack.loaded, () =>
+      deploy(options.isDemo ? withDatabaseOnWorker(specs, workers) : specs, cli, ask),
+    )
   })
   yield* file ? Effect.catchDefect(preparing, (defect) => Effect.andThen(file.ifBroken, Effect.die(defect))) : preparing
 

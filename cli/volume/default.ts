@@ -8,11 +8,15 @@ export const command = define({
   flags: {},
   examples: [
     ["drydock volume default", "Show the policy of volumes whose services have no label drydock.volume"],
-    ["drydock volume default follow", "Move the data of such volumes when their node is drained"],
+    ["drydock volume default per-node", "Let such services fail over without their data, as in Docker's swarm"],
   ],
   async run(cli, { args: [policy] }) {
-    if (policy !== undefined)
+    if (policy !== undefined) {
       await needing("volumes", cli.engine.post("/drydock/volume-default", { query: { policy } }))
-    cli.out(`${policy ?? (await needing("volumes", api.listClusterVolumes(cli.engine))).Default}\n`)
+      return cli.out(`${policy}\n`)
+    }
+    const { Default, IsImplied } = await needing("volumes", api.listClusterVolumes(cli.engine))
+    cli.out(`${Default}\n`)
+    if (IsImplied) cli.err("No default is set, so this applies only to volumes with one owner.\n")
   },
 })

@@ -282,7 +282,7 @@ export const differences = {
     area: "Scheduling",
     when: "a task's predecessor still writes to its volume",
     drydock:
-      "the task waits, [also after `docker restart`](host-folders.md#restart-or-stop-a-container) if the volume is protected",
+      "the task waits, [also after `docker restart`](second-writers.md#restart-or-stop-a-container) if the volume is protected",
     swarm: "both run, unless an update waits for its first minute",
     isSimulated: true,
   },

@@ -133,7 +133,11 @@ function policyOf(spec: ServiceSpec, kind: MountKind, target: string): VolumePol
   if (modeOf(spec).startsWith("global")) return "per-node"
 
   // A service that has to run on several nodes cannot follow one copy of a path.
+  return labelled ?? (kind === "path" && isMeantToSpread(spec) ? "per-node" : "follow")
+}
+
+/** Whether a service's replicas need several nodes, because of `max_replicas_per_node` or a host port. */
+export function isMeantToSpread(spec: ServiceSpec): boolean {
   const hasHostPort = spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort)
-  const isSpread = (spec.TaskTemplate.Placement?.MaxReplicas || hasHostPort) && replicasOf(spec) > 1
-  return labelled ?? (kind === "path" && isSpread ? "per-node" : "follow")
+  return Boolean(spec.TaskTemplate.Placement?.MaxReplicas || hasHostPort) && replicasOf(spec) > 1
 }

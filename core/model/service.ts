@@ -135,6 +135,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly Hostnames?: Readonly<Record<string, string>>
   /** The homes of a project's replicas with host folders, by slot (not shown by the Engine API). */
   readonly FolderHomes?: Readonly<Record<string, FolderHome>>
+  /** For a stack's database: the directory on which several replicas ran when the cluster was upgraded to 0.14.0. */
+  readonly SideBySideOn?: string
   /** When a task was stopped during its first import (not shown by the Engine API). */
   readonly ImportCutAt?: string
   /** The service's newest login for each registry (never shown). No rollback changes these: see logins.ts. */

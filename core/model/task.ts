@@ -128,7 +128,7 @@ export interface Task extends Meta {
    */
   readonly LastResort?: { readonly ServiceVersion: number }
   /**
-   * Set if the task has lost the traffic that it kept as `LastResort`, because its data is written elsewhere now. See
+   * Set if the task may still run on a node that is down, although its data is written elsewhere now. See
    * `isCutOff`.
    */
   readonly CutOff?: true

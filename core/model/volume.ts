@@ -159,6 +159,8 @@ export interface HomeIdentity {
    * identity.
    */
   readonly Epoch: number
+  /** When the home's engine created the volume, in milliseconds. It stands in for a mark that the node cannot read. */
+  readonly CreatedAt?: number | undefined
   /** The highest revision that the home has reported. */
   readonly Revision?: number | undefined
   /**
@@ -202,6 +204,8 @@ export interface VolumeRecord extends Meta {
    * protection was given up.
    */
   readonly Policy?: VolumePolicy | undefined
+  /** Set if nobody had chosen the policy when the home was last settled. */
+  readonly WasImplied?: true | undefined
   readonly Identity?: HomeIdentity | undefined
   /** The highest generation that a copy is known to have. */
   readonly Generation?: number | undefined

@@ -1,4 +1,6 @@
+import type { Labels } from "../model/common.ts"
 import { differences, type Orchestrator, type SimulatedDifference } from "../model/differences.ts"
+import { isOfProject } from "../model/labels/project-labels.ts"
 import type { Reader } from "./reader.ts"
 
 /** For each simulated row of the table of differences, whether a cluster takes Drydock's side. Real ones always do. */
@@ -16,12 +18,19 @@ export const policies: Readonly<Record<Orchestrator, Policy>> = {
   swarm: policyFor("swarm"),
 }
 
-/** The policy of a cluster in which a manager still runs the previous release, and of that release's recordings. */
-export const previousPolicy: Policy = { ...policies.drydock, guardsStackData: false, waitsForGracePeriod: false }
+/**
+ * Drydock's policy, except that a stack's data is treated as in Docker's swarm. It holds while a manager runs 0.13.0, in
+ * recordings of releases up to that, and in a rehearsal that does not know its orchestrator.
+ */
+export const unguardedPolicy: Policy = { ...policies.drydock, guardsStackData: false, waitsForGracePeriod: false }
 
 /** The policy of the cluster in this store. Code without a store gets the same from the node's `Platform`. */
 export function policyOf(reader: Reader): Policy {
   for (const { Imitates, HasSafeDefaults } of reader.all("clusters"))
-    return Imitates ? policies[Imitates] : HasSafeDefaults ? policies.drydock : previousPolicy
+    return Imitates ? policies[Imitates] : HasSafeDefaults ? policies.drydock : unguardedPolicy
   return policies.drydock
 }
+
+/** Whether the rules for databases apply to a service with these labels. Under Drydock's policy they apply to all. */
+export const isGuarded = ({ guardsStackData }: Policy, labels: Labels | undefined): boolean =>
+  guardsStackData || isOfProject(labels)

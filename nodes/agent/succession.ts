@@ -8,7 +8,8 @@
  *    container runs too, it is killed: a database that shuts down writes to its files.
  * 3. An ended task also retires once its data moves to another node, or an import replaces it.
  *
- * Rules 1 and 2 also hold for a project's host folders, but only within a slot, because replicas may share a folder.
+ * Rules 1 and 2 also hold for a project's host folders and any database's directory, but only within a slot, because
+ * replicas may share a folder.
  * Any other revived container keeps running, as in Docker's swarm.
  */
 
@@ -32,7 +33,7 @@ export interface LocalTask {
   readonly containerId: string | undefined
   /** The volumes that its container can write to. */
   readonly written: ReadonlyArray<string>
-  /** The host folders with its data that its container can write to, if the task belongs to a project. */
+  /** The folders that only one container of its slot may write to. */
   readonly folders: ReadonlyArray<string>
   readonly networks: ReadonlyArray<Network>
   readonly isRemoving: boolean

@@ -1,15 +1,13 @@
 import * as Result from "effect/Result"
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
-import type { TaskVolume } from "../../core/model/data/kept-volumes.ts"
+import { isRandomName, type TaskVolume } from "../../core/model/data/kept-volumes.ts"
 import type { Incident } from "../../core/model/history.ts"
-import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { reportStartLabel } from "../../core/model/labels/values/dependencies.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isTerminal, stateRank, type Task, type TaskState, type TaskStatus } from "../../core/model/task.ts"
 import type { Policy } from "../../core/store/policy.ts"
 import { withFields } from "../../core/with-fields.ts"
-import { dataFoldersIn } from "../../scheduler/data/holdings.ts"
 import { writtenSources } from "../../scheduler/data/sharing.ts"
 import {
   type ContainerSummary,
@@ -51,7 +49,7 @@ import { hasRunningSuccessor, type LocalTask, losesItsData } from "./succession.
 import { TaskHealth } from "./task-health.ts"
 import { isOfDatabase, TaskImages, unpinnedTag } from "./task-images.ts"
 import { type ContainerFacts, TaskProgress } from "./task-progress.ts"
-import { withUnnamed } from "./task-volumes.ts"
+import { ownDataOf, withUnnamed } from "./task-volumes.ts"
 import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
 import { isReplicaWithData } from "./unhealthy-grace.ts"
@@ -206,7 +204,7 @@ export class TaskController implements LocalTask {
   }
 
   get folders(): ReadonlyArray<string> {
-    return isOfProject(this.#assignment?.serviceLabels) ? dataFoldersIn(this.#mounts) : []
+    return this.#assignment ? ownDataOf(this.#assignment, this.#mounts ?? [], this.#options.policy) : []
   }
 
   get mayWrite(): boolean {
@@ -518,7 +516,10 @@ export class TaskController implements LocalTask {
     if (container.state === "running") return this.#stopCommand(now, container)
     // The container is fenced before its removal, which can keep failing, so that no successor has to wait for that.
     if (this.#retirement === "due") return { op: "fence", containerId: container.id }
-    const keepsVolumes = this.#removal === "removing-but-keeping-volumes"
+    const hasData = this.status.Volumes?.some(
+      ({ Name }) => isRandomName(Name) && this.#options.volumes?.isTracked(Name),
+    )
+    const keepsVolumes = this.#removal === "removing-but-keeping-volumes" || hasData
     return { op: "remove", containerId: container.id, ...(keepsVolumes && { keepsVolumes }) }
   }
 
@@ -674,7 +675,11 @@ export class TaskController implements LocalTask {
   get #mounts(): MountingTask["mounts"] {
     if (this.#assignment === undefined) return undefined
     const mounts = taskMounts(this.#assignment, this.#options.node)
-    return this.#assignment.volumes ? withUnnamed(mounts, this.status.Volumes ?? []) : mounts
+    // Outside the projects, the managers keep only a database's data volume.
+    const unnamed = this.status.Volumes?.filter(
+      ({ Name }) => this.#assignment?.volumes ?? this.#options.volumes?.isTracked(Name),
+    )
+    return unnamed?.length ? withUnnamed(mounts, unnamed) : mounts
   }
 
   #watch(now: Instant): EngineCommand | undefined {

@@ -5,10 +5,15 @@ import {
   sharedPathOf,
   type TaskVolume,
 } from "../../core/model/data/kept-volumes.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { namespaceLabel } from "../../core/model/stack.ts"
+import type { Policy } from "../../core/store/policy.ts"
+import { dataFoldersIn } from "../../scheduler/data/holdings.ts"
 import type { KeptVolumes } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
+import { serviceSpecOf } from "./service-spec.ts"
 
 /**
  * What the engine needs in order to keep a task's unnamed volumes. A job gets no `prefix`, because its volumes are
@@ -36,4 +41,11 @@ export function withUnnamed(mounts: ReadonlyArray<Mount>, volumes: ReadonlyArray
     ...mounts,
     ...data.map(({ Name, Path }) => ({ Source: Name, ReadOnly: Path !== undefined && isReader(Path) })),
   ]
+}
+
+/** The data that only one container of a slot may write to: a project's host folders, and a database's directory. */
+export function ownDataOf(assignment: Assignment, mounts: ReadonlyArray<Mount>, policy: Policy): ReadonlyArray<string> {
+  const folders = isOfProject(assignment.serviceLabels) ? dataFoldersIn(mounts) : []
+  const server = mounts.length > 0 && policy.guardsStackData ? serverOfService(serviceSpecOf(assignment)) : undefined
+  return server ? [...folders, server.directory] : folders
 }

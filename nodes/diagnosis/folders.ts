@@ -1,17 +1,25 @@
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { cutImports } from "../../scheduler/data/first-imports.ts"
+import { rivalsByNode } from "../../scheduler/data/local-servers.ts"
+import { lastNodeOf } from "../../scheduler/data/past-tasks.ts"
 import { lastFolderNode, volumeHomeOf } from "../../scheduler/data/whereabouts.ts"
-import { hasEmptiedHome, leftFolders } from "../../scheduler/folders/advice.ts"
-import { awaitedHolder, secondServerAdvice } from "../../scheduler/folders/network-advice.ts"
+import { hasEmptiedHome, leftFolders, rivalWaitReason } from "../../scheduler/folders/advice.ts"
+import { awaitedHolder, secondServerAdvice, sideBySide } from "../../scheduler/folders/network-advice.ts"
 import { standaloneAgainst } from "../../scheduler/folders/standalone-servers.ts"
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
+import { apartFromHome } from "../../scheduler/volumes/left-data.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, isOutOfAction, ofService, type ProblemOrConsequence } from "./facts.ts"
 
 export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
-  [...leftFolders(reader, service), ...cutImports(service, now)].map(({ key, cause, advice }) => ({
+  [
+    ...leftFolders(reader, service),
+    ...cutImports(service, now),
+    ...sideBySide(reader, service),
+    ...apartFromHome(reader, service),
+  ].map(({ key, cause, advice }) => ({
     ...about("volume", ofService(service), key),
     Level: "warning",
     Cause: cause,
@@ -24,11 +32,27 @@ export function examineFolderWait(facts: ClusterFacts, service: Service, task: T
   const text = `${Name} is ${task.Status.Err}`
   const nodeIds = Array.from(facts.reader.all("nodes"), ({ ID }) => ID)
   const awaited = awaitedHolder(facts.reader, task, nodeIds)
+  if (!awaited && waitsForRival(facts, task)) {
+    // A member of a replica set has lost its own node, and the others have a member each.
+    const own = lastNodeOf(facts.reader, task) ?? ""
+    if (facts.reader.get("nodes", own) && isOutOfAction(facts, own)) return { nodeId: own, service: Name, text }
+    return {
+      ...about("volume", ofService(service), "writer"),
+      Cause: text,
+      Advice: secondServerAdvice(facts.reader, task, undefined),
+    }
+  }
   const holder = awaited ?? nodeIds.flatMap((id) => standaloneAgainst(facts.reader, task, id) ?? [])[0]
   const nodeId = holder?.NodeID ?? lastFolderNode(facts.reader, task) ?? ""
   if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
   const Advice = holder ? secondServerAdvice(facts.reader, task, awaited) : folderWaitAdvice(facts, task, nodeId)
   return { ...about("volume", ofService(service)), Cause: text, Advice }
+}
+
+/** Whether only other servers keep a task from the nodes. */
+function waitsForRival({ reader }: ClusterFacts, task: Task): boolean {
+  const rivals = [...rivalsByNode(reader, task)]
+  return rivals.some(([nodeId, rival]) => task.Status.Err === rivalWaitReason(reader, task, nodeId, rival))
 }
 
 function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string): string {

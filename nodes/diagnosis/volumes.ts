@@ -1,4 +1,6 @@
 import { listed } from "../../core/counted.ts"
+import { isKnownDatabase } from "../../core/model/data/databases.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -10,7 +12,7 @@ import { slotKey } from "../../core/store/tables.ts"
 import { each, type Work } from "../../core/work.ts"
 import { requiredVolumes } from "../../scheduler/data/whereabouts.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
-import { isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
+import { isLatest, nodeArgument, optOutAdvice } from "../../scheduler/volumes/advice.ts"
 import { acceptsNode, liveUsers, serviceNamed } from "../../scheduler/volumes/binding.ts"
 import type { WithoutData } from "../../scheduler/volumes/left-data.ts"
 import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
@@ -164,7 +166,9 @@ export function examineVolumeWait(
     if (Fixed && exists && isOutOfAction(facts, nodeId)) {
       const isServed = reader.find("tasks", "slot", slotKey(task)).some(servesOnDownNode) && hostAnswers(facts, nodeId)
       const state = isServed ? "cannot move without" : "waits for"
-      const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
+      const optOut =
+        isKnownDatabase(service.Spec) && !serverOfService(service.Spec)?.canShare ? "" : optOutAdvice(reader, record)
+      const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}${optOut}`
       return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
     }
     // A wait for a move, an import, a new volume, a confirmation or reconnecting nodes ends by itself, and is no

@@ -115,6 +115,8 @@ export type VolumeEvent =
             /** Identifies the engine, so it is the same for nodes that share one. */
             readonly engine?: string
             readonly mark?: FoundMark
+            /** When the engine created the volume, in milliseconds. Only a node that cannot read marks reports it. */
+            readonly createdAt?: number
             readonly isEmpty?: boolean
             readonly containers: ReadonlyArray<MountingContainer>
             /** The network share that the volume mounts, if any. */

@@ -63,7 +63,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
         : []),
     ],
     caveat: caveats.join("; "),
-    ...(canFollow && { onDrydock: labels }),
+    ...(canFollow && { onDrydock: [] }),
     nodeLabel: { label, service: owner, ...(node !== undefined && { node }) },
   }
 }

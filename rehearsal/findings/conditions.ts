@@ -1,6 +1,7 @@
 // The conditions for deploying a proposed change safely. Most changes replace a service's tasks, and a new task may
 // lack data or files that the old one had.
 
+import { impliedClaims } from "../../scheduler/data/moves.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { boundClaims } from "../../scheduler/volumes/claims.ts"
 import { nodesFor } from "../shape.ts"
@@ -35,8 +36,17 @@ export const fitsSeveralNodes = ({ service, nodes }: Subject): boolean =>
   nodes.length > 1 && (nodesFor(service.spec, nodes).length > 1 || isBoundToGroup(service))
 
 /** Whether the label `drydock.volume` keeps a service with its volumes. Docker Swarm ignores that label. */
-export const hasHome = ({ as }: Subject, { spec }: ServiceProfile): boolean =>
+export const hasLabelledHome = ({ as }: Subject, { spec }: ServiceProfile): boolean =>
   sidesOf(as).knowsVolumes !== false && boundClaims(spec).length > 0
+
+/** Whether a service stays with its volumes: by a label, or because the target is known to be Drydock. */
+export const hasHome = (subject: Subject, service: ServiceProfile): boolean =>
+  hasLabelledHome(subject, service) ||
+  (sidesOf(subject.as).guardsStackData === true &&
+    impliedClaims(
+      service.spec,
+      subject.stack.map(({ spec }) => spec),
+    ).length > 0)
 
 /** Whether a new task of the service may start on another node than the old one. */
 export const mayMove = (subject: Subject): boolean =>

@@ -1,7 +1,9 @@
+import { hasUnnamedData } from "../../core/model/data/servers.ts"
 import { commandOf, runsServer } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { writableMounts } from "../stack/storage.ts"
 import { type Draft, edit, namesOf, type Rule, replacement, seenIn, verb } from "./rule.ts"
+import { sidesOf } from "./sides.ts"
 
 export const hasNoVolume: Rule<string> = {
   id: "has-no-volume",
@@ -22,6 +24,13 @@ export const hasNoVolume: Rule<string> = {
     const isElsewhere =
       container.Env?.some((pair) => /^(GF_DATABASE_(URL|HOST)|N8N_ENCRYPTION_KEY)=/.test(pair)) || tmpfs || volumes_from
     if ((as === "compose" ? mode === "job" : outcomes === undefined) || isElsewhere) return undefined
+    if (
+      unmountedData &&
+      sidesOf(as).guardsStackData &&
+      mode === "replicated" &&
+      hasUnnamedData(service.spec, unmountedData)
+    )
+      return undefined
     const found = { key: service.data.length > 0 ? "volumes" : "image", outcomes: outcomes ?? [] }
     if (unmountedData !== undefined)
       return { ...found, level: "problem", facts: unmountedData, proposal: mountAt(service, unmountedData) }

@@ -15,7 +15,7 @@ export const losesVolume: Rule<string> = {
     scenario:
       "Its node is lost or drained. The task starts on another node with an empty volume of the same name, and looks healthy. This is a note for an external volume, or if a label such as `zone` constrains the service.",
     remedy:
-      "Add `drydock.volume=follow` to the service's `deploy.labels`, which needs Drydock. On Docker Swarm, or for a host folder, pin the service to the node that has the data. For a cache, list it under `stateless`.",
+      "Drydock keeps a service with its volume: rehearse that with `--as drydock`. On Docker Swarm, or for a host folder, pin the service to the node that has the data. For a cache, list it under `stateless`.",
     example: "services: { app: { image: mongo:7, volumes: [ data:/data/db ] } }, volumes: { data: {} }",
   },
   find(subject) {

@@ -1,9 +1,11 @@
 import { repositoryOf } from "../../core/image-name.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
 import { startsFirst } from "../stack/profile.ts"
 import { mostFragile, mountName } from "../stack/storage.ts"
 import { listed } from "../words.ts"
-import { hasHome } from "./conditions.ts"
+import { fitsSeveralNodes, hasHome, hasLabelledHome } from "./conditions.ts"
 import { namesOf, type Rule } from "./rule.ts"
+import { sidesOf } from "./sides.ts"
 import { stopFirst } from "./updates.ts"
 
 export const overlappingWriters: Rule<string> = {
@@ -21,7 +23,8 @@ export const overlappingWriters: Rule<string> = {
   find(subject) {
     const { service, stack } = subject
     // Drydock stops the old task of a service with a protected volume first, unless a label allows two writers.
-    if (hasHome(subject, service)) return undefined
+    if (hasLabelledHome(subject, service) || (hasHome(subject, service) && fitsSeveralNodes(subject))) return undefined
+    if (sidesOf(subject.as).guardsStackData && serverOfService(service.spec)?.canShare === false) return undefined
     const mount = mostFragile(service.data)
     const isInRollback = service.spec.RollbackConfig?.Order === "start-first"
     if (mount === undefined || service.mode === "job" || !(startsFirst(service) || isInRollback)) return undefined

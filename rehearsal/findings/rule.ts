@@ -136,7 +136,7 @@ export interface Proposal {
   readonly caveat?: string | undefined
   /** The IDs of the service's findings that have to be fixed first. */
   readonly after?: ReadonlyArray<string>
-  /** The edits that suffice on Drydock, instead of `edits` and the label of a node. Docker Swarm ignores them. */
+  /** Set, to no edits, if Drydock needs neither `edits` nor the label of a node. */
   readonly onDrydock?: ReadonlyArray<StackEdit>
   /** A label that has to be put on the node of `service` first. `node` is that node in the user's swarm, if known. */
   readonly nodeLabel?: { readonly label: string; readonly service: string; readonly node?: string }

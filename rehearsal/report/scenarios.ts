@@ -235,9 +235,8 @@ function decisionOf(group: readonly [Finding, ...Array<Finding>], written: Reado
   if (onDrydock === undefined) return [`${heading}: ${caveat}`, ...steps.map(indented)]
 
   return [
-    `${heading}: a label keeps the task with its data, and moves both in a drain. It needs Drydock`,
-    ...changesOf(onDrydock, service, written).map(indented),
-    `  or pin it to its node, which also works on Docker Swarm: ${caveat}`,
+    `${heading}: Drydock keeps the task with its data, and moves both in a drain. If you run it, pass --as drydock`,
+    `  on Docker Swarm, pin it to its node: ${caveat}`,
     ...steps.map(indented),
   ]
 }

@@ -1,14 +1,15 @@
 // Whether a task's data survives a move to another node.
 
+import { serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
+import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumePolicy } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { foldersOf } from "../folders/rules.ts"
 import { isDesiredRunning } from "../tasks.ts"
-import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
+import { boundClaims, type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { hasAnonymousData } from "../volumes/project-files/mounts.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 import { localVolumes, writesToHost, writtenFolders } from "./holdings.ts"
@@ -67,11 +68,21 @@ export const looseFolders = (spec: ServiceSpec): ReadonlyArray<string> =>
   )
 
 /**
- * A replicated service's writable claims for whose volumes no service of the stack has a policy label. One service's
- * label counts for all.
+ * The claims by which a service owns volumes that no label of its stack decides about, as far as the specs show. The
+ * leader has the last word, in `bindingOf`.
  */
-export function unlabelledClaims(spec: ServiceSpec, stack: ReadonlyArray<ServiceSpec>): ReadonlyArray<Claim> {
+export function impliedClaims(spec: ServiceSpec, stack: ReadonlyArray<ServiceSpec>): ReadonlyArray<Claim> {
   if (modeOf(spec) !== "replicated") return []
-  const labelled = stack.flatMap((other) => claimsOfSpec(other)).flatMap(({ name, label }) => (label ? name : []))
-  return claimsOfSpec(spec).filter(({ name, isWritable }) => isWritable && !labelled.includes(name))
+  const labelled = stack.flatMap((other) => boundClaims(other)).map(({ name }) => name)
+  const isSpread = (other: ServiceSpec, volume: string): boolean =>
+    usesOf(other).some((use) => use.volume === volume && use.isWritable && use.policy !== "per-node") &&
+    !claimsOfSpec(other).some(({ name }) => name === volume)
+  const data = serverOfService(spec)?.mount.volume
+  return claimsOfSpec(spec).filter(
+    ({ name, isWritable, label }) =>
+      isWritable &&
+      !label &&
+      !labelled.includes(name) &&
+      (name === data || !stack.some((other) => isSpread(other, name))),
+  )
 }

@@ -14,6 +14,10 @@ import { volumesOfTask, writesToHost, writtenFolders } from "./holdings.ts"
 
 export const hadContainer = ({ Status }: Task): boolean => Boolean(Status.ContainerStatus?.ContainerID)
 
+/** The node on which a task's slot has last had a container. */
+export const lastNodeOf = (reader: Reader, task: Task): string | undefined =>
+  newestOf(reader.find("tasks", "slot", slotKey(task)).filter(hadContainer))?.NodeID
+
 /** Whether the slot's last task of the same version on this node failed because a path or an image is missing there. */
 export function hasRefused(reader: Reader, task: Task, nodeId: string): boolean {
   const attempts = reader

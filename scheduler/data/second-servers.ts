@@ -11,12 +11,12 @@ import {
   serverOfService,
 } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { hooksLabel } from "../../core/model/labels/values/hooks.ts"
 import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
 import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
+import { isGuarded, type Policy, policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/constraint.ts"
 import { isDesiredRunning } from "../tasks.ts"
@@ -28,9 +28,9 @@ export function lastingServer(spec: ServiceSpec): MountedServer<PlacedUse> | und
   return isMeantToRun && !isStopped(spec) ? serverOfService(spec) : undefined
 }
 
-/** Whether a project's service is a database whose new task cannot start while the old one still runs on its data. */
-export function waitsForItself(spec: ServiceSpec): boolean {
-  const server = isOfProject(spec.Labels) ? serverOfService(spec) : undefined
+/** Whether a service is a database whose new task cannot start while the old one still runs on its data. */
+export function waitsForItself(reader: Reader, spec: ServiceSpec): boolean {
+  const server = isGuarded(policyOf(reader), spec.Labels) ? serverOfService(spec) : undefined
   return server !== undefined && !server.canShare && areRivalServers(server, server)
 }
 
@@ -59,7 +59,7 @@ export function projectDataOf(
   if (mountsOf(spec).length === 0 || !(isSideWork || serverOfService(spec)?.isCertain === false)) return {}
   const copied = spec.Labels?.[oneOffLabel]
   const origin = copied === undefined ? spec : copiedSpec(reader, copied)
-  const project = origin && isOfProject(origin.Labels) ? stackNameOf(origin) : undefined
+  const project = origin && isGuarded(policyOf(reader), origin.Labels) ? stackNameOf(origin) : undefined
   if (project === undefined) return {}
 
   const places = programOf(spec).mounts.flatMap(({ place, isWritable }) => (isWritable && place) || [])
@@ -99,6 +99,7 @@ export interface SecondServer {
 export interface Disks {
   readonly nodes: () => Iterable<NodeAttributes>
   readonly isProtected: (volume: string) => boolean
+  readonly policy: Policy
 }
 
 interface Database {
@@ -145,7 +146,7 @@ function mustMeet(a: Database, b: Database, disks: Disks): boolean {
   const isProtected = ({ server: { mount } }: Database): boolean =>
     mount.kind === "named" && (mount.policy ? mount.policy !== "per-node" : disks.isProtected(mount.volume ?? ""))
   if ([a, b].every((database) => modeOf(database.spec) === "replicated" && isProtected(database))) return true
-  if (!isOfProject(a.spec.Labels)) return false
+  if (!isGuarded(disks.policy, a.spec.Labels)) return false
 
   const isOnNetwork = !a.server.directory.startsWith("/")
   const anchorOf = ({ spec, server }: Database): string | undefined =>

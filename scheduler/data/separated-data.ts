@@ -6,6 +6,7 @@ import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { groupsAmong } from "../../core/model/together.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
+import { replicaSetAdvice } from "../volumes/advice.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 import type { DataConflict } from "./finding.ts"
 import type { DataFacts } from "./known-data.ts"
@@ -45,15 +46,18 @@ export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyAr
   specs
     .filter((spec) => modeOf(spec) === "replicated" && replicasOf(spec) > 1)
     .flatMap((spec) =>
-      volumes.flatMap(({ Name, HostFolder, Policy, Home, SingleWriters = [] }) => {
+      volumes.flatMap(({ Name, HostFolder, Policy, IsImplied, Home, SingleWriters = [] }) => {
         const use = usesOf(spec).find(({ mount, isWritable }) => mount.Source === Name && isWritable)
         if (!use || !Home || Policy === "per-node" || use.policy === "per-node") return []
         if (use.policy === undefined && !SingleWriters.includes(spec.Name)) return []
+        if (IsImplied && spec.TaskTemplate.Placement?.MaxReplicas === 1) return []
 
         // A host folder needs no label, because a service with this constraint gets no anchor for it.
         const label = HostFolder ? "" : `, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`
-        const advice = `add the constraint node.hostname==${Home}${label}`
-        const Message = `only one replica of ${spec.Name} can run, because ${HostFolder ?? `volume ${Name}`} on ${Home} is protected from a second writer. If its replicas can share the files, ${advice}`
+        const advice = IsImplied
+          ? `For a replica set, ${replicaSetAdvice}`
+          : `If its replicas can share the files, add the constraint node.hostname==${Home}${label}`
+        const Message = `only one replica of ${spec.Name} can run, because ${HostFolder ?? `volume ${Name}`} on ${Home} is protected from a second writer. ${advice}`
         return { Kind: "second writer", Services: [spec.Name], Volume: Name, Message }
       }),
     )

@@ -48,7 +48,7 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
   return recordsOf(reader, claimsOfService(reader, service, 1)).flatMap((record) => {
     // A new service is recorded as a user only with its first task, so it is added here for the check.
     const known = record.Users.find(({ Service }) => Service === Name)
-    const { policy, bound, owners } = bindingOf(
+    const { policy, bound, owners, isImplied } = bindingOf(
       reader,
       known ? record : { ...record, Users: [...record.Users, { Service: Name }] },
     )
@@ -65,7 +65,7 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
       return [
         `only ${Name}.${own.slot} runs, because ${volume} is protected. For more replicas, ${replicaAdvice(reader, record)}`,
       ]
-    const hasLostLabel = known?.Label !== undefined && own.claim.label === undefined
+    const hasLostLabel = !isImplied && known?.Label !== undefined && own.claim.label === undefined
     return hasLostLabel ? [`${volume} keeps the policy ${policy} without the label. To end it, set ${optOut}`] : []
   })
 }
@@ -80,7 +80,8 @@ function changedOrder(reader: Reader, service: Service): ReadonlyArray<string> {
   const claim = startsFirst ? returningWriter(reader, service) : undefined
   if (!claim?.mount.Source) return []
   const reason = `so that two tasks do not write to volume ${claim.name}`
-  const isProtected = reader.get("volumes", claim.name)?.Fixed || protects(claim.label ?? defaultPolicy(reader))
+  const isProtected =
+    reader.get("volumes", claim.name)?.Fixed || protects(claim.label ?? defaultPolicy(reader) ?? "follow")
   if (overlaps && isProtected) return []
 
   const fact = `${Name} is updated stop-first, ${reason}`

@@ -6,6 +6,7 @@
  * | slot label    | a node's label from a migration                    | must run there                |
  * | volume home   | that of a protected volume, or of an anchor        | must run there                |
  * | folder home   | `Service.FolderHomes`, which also outlasts `down`  | must if it is a database      |
+ * | local folder  | the nodes of the project's other writers           | must run there                |
  * | volume use    | where an unprotected volume was mounted            | prefers it                    |
  * | inheritance   | `Task.Inherited`, after an undone recovery         | prefers it                    |
  * | survey        | the nodes' answers about its host folders          | prefers the most files        |
@@ -13,14 +14,17 @@
  */
 
 import { type FolderHome, isBlank } from "../../core/model/data/folders.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
 import { slotLabelPrefix } from "../../core/model/labels/migration-labels.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
-import { holderAgainst } from "../folders/network-storage.ts"
+import { hasCommonFolders, localFoldersOf } from "../folders/local-folders.ts"
+import { holderAgainst, shareBehind } from "../folders/network-storage.ts"
 import {
   awaitsAnswersFor,
   filesScore,
@@ -39,8 +43,8 @@ import { boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import { preferredNodes } from "../volumes/preference.ts"
 import { copyOn } from "../volumes/records.ts"
-import { volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./holdings.ts"
-import { hadContainer, hasRefused, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
+import { localVolumes, volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./holdings.ts"
+import { hadContainer, hasRefused, lastNodeOf, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
 
 /**
  * How strongly data binds a task to the nodes that have it. "none": placement ignores the data, and only plans and
@@ -87,7 +91,9 @@ const readers: ReadonlyArray<
   ["slot", "must", slotLabel],
   ["volume", "must", volumeHomes],
   ["folder", "must", databaseFolders],
+  ["folder", "must", localFolders],
   ["volume", "prefers", usedVolumes],
+  ["volume", "prefers", lastOnShare],
   ["folder", "prefers", lastFolders],
   ["volume", "prefers", inheritedVolumes],
   ["folder", "prefers", surveyedFolders],
@@ -143,6 +149,15 @@ function databaseFolders(reader: Reader, task: Task): Rows {
   }))
 }
 
+function localFolders(reader: Reader, task: Task): Rows {
+  return localFoldersOf(reader, task).map(({ path, nodeId, admits }) => ({
+    source: "folder home",
+    data: path,
+    nodes: [nodeId],
+    admits,
+  }))
+}
+
 function usedVolumes(reader: Reader, task: Task, { chosen = new Map() }: Question): Rows {
   return preferredNodes(reader, task, chosen).map(({ name, nodeId, isShared }) => ({
     source: "volume use",
@@ -150,6 +165,14 @@ function usedVolumes(reader: Reader, task: Task, { chosen = new Map() }: Questio
     nodes: [nodeId],
     isShared,
   }))
+}
+
+/** A database on a share returns to its node, because only there can it stop a container that `docker restart` revives. */
+function lastOnShare(reader: Reader, task: Task): Rows {
+  const spec = policyOf(reader).guardsStackData ? mountingSpec(reader, task) : undefined
+  const { mount } = (spec && serverOfService(spec)) ?? {}
+  const nodeId = mount && shareBehind(reader, mount) && lastNodeOf(reader, task)
+  return mount && nodeId ? [{ source: "past tasks", data: mount.volume ?? "", nodes: [nodeId] }] : []
 }
 
 function lastFolders(reader: Reader, task: Task): Rows {
@@ -177,7 +200,10 @@ function recordedNode(reader: Reader, task: Task): string | undefined {
   if (home === undefined || hasRefused(reader, task, home.Node)) return undefined
   if (home.WasRemoved && !isReset(reader, task, home)) return undefined
   const uses = foldersOfTask(reader, task).filter(({ folder }) => home.Paths.includes(folder))
-  if (runsAlone(mountingSpec(reader, task))) return uses.length > 0 ? home.Node : undefined
+  const spec = mountingSpec(reader, task)
+  // Each member of a replica set has its own data in the folder.
+  const isMember = spec && policyOf(reader).guardsStackData && serverOfService(spec)?.mount.folder !== undefined
+  if (runsAlone(spec) || isMember) return uses.length > 0 ? home.Node : undefined
 
   // Several replicas spread freely. But after `docker restart`, only a successor on the same node retires the old
   // container.
@@ -195,7 +221,7 @@ function inheritedVolumes(_: Reader, { Inherited }: Task): Rows {
  */
 function surveyedFolders(reader: Reader, task: Task): Rows {
   const spec = task.Folders && mountingSpec(reader, task)
-  if (spec === undefined || !runsAlone(spec)) return []
+  if (spec === undefined || !(runsAlone(spec) || hasCommonFolders(reader, spec))) return []
   const guarded = guardedFolders(reader, task)
   return foldersOf(spec).map((use) => ({
     source: "survey",
@@ -253,7 +279,7 @@ export const lastFolderNode = (reader: Reader, task: Task): string | undefined =
 /** Whether a task must not be given this node, or not yet, because of its host folders or another server. */
 export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean {
   if (holderAgainst(reader, task, nodeId)) return true
-  if (task.Folders === undefined) return false
+  if (task.Folders === undefined) return localFoldersOf(reader, task).some(({ admits }) => !admits(nodeId))
   if (awaitsAnswersFor(reader, task, nodeId) || standaloneAgainst(reader, task, nodeId)) return true
   if (task.Folders.IsOpen && sharedPlacesOf(reader, task).length > 0) return true
   return whereabouts(reader, task, { store: "folder", strength: "must" }).some(({ admits }) => !admits?.(nodeId))
@@ -290,7 +316,8 @@ export const namesOf = (reader: Reader, nodes: Iterable<string>): ReadonlyArray<
 
 /** Whether another copy has taken the place of a protected volume that the task mounts, or is about to. */
 export const hasLeftData = (reader: Reader, task: Task): boolean =>
-  claimsOfTask(reader, task).some(({ name }) => {
+  // The task of a removed service has no claims, but its spec still names its volumes.
+  [...claimsOfTask(reader, task).map(({ name }) => name), ...localVolumes(specOf(reader, task))].some((name) => {
     const record = reader.get("volumes", name)
     if (record === undefined || !(record.Fixed || record.Import)) return false
     // A foreign copy does not count, because its node never was the volume's home.

@@ -3,6 +3,7 @@
 import type { FolderFacts, FolderHome } from "../../core/model/data/folders.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
 import { isOfProject } from "../../core/model/labels/project-labels.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -10,11 +11,13 @@ import { shellWord } from "../../core/shell-word.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { describeRival } from "../data/local-servers.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { nodeArgument } from "../volumes/advice.ts"
 import { acceptsNode } from "../volumes/binding.ts"
 import { hostOf } from "../volumes/records.ts"
 import { isHalted, putFolderHome } from "./homes.ts"
+import { localFoldersOf } from "./local-folders.ts"
 import { awaitedHolder, describeHolder, describeStandalone } from "./network-advice.ts"
 import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./rules.ts"
 import { standaloneAgainst } from "./standalone-servers.ts"
@@ -127,7 +130,11 @@ export function hasEmptiedHome(reader: Reader, task: Task): boolean {
   return guardedFolders(reader, task).some((path) => obstacleOn(reader, task, path, nodeId) === "blank")
 }
 
-/** Why a database does not start on any of these nodes, as `docker service ps` shows it. */
+/** Why a task does not start beside the server that has its directory, as `docker service ps` shows it. */
+export const rivalWaitReason = (reader: Reader, task: Task, nodeId: string, rival: Task): string =>
+  waitPrefix + describeRival(reader, task, nodeId, rival)
+
+/** Why a task does not start on any of these nodes, as `docker service ps` shows it. */
 export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyArray<string>): string | undefined {
   if (task.Folders?.IsOpen) return undefined
   const holder = awaitedHolder(reader, task, nodeIds)
@@ -138,6 +145,10 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
 
   const [rival] = nodeIds.flatMap((id) => standaloneAgainst(reader, task, id) ?? [])
   if (rival) return waitPrefix + describeStandalone(reader, rival)
+
+  const local = localFoldersOf(reader, task).find(({ admits }) => !nodeIds.some(admits))
+  if (local && nodeIds[0])
+    return `${waitPrefix}${local.path} on ${hostOf(reader, local.nodeId)}: the folder is on that node's own disk. To start on another node's: ${acceptCommand(reader, local.path, nodeIds[0])}. For a folder on each node, set ${volumeLabel}=per-node`
 
   const homeId = folderHomeOf(reader, task)?.Node
   if (homeId === undefined) return undefined
@@ -157,6 +168,11 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
   }
   return undefined
 }
+
+const neededPaths = (reader: Reader, task: Task): ReadonlyArray<string> => [
+  ...guardedFolders(reader, task),
+  ...localFoldersOf(reader, task).map(({ path }) => path),
+]
 
 const without = <A>(path: string, { [path]: _, ...others }: Readonly<Record<string, A>> = {}) => others
 
@@ -184,7 +200,7 @@ export function acceptFolder(tx: Transaction, path: string, nodeId: string): boo
       const mayRunThere = acceptsNode(service, tx.get("nodes", nodeId))
       const waiting = tx
         .find("tasks", "slot", slotKey(replica))
-        .filter((task) => task.Status.State === "pending" && guardedFolders(tx, task).includes(path))
+        .filter((task) => task.Status.State === "pending" && neededPaths(tx, task).includes(path))
         .filter(({ NodeID = nodeId }) => NodeID === nodeId && mayRunThere)
       const isWarned = home.Node === nodeId && (home.Left[path] ?? home.Doubts?.[path]) !== undefined
       const isAtRest = !isAmbiguous && isHalted(service) && home.Paths.includes(path) && mayRunThere

@@ -1,18 +1,19 @@
 // What a user is told about databases on network storage.
 
+import { listed } from "../../core/counted.ts"
 import { readOnlyAdvice, stopAndStartAdvice } from "../../core/model/data/server-advice.ts"
 import { mayBeApplication, programOf, serverOfService } from "../../core/model/data/servers.ts"
-import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { shareLabel } from "../../core/model/labels/volume-labels.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { shellWord } from "../../core/shell-word.ts"
+import { isGuarded, policyOf } from "../../core/store/policy.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
-import { isDesiredRunning } from "../tasks.ts"
+import { isDesiredRunning, isServing } from "../tasks.ts"
 import { nodeArgument } from "../volumes/advice.ts"
 import { hostOf } from "../volumes/records.ts"
-import { type Holder, holderAgainst, holdersOf, isLost, shareBehind } from "./network-storage.ts"
+import { type Holder, holderAgainst, holdersOf, isLost, runsSideBySide, shareBehind } from "./network-storage.ts"
 import { mountingSpec } from "./rules.ts"
 import type { StandaloneRival } from "./standalone-servers.ts"
 
@@ -87,7 +88,7 @@ export function secondServerAdvice(reader: Reader, task: Task, holder: Holder | 
  */
 export function failoverWarnings(reader: Reader, specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> {
   return specs.flatMap((spec) => {
-    const server = isOfProject(spec.Labels) ? serverOfService(spec) : undefined
+    const server = isGuarded(policyOf(reader), spec.Labels) ? serverOfService(spec) : undefined
     if (server?.mount.policy !== "per-node" || server.hasShareLabel) return []
     const { folder, volume } = server.mount
     const homes = reader
@@ -100,4 +101,19 @@ export function failoverWarnings(reader: Reader, specs: ReadonlyArray<ServiceSpe
     const remedy = folder ? "write the mount in the long syntax, without that label" : "remove that label"
     return `Warning: ${spec.Name} is a database on network storage, and ${folder ?? volume} is per-node. If its node only stops answering, a second server starts on the same files. To wait instead, ${remedy}`
   })
+}
+
+/** The warning about replicas that may go on running on one share, because they did before the upgrade. */
+export function sideBySide(
+  reader: Reader,
+  { ID, Spec, SideBySideOn }: Service,
+): ReadonlyArray<Readonly<Record<"key" | "cause" | "advice", string>>> {
+  const tasks =
+    SideBySideOn === undefined || serverOfService(Spec)?.hasShareLabel ? [] : reader.find("tasks", "service", ID)
+  const sharing = tasks.filter((task) => isServing(task) && runsSideBySide(reader, task))
+  if (sharing.length < 2) return []
+  const names = sharing.map(({ Slot, NodeID }) => `${Spec.Name}${Slot ? `.${Slot}` : ""} on ${hostOf(reader, NodeID)}`)
+  const cause = `${listed(names.sort())} run on one data directory on network storage, which destroys the data of most databases`
+  const advice = `run one replica, or give each its own folder. If they keep their files apart, set the label ${shareLabel}=true`
+  return [{ key: "side by side", cause, advice }]
 }

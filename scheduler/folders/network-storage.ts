@@ -1,15 +1,16 @@
 /*
- * A node sees only its own containers. So the leader keeps a second server off a project's database on network storage:
- * a host folder that another node sees too, or a volume that mounts a share.
+ * A node sees only its own containers. So the leader keeps a second server off a database on network storage: a host
+ * folder that another node sees too, or a volume that mounts a share.
  *
  * 1. A server holds its data from its assignment until its node reports its end (`Task.Serves`).
  * 2. Meanwhile no other server of that data gets a node, whatever its service or project.
  * 3. While a database waits, so do the jobs of its project that write there.
  * 4. Silence proves nothing, so such a task is never orphaned by time. It outlasts its service, and so does the wait.
  * 5. Only the user ends the wait for a node that is down, with `node rm` or `volume use`.
+ * 6. A stack's replicas that ran side by side before these rules applied to them do not wait for each other.
  *
  * A mount that is `per-node`, or a service with `drydock.share`, neither holds nor waits.
- * Servers outside projects are in standalone-servers.ts.
+ * Servers that the leader does not know are in standalone-servers.ts.
  */
 
 import { compareFolders, type FolderFacts } from "../../core/model/data/folders.ts"
@@ -24,8 +25,10 @@ import {
   type Server,
   serverOfService,
 } from "../../core/model/data/servers.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { type MountUse, usesOf } from "../../core/model/mounts.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
@@ -33,7 +36,7 @@ import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { lastingServer } from "../data/second-servers.ts"
-import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
+import { isDesiredRunning, isServing, mayBeAlive } from "../tasks.ts"
 import { folderHomeOf, mountingSpec, reportedFacts, stateOn } from "./rules.ts"
 
 /** A task whose server may be running on network storage. */
@@ -156,6 +159,7 @@ export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holde
         return false
       if (holder.ServiceID === serviceId) return !isDesiredRunning(holder)
       if (slotKey(holder) === slotKey(task)) return data.Name === holder.Serves.Name || isSameDirectory(data, holder)
+      if (holder.ServiceID === task.ServiceID && runsSideBySide(reader, task)) return false
       return !isStopped && isSameDirectory(data, holder) && isRival(reader, server, holder)
     }),
   )
@@ -188,4 +192,36 @@ export function releaseData(tx: Transaction, name: string): boolean {
   const Status = { Timestamp: tx.timestamp, State: "orphaned", Message: "given up with 'drydock volume use'" } as const
   for (const task of lost) tx.update("tasks", { ...task, Status })
   return lost.length > 0
+}
+
+/**
+ * Rule 6: notes the directory of each stack's database of which several replicas run. Whether it is on network storage
+ * is not known yet, because no node has been asked about a stack's folders.
+ */
+export function noteSideBySide(tx: Transaction): void {
+  for (const service of [...tx.all("services")]) {
+    const server = isOfProject(service.Spec.Labels) ? undefined : guardedServer(service.Spec)
+    if (server === undefined || server.canShare || !(server.mount.folder ?? shareBehind(tx, server.mount))) continue
+    const running = tx.find("tasks", "service", service.ID).filter(isServing)
+    if (new Set(running.map(slotKey)).size > 1) tx.update("services", { ...service, SideBySideOn: server.directory })
+  }
+}
+
+/** Ends rule 6 for a service that has one replica now, or another directory. A scaling to 0 is only a pause. */
+export function endSideBySide(tx: Transaction, service: Service | undefined): void {
+  if (service === undefined) return
+  const { SideBySideOn, ...rest } = service
+  const isAlone = modeOf(rest.Spec) === "replicated" && replicasOf(rest.Spec) === 1
+  if (SideBySideOn && (isAlone || serverOfService(rest.Spec)?.directory !== SideBySideOn)) tx.update("services", rest)
+}
+
+/** Whether rule 6 lets a task share its directory with the other replicas of its service. */
+export function runsSideBySide(reader: Reader, task: Task): boolean {
+  const { Spec, SideBySideOn, FolderHomes = {} } = reader.get("services", task.ServiceID) ?? {}
+  const server = Spec && SideBySideOn ? serverOfService(Spec) : undefined
+  if (server === undefined) return false
+  const { folder } = server.mount
+  if (folder === undefined || task.Serves) return true
+  const known = Object.values(FolderHomes).map(({ Filled }) => Filled?.[folder])
+  return [...known, ...Object.values(task.Folders?.Facts?.[folder] ?? {})].some((facts) => facts?.Storage === "network")
 }

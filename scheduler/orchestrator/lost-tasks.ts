@@ -3,9 +3,9 @@ import { modeOf } from "../../core/model/defaults.ts"
 import { isSpared } from "../../core/model/health.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { leftDetail } from "../../core/model/node.ts"
-import type { Service } from "../../core/model/service.ts"
 import { servesOnDownNode, type Task, type TaskState } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
@@ -24,20 +24,42 @@ import { isTaskDirty } from "./update/dirty.ts"
 export class LostTasks implements ControlLoop {
   readonly name = "lost tasks"
 
+  readonly #downNodes = new Set<string>()
+
   nextWake(): undefined {
     return undefined
   }
 
   *turn({ tx, first, changes }: CycleInput): Work<void> {
+    const noteNode = (id: string): unknown =>
+      tx.get("nodes", id)?.Status.State === "down" ? this.#downNodes.add(id) : this.#downNodes.delete(id)
+    if (first) yield* scan(tx.all("nodes"), ({ ID }) => noteNode(ID))
+    yield* scan(changes, ({ table, id }) => table === "nodes" && noteNode(id))
     const lost = tx.find("tasks", "state", "lost")
-    if (lost.length === 0) return
+    if (lost.length + this.#downNodes.size === 0) return
+
     const touched = new Set<string | undefined>()
     yield* scan(changes, (change) => touched.add(subjectOf(change)))
     const isDue = (task: Task): boolean =>
       first || [slotKey(task), task.ServiceID, task.NodeID, anyVolume].some((subject) => touched.has(subject))
-
     yield* each([...lost], (task) => {
       if (isDue(task) && !keepsTraffic(tx, task)) endTrafficOnDownNode(tx, task, losesWrites(tx, task))
+    })
+
+    // Open connections outlast the traffic, which an operator may have ended long before there is a replacement.
+    if (!policyOf(tx).routesToLostTasks) return
+    const slots = new Set<string>()
+    yield* scan(changes, ({ table, before, after }) => {
+      if (table === "tasks" && after?.NodeID !== before?.NodeID && after) slots.add(slotKey(after))
+    })
+    const nodes = [...this.#downNodes].filter((id) => first || touched.has(id) || touched.has(anyVolume))
+    const tasks = [
+      ...nodes.flatMap((id) => tx.find("tasks", "node", id)),
+      ...[...slots].flatMap((key) => tx.find("tasks", "slot", key)),
+    ]
+    yield* each(tasks, ({ ID, NodeID = "" }) => {
+      const task = this.#downNodes.has(NodeID) ? tx.get("tasks", ID) : undefined
+      if (task && !task.CutOff && losesWrites(tx, task)) endTrafficOnDownNode(tx, task, true)
     })
   }
 }
@@ -76,8 +98,8 @@ function wasActedOn(reader: Reader, task: Task): boolean {
 
 /** Whether a write that the task accepts would never reach its replacement. */
 function losesWrites(reader: Reader, task: Task): boolean {
-  const service = reader.get("services", task.ServiceID)
-  if (service === undefined || !servesOnDownNode(task) || !writesData(reader, service, task)) return false
+  const mayHaveClients = task.Status.State === "running" && Boolean(task.NetworksAttachments?.length)
+  if (!mayHaveClients || isDesiredRunning(task) || !writesData(reader, task)) return false
   return hasLeftData(reader, task) || replacementsOf(reader, task).some(({ NodeID }) => NodeID !== task.NodeID)
 }
 
@@ -99,7 +121,11 @@ const hasServed = (task: Task): boolean =>
 /**
  * Whether a task writes data. A known database always does, because its image has a volume even if the spec names none.
  */
-const writesData = (reader: Reader, service: Service, task: Task): boolean =>
-  mountsData(specOf(reader, task)?.ContainerSpec?.Mounts ?? []) ||
-  (task.Status.Volumes ?? []).some(({ Target }) => Target !== undefined) ||
-  isKnownDatabase(service.Spec)
+function writesData(reader: Reader, task: Task): boolean {
+  const service = reader.get("services", task.ServiceID)
+  return (
+    mountsData(specOf(reader, task)?.ContainerSpec?.Mounts ?? []) ||
+    (task.Status.Volumes ?? []).some(({ Target }) => Target !== undefined) ||
+    (service !== undefined && isKnownDatabase(service.Spec))
+  )
+}

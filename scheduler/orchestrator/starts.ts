@@ -1,11 +1,11 @@
-import { type Instant, type Millis, minutes, nanosToMillis } from "../../core/instant.ts"
+import { type Instant, type Millis, minutes, nanosToMillis, seconds } from "../../core/instant.ts"
 import { awaitsClient } from "../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { hasReplicas } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { policyOf } from "../../core/store/policy.ts"
-import type { Reader } from "../../core/store/reader.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { Timers } from "../../core/timers.ts"
@@ -14,12 +14,15 @@ import { writtenSources } from "../data/sharing.ts"
 import { isDesiredRunning, mayBeAlive, setDesiredState } from "../tasks.ts"
 import { isStranded, mayLoseTasks } from "./nodes.ts"
 
-/** How long a new task waits for the tasks that it replaces to stop. */
+/** How long a new task waits for the tasks that it replaces to stop, unless their grace period needs longer. */
 const oldTaskTimeout: Millis = minutes(1)
 
+/** How much longer than its grace period a task may need, for its connections to drain and for the kill. */
+const stopMargin: Millis = seconds(30)
+
 /**
- * Whether a stop-first update may start a new task while one of the spec `old` is still stopping. That happens if its
- * grace period exceeds `oldTaskTimeout`, unless a host port or a writable mount makes the node keep the two apart.
+ * Whether a stop-first update under Swarm's policy may start a new task while one of the spec `old` is still stopping.
+ * That happens if its grace period exceeds `oldTaskTimeout`, unless a host port or a writable mount keeps the two apart.
  */
 export function mayOverlap(old: ServiceSpec, { UpdateConfig }: ServiceSpec): boolean {
   const { StopGracePeriod = 0, Mounts = [] } = old.TaskTemplate.ContainerSpec ?? {}
@@ -34,14 +37,15 @@ interface Start {
   readonly taskId: string
   readonly slot: string
   readonly notBefore: Instant
-  readonly timeoutAt: Instant
+  /** When the old tasks were told to stop, or when this leader learned of that. */
+  readonly since: Instant
   /** The ID of the only old task to wait for, or undefined to wait for all old tasks of the slot. */
   readonly awaited: string | undefined
 }
 
 /**
  * Tasks that wait in state READY until their delay has passed and all old tasks of their slot have stopped. Old tasks
- * on lost nodes, or that take over a minute, are not waited for. Source: swarmkit
+ * on lost nodes, or that overrun their grace period, are not waited for. Source: swarmkit
  * manager/orchestrator/restart/restart.go DelayStart, which waits for one old task only, as this does under Swarm's
  * policy.
  */
@@ -59,7 +63,7 @@ export class DelayedStarts {
       taskId: task.ID,
       slot: slotKey(task),
       notBefore,
-      timeoutAt: Math.max(notBefore, now + oldTaskTimeout),
+      since: now,
       awaited: policyOf(tx).waitsForAllOldTasks ? undefined : replaced?.ID,
     }
     this.#starts.set(task.ID, start)
@@ -134,13 +138,19 @@ export class DelayedStarts {
 }
 
 /** Until when a start waits for the stopping tasks of its slot that may still run on a node that is not down. */
-function slotFreeAt(reader: Reader, now: Instant, { slot, awaited, timeoutAt }: Start): Instant {
-  const nodes = reader.find("tasks", "slot", slot).flatMap((task) => {
+function slotFreeAt(reader: Reader, now: Instant, { slot, awaited, since }: Start): Instant {
+  const ends = reader.find("tasks", "slot", slot).flatMap((task) => {
     if (isDesiredRunning(task) || !mayBeAlive(task) || task.ID !== (awaited ?? task.ID)) return []
     const node = reader.get("nodes", task.NodeID ?? "")
-    return node !== undefined && node.Status.State !== "down" && !isStranded(task, node) ? [node] : []
+    if (node === undefined || node.Status.State === "down" || isStranded(task, node)) return []
+    // A node that is refused for its release has not been told to stop, so its task does not time out.
+    return node.Status.RefusedRelease ? now + oldTaskTimeout : since + timeToStop(reader, task)
   })
-  // A node that is refused for its release has not been told to stop, so its task does not time out.
-  if (nodes.some(({ Status }) => Status.RefusedRelease)) return now + oldTaskTimeout
-  return nodes.length > 0 ? timeoutAt : now
+  return Math.max(now, ...ends)
+}
+
+function timeToStop(reader: Reader, task: Task): Millis {
+  if (!policyOf(reader).waitsForGracePeriod) return oldTaskTimeout
+  const { StopGracePeriod = 0 } = specOf(reader, task)?.ContainerSpec ?? {}
+  return Math.max(oldTaskTimeout, nanosToMillis(StopGracePeriod) + stopMargin)
 }

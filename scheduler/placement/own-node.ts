@@ -4,13 +4,27 @@
 // 2. Its volumes are on a node, or the outside expects its ports there (returning.ts).
 // 3. Some nodes have more of the files that it bind-mounts than others.
 // 4. A node has pulled its image for an update, a drain or a job.
+//
+// A database never gets a node on which another server has its directory. Its only replica waits there if that is the
+// node with its data, and any other goes to the best of the remaining nodes.
 
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { isAnswerDue, isKeptFrom, mayHaveWhereabouts, pinOf, type Whereabouts } from "../data/whereabouts.ts"
-import { folderWaitReason } from "../folders/advice.ts"
+import { localServerOf, rivalsByNode } from "../data/local-servers.ts"
+import {
+  isAnswerDue,
+  isKeptFrom,
+  mayHaveWhereabouts,
+  pinOf,
+  type Whereabouts,
+  whereabouts,
+} from "../data/whereabouts.ts"
+import { folderWaitReason, rivalWaitReason } from "../folders/advice.ts"
+import { localFoldersOf } from "../folders/local-folders.ts"
 import { mayMeetHolder } from "../folders/network-storage.ts"
+import { mountingSpec, runsAlone } from "../folders/rules.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
@@ -31,7 +45,7 @@ export type Destination =
 export interface NodeFacts {
   readonly nodes: NodeIndex
   readonly failures: Failures
-  ranking(now: Instant, request: Request, passing: ReadonlyArray<NodeInfo>): Ranking
+  ranking(now: Instant, request: Request, passing?: ReadonlyArray<NodeInfo>): Ranking
 }
 
 /** A quick test of whether a task may have a node of its own, which spares most tasks the search. */
@@ -42,7 +56,8 @@ export const mayHaveOwnNode = (reader: Reader, task: Task, request: Request): bo
       nodesPulledAhead(reader, task).length > 0 ||
       staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
       mayHaveWhereabouts(reader, task) ||
-      mayMeetHolder(reader, task),
+      mayMeetHolder(reader, task) ||
+      localServerOf(reader, task),
   )
 
 export interface Search {
@@ -57,6 +72,32 @@ export interface Search {
  * to choose its node.
  */
 export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGroupUndecided: boolean): Destination {
+  const { reader, now } = search
+  const own = ownDestination(search, facts, task, isGroupUndecided)
+  const rivals = own.type === "wait" ? undefined : rivalsByNode(reader, task)
+  if (!rivals?.size || (own.type === "node" && !rivals.has(own.info.id))) return own
+
+  function waitAt({ id }: NodeInfo): Destination {
+    const rival = rivals?.get(id)
+    return { type: "wait", reason: rival && rivalWaitReason(reader, task, id, rival) }
+  }
+  if (own.type === "node" && (runsAlone(mountingSpec(reader, task)) || pinOf(reader, task))) return waitAt(own.info)
+
+  const request = facts.nodes.requestOf(reader, task)
+  const pipeline = new Pipeline(request)
+  const passing = [...facts.nodes.present()].filter(
+    (info) => pipeline.passes(info) && !isKeptFrom(reader, task, info.id),
+  )
+  const free = passing.filter(({ id }) => !rivals.has(id))
+  // A ranking by placement preferences cannot be limited to some nodes, so its choice counts only if it is free.
+  const preferred = facts.ranking(now, request).next()
+  const info =
+    preferred && free.includes(preferred) ? preferred : facts.ranking(now, { ...request, preferences: [] }, free).next()
+  if (info) return { type: "node", info }
+  return passing[0] ? waitAt(passing[0]) : { type: "anywhere" }
+}
+
+function ownDestination(search: Search, facts: NodeFacts, task: Task, isGroupUndecided: boolean): Destination {
   const { reader, now, nodeOfVolume } = search
   const { nodes, failures } = facts
   const pin = pinOf(reader, task)
@@ -120,7 +161,8 @@ function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabou
  */
 function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destination {
   const { reader, now } = search
-  if (task.Folders === undefined && !mayMeetHolder(reader, task)) return { type: "anywhere" }
+  if (task.Folders === undefined && !mayMeetHolder(reader, task) && localFoldersOf(reader, task).length === 0)
+    return { type: "anywhere" }
   if (task.Folders?.IsOpen) return { type: "wait" }
 
   const request = facts.nodes.requestOf(reader, task)
@@ -128,6 +170,8 @@ function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destinatio
   const passing = [...facts.nodes.present()].filter((info) => pipeline.passes(info))
   const allowed = passing.filter(({ id }) => !isKeptFrom(reader, task, id))
   const best = nodesWithMostFiles(reader, task, allowed)
+  const paused = best.length === 0 ? pausedNodeWithFiles(reader, facts, task) : undefined
+  if (paused) return { type: "node", info: paused }
   if (best.length === passing.length) return { type: "anywhere" }
 
   const info =
@@ -197,4 +241,13 @@ export class Returning {
   isUndecided(id: string): boolean {
     return this.#undecided.has(id)
   }
+}
+
+/** The paused node with a folder that a task must have. The task restarts there, because it can run nowhere else. */
+function pausedNodeWithFiles(reader: Reader, { nodes }: NodeFacts, task: Task): NodeInfo | undefined {
+  const [row] = whereabouts(reader, task, { store: "folder", strength: "must" })
+  const info = nodes.get(row?.nodes[0] ?? "")
+  if (info?.node?.Spec.Availability !== "pause" || !policyOf(reader).guardsStackData) return undefined
+  const fits = new Pipeline({ ...nodes.requestOf(reader, task), returnsHome: true }).passes(info)
+  return fits && !isKeptFrom(reader, task, info.id) ? info : undefined
 }

@@ -1,13 +1,15 @@
 import { earliest, type Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import { lacksUnpushableImage, specId, type Task } from "../../core/model/task.ts"
 import type { Random } from "../../core/random.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { each, scan, type Work } from "../../core/work.ts"
+import { rivalsByNode } from "../data/local-servers.ts"
 import { isKeptFrom } from "../data/whereabouts.ts"
-import { folderWaitReason } from "../folders/advice.ts"
+import { folderWaitReason, rivalWaitReason } from "../folders/advice.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
 import { Arrivals } from "./arrivals.ts"
@@ -121,7 +123,9 @@ export class Placer implements NodeFacts {
       this.nodes.forgetRequest(change.id)
     } else if (change.table === "services" && !change.after) this.nodes.forgetService(change.id)
     else if (change.table === "services") {
-      // A changed service label may end a task's wait for its folder.
+      // A changed service label may end a task's wait for its folder, or for another server.
+      if (change.after && change.before?.Spec !== change.after.Spec && serverOfService(change.after.Spec))
+        for (const nodeId of this.#waiting.nodeIds()) this.#changedNodes.add(nodeId)
       for (const { ServiceID, NodeID } of reader.find("tasks", "state", "surveying"))
         if (NodeID && ServiceID === change.id) this.#changedNodes.add(NodeID)
     }
@@ -222,7 +226,9 @@ export class Placer implements NodeFacts {
     for (const [id, request] of this.#waiting.onNode(nodeId)) {
       const pipeline = new Pipeline(request)
       const task = reader.get("tasks", id)
+      const rival = task && rivalsByNode(reader, task).get(nodeId)
       if (task && isKeptFrom(reader, task, nodeId)) explainWait(round, task, folderWaitReason(reader, task, [nodeId]))
+      else if (task && rival) explainWait(round, task, rivalWaitReason(reader, task, nodeId, rival))
       else if (pipeline.passes(info)) {
         this.#assign(round, id, info, request, true)
         this.#waiting.remove(id)

@@ -4,6 +4,8 @@ import { policyOf } from "../../core/store/policy.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
 import { each, scan, type Work } from "../../core/work.ts"
+import { rivalsByNode } from "../data/local-servers.ts"
+import { localFoldersOf } from "../folders/local-folders.ts"
 import { holderAgainst, noteServedData } from "../folders/network-storage.ts"
 import { Together } from "../groups/together.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
@@ -78,8 +80,7 @@ export class Scheduler implements ControlLoop {
       yield
       const task = tx.get("tasks", one.taskId)
       if (task === undefined) continue
-      // Another database server of the same data may have got a node in this very round.
-      if (holderAgainst(tx, task, one.nodeId)) this.#takeBack(tx, task)
+      if (isOvertaken(tx, task, one.nodeId)) this.#takeBack(tx, task)
       else noteServedData(tx, tx.update("tasks", withNode(task, one, one.preassigned ? confirmed : chosen)))
     }
     for (const { taskId, reason, isProvisional } of unplaced) {
@@ -94,6 +95,12 @@ export class Scheduler implements ControlLoop {
     this.#isDue = true
   }
 }
+
+/** Whether a placement of this very round rules out the node: that of another server, or of a writer of its folder. */
+const isOvertaken = (tx: Transaction, task: Task, nodeId: string): boolean =>
+  holderAgainst(tx, task, nodeId) !== undefined ||
+  rivalsByNode(tx, task).has(nodeId) ||
+  localFoldersOf(tx, task).some(({ admits }) => !admits(nodeId))
 
 const assigned = (tx: Transaction, Message: string): TaskStatus => ({
   Timestamp: tx.timestamp,

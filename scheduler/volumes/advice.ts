@@ -1,3 +1,4 @@
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -63,12 +64,24 @@ export function missingAdvice(reader: Reader, record: VolumeRecord): string {
   return `${describeReplacement(record)}${describeCopy(reader, record, newest)}; ${useAdvice(reader, record)}${orEmpty}`
 }
 
-/** Advice for a home that is down. The node usually comes back, so no command is offered that would give up writes. */
+/**
+ * Advice for a home that is down. The node usually comes back, so a command that would give up writes is named only
+ * for a volume that nobody has asked to protect, and only with its condition.
+ */
 export function downAdvice(reader: Reader, record: VolumeRecord): string {
   const [newest] = candidatesOf(reader, record)
-  const command = newest && isLatest(record, newest) ? `; ${useAdvice(reader, record)}` : ""
-  return `${describeCopy(reader, record, newest)}${command}`
+  const copy = describeCopy(reader, record, newest)
+  if (newest && isLatest(record, newest)) return `${copy}; ${useAdvice(reader, record)}`
+  return bindingOf(reader, record).isImplied
+    ? `${copy}; if that node is lost for good, ${useAdvice(reader, record)}`
+    : copy
 }
+
+/** The way out for whoever did not ask for a volume's protection, and prefers a failover. */
+export const optOutAdvice = (reader: Reader, record: VolumeRecord): string =>
+  bindingOf(reader, record).isImplied ? `; ${failoverAdvice}` : ""
+
+const failoverAdvice = `for a cache or a proxy's certificates, give the service the label ${volumeLabel}=per-node`
 
 function describeReplacement({ Replaced, Older }: VolumeRecord): string {
   if (!Replaced) return ""
@@ -87,3 +100,6 @@ function describeCopy(reader: Reader, record: VolumeRecord, candidate: Candidate
   if (isLatest(record, candidate)) return `; ${hostOf(reader, Node)} has the latest known copy`
   return Kind === "foreign" ? "" : `; ${Kind} copy on ${hostOf(reader, Node)} as of ${AsOf.replace(/\.\d+Z$/, "Z")}`
 }
+
+/** How to give each replica of a database its own volume. */
+export const replicaSetAdvice = "set max_replicas_per_node: 1, or put {{.Task.Slot}} into the volume's name"

@@ -3,6 +3,7 @@ import type { Labels } from "../../core/model/common.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
+import { labelledPolicy } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
@@ -10,7 +11,7 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { VolumePolicy } from "../../core/model/volume.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { expand } from "../../core/task-template.ts"
-import { keepsVolumes, keptMounts, mountsVolume } from "./project-files/mounts.ts"
+import { keepsVolumes, keptMounts, mayKeepVolumes, mountsVolume } from "./project-files/mounts.ts"
 
 /** A mount of a volume that can have a home: it is plain and local, and named by the spec or by a record. */
 export interface Claim {
@@ -90,7 +91,7 @@ export function claimsOfTask(reader: Reader, task: Task): ReadonlyArray<Claim> {
 export function mayHaveClaims(reader: Reader, task: Task): boolean {
   if (hasPlainVolume(specRecordOf(reader, task)?.Spec)) return true
   const service = reader.get("services", task.ServiceID)
-  return service !== undefined && keepsVolumes(reader, service)
+  return service !== undefined && mayKeepVolumes(reader, service)
 }
 
 /**
@@ -98,11 +99,12 @@ export function mayHaveClaims(reader: Reader, task: Task): boolean {
  * shared, because all replicas run at the home of a written path, as all tasks of a job run at the home of its volume.
  */
 function keptClaims(reader: Reader, service: Service, spec: TaskSpec, slot: number): ReadonlyArray<Claim> {
-  if (!keepsVolumes(reader, service)) return none
+  if (!mayKeepVolumes(reader, service)) return none
   return keptMounts(reader, service, spec, slot).map(({ record, mount }) => {
-    const { kind, isWritable, policy } = useOf(mount, service.Spec)
+    const { kind, isWritable, policy, target } = useOf(mount, service.Spec)
+    const label = keepsVolumes(reader, service) ? policy : labelledPolicy(service.Spec.Labels, target)
     const ownSlot = kind === "path" ? undefined : slot
-    return { name: record.ID, mount, isWritable, slot: ownSlot, label: policy, isShared: false }
+    return { name: record.ID, mount, isWritable, slot: ownSlot, label, isShared: false }
   })
 }
 

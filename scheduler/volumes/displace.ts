@@ -33,8 +33,11 @@ export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: V
   if (!Fixed && !Import) return
   const hasMoved = LastMove?.Result === "moved" && LastMove.EndedAt === turn.tx.timestamp
   if (hasMoved || (LastImport?.EndedAt === turn.tx.timestamp && !LastImport.Error)) remount(turn, starts, record)
-  for (const user of bindingOf(turn.tx, record).bound) {
+  const { bound, isImplied } = bindingOf(turn.tx, record)
+  for (const user of bound) {
     for (const task of user.tasks) {
+      // Nobody has asked for an implied volume's protection, so it restarts nothing that has never been at its home.
+      if (isImplied && !user.user.AtHome && task.NodeID !== record.Home) continue
       const cause = hasNode(task) && isDesiredRunning(task) && causeToStop(turn, record, user, task)
       if (cause) replace(turn, starts, user.service, task, cause)
     }
@@ -54,7 +57,7 @@ export const leaving = (reader: Reader, { ID }: VolumeRecord, task: Task): Incid
 })
 
 /**
- * Restarts the readers with the label "per-node" at a volume's new home. They keep running during a move, and still see
+ * Restarts the users that are not bound at a volume's new home. They keep running during a move, and still see
  * the folder that was replaced.
  */
 function remount(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
@@ -63,8 +66,9 @@ function remount(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord):
     ...onNode("volume-moved", tx.get("nodes", record.LastMove?.From ?? record.Home ?? "")),
     Detail: record.ID,
   }
-  for (const { service, claim, tasks } of liveUsers(tx, record)) {
-    if (claim.label !== "per-node") continue
+  const { bound } = bindingOf(tx, record)
+  for (const { user, service, tasks } of liveUsers(tx, record)) {
+    if (bound.some((other) => other.user === user)) continue
     const stale = tasks.filter((task) => task.NodeID === record.Home && task.CreatedAt !== tx.timestamp)
     for (const task of stale)
       if (mayBeAlive(task) && isDesiredRunning(task)) replace(turn, starts, service, task, cause)
@@ -79,7 +83,7 @@ function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeReco
   const { tx } = turn
   for (const { user, service, claim, tasks } of liveUsers(tx, record)) {
     const away = tasks.filter((task) => user.Returns && hasNode(task) && task.NodeID !== user.Node)
-    for (const task of away) endTrafficOnDownNode(tx, task, claim.isWritable)
+    for (const task of away.filter(({ LastResort }) => LastResort)) endTrafficOnDownNode(tx, task, claim.isWritable)
     for (const task of away.filter(isDesiredRunning)) replace(turn, starts, service, task, leaving(tx, record, task))
   }
   changeVolume(tx, record.ID, { Users: record.Users.map((user) => ({ ...user, Returns: undefined })) })

@@ -1,5 +1,5 @@
-// Passes anonymous volumes on to replacement tasks. A recovery stops the tasks that it has forgotten, and when it is
-// undone, their replacements get their anonymous volumes.
+// Passes anonymous volumes on to replacement tasks outside the projects. A database gets the one with its data. And when
+// a recovery is undone, the tasks that it has stopped leave all theirs to their replacements.
 
 import { hasKeepLabel, namedAnonymousLabel } from "../../core/model/data/kept-volumes.ts"
 import { imageVolume, useOf } from "../../core/model/mounts.ts"
@@ -7,6 +7,7 @@ import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { keepsVolumes, keptMounts, mayKeepVolumes } from "./project-files/mounts.ts"
 
 /** When the managers were last recovered, if ever. */
 export const restoredAtOf = (reader: Reader): number | undefined => [...reader.all("clusters")][0]?.RestoredAt
@@ -26,12 +27,21 @@ export function inheritanceOf(reader: Reader, service: Service, { NodeID, Status
   return wasRemoved || Status.State === "shutdown" ? { NodeID, Volumes } : undefined
 }
 
-/** Adds the volumes that a task has inherited to its spec's mounts, if it was placed on their node. */
-export function withInherited(spec: TaskSpec, { Inherited, NodeID }: Task): TaskSpec {
-  if (Inherited === undefined || Inherited.NodeID !== NodeID) return spec
+/** Adds the unnamed volumes that a task takes over to its spec's mounts, if it was placed on their node. */
+export function withUnnamedData(reader: Reader, spec: TaskSpec, task: Task): TaskSpec {
+  const { Inherited, NodeID, Slot = 1 } = task
+  const service = reader.get("services", task.ServiceID)
+  const isOfStack = service && mayKeepVolumes(reader, service) && !keepsVolumes(reader, service)
+  const volumes = [
+    ...(isOfStack ? keptMounts(reader, service, spec, Slot) : []).flatMap(({ record, mount }) =>
+      record.Home === NodeID ? { Name: record.ID, Target: useOf(mount).target } : [],
+    ),
+    ...(Inherited && Inherited.NodeID === NodeID ? Inherited.Volumes : []),
+  ]
+  if (volumes.length === 0) return spec
 
   let Mounts = spec.ContainerSpec?.Mounts ?? []
-  for (const { Name: Source, Target = "" } of Inherited.Volumes) {
+  for (const { Name: Source, Target = "" } of volumes) {
     const mount = Mounts.find((own) => useOf(own).target === Target) ?? imageVolume(Target)
     if (useOf(mount).kind !== "anonymous") continue
     const Labels = { ...mount.VolumeOptions?.Labels, [namedAnonymousLabel]: Target }

@@ -1,6 +1,10 @@
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
+import type { Service } from "../../core/model/service.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { liveUsers } from "./binding.ts"
+import type { DataWarning } from "../folders/advice.ts"
+import { isServing } from "../tasks.ts"
+import { acceptsNode, bindingOf, liveUsers } from "./binding.ts"
 import { hostOf } from "./records.ts"
 
 /** A service whose task has started on another node than its data. Nodes are given by their host names. */
@@ -32,4 +36,28 @@ export function withoutData(reader: Reader, record: VolumeRecord): ReadonlyArray
 export function leftDataAdvice(volume: string, dataOn: string | undefined, node: string): string {
   const dismiss = `To go on without it: 'drydock volume use ${volume} ${node}'`
   return dataOn === undefined ? dismiss : `To get it back: 'drydock volume use ${volume} ${dataOn}'. ${dismiss}`
+}
+
+/**
+ * The warnings about a service that reads or writes another copy of an implied volume, because its constraints exclude
+ * the home. There is none if the owners' constraints keep them off its node too, which shows that each is to have its own.
+ */
+export function apartFromHome(reader: Reader, service: Service): ReadonlyArray<DataWarning> {
+  return reader.find("volumes", "service", service.Spec.Name).flatMap((record) => {
+    const { owners, bound, isImplied } = bindingOf(reader, record)
+    const isBound = bound.some((user) => user.service.ID === service.ID)
+    if (!isImplied || !record.Fixed || isBound) return []
+    const own = liveUsers(reader, record).find((user) => user.service.ID === service.ID)
+    if (own === undefined || own.claim.isShared || own.claim.label || own.user.DataOn) return []
+
+    const node = reader.get("nodes", own.tasks.find(isServing)?.NodeID ?? "")
+    if (node === undefined || node.ID === record.Home || !owners.every((owner) => acceptsNode(owner.service, node)))
+      return []
+    const [here, home] = [hostOf(reader, node.ID), hostOf(reader, record.Home)]
+    return {
+      key: `apart ${record.ID}`,
+      cause: `${service.Spec.Name} runs without its data: volume ${record.ID} is on ${home}, not ${here}`,
+      advice: `let its constraints allow ${home}. If it is meant to have its own volume, set ${volumeLabel}=per-node`,
+    }
+  })
 }

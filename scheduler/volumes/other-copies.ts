@@ -2,6 +2,7 @@ import type { FoundMark } from "../../core/model/data/volume-mark.ts"
 import type { CopyAge, VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { acceptsNode, bindingOf, liveUsers, nodesUsedBy } from "./binding.ts"
 import { ageOf, changeVolume, copyOn, withCopy } from "./records.ts"
 
 /* Finds and records the copies of a volume that could replace its home. */
@@ -70,3 +71,23 @@ export function candidatesOf(reader: Reader, record: VolumeRecord): ReadonlyArra
 
 export const compareAges = (a: CopyAge | undefined, b: CopyAge | undefined): number =>
   (a?.Generation ?? 0) - (b?.Generation ?? 0) || (a?.Revision ?? 0) - (b?.Revision ?? 0)
+
+/**
+ * The copies that may be the data of a volume without a home. For an implied volume, a copy without a mark does not
+ * count on a node that its owners cannot use. Nor does it among several, if another service has caused it there.
+ */
+export function copiesToChooseFrom(reader: Reader, record: VolumeRecord): ReadonlyArray<VolumeCopy> {
+  const { owners, isImplied } = bindingOf(reader, record)
+  if (!isImplied) return record.Copies
+
+  const isMarked = ({ Age }: VolumeCopy): boolean => Age !== undefined
+  const usable = record.Copies.filter(
+    (copy) => isMarked(copy) || owners.every(({ service }) => acceptsNode(service, reader.get("nodes", copy.Node))),
+  )
+  if (usable.length < 2) return usable
+  const others = liveUsers(reader, record).filter(({ user }) => !owners.some((owner) => owner.user === user))
+  const used = new Set(
+    others.flatMap((user) => [...nodesUsedBy(reader, user), ...Object.values(user.user.Nodes ?? {})]),
+  )
+  return usable.filter((copy) => isMarked(copy) || !used.has(copy.Node))
+}

@@ -157,8 +157,12 @@ export function expectedCopy({
 }: VolumeRecord): ExpectedCopy | undefined {
   if (!Fixed || Identity?.Epoch !== Epoch) return undefined
   const adopts = Identity.Adopts === "any" && NewBy ? "new" : Identity.Adopts
-  const { ID: id, Revision: revision } = Identity
-  return { mark: { id, generation: Generation, ...(revision && { revision }) }, ...(adopts && { adopts }) }
+  const { ID: id, Revision: revision, CreatedAt: createdAt } = Identity
+  return {
+    mark: { id, generation: Generation, ...(revision && { revision }) },
+    ...(adopts && { adopts }),
+    ...(createdAt && { createdAt }),
+  }
 }
 
 /** Whether a move has yet to stop the volume's tasks, so that they may run at the home. */

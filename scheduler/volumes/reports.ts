@@ -1,4 +1,4 @@
-import { type CopyVerdict, judgeCopy } from "../../core/model/data/volume-mark.ts"
+import { type CopyVerdict, isRecreated, judgeCopy } from "../../core/model/data/volume-mark.ts"
 import type { VolumeReport } from "../../core/model/data/volume-orders.ts"
 import type { CopyAge, VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -129,13 +129,13 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
 
   // A node that cannot read marks adopts its copy once it can.
   let identity = Identity
-  if (Identity && mark === undefined) identity = { ...Identity, Adopts: "any" }
+  if (Identity && mark === undefined) identity = { ...Identity, Adopts: "any", CreatedAt: report.createdAt }
   else if (Identity && verdict === "current") {
     const Revision = Math.max(Identity.Revision ?? 0, ageOf(mark)?.Revision ?? 0) || undefined
     // A query can see the new mark before the guard has listed the other writers. If that ended the adoption, the guard
     // would take them for containers that have always shared the volume.
     const awaitsGuard = isAnswer && Identity.Adopts !== undefined && record.Sharers === undefined
-    identity = { ...Identity, Adopts: awaitsGuard ? "own" : undefined, Revision }
+    identity = { ...Identity, Adopts: awaitsGuard ? "own" : undefined, Revision, CreatedAt: undefined }
   }
 
   // Containers are not recorded as sharers while the volume's services are stopped, since they then have it to
@@ -145,10 +145,11 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
   changeVolume(tx, ID, { ...((isAnswer || NewBy) && closed), Identity: identity, Sharers })
 }
 
-function judgeReport(record: VolumeRecord, { mark, isOlder }: VolumeReport): CopyVerdict {
+function judgeReport(record: VolumeRecord, report: VolumeReport): CopyVerdict {
+  const { mark, isOlder } = report
   const expected = expectedCopy(record)
   if (expected === undefined) return "current"
-  if (isOlder) return "other"
+  if (isOlder || isRecreated(report, expected)) return "other"
   // A report may be older than the latest revision. So only the guard's `isOlder` declares a copy outdated, while a
   // query can clear that.
   if (record.Missing) return judgeCopy(mark, expected)

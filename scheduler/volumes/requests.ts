@@ -13,7 +13,7 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import type { Work } from "../../core/work.ts"
 import { hostFolderAdvice, hostFoldersOf } from "../folders/anchors.ts"
 import { importTarget } from "./archives.ts"
-import { acceptsNode, bindingOf, boundVolumes, liveUsers, protects } from "./binding.ts"
+import { acceptsNode, bindingOf, boundVolumes, defaultPolicy, liveUsers, protects } from "./binding.ts"
 import { endImport } from "./imports.ts"
 import { beginAttempt, reasonToLeave } from "./move-steps.ts"
 import { changeVolume, copyOn, endMove, hostOf, movingTogether, newHome } from "./records.ts"
@@ -29,7 +29,7 @@ const unbound = ({ ID, NotLocal }: VolumeRecord): Answer<never> =>
     409,
     NotLocal
       ? `volume ${ID} has a driver or options, so it has no home`
-      : `volume ${ID} is per-node, so its tasks would not go where it is: give its service the label ${volumeLabel}=follow or stay`,
+      : `volume ${ID} has no single owner or is per-node, so its tasks would not go where it is: give its service the label ${volumeLabel}=follow or stay`,
   )
 
 export function* requestMove(
@@ -104,7 +104,11 @@ export function useCopy(
     return refuse(409, `volume ${ID} is being imported`)
   if (policy === "per-node") return isEmpty || record.NotLocal ? unbound(record) : preferCopy(tx, record, node)
   const isHome = Home === node.ID
-  const Users = record.Users.map((user) => ({ ...user, DataOn: undefined }))
+  const follows = (service: string): boolean =>
+    bound.some((entry) => entry.user.Service === service && (entry.user.AtHome || acceptsNode(entry.service, node)))
+  const Users = record.Users.map(
+    (user): VolumeUser => ({ ...user, DataOn: undefined, ...(follows(user.Service) && { AtHome: true }) }),
+  )
   if (isHome && Fixed && !Unconfirmed && !Missing) {
     if (isEmpty || record.Users.every(({ DataOn }) => DataOn === undefined))
       return refuse(409, `${name} is the home of volume ${ID} already`)
@@ -123,15 +127,13 @@ export function useCopy(
   // The other volumes of an install have their new home already, so they must still be installed or taken back.
   const members = record.Move?.State === "installing" ? [record] : movingTogether(tx, record)
   endMove(tx, record, { Result: "cancelled", Error: `${name} was made its home` }, members)
-  const follows = (service: string): boolean =>
-    bound.some((entry) => entry.user.Service === service && (entry.user.AtHome || acceptsNode(entry.service, node)))
   changeVolume(tx, ID, {
     ...newHome(tx, record, node.ID, "diverged"),
     // A report that an earlier volume was removed there must not count for this one.
     Since: tx.timestamp,
     Fixed: true,
     NewBy: isEmpty ? "user" : undefined,
-    Users: Users.map((user) => (follows(user.Service) ? { ...user, AtHome: true } : user)),
+    Users,
   })
   return done
 }
@@ -184,7 +186,10 @@ export function beginImport(tx: Transaction, name: string, node: Node, what: Omi
     const record = changeVolume(tx, name, {})
     const { policy } = bindingOf(tx, record)
     endMove(tx, record, { Result: "cancelled", Error: `${name} is being imported` })
-    changeVolume(tx, name, { Import: { ...what, To: node.ID }, ...(!protects(policy) && { Policy: "stay" }) })
+    changeVolume(tx, name, {
+      Import: { ...what, To: node.ID },
+      ...(!protects(policy) && { Policy: defaultPolicy(tx) === undefined ? "follow" : "stay" }),
+    })
     return null
   })
 }

@@ -49,7 +49,9 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
     const live = liveUsers(tx, record)
     const own = live.find(({ service }) => service.ID === task.ServiceID)
     const start = { record, nodeId: NodeID, others: live.filter((one) => one !== own && isSingle(one)) }
-    const isProtected = record.Move !== undefined || bindingOf(tx, record).policy !== "per-node"
+    const { policy, isImplied } = bindingOf(tx, record)
+    // Until an implied volume has its home, a start elsewhere is reported like any on an unprotected one.
+    const isProtected = record.Move !== undefined || (isImplied ? record.Fixed === true : policy !== "per-node")
     const isNewHome = !isProtected && !isShared && record.Home !== NodeID && takesHome(start, own)
     const Users = record.Users.map((user): VolumeUser => {
       if (user !== own?.user)
@@ -58,7 +60,8 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
       // A service that is scaled down to one replica may be left with one that never had the data.
       const isJudged = !isProtected && (isNews || user.Nodes !== undefined)
       const DataOn = isJudged ? nodeWithOtherData(tx, start, own) : user.DataOn
-      return { ...user, Node: NodeID, Nodes: undefined, DataOn: isJudged && DataOn === NodeID ? undefined : DataOn }
+      const hasFoundData = DataOn === NodeID && (isJudged || followsOthers(record, own))
+      return { ...user, Node: NodeID, Nodes: undefined, DataOn: hasFoundData ? undefined : DataOn }
     })
     if (record.Home === NodeID) changeVolume(tx, name, { Users, ...(record.NewBy && created) })
     else if (!isNewHome) changeVolume(tx, name, { Users, ...usedCopy(tx, record, NodeID) })

@@ -86,6 +86,8 @@ function adoptCopy(
 ): void {
   const { Epoch, Generation = 0 } = changeVolume(tx, record.ID, newHome(tx, record, nodeId, "diverged"))
   changeVolume(tx, record.ID, {
+    // Whoever has used the former home belongs at this one.
+    Users: record.Users.map((user) => (user.Node && user.Node === record.Home ? { ...user, Node: nodeId } : user)),
     Fixed: true,
     Identity: { ID, Epoch, Revision, Adopts: "own" },
     Generation: Generation + 1,

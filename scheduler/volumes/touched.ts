@@ -5,19 +5,21 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { each, itemsPerYield, scan, type Work } from "../../core/work.ts"
 import type { CycleInput } from "../loop.ts"
 import { claimsOfTask, hasPlainVolume, mayHaveClaims } from "./claims.ts"
-import { keepsVolumes } from "./project-files/mounts.ts"
+import { mayKeepVolumes } from "./project-files/mounts.ts"
 import { isBeforeStop } from "./records.ts"
 
 /**
- * Whether a loop has to check all volumes: it is in its first turn, or the cluster's store format or default volume
- * policy has changed.
+ * Whether a loop has to check all volumes: it is in its first turn, or the cluster's store format or its defaults have
+ * changed.
  */
 export const concernsAll = ({ first, changes }: CycleInput): boolean =>
   first ||
   changes.some(
     ({ table, before, after }) =>
       table === "clusters" &&
-      (before?.StoreFormat !== after?.StoreFormat || before?.VolumePolicy !== after?.VolumePolicy),
+      (before?.StoreFormat !== after?.StoreFormat ||
+        before?.VolumePolicy !== after?.VolumePolicy ||
+        before?.HasSafeDefaults !== after?.HasSafeDefaults),
   )
 
 /**
@@ -45,7 +47,7 @@ export function* touchedTasks(turn: CycleInput): Work<ReadonlyArray<Task>> {
 /** A service's tasks that may have volumes. Those of an earlier spec may have some that the present one lacks. */
 function tasksWithVolumes(reader: Reader, service: Service): ReadonlyArray<Task> {
   const { ID } = service
-  if (keepsVolumes(reader, service)) return reader.find("tasks", "service", ID)
+  if (mayKeepVolumes(reader, service)) return reader.find("tasks", "service", ID)
   const hasAny = reader.find("specs", "service", ID).some(({ Spec }) => hasPlainVolume(Spec))
   return hasAny ? reader.find("tasks", "service", ID).filter((task) => hasPlainVolume(specOf(reader, task))) : []
 }

@@ -17,6 +17,7 @@ import type { ShownHolder } from "../folders/network-advice.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
+import { copiesToChooseFrom } from "./other-copies.ts"
 import { originStatus } from "./project-files/words.ts"
 import { copyOn, hostOf } from "./records.ts"
 import { hasUnknownNodes } from "./targets.ts"
@@ -33,6 +34,8 @@ export interface ShownVolume {
   /** The user's last `--path` answer for that project path. */
   readonly PathAnswer?: string
   readonly Policy: VolumePolicy
+  /** Set if the volume follows its owner although nobody has chosen that. */
+  readonly IsImplied?: true
   /** The node that has the volume's data. With "per-node", that is where a task last started. */
   readonly Home?: string
   readonly HomeID?: string
@@ -78,7 +81,9 @@ export interface ShownMove {
 }
 
 export interface ClusterVolumes {
+  /** The policy of volumes without a label. With `IsImplied`, it applies only to those with one owner. */
   readonly Default: VolumePolicy
+  readonly IsImplied?: true
   readonly Volumes: ReadonlyArray<ShownVolume>
   /**
    * The anonymous volumes of one stack that will be deleted with their tasks. Present only if the request named a
@@ -110,6 +115,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
   }
 
   const users = liveUsers(reader, record)
+  const { policy, isImplied } = bindingOf(reader, record)
   const HostFolder = record.HostFolder ?? anchoredFolder(users)
   const left = withoutData(reader, record)
   const writers = record.Users.filter(({ OwnSlot }) => OwnSlot !== undefined).map(({ Service }) => Service)
@@ -124,7 +130,8 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     ...(HostFolder && { HostFolder }),
     ...(record.ProjectPath && { ProjectPath: record.ProjectPath }),
     ...(record.PathAnswer && { PathAnswer: record.PathAnswer }),
-    Policy: bindingOf(reader, record).policy,
+    Policy: policy,
+    ...(isImplied && { IsImplied: true }),
     ...(Home && { Home: host(Home), HomeID: Home }),
     Epoch,
     Services: users.map(({ user }) => user.Service),
@@ -190,7 +197,7 @@ function describeMove(
     return `pinning the services of ${HostFolder} to ${To}`
   switch (State) {
     case "waiting":
-      if (error === undefined) return "waiting for a node to move to"
+      if (error === undefined) return Stuck ? `cannot move: ${Stuck}` : "waiting for a node to move to"
       if (Move?.IsHalted) return `the move failed: ${error}; ${Stuck}`
       return `the move failed and will be retried: ${error}${Stuck ? `; ${Stuck}` : ""}`
     case "copying":
@@ -216,17 +223,19 @@ const expectedAway = (lastPass: Millis | undefined): string =>
   lastPass === undefined ? "" : `; expected downtime: ${(lastPass / 1_000).toFixed(1)} s plus a restart`
 
 function describeRest(reader: Reader, record: VolumeRecord): string {
-  const { Home, Fixed, Copies, Missing, NotLocal, Stuck, LastMove } = record
-  const { policy, bound } = bindingOf(reader, record)
+  const { Home, Fixed, Missing, NotLocal, Stuck, LastMove } = record
+  const { policy, bound, isImplied } = bindingOf(reader, record)
   const state = reader.get("nodes", Home ?? "")?.Status.State
   if (record.Import) return `being imported on ${hostOf(reader, record.Import.To)}`
   if (NotLocal) return "it has a driver or options, so tasks are not bound to it"
-  if (!Fixed && policy !== "per-node" && Copies.length > 0) return "no home: choose a copy with 'drydock volume use'"
+  if (!Fixed && policy !== "per-node" && copiesToChooseFrom(reader, record).length > 0)
+    return "no home: choose a copy with 'drydock volume use'"
   if (record.Unconfirmed) return unconfirmedHome(reader, record)
   if (Home !== undefined && state !== "ready" && state !== "unknown") return `its home is ${state ?? "removed"}`
   if (Missing && !record.NewBy) return `missing at its home${missingAdvice(reader, record)}`
   if (Stuck) return `cannot move: ${Stuck}`
-  const apart = Fixed ? bound.filter(({ service }) => !acceptsNode(service, reader.get("nodes", Home ?? ""))) : []
+  const users = isImplied ? liveUsers(reader, record).filter(({ claim }) => !claim.isShared && !claim.label) : bound
+  const apart = Fixed ? users.filter(({ service }) => !acceptsNode(service, reader.get("nodes", Home ?? ""))) : []
   if (apart.length > 0)
     return `out of reach for ${apart.map(({ user }) => user.Service).join(", ")}, whose constraints exclude the home`
   if (record.CopyOf && record.Users.length === 0) return describeRollbackCopy(record)

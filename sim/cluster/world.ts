@@ -3,7 +3,7 @@ import { hours, type Instant } from "../../core/instant.ts"
 import type { Orchestrator } from "../../core/model/differences.ts"
 import type { Role } from "../../core/model/node.ts"
 import { Random } from "../../core/random.ts"
-import { type Policy, policies, previousPolicy } from "../../core/store/policy.ts"
+import { type Policy, policies, unguardedPolicy } from "../../core/store/policy.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
@@ -52,8 +52,8 @@ export interface WorldOptions {
   readonly observeRaft?: HostEnvironment["observeRaft"]
   /** What to simulate: "drydock", the default, or "swarm" for Docker's. */
   readonly orchestrator?: Orchestrator | undefined
-  /** For replays: the release whose defaults the nodes have, so that its recordings keep their course. */
-  readonly defaultsOf?: "0.13.0" | undefined
+  /** For replays and rehearsals: whether the data of a stack without labels is left behind, as up to 0.13.0. */
+  readonly unguarded?: true | undefined
   /** Whether tasks fail where real ones would. Default: only those of projects do, and others cause a warning. */
   readonly strict?: boolean | undefined
   /** How images behave that the engines do not know, or that should differ from their defaults. */
@@ -108,7 +108,7 @@ export class World {
     this.seed = String(options.seed)
     this.start = options.start ?? defaultStart
     this.#random = new Random(this.seed)
-    const own = options.defaultsOf === undefined ? policies.drydock : previousPolicy
+    const own = options.unguarded ? unguardedPolicy : policies.drydock
     this.policy = options.orchestrator === "swarm" ? policies.swarm : own
     this.#raft = {
       raftLimits: options.raftLimits,

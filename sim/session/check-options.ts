@@ -37,9 +37,9 @@ export function optionsOf(
   if (raftTiming !== undefined && !isTiming(raftTiming)) return Result.fail("invalid timeouts")
 
   // A run of an earlier release keeps its defaults, also when it is continued and recorded again.
-  const isEarlier = json.defaultsOf === "0.13.0" || typeof program !== "string" || !atLeast(program, "0.14")
+  const isUnguarded = json.unguarded === true || typeof program !== "string" || !atLeast(program, "0.14")
   const more = {
-    ...(isEarlier && { defaultsOf: "0.13.0" as const }),
+    ...(isUnguarded && { unguarded: true as const }),
     ...(typeof strict === "boolean" && { strict }),
     ...(raftTiming && { raftTiming }),
     ...(raftLimits && { raftLimits }),

@@ -17,9 +17,12 @@ const database = (Constraints: ReadonlyArray<string> = [], mount: Mount = data):
   TaskTemplate: { ContainerSpec: { Image: "postgres", Mounts: [mount] }, Placement: { Constraints } },
 })
 
-/** A database on node1, the only node at first; then there is a second one. */
+/** An unprotected database on node1, the only node at first; then there is a second one. */
 function running(mount?: Mount): { readonly world: World; readonly id: string } {
   const world = new World()
+  world.commit((tx) => {
+    for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, VolumePolicy: "per-node" })
+  })
   world.node("node1", { labels: { disk: "ssd" } })
   const id = world.create("db", database([], mount))
   world.run(10_000)

@@ -17,8 +17,8 @@ export function makeDeb(release) {
     Architecture: architecture,
     Maintainer: process.env.DEBEMAIL ?? "The Drydock project <drydock@example.invalid>",
     "Installed-Size": files.reduce((sum, path) => sum + Math.ceil(lstatSync(join(root, path)).size / 1_024), 0),
-    Depends: `libc6 (>= ${glibcFor(root, files)}), libstdc++6, libgcc-s1, iproute2, nftables`,
-    Recommends: "conntrack, rsync",
+    Depends: `libc6 (>= ${glibcFor(root, files)}), libstdc++6, libgcc-s1, iproute2, nftables, rsync`,
+    Recommends: "conntrack",
     // A rehearsal needs no engine.
     Suggests: "docker.io | docker-ce, git",
     Section: "admin",

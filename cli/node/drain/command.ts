@@ -112,7 +112,7 @@ function asHappened(plan: Plan, drain: DrainProgress): Plan {
 async function refusalInScript(cli: Cli, plan: Plan | undefined): Promise<string | undefined> {
   if (plan === undefined) return `${withoutData}\nTo drain the node anyway, pass --force.`
 
-  const advice = `Give its service the label ${volumeLabel}=follow to take the data along, or pass --force.`
+  const advice = `A volume moves if it has one owner. If each node may have its own, give its service the label ${volumeLabel}=per-node, or pass --force.`
   for (const { Service, Slot, Volume } of plan.LeftBehind ?? []) {
     const { Spec } = await api.inspectService(cli.engine, Service)
     if (!mayBeLeft(Spec, Slot, Volume)) return `${withoutData}\n${advice}`

@@ -19,6 +19,7 @@ export const command = define({
   arity: exactly(1),
   flags: {
     "max-pause": duration("Fail rather than pause the volume's containers for longer (default 30s)"),
+    node: text("Export the copy on this node, such as a diverged one (default: the volume's home)"),
     output: text("Write to a file, instead of STDOUT", { short: "o" }),
   },
   examples: [
@@ -30,13 +31,15 @@ export const command = define({
     if (!path && cli.isTerminal)
       throw new CliError("an archive is not written to a terminal: use --output, or redirect it")
     await refusePath(cli, name)
-    const query = { maxPauseMs: changed.has("max-pause") ? nanosToMillis(flags["max-pause"] ?? 0) : undefined }
+    const maxPauseMs = changed.has("max-pause") ? nanosToMillis(flags["max-pause"] ?? 0) : undefined
+    const query = { maxPauseMs }
+    const route = flags.node ? `/copies/${encodeURIComponent(flags.node)}/export` : "/export"
     const download = new Download(cli)
 
     download.progress.show(shownLine(`Taking a snapshot of ${name}`))
     await interruptible(cli, (signal) => {
       const archive = download.read(
-        cli.engine.stream(at("drydock/volumes", name, "/export"), { method: "POST", query, signal }),
+        cli.engine.stream(at("drydock/volumes", name, route), { method: "POST", query, signal }),
       )
       return needing("archives", path ? replaceFile(cli, path, archive) : print(cli, archive))
     }).finally(() => download.progress.show(""))

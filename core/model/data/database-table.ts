@@ -64,8 +64,7 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "mssql",
-    // This pattern matches nothing, because the image is called "server", which is too common a name.
-    images: /(?!)/,
+    images: /(^|\/)mssql\/(rhel\/)?server$/,
     folders: /^\/var\/opt\/mssql(\/data)?$/,
     recognizedAt: /^\/var\/opt\/mssql(\/|$)/,
     directories: ["/var/opt/mssql/data"],
@@ -198,6 +197,9 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
     clients: /^cypher-shell$/,
   },
 ]
+
+/** Cron daemons and dump programs. They count only in commands: an image with such a name may be a server too. */
+export const helperPrograms = /^(crond?|crontab|anacron|supercronic|go-crond?)$|dump/
 
 /** Images and programs that work on the files of others: backup programs, exporters and file browsers. */
 export const fileTools =

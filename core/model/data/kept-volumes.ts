@@ -55,6 +55,8 @@ export type VolumeOrigin = { readonly Stack?: string | undefined } & (
   | {
       readonly Kind: "anonymous"
       readonly Service: string
+      /** Set for the data of a stack's database, which belongs to this service and to no later one of its name. */
+      readonly ServiceID?: string | undefined
       readonly Slot: number
       readonly Target: string
       /** The last images whose tasks have mounted the volume. Leaders before 0.7.0 do not note them. */

@@ -36,7 +36,15 @@ export interface ExpectedCopy {
    * Which copy of the volume its home node may stamp with `mark`. Cleared once that node reports a copy with this mark.
    */
   readonly adopts?: Adoption | undefined
+  /** When the engine created the copy, for a node that cannot read marks. */
+  readonly createdAt?: number
 }
+
+/** Whether a node without marks has a volume of the expected name that was created at another time. */
+export const isRecreated = (
+  { createdAt }: { readonly createdAt?: number },
+  expected: ExpectedCopy | undefined,
+): boolean => createdAt !== undefined && createdAt !== (expected?.createdAt ?? createdAt)
 
 /**
  * How a copy compares with the expected one. "superseded" means that the disk knows of a later move than the managers
@@ -45,8 +53,8 @@ export interface ExpectedCopy {
 export type CopyVerdict = "current" | "adoptable" | "superseded" | "other"
 
 /**
- * Judges whether the volume at a home holds the expected data. On a node without marks, a volume is known only by its
- * name.
+ * Judges whether the volume at a home holds the expected data. On a node without marks, only `isRecreated` can
+ * tell.
  */
 export function judgeCopy(found: FoundMark, { mark, adopts }: ExpectedCopy): CopyVerdict {
   if (found === undefined) return "current"

@@ -22,6 +22,8 @@ export interface Sharing {
   readonly rivals: ReadonlyArray<readonly [string, string]>
   /** Services that may start beside any container. */
   readonly open: ReadonlyArray<string>
+  /** Services that wait for no other writer of this volume, although a database may wait for them. */
+  readonly exempt?: ReadonlyArray<string>
   /**
    * The standalone containers that may write too: see `VolumeRecord.Sharers`. If absent, the node is to report them.
    */
@@ -132,6 +134,8 @@ export interface VolumeReport {
   readonly engine?: string
   /** With "plain": the volume's mark, if the node can read marks. */
   readonly mark?: CopyMark | "none"
+  /** With "plain" and no `mark`: when the engine created the volume, in milliseconds. */
+  readonly createdAt?: number
   readonly isEmpty?: boolean
   /** The facts of a host folder that exists. */
   readonly facts?: FolderFacts

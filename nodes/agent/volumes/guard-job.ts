@@ -1,5 +1,5 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
-import { type ExpectedCopy, isBehind, judgeCopy } from "../../../core/model/data/volume-mark.ts"
+import { type ExpectedCopy, isBehind, isRecreated, judgeCopy } from "../../../core/model/data/volume-mark.ts"
 import { type Sharing, sharers_max, type VolumeOrder } from "../../../core/model/data/volume-orders.ts"
 import type { Inspected, VolumeEvent } from "../../engine/volumes.ts"
 import { inspectionResult, Job } from "./job.ts"
@@ -51,7 +51,9 @@ export class GuardJob extends Job<GuardOrder> {
     if (order.sharing && !this.order.sharing) this.dueAt = now
     if (order.isCloned && !this.order.isCloned) this.advance(now)
     this.order = order
-    if (this.#isReportingNews && !this.#hasNews) this.result = undefined
+    const isKnown =
+      this.result?.mark === undefined ? this.result?.createdAt === order.expected?.createdAt : !this.#hasNews
+    if (this.#isReportingNews && isKnown) this.result = undefined
   }
 
   /** Gives a copy that is in use a new revision, so that snapshots from before now are known to be older. */
@@ -149,7 +151,7 @@ export class GuardJob extends Job<GuardOrder> {
     const isAbsent = event.found === "absent"
     // If the container exists and its volume does not, both were pruned. The start then fails, and creates them again.
     if (isAbsent && expected.adopts === "new") return true
-    const verdict = isAbsent ? "other" : judgeCopy(event.mark, expected)
+    const verdict = isAbsent || isRecreated(event, this.order.expected) ? "other" : judgeCopy(event.mark, expected)
     // "adoptable": the mark could not be written, for example on a full disk. That is no reason to keep the service
     // down.
     const isData = verdict === "current" || verdict === "adoptable"
@@ -157,7 +159,8 @@ export class GuardJob extends Job<GuardOrder> {
     if (verdict !== "adoptable" && expected.adopts !== "own") this.#isAdoptionOver = true
     if (isData) this.#noteUse(event)
 
-    this.#isReportingNews = verdict === "current" && event.mark !== undefined && this.#hasNews
+    const hasNews = event.mark === undefined ? event.createdAt !== this.order.expected?.createdAt : this.#hasNews
+    this.#isReportingNews = verdict === "current" && hasNews
     const isOlder = isBehind(event.mark, expected.mark)
     const sharers = this.#sharers
     if (!isData || this.#isReportingNews)

@@ -23,10 +23,11 @@ export interface JobContext {
 
 export type Result = Omit<VolumeReport, "name" | "id">
 
-export const inspectionResult = ({ found, engine, mark, isEmpty, facts, share }: Inspected): Result => ({
+export const inspectionResult = ({ found, engine, mark, createdAt, isEmpty, facts, share }: Inspected): Result => ({
   state: found,
   ...(engine && { engine }),
   ...(mark && { mark }),
+  ...(createdAt && { createdAt }),
   ...(isEmpty && { isEmpty }),
   ...(facts && { facts }),
   ...(share && { share }),

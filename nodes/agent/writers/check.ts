@@ -8,12 +8,12 @@ import {
   serverOfService,
 } from "../../../core/model/data/servers.ts"
 import type { Sharing } from "../../../core/model/data/volume-orders.ts"
-import { isOfProject } from "../../../core/model/labels/project-labels.ts"
 import { hasShareLabel } from "../../../core/model/labels/volume-labels.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { OtherServer } from "../../../core/model/task.ts"
+import { isGuarded } from "../../../core/store/policy.ts"
 import type { ListedContainer, WriterListing } from "../../engine/writers.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import { taskIdLabel } from "../container-request.ts"
@@ -115,14 +115,16 @@ function isConcerned(launch: Launch): boolean {
   if (volumes === undefined || launch.task.written.length === 0) return false
   if (assignment.databases !== undefined || protectedVolumesOf(launch).size > 0) return true
   const { serviceLabels = {} } = assignment
-  return (isOfProject(serviceLabels) || oneOffLabel in serviceLabels) && mayBeServer(assignment)
+  return (isGuarded(launch.policy, serviceLabels) || oneOffLabel in serviceLabels) && mayBeServer(assignment)
 }
 
 function protectedVolumesOf({ volumes, policy, task, assignment }: Launch): ReadonlyMap<string, Sharing> {
   const found = new Map<string, Sharing>()
   for (const name of policy.waitsForOldWriter ? task.written : []) {
     const guard = volumes?.guardOf(name)
-    if (guard?.services.includes(assignment.serviceName)) found.set(name, guard.sharing)
+    const { serviceName } = assignment
+    if (guard?.services.includes(serviceName) && !guard.sharing.exempt?.includes(serviceName))
+      found.set(name, guard.sharing)
   }
   return found
 }

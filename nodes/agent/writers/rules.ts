@@ -1,5 +1,5 @@
 /*
- * What a container waits for before it starts on data. The rules concern projects and protected volumes.
+ * What a container waits for before it starts on data. The rules concern databases and protected volumes.
  *
  * 1. A database's server waits for another server of its data directory (core/model/data/servers.ts), unless they can
  *    share it. At its first start on a host folder, every known database waits for a server outside its project.

@@ -101,6 +101,7 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
     ),
     // An export has all the data, and pauses containers, so proxies that allow only reads must not pass it.
     route("POST", "/drydock/volumes/:name/export", (call) => exportVolume(gateway, nodes, call)),
+    route("POST", "/drydock/volumes/:name/copies/:node/export", (call) => exportVolume(gateway, nodes, call)),
     route("POST", "/drydock/volumes/:name/import", (call) => importVolume(gateway, nodes, call)),
     route("POST", "/drydock/tasks/:id/exec", () =>
       Effect.fail(apiError(400, "this request needs the headers Connection: Upgrade and Upgrade: tcp")),

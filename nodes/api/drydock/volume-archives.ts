@@ -23,13 +23,19 @@ const currentStore = Effect.fnUntraced(function* (gateway: Gateway, name: string
   return gateway.swarm.store?.() ?? (yield* Effect.fail(apiError(503, "this node is no longer a manager")))
 })
 
-/** POST /drydock/volumes/NAME/export. After an error the response breaks off, and has no checksum. */
+/**
+ * POST /drydock/volumes/NAME/export, and /drydock/volumes/NAME/copies/NODE/export for one node's copy. After an error the
+ * response breaks off, and has no checksum.
+ */
 export const exportVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes: NodeAccess, call: Call) {
   const name = call.param("name")
   const pause_ms_max = Number(call.query("maxPauseMs") ?? defaultPause_ms)
   if (!(pause_ms_max > 0 && pause_ms_max <= pause_ms_limit))
     return yield* Effect.fail(apiError(400, "the longest pause must be between 1ms and 1h"))
-  const { nodeId, expected } = yield* fromAnswer(exportSource(yield* currentStore(gateway, name), name))
+  const reference = call.param("node")
+  const store = yield* currentStore(gateway, name)
+  const chosen = reference ? yield* fromAnswer(resolve(store, "nodes", reference)) : undefined
+  const { nodeId, expected } = yield* fromAnswer(exportSource(store, name, chosen))
   const { facts, content } = yield* nodes.exportVolume(nodeId, { name, expected, pause_ms_max })
 
   const hash = createHash("sha256")

@@ -22,7 +22,13 @@ import { isEmptyFolder } from "./tree.ts"
 
 const Texts = Schema.optionalKey(Schema.NullOr(Schema.Record(Schema.String, Schema.String)))
 
-const Volume = Schema.Struct({ Driver: Schema.String, Mountpoint: Schema.String, Labels: Texts, Options: Texts })
+const Volume = Schema.Struct({
+  Driver: Schema.String,
+  Mountpoint: Schema.String,
+  CreatedAt: Schema.optionalKey(Schema.String),
+  Labels: Texts,
+  Options: Texts,
+})
 const decodeVolume = Schema.decodeUnknownSync(Volume)
 export const decodeVolumeList = Schema.decodeUnknownSync(
   Schema.Struct({ Volumes: Schema.NullOr(Schema.Array(Schema.Struct({ ...Volume.fields, Name: Schema.String }))) }),
@@ -32,7 +38,9 @@ const Mounts = Schema.Array(Schema.Struct({ Name: Text, RW: Schema.Boolean }))
 const decodeContainers = Schema.decodeUnknownSync(
   Schema.Array(Schema.Struct({ Names: Schema.Array(Schema.String), Labels: Texts, Mounts })),
 )
-const decodeInfo = Schema.decodeUnknownSync(Schema.Struct({ ID: Schema.String, DockerRootDir: Schema.String }))
+const decodeInfo = Schema.decodeUnknownSync(
+  Schema.Struct({ ID: Schema.String, DockerRootDir: Schema.String, ServerVersion: Text }),
+)
 
 const bootIdFile = "/proc/sys/kernel/random/boot_id"
 const request_ms = 30_000
@@ -70,10 +78,14 @@ export class EngineVolumes {
    * Returns the engine's identity and data root. `id` is the same only for daemons that share the engine. The engine's
    * own ID is not enough: cloned hosts have it too.
    */
-  async identify(): Promise<{ readonly id: string; readonly dataRoot: string }> {
-    const { ID, DockerRootDir } = decodeInfo(await this.#call({ path: "/info" }))
+  async identify(): Promise<{ readonly id: string; readonly dataRoot: string; readonly version: string }> {
+    const { ID, DockerRootDir, ServerVersion: version = "" } = decodeInfo(await this.#call({ path: "/info" }))
     const boot = existsSync(bootIdFile) ? readFileSync(bootIdFile, "utf8") : ""
-    return { id: createHash("sha256").update(`${boot} ${ID} ${DockerRootDir}`).digest("hex"), dataRoot: DockerRootDir }
+    return {
+      id: createHash("sha256").update(`${boot} ${ID} ${DockerRootDir}`).digest("hex"),
+      dataRoot: DockerRootDir,
+      version,
+    }
   }
 
   async find(name: string): Promise<typeof Volume.Type | undefined> {
@@ -133,7 +145,11 @@ export class EngineVolumes {
     const mark = data ? readMark(data) : undefined
     const isEmpty = data !== undefined && mark !== undefined && isEmptyFolder(data)
     const share = shareOf(volume?.Driver, volume?.Options ?? {})
-    return { type: "inspected", name, id, found, containers, engine: engine.id, mark, isEmpty, ...(share && { share }) }
+    // Before Docker 23, CreatedAt changes with the volume's files.
+    const createdAt =
+      mark === undefined && Number.parseInt(engine.version, 10) >= 23 && Date.parse(volume?.CreatedAt ?? "")
+    const more = { ...(share && { share }), ...(createdAt && { createdAt }) }
+    return { type: "inspected", name, id, found, containers, engine: engine.id, mark, isEmpty, ...more }
   }
 
   async #inspectFolder(job: FolderJob): Promise<Inspected> {

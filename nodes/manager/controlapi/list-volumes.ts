@@ -5,6 +5,7 @@ import { cutImports } from "../../../scheduler/data/first-imports.ts"
 import { leftFolders, type ShownFolder, showFolders, warningText } from "../../../scheduler/folders/advice.ts"
 import { showHolders } from "../../../scheduler/folders/network-advice.ts"
 import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
+import { apartFromHome } from "../../../scheduler/volumes/left-data.ts"
 import {
   type ClusterVolumes,
   isKnownSomewhere,
@@ -26,14 +27,19 @@ export function* listVolumes(
   yield* each(records, (record) => isKnownSomewhere(record) && Volumes.push(showVolume(tx, record)))
   const services = stack ? tx.find("services", "stack", stack) : []
   const Warnings = services
-    .flatMap((service) => [...leftFolders(tx, service), ...cutImports(service, tx.wallTime)])
+    .flatMap((service) => [
+      ...leftFolders(tx, service),
+      ...cutImports(service, tx.wallTime),
+      ...apartFromHome(tx, service),
+    ])
     .map(warningText)
   const Folders: Array<ShownFolder> = []
   const users = stack || name !== undefined ? services : [...tx.all("services")]
   yield* each(users, (service) => Folders.push(...showFolders(tx, service)))
   const Holders = showHolders(tx)
   return Result.succeed({
-    Default: defaultPolicy(tx),
+    Default: defaultPolicy(tx) ?? "follow",
+    ...(defaultPolicy(tx) === undefined && { IsImplied: true }),
     Volumes,
     ...(Folders.length > 0 && { Folders }),
     ...(Holders.length > 0 && { Holders }),

@@ -3,6 +3,7 @@ import type { ApiTask } from "../../../core/model/responses.ts"
 import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
+import { reasonToStay } from "../../../scheduler/volumes/waiting.ts"
 import { withShownVersion } from "./context.ts"
 import { renderAttachedNetwork } from "./render-network.ts"
 import { renderIteration, renderTaskSpec } from "./render-service.ts"
@@ -20,7 +21,7 @@ export function renderTask(reader: Reader, task: Task): ApiTask {
     // Go leaves out zero, which is the first slot of a job.
     ...(task.Slot && { Slot: task.Slot }),
     ...(task.NodeID && { NodeID: task.NodeID }),
-    Status: renderStatus(task.Status),
+    Status: renderStatus(task.Status, task.Status.Err || reasonToStay(reader, task)),
     DesiredState: task.DesiredState,
     ...(task.NetworksAttachments?.length && {
       NetworksAttachments: task.NetworksAttachments.map((attachment) => renderAttachment(reader, attachment)),
@@ -35,7 +36,7 @@ function renderSpec({ Runtime: _, ...spec }: TaskSpec): TaskSpec {
   return renderTaskSpec(spec)
 }
 
-function renderStatus(status: TaskStatus): TaskStatus {
+function renderStatus(status: TaskStatus, error: string | undefined): TaskStatus {
   const {
     ContainerStatus,
     PortStatus,
@@ -55,7 +56,7 @@ function renderStatus(status: TaskStatus): TaskStatus {
   } = status
   return {
     ...rest,
-    ...(Err && { Err }),
+    ...(error && { Err: error }),
     ...(ContainerStatus && { ContainerStatus: { ContainerID: "", PID: 0, ExitCode: 0, ...ContainerStatus } }),
     PortStatus: PortStatus ?? {},
   }

@@ -1,6 +1,7 @@
 import { isCheck } from "../../../core/model/check.ts"
 import type { PortConfig } from "../../../core/model/endpoint.ts"
 import { isOfProject, rotateLogsLabel } from "../../../core/model/labels/project-labels.ts"
+import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import { withNewestLogin } from "../../../core/model/logins.ts"
 import type { Network } from "../../../core/model/network.ts"
 import type { Service } from "../../../core/model/service.ts"
@@ -10,9 +11,10 @@ import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { hasRunOnData } from "../../../scheduler/data/first-starts.ts"
 import { projectDataOf } from "../../../scheduler/data/second-servers.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
+import { runsSideBySide } from "../../../scheduler/folders/network-storage.ts"
 import { emptiedFolders, neededFolders, newDataFolders } from "../../../scheduler/folders/rules.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
-import { withInherited } from "../../../scheduler/volumes/inherited.ts"
+import { withUnnamedData } from "../../../scheduler/volumes/inherited.ts"
 import { volumesToMount } from "../../../scheduler/volumes/project-files/mounts.ts"
 import type { Assignment, ConfigFile, SecretFile } from "../../protocol/dispatcher.ts"
 import { assignedRevision, isEndedByAgent, tasksDigest } from "../../protocol/task-digest.ts"
@@ -43,7 +45,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   const service = store.get("services", task.ServiceID)
   const shared = sharedPartsOf(record, service)
   const { ports } = shared
-  const spec = withInherited(isEnding(task) ? shared.spec : shared.specWithLogin, task)
+  const spec = withUnnamedData(store, isEnding(task) ? shared.spec : shared.specWithLogin, task)
   const next = task.Prefetch && service && withNewestLogin(service.Spec.TaskTemplate, service).ContainerSpec
   // The login is sent only if the service still has the prefetched image: a newer one may be from another registry.
   const prefetchAuth = !isEnding(task) && next?.Image === task.Prefetch?.Image && next?.PullOptions?.RegistryAuth
@@ -54,6 +56,9 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   const emptied = emptiedFolders(store, task)
   const newFolders = newDataFolders(store, task)
   const own = service && !isEnding(task) && spec.ContainerSpec?.Mounts && { ...service.Spec, TaskTemplate: spec }
+  const serviceLabels = runsSideBySide(store, task)
+    ? { ...record.ServiceLabels, [shareLabel]: "true" }
+    : record.ServiceLabels
   return {
     task,
     ...(needed.length > 0 && { neededFolders: needed }),
@@ -67,7 +72,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     ...(prefetchAuth && { prefetchAuth }),
     spec,
     serviceName: record.ServiceName,
-    ...(record.ServiceLabels && { serviceLabels: record.ServiceLabels }),
+    ...(serviceLabels && { serviceLabels }),
     ...(service?.Spec.Labels?.[rotateLogsLabel] === "true" && { rotatesLog: true }),
     ...(service && isNewReplica(service, task) && hasVersionWorked(store, service, task) && { hasWorked: true }),
     ...(ports.length === 0 ? {} : { ports }),

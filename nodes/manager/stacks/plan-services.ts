@@ -61,7 +61,11 @@ export function* planServices(
     const error = changesStack(step) ? stepError(step, stored, named) : undefined
     if (error) remarks.Refusals.push(refusalOf(step, error))
     const getsNewTasks = !isEqualSpec(present?.Spec.TaskTemplate, stored.TaskTemplate) && changesStack(step)
-    if (getsNewTasks && [present?.Spec ?? stored, stored].some((old) => mayOverlap(old, stored)))
+    if (
+      getsNewTasks &&
+      state.policy?.waitsForGracePeriod === false &&
+      [present?.Spec ?? stored, stored].some((old) => mayOverlap(old, stored))
+    )
       remarks.Warnings.push(
         `Warning: service ${Name}: two copies of a replica can run at once. An update waits one minute for the old task, and its stop_grace_period is longer`,
       )

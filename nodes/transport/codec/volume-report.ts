@@ -53,6 +53,7 @@ export const ReportedVolume = Schema.Struct({
   state: Schema.Literals(volumeReportStates),
   engine: Schema.optionalKey(Line(64)),
   mark: Schema.optionalKey(Schema.Union([ReportedMark, Schema.Literal("none")])),
+  createdAt: Schema.optionalKey(Schema.Int),
   isEmpty: Schema.optionalKey(Schema.Boolean),
   facts: Schema.optionalKey(Facts),
   share: Schema.optionalKey(Line(share_max)),

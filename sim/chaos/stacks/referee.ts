@@ -81,7 +81,7 @@ export class Referee {
     const other = running.find(
       (other) => other.container.Id !== container.Id && isServer(other) && filesOf(other.spec, other.host) === files,
     )
-    if (isServer(started) && spec.Mounts?.length && other)
+    if (isServer(started) && spec.Mounts?.[0]?.Source && other)
       this.fail("one server", `${container.Name} has started on ${files} beside ${other.container.Name}`)
 
     const path = this.#fileOf(started)

@@ -22,7 +22,7 @@ const mounts: Readonly<Record<Layout["storage"], ReadonlyArray<Mount>>> = {
   "pinned volume": [volume("shop_rows", dataTarget)],
   "host folder": [{ Type: "bind", Source: "/srv/db", Target: dataTarget }],
   share: [{ ...volume("shop_rows", dataTarget), VolumeOptions: { DriverConfig: nfs } }],
-  "unnamed volume": [],
+  "unnamed volume": [{ Type: "volume", Target: dataTarget }],
 }
 
 function service(

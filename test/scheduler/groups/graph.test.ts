@@ -38,7 +38,7 @@ describe("the groups of two services", () => {
   it.each<readonly [string, inProject: string, inStack: string, object, object]>([
     ["that share nothing", apart, apart, server(), server()],
     ["of which one depends on the other", apart, apart, server(), server({ depends_on: ["a"] })],
-    ["with one volume", together, apart, mounting("data:/data"), mounting("data:/data")],
+    ["with one volume", together, together, mounting("data:/data"), mounting("data:/data")],
     ["with one protected volume", together, together, mounting("data:/data", follows), mounting("data:/data:ro")],
     ["with a volume each", apart, apart, mounting("one:/data", follows), mounting("two:/data", follows)],
     ["with a per-node volume", apart, apart, mounting("data:/data", perNode), mounting("data:/data", perNode)],

@@ -11,7 +11,7 @@ import { NetworkView } from "../../../nodes/network/view.ts"
 import { on, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 
 const pinned = { deploy: on("node1") }
-const withVolume = { volumes: ["data:/data"] }
+const withVolume = { volumes: ["data:/data"], deploy: { labels: { "drydock.volume": "per-node" } } }
 const protectedVolume = { ...withVolume, deploy: { labels: { "drydock.volume": "follow" } } }
 
 /** The service "web" has run on node1, which has just gone down. Its next task takes 20 s to start. */
@@ -49,6 +49,23 @@ class LostWorld extends StackWorld {
 }
 
 type Story = (world: LostWorld) => void
+
+describe("a task with data that has lost its traffic before it is replaced", () => {
+  const unchanged: Story = () => {}
+  it.each<readonly [string, Story, Story]>([
+    ["a drain", (world) => world.availability("node1", "drain"), unchanged],
+    ["a scaling to 0", (world) => world.setReplicas("web", 0), (world) => world.setReplicas("web", 1)],
+    ["an update", (world) => world.setImage("web", "app:2"), unchanged],
+  ])("by %s loses its connections once another copy is chosen", (_, before, after) => {
+    const world = new LostWorld(protectedVolume).after(10)
+    before(world)
+    expect([world.after(10).hasTraffic, world.isCutOff]).toEqual([false, false])
+
+    world.request({ op: "volume.use", name: "shop_data", node: "node2", empty: true })
+    after(world)
+    expect(world.after(10).isCutOff).toBe(true)
+  })
+})
 
 describe("a task whose replacement is starting on another node", () => {
   it.each<readonly [string, object, boolean]>([

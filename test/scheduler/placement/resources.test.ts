@@ -135,7 +135,8 @@ describe("plug-ins that a task needs", () => {
     const world = new World()
     world.nodes(2, { plugins: engine })
     world.network("net")
-    const id = world.create("web", spec)
+    // No node answers here, so a protected volume would wait for its survey.
+    const id = world.create("web", { ...spec, Labels: { "drydock.volume": "per-node" } })
     expect(world.tasks(id)[0]?.Status.Err).toBe(reason)
     expect(world.tasks(id)[0]?.NodeID === undefined).toBe(reason !== undefined)
   })

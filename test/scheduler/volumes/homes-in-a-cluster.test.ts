@@ -5,13 +5,16 @@ import { Cluster } from "../../../sim/index.ts"
 import { database, sidecar, withTask, withVolume } from "./volume-cluster.ts"
 
 describe("the home of a volume", () => {
-  it.each([undefined, "per-node"])("is only recorded with the label %s: the task leaves its data", (policy) => {
-    const { cluster, runsOn, shell, volume } = database(policy)
-    cluster.drain("worker1")
-    runsOn("worker2")
-    expect(shell("ls /data")).toBe("")
-    expect(volume()).toMatchObject({ Policy: "per-node", Home: "worker2", Copies: [{ Node: "worker1" }] })
-  })
+  it.each([undefined, "per-node"])(
+    "is only recorded if the label (%s) or the default is per-node: the task leaves its data",
+    (policy) => {
+      const { cluster, runsOn, shell, volume } = database(policy, {}, policy ? undefined : "per-node")
+      cluster.drain("worker1")
+      runsOn("worker2")
+      expect(shell("ls /data")).toBe("")
+      expect(volume()).toMatchObject({ Policy: "per-node", Home: "worker2", Copies: [{ Node: "worker1" }] })
+    },
+  )
 
   it.each(["drain", "crash"] as const)(
     "is left in a %s for an earlier per-node copy, not for an idle node",

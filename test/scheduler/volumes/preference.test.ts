@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
 import { sentence } from "../../../nodes/protocol/history.ts"
 import { Cluster } from "../../../sim/index.ts"
-import { database, pinnedTo, withTask, withVolume } from "./volume-cluster.ts"
+import { database, pinnedTo, unprotected, withTask, withVolume } from "./volume-cluster.ts"
 
 /** An unlabelled database on the busier of two workers, which Swarm's scheduler would leave. */
 function crowded(options = {}) {
-  const world = database(undefined, options)
+  const world = unprotected(options)
   world.cluster.createService(withTask(withVolume("busy", undefined, "other", 3), pinnedTo("worker1")))
   return world
 }
@@ -14,7 +14,7 @@ function crowded(options = {}) {
 const restart = (cluster: Cluster) =>
   cluster.updateService("db", (spec) => withTask(spec, { ForceUpdate: (spec.TaskTemplate.ForceUpdate ?? 0) + 1 }))
 
-describe("without a label, a task returns to its data", () => {
+describe("without protection, a task returns to its data", () => {
   it("after an update, unlike in Swarm", () => {
     const results = [{}, { orchestrator: "swarm" }].flatMap((options) => {
       const { cluster, seen } = crowded(options)
@@ -101,8 +101,9 @@ describe("without a label, a task returns to its data", () => {
   })
 })
 
-it("services that share a volume start on one node, and leave a lost one together", () => {
+it("services that share an unprotected volume start on one node, and leave a lost one together", () => {
   const cluster = new Cluster({ seed: "shared", managers: 1, workers: 4 })
+  cluster.request({ op: "volume.default", policy: "per-node" })
   const hosts = () => [
     ...new Set(["app", "worker"].flatMap((name) => cluster.running(name).map((task) => cluster.hostOf(task)))),
   ]
@@ -170,7 +171,7 @@ it("a task has not left an external volume that is on a file server", () => {
 
 describe("a task that had to start without its data", () => {
   function left() {
-    const world = database(undefined)
+    const world = unprotected()
     world.cluster.crash("worker1")
     expect(world.seen()).toEqual(["worker2: "])
     return world

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
 import { Cluster } from "../../../sim/index.ts"
-import { database, pinnedTo, withTask, withVolume } from "./volume-cluster.ts"
+import { database, pinnedTo, unprotected, withTask, withVolume } from "./volume-cluster.ts"
 
 const readOnly = {
   ContainerSpec: { Mounts: [{ Type: "volume", Source: "data", Target: "/data", ReadOnly: true }] },
@@ -38,14 +38,14 @@ describe("the protection of a volume", () => {
     expect(seen("postgres")).toEqual(["worker2: first"])
   })
 
-  it("ends with per-node, also in the middle of a drain, and does not come back", () => {
+  it("ends with per-node, also in the middle of a drain, and the label's does not come back", () => {
     const { cluster, seen, reaches, volume } = database("follow")
     cluster.drain("worker1")
     reaches("copying")
     cluster.updateService("db", () => withVolume("db", "per-node"))
     expect(seen()).toEqual(["worker2: "])
     cluster.updateService("db", () => withVolume("db", undefined))
-    expect(volume()?.Policy).toBe("per-node")
+    expect(volume()).toMatchObject({ Home: "worker2", IsImplied: true })
   })
 
   it("ends if the only service that mounts it is a new one with per-node", () => {
@@ -172,7 +172,7 @@ it.each([
   ["worker3", "worker2", "up"],
   ["worker2", "worker3", "down"],
 ])("a volume that gets its label after use on %s and %s is offered on the last, which is %s", (second, last, state) => {
-  const { cluster, runsOn, shell, waiting } = database(undefined)
+  const { cluster, runsOn, shell, waiting } = unprotected()
   cluster.addHost("worker3")
   cluster.join("worker3", "worker")
   for (const host of [second, last]) {

@@ -5,7 +5,7 @@ import { drydockAt } from "../../cli/container/session.ts"
 import { file, Troubled, unwrapped } from "../../nodes/diagnosis/problems/troubled.ts"
 import { eventually } from "../../support/eventually.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
-import { database, withVolume } from "./volume-cluster.ts"
+import { database, unprotected, withVolume } from "./volume-cluster.ts"
 
 /** An operator at the engine's own socket, with one container of a host. */
 function atEngine(
@@ -112,7 +112,7 @@ describe("through the engine's socket", () => {
   })
 
   it("a container that already runs beside its successor is killed when the volume gets its protection", () => {
-    const { cluster } = database(undefined)
+    const { cluster } = unprotected()
     const { old, running, seen, start, restart } = atEngine(cluster)
     restart()
     cluster.run("30s")

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
-import { backUp, database, withVolume } from "./volume-cluster.ts"
+import { backUp, database, unprotected, withVolume } from "./volume-cluster.ts"
 
 describe("after a restore", () => {
   it("a task that still runs confirms the home of its volume", () => {
@@ -119,8 +119,8 @@ describe("after a restore", () => {
     expect(waiting()).toContain("'drydock volume use data worker2'")
   })
 
-  it("a service without a label is warned of the copy that it has used since the backup", () => {
-    const { cluster, runsOn, shell, seen, volume } = database(undefined)
+  it("a service without protection is warned of the copy that it has used since the backup", () => {
+    const { cluster, runsOn, shell, seen, volume } = unprotected()
     const restore = backUp(cluster)
     cluster.drain("worker1")
     runsOn("worker2")

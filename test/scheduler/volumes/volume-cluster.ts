@@ -19,9 +19,13 @@ export const withVolume = (Name: string, policy: string | undefined, Source = "d
   },
 })
 
+/** The same as `database`, without a label, in a cluster that protects no volume by default. */
+export const unprotected = (options: Partial<ClusterOptions> = {}) => database(undefined, options, "per-node")
+
 /** The service "db" runs on worker1, and has written "first" to the volume "data". worker2 is free. */
-export function database(policy: string | undefined, options: Partial<ClusterOptions> = {}) {
+export function database(policy: string | undefined, options: Partial<ClusterOptions> = {}, byDefault?: "per-node") {
   const cluster = new Cluster({ seed: "volumes", managers: 1, workers: 2, ...options })
+  if (byDefault && options.orchestrator !== "swarm") cluster.request({ op: "volume.default", policy: byDefault })
   const runsOn = (host: string, service = "db") =>
     cluster.runUntil(() => cluster.running(service).some((task) => cluster.hostOf(task) === host), {
       within: seconds(120),

@@ -6,7 +6,7 @@ export const name = "shop_data"
 /** A service on node1 with a volume that has a record. Its replica runs, since the volume is not protected. */
 export function withVolume(): StackWorld {
   const db = { image: "app:1", volumes: ["data:/data"], deploy: { ...on("node1"), replicas: 1 } }
-  return new StackWorld().deployStack({ db }).after(1)
+  return new StackWorld().withoutProtection().deployStack({ db }).after(1)
 }
 
 /** A transaction in which the record has these fields. No control loop sees it. */

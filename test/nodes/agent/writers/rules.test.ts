@@ -56,7 +56,7 @@ it.each([
   expect(waits(task(), [other])).toBe(expected)
 })
 
-const cron = { image: "alpine", command: ["crond", "-f"] }
+const agent = { image: "alpine", command: ["agent", "-f"] }
 const built = { image: "example/db", imageCommand: ["/start.sh"] }
 const onOfficial = { ...built, imageVolumes: [data] }
 
@@ -65,10 +65,10 @@ describe("a neighbour at a database's mount point", () => {
   const onData = onVolume(data)
 
   it.each<[string, boolean, Partial<Writer>, Partial<Writer>?]>([
-    ["crond", false, cron],
+    ["an agent", false, agent],
     ["a shell", false, { image: "ubuntu", command: ["bash"] }],
     ["an agent with a volume of its own", false, { ...built, imageVolumes: ["/var/lib/agent"] }],
-    ["another project's task", false, { ...cron, service: "other_cron", project: "other" }],
+    ["another project's task", false, { ...agent, service: "other_agent", project: "other" }],
     ["a backup program that inherits the volume", false, { ...onOfficial, command: ["pg_dump"] }],
     ["an image that inherits the volume", true, onOfficial],
     [
@@ -82,37 +82,37 @@ describe("a neighbour at a database's mount point", () => {
     ["a script in a database's image", true, { image: "kartoza/postgis", command: ["/start.sh"] }],
     ["the database's own image and command", true, built, built],
     ["an earlier build of that image", true, { ...built, image: "example/db:1" }, built],
-    ["that image with another command", false, { ...built, command: ["crond"] }, built],
+    ["that image with another command", false, { ...built, command: ["agent"] }, built],
   ])("that is %s holds its restart: %s", (_, expected, other, own = {}) => {
     expect(waits(task(own), [standalone(other)])).toBe(expected)
   })
 
   it("holds its first start", () => {
-    expect(waits(task(), [standalone(cron)], { hasRun: false })).toBe(true)
+    expect(waits(task(), [standalone(agent)], { hasRun: false })).toBe(true)
   })
 
   it("holds no step of a server that has run, beside a service that is to replace it", () => {
     const databases = [["shop_postgres", serverOf(task()) ?? expect.unreachable()] as const]
-    expect(waits(task(), [standalone(cron)], { databases, isSideWork: true })).toBe(false)
+    expect(waits(task(), [standalone(agent)], { databases, isSideWork: true })).toBe(false)
   })
 
   it("waits for the database if it is the one that starts", () => {
-    expect(waits(task({ ...cron, service: "other_cron", project: "other" }), [task()])).toBe(true)
+    expect(waits(task({ ...agent, service: "other_agent", project: "other" }), [task()])).toBe(true)
   })
 
   it.each([true, false])("holds a job only with its database, which has run before: %s", (hasRun) => {
     const databases = [["shop_db", { ...(serverOf(task(onData)) ?? expect.unreachable()), hasRun }] as const]
     const job = task({ service: "shop_job", image: "busybox", command: ["true"], ...onData })
     const more = { databases, isSideWork: true, protectedVolumes: new Map([["v", { rivals: [], open: [] }]]) }
-    expect(waits(job, [standalone({ ...cron, ...onData })], more)).toBe(!hasRun)
+    expect(waits(job, [standalone({ ...agent, ...onData })], more)).toBe(!hasRun)
   })
 
   it.each<[string, boolean, Partial<Writer>, Partial<Writer>, boolean?]>([
-    ["crond", false, onData, { ...cron, ...onData }],
-    ["crond at the first start", true, onData, { ...cron, ...onData }, false],
-    ["crond without a restart policy", true, onData, { ...cron, ...onData, hasRestartPolicy: false }],
-    ["crond beside an unknown image", true, { ...built, ...onData }, { ...cron, ...onData }],
-    ["crond beside Mongo", false, mongo, { ...mongo, ...cron }],
+    ["an agent", false, onData, { ...agent, ...onData }],
+    ["an agent at the first start", true, onData, { ...agent, ...onData }, false],
+    ["an agent without a restart policy", true, onData, { ...agent, ...onData, hasRestartPolicy: false }],
+    ["an agent beside an unknown image", true, { ...built, ...onData }, { ...agent, ...onData }],
+    ["an agent beside Mongo", false, mongo, { ...mongo, ...agent }],
     ["an image that inherits Mongo's volume", true, mongo, { ...mongo, ...built, imageVolumes: ["/data/db"] }],
     ["Valkey beside Redis", true, { image: "redis", ...onVolume("/data") }, { image: "valkey", ...onVolume("/data") }],
   ])("on a protected volume, %s holds the task: %s", (_, expected, own, other, hasRun = true) => {
@@ -223,5 +223,21 @@ describe("the advice", () => {
 
   it("for a second server does not name one", () => {
     expect(adviceFor({ service: "shop_postgres" }, false)).toMatch(/^remove the service shop_db if/)
+  })
+})
+
+describe("a container in the database's own image", () => {
+  it.each([
+    [["crond", "-f"], false],
+    [["sh", "-c", "crontab /etc/jobs && exec cron -f"], false],
+    [["sh", "-c", "while true; do /scripts/nightly-dump.sh; sleep 86400; done"], false],
+    [["sh", "-c", "crond && exec postgres"], true],
+    [["sh", "-c", "crond && /start.sh"], true],
+  ])("with the command %j holds the database: %s", (command, holds) => {
+    expect(waits(task(), [standalone({ command })])).toBe(holds)
+  })
+
+  it("is not taken for a client because its image is named like one", () => {
+    expect(waits(task(), [standalone({ image: "example/cron-dump", command: [] })], { hasRun: false })).toBe(true)
   })
 })

@@ -273,16 +273,18 @@ describe("problems", () => {
   })
 })
 
-it.for<[string, object, boolean]>([
-  ["a long grace period", {}, true],
-  ["a read-only mount", { volumes: ["/etc:/host:ro"] }, true],
-  ["a grace period of one minute", { stop_grace_period: "1m" }, false],
-  ["a volume", { volumes: ["data:/data"] }, false],
-  ["a host port", { ports: [{ target: 80, published: 80, mode: "host" }] }, false],
-  ["start-first", { deploy: { update_config: { order: "start-first" } } }, false],
-])("the plan knows whether copies overlap unasked with %s", async ([, keys, warns]) => {
+it("a stop-first update never runs two copies, however long the grace period is", async () => {
   const shop = new Shop()
-  const web = { ...server, stop_grace_period: "5m", deploy: { update_config: { order: "stop-first" } }, ...keys }
-  shop.save({ web }, { volumes: { data: {} } })
-  expect((await shop.deploys(0, "--dry-run")).includes("two copies of a replica can run at once")).toBe(warns)
+  const command = ["sh", "-c", "trap 'sleep 180; exit 0' TERM; while true; do sleep 1; done"]
+  const web = { image: "alpine:3", command, restart: "always", stop_grace_period: "5m" }
+  shop.save({ web })
+  await shop.deploys(0)
+  let most = 0
+  shop.cluster.world.listen(() => {
+    most = Math.max(most, shop.cluster.containers("shop_web").length)
+  })
+
+  shop.save({ web: { ...web, environment: { VERSION: "2" } } })
+  expect(await shop.deploys(0)).not.toContain("two copies")
+  expect(most).toBe(1)
 })

@@ -1,0 +1,82 @@
+/*
+ * Keeps two database servers off one directory of a node's own disk, so that the members of a replica set spread.
+ *
+ * 1. A server has its directory on a node from its assignment until it has ended.
+ * 2. A replica that waits for a node keeps the directory on its last one, against the other replicas of its service.
+ *
+ * The leader knows only the specs. The node checks again before the start: see nodes/agent/writers/.
+ */
+
+import { areRivalServers, type MountedServer, type PlacedUse, serverOfService } from "../../core/model/data/servers.ts"
+import { shareLabel } from "../../core/model/labels/volume-labels.ts"
+import type { Service } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import type { Task } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import { type Reader, specRecordOf } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import { runsSideBySide, shareBehind } from "../folders/network-storage.ts"
+import { mountingSpec } from "../folders/rules.ts"
+import { isDesiredRunning, mayBeAlive, newestOf } from "../tasks.ts"
+import { hostOf } from "../volumes/records.ts"
+import { hadContainer, lastNodeOf } from "./past-tasks.ts"
+
+type Server = MountedServer<PlacedUse>
+
+/** The server of a replica that needs its directory on a node for itself. */
+export function localServerOf(reader: Reader, task: Task): Server | undefined {
+  if (task.Slot === undefined || task.JobIteration !== undefined || !policyOf(reader).guardsStackData) return undefined
+  const spec = mountingSpec(reader, task)
+  const server = spec && serverOfService(spec)
+  if (server === undefined || server.canShare || server.hasShareLabel) return undefined
+  return server.directory.includes("{{") || shareBehind(reader, server.mount) ? undefined : server
+}
+
+/** The tasks that have this task's directory, by the ID of their node. */
+export function rivalsByNode(reader: Reader, task: Task): ReadonlyMap<string, Task> {
+  const rivals = new Map<string, Task>()
+  const own = localServerOf(reader, task)
+  if (own === undefined) return rivals
+
+  const ownNode = lastNodeOf(reader, task)
+  for (const service of reader.all("services")) {
+    const isOwn = service.ID === task.ServiceID
+    if (isOwn ? !areReplicasRivals(reader, task, service, own) : !isCertainRival(own, serverOfService(service.Spec)))
+      continue
+    for (const other of reader.find("tasks", "service", service.ID)) {
+      if (slotKey(other) === slotKey(task) || localServerOf(reader, other)?.directory !== own.directory) continue
+      if (other.NodeID && mayBeAlive(other)) rivals.set(other.NodeID, other)
+
+      const kept = isOwn && !other.NodeID && isDesiredRunning(other) ? lastNodeOf(reader, other) : undefined
+      if (kept !== undefined && kept !== ownNode && !rivals.has(kept)) rivals.set(kept, other)
+    }
+  }
+  return rivals
+}
+
+const isCertainRival = (own: Server, other: Server | undefined): boolean =>
+  other !== undefined &&
+  [own, other].every(({ isCertain, mayBeBelow }) => isCertain && !mayBeBelow) &&
+  areRivalServers(own, other)
+
+/** Whether a service's replicas are servers. They are only its clients if their stack has a certain one there. */
+function areReplicasRivals(reader: Reader, task: Task, { ID, Spec }: Service, own: Server): boolean {
+  if (!areRivalServers(own, own) || runsSideBySide(reader, task)) return false
+  const hasCertainServer = (other: Service): boolean => {
+    const server = other.ID === ID ? undefined : serverOfService(other.Spec)
+    return server?.isCertain === true && server.family === own.family && server.mount.place === own.mount.place
+  }
+  return own.isCertain || !reader.find("services", "stack", stackNameOf(Spec) ?? "").some(hasCertainServer)
+}
+
+/** Says where a task's data directory is taken, and by whom. */
+export function describeRival(reader: Reader, task: Task, nodeId: string, rival: Task): string {
+  const { isVolume, volume } = localServerOf(reader, task)?.mount ?? {}
+  const place = `${isVolume ? "volume " : ""}${volume} on ${hostOf(reader, nodeId)}`
+  const name = specRecordOf(reader, rival)?.ServiceName ?? rival.ServiceID
+  const [who, remedy] =
+    rival.ServiceID === task.ServiceID
+      ? [`the replica ${name}.${rival.Slot} has it`, "provide a node for each replica, or give each its own folder"]
+      : [`the database ${name} runs on it`, `remove the service ${name} if this one replaces it`]
+  return `${place}: ${who}; ${remedy}, or set the label ${shareLabel}=true if both may write`
+}
