@@ -1,5 +1,4 @@
 import type { StackSpecs } from "../../compose/index.ts"
-import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { hasPlainVolume } from "../../scheduler/volumes/claims.ts"
 

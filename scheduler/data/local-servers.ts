@@ -17,9 +17,9 @@ import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { runsSideBySide, shareBehind } from "../folders/network-storage.ts"
 import { mountingSpec } from "../folders/rules.ts"
-import { isDesiredRunning, mayBeAlive, newestOf } from "../tasks.ts"
+import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { hostOf } from "../volumes/records.ts"
-import { hadContainer, lastNodeOf } from "./past-tasks.ts"
+import { lastNodeOf } from "./past-tasks.ts"
 
 type Server = MountedServer<PlacedUse>
 

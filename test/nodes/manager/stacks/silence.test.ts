@@ -3,6 +3,7 @@ import { RollCallAnswer } from "../../../../nodes/agent/roll-call.ts"
 import { Alerts, alertLook_ms, messageOf } from "../../../../nodes/diagnosis/alerts.ts"
 import { RollCall } from "../../../../nodes/manager/dispatcher/roll-call.ts"
 import { Cluster } from "../../../../sim/cluster/cluster.ts"
+import { listContainers } from "../../../../sim/cluster/containers.ts"
 import { problemsOf as problemsIn } from "../../../../sim/cluster/problems.ts"
 import { onWorker, Shop, server } from "../../../support/shop.ts"
 import { expectTrueVerdict, type Upset } from "./scenarios/outcomes/upsets.ts"
@@ -281,7 +282,7 @@ it("a stop-first update never runs two copies, however long the grace period is"
   await shop.deploys(0)
   let most = 0
   shop.cluster.world.listen(() => {
-    most = Math.max(most, shop.cluster.containers("shop_web").length)
+    most = Math.max(most, listContainers(shop.cluster.world, "shop_web").length)
   })
 
   shop.save({ web: { ...web, environment: { VERSION: "2" } } })
