@@ -78,8 +78,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "stop-first does not wait for the old task",
     file: "scheduler/orchestrator/starts.ts",
-    right: "isOccupied(tx, start) ?",
-    wrong: "false ?",
+    right: ": slotFreeAt(tx, now, start)",
+    wrong: ": now",
   },
   {
     name: "an update replaces one task too many at once",

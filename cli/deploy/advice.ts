@@ -18,7 +18,7 @@ import { describePausedSchedules } from "../../core/model/job-advice.ts"
 import { createPathLabel, optionalPath } from "../../core/model/labels/project-labels.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
-import { anchorTarget, imageVolume, isMeantToSpread, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
+import { anchorTarget, imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { kindOf } from "../../core/model/service-kind.ts"
 import { descope, scope } from "../../core/model/stack.ts"
@@ -211,7 +211,7 @@ function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }:
 }
 
 /**
- * Warns that replicas which need several nodes do not share a host folder, as they do under compose. Each deploy repeats
+ * Warns that replicas on different nodes do not share a host folder, as they do under compose. Each deploy repeats
  * this until the user chooses.
  */
 function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyArray<Row> {
@@ -219,7 +219,7 @@ function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyA
   return specs.services.flatMap((spec) =>
     usesOf(spec).flatMap(({ kind, volume = "", target }) => {
       const hasAnchor = kind === "host" && mountPointsOf(spec).includes(anchorTarget(volume))
-      if (!hasAnchor || !isMeantToSpread(spec) || runsOnOneNode(spec, deployment, plan)) return []
+      if (!hasAnchor || commonFoldersOf(spec).includes(volume) || runsOnOneNode(spec, deployment, plan)) return []
 
       const fact = `its replicas spread over the nodes, and each node has its own ${volume}`
       const toShare = `To share the files, ${sharingAdvice(spec, volume, deployment)}`

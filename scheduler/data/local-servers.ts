@@ -76,7 +76,7 @@ export function describeRival(reader: Reader, task: Task, nodeId: string, rival:
   const name = specRecordOf(reader, rival)?.ServiceName ?? rival.ServiceID
   const [who, remedy] =
     rival.ServiceID === task.ServiceID
-      ? [`the replica ${name}.${rival.Slot} has it`, "provide a node for each replica, or give each its own folder"]
+      ? [`the replica ${name}.${rival.Slot} has it`, "run one replica, or provide a node or a folder for each"]
       : [`the database ${name} runs on it`, `remove the service ${name} if this one replaces it`]
   return `${place}: ${who}; ${remedy}, or set the label ${shareLabel}=true if both may write`
 }

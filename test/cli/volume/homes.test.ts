@@ -86,6 +86,7 @@ describe("commands for the homes of volumes", () => {
 
   it("volume default sets the policy of services without a label, and refuses an unknown one", async () => {
     const { drydock, volume } = await started(undefined)
+    await drydock("volume default per-node")
     expect((await drydock("volume move data")).text).toContain("give its service the label drydock.volume=follow")
     expect((await drydock("volume default folow")).code).toBe(1)
     await drydock("volume default follow")
@@ -114,6 +115,7 @@ describe("commands for the homes of volumes", () => {
 
   it("stack deploy warns of a service that has left its data, until the user dismisses that", async () => {
     const { drydock } = await started("stay")
+    await drydock("volume default per-node")
     await drydock(deploy, stack("db", "worker1"))
     const warning = "Warning: shop_db runs without its data: volume shop_data is on worker1, not worker2"
     expect((await drydock(deploy, stack("db", "worker2"))).text).toContain(warning)

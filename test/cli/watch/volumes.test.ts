@@ -6,7 +6,7 @@ import { ClusterMetrics } from "../../../nodes/daemon/metrics/cluster-metrics.ts
 import { statusOf } from "../../../sim/cluster/status.ts"
 import type { Cluster } from "../../../sim/index.ts"
 import { file, database as serviceWithData, Troubled } from "../../nodes/diagnosis/problems/troubled.ts"
-import { database } from "../../scheduler/volumes/volume-cluster.ts"
+import { database, unprotected } from "../../scheduler/volumes/volume-cluster.ts"
 
 function screenOf({ world, journal }: Cluster) {
   const status = statusOf(world, journal, world.mostUpToDateManager(), { speed: 1, hostOf: () => undefined })
@@ -22,7 +22,7 @@ it("the screen shows the progress of a move at its service", () => {
 })
 
 it("the health line and the metrics report a service that runs without its data", async () => {
-  const { cluster, runsOn } = database(undefined)
+  const { cluster, runsOn } = unprotected()
   cluster.drain("worker1")
   runsOn("worker2")
   expect(screenOf(cluster)).toMatch(/1 service without data.*volume data is on worker1/s)

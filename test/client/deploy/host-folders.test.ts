@@ -91,12 +91,11 @@ describe("a service with a host folder", () => {
 
   it("is warned of an empty folder, also after an update, until the user accepts it", async () => {
     const shop = await shopWithFiles("worker2")
-    const app = { ...server, volumes: [long("/data")] }
+    const app = { ...server, volumes: [{ ...long("/data"), read_only: true }] }
     shop.save({ app })
     await shop.deploys()
     await shop.drain("app")
     const warning = `the files of /srv/a are on worker2, not ${shop.hosts("app")}`
-    shop.shell("app", "touch /data/new")
     shop.save({ app: { ...app, environment: { V: 2 } } })
     expect(await shop.deploys()).toContain(warning)
     expect((await shop.run("why", "shop_app")).text).toContain(warning)

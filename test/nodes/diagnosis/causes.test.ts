@@ -147,7 +147,7 @@ describe("the list of problems, root causes first, after", () => {
       "the loss of a node with an unprotected volume",
       ["node node1: db", "volume shop_data: db"],
       (world) => {
-        world.deployStack({ db: database() }).after(10).down("node1")
+        world.withoutProtection().deployStack({ db: database() }).after(10).down("node1")
         world.after(30)
       },
     ],

@@ -113,7 +113,7 @@ describe("the command that is offered", () => {
   }
 
   function loseForAWhile(world: StackWorld): void {
-    world.down("node1")
+    world.withoutProtection().down("node1")
     world.after(30).up("node1")
   }
 

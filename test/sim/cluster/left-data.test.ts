@@ -14,10 +14,11 @@ it.each([
   ["is silent if the database has the label", "labelled", "postgres:17", ["drydock.volume=follow"], []],
   ["is silent if each node is meant to have a volume", "spread", "postgres:17", ["drydock.volume=per-node"], []],
   ["is silent about an image that is not known to keep data", "unknown", "shop/web:1", [], []],
-])("the library %s", (_, stack, image, labels, calls) => {
+])("without protection by default, the library %s", (_, stack, image, labels, calls) => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
+  cluster.request({ op: "volume.default", policy: "per-node" })
   const volumes = ["data:/var/lib/postgresql/data"]
   const db = { image, environment: { POSTGRES_PASSWORD: "example" }, volumes, deploy: { labels } }
   cluster.deploy({ text: JSON.stringify({ services: { db }, volumes: { data: {} } }) }, stack)

@@ -48,6 +48,8 @@ const samples = [...stacks, ...blindStacks]
 it.each(samples)("$name ends as on a real engine, or the simulation says that it cannot know", (stack) => {
   const { name, services, port, isCorrect } = stack
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 0, strict: true })
+  // In the recorded runs, each new task had a new unnamed volume.
+  cluster.request({ op: "volume.default", policy: "per-node" })
   cluster.deploy({ path: writeStack(folder, stack) }, name)
   cluster.run("60s")
   const runs = cluster.running().length === taskCount(services)

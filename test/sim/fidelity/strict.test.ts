@@ -42,8 +42,8 @@ it("a database that was initialised before needs no password", () => {
 it.each([
   ["postgres:16", "loses"],
   ["postgres:18", "keeps"],
-])("with a volume at /var/lib/postgresql, %s %s its data in a plain stack", (image, verb) => {
-  const cluster = clusterWith(true)
+])("with a volume at /var/lib/postgresql, %s %s its data in Docker's swarm", (image, verb) => {
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 0, strict: true, as: "swarm" })
   deploy(cluster, { image, environment: ["POSTGRES_PASSWORD=example"], volumes: ["data:/var/lib/postgresql"] })
   const query = (sql: string) => cluster.exec(cluster.running()[0], `psql -U postgres -c '${sql}'`).exitCode
   expect(query("CREATE TABLE notes (id int)")).toBe(0)

@@ -16,10 +16,11 @@ const startFirst = { UpdateConfig: { Parallelism: 1, Order: "start-first" } } as
 const pinned = { TaskTemplate: { ContainerSpec: { Image }, Placement: { Constraints: ["node.hostname==worker1"] } } }
 const withData = { ContainerSpec: { Image, Mounts: [{ Type: "volume", Source: "data", Target: "/data" }] } } as const
 
-/** Services that all run on worker1, and a free manager. Further workers are paused. */
+/** Services that all run on worker1, and a free manager. Further workers are paused. Only a label protects a volume. */
 async function started(services: Record<string, Partial<ServiceSpec>>, workers = 1) {
   const cluster = new Cluster({ seed: "drain", managers: 1, workers })
   served = await serve({ gateway: { request: (request) => Effect.suspend(() => fromAnswer(cluster.ask(request))) } })
+  cluster.request({ op: "volume.default", policy: "per-node" })
   cluster.pause("manager1")
   for (let worker = 2; worker <= workers; worker++) cluster.pause(`worker${worker}`)
   for (const [Name, spec] of Object.entries(services))

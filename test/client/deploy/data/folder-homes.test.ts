@@ -267,12 +267,23 @@ it.each([
   expect((await why()).includes("had files before")).toBe(warns)
 })
 
-it("another service starts on a copy, and the deploy and why say so", async () => {
+it("another service waits beside a copy until the user chooses it", async () => {
   const { shop, put, state, why } = await site({ target: "/data" })
   put("worker2", "100")
-  await shop.drain("db")
+  await shop.does("node update --availability drain worker1")
+  expect(state()).toBe("waits")
+  await shop.does("volume use /srv/a worker2")
   expect(state()).toBe("100 on worker2")
+  expect(await why()).not.toMatch(problemWithFolder)
+})
+
+it("another service starts on a copy that its constraint names, and the deploy and why say so", async () => {
+  const { shop, put, state, why } = await site({ target: "/data" })
+  put("worker2", "100")
+  const volumes = [{ type: "bind", source: "/srv/a", target: "/data" }]
+  shop.save({ db: { ...server, volumes, deploy: { placement: { constraints: ["node.hostname==worker2"] } } } })
   for (const text of [await shop.deploys(), await why()]) expect(text).toContain("a copy that may be outdated")
+  expect(state()).toBe("100 on worker2")
   await shop.does("volume use /srv/a worker2")
   expect(await why()).not.toMatch(problemWithFolder)
 })

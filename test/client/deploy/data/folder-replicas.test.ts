@@ -17,17 +17,27 @@ const replicated = (volumes: ReadonlyArray<string> = [], deploy: object = {}) =>
   deploy: { replicas: 3, ...deploy },
 })
 
+const spread = { placement: { max_replicas_per_node: 1 } }
+
 const constraintIn = (text: string) => ({
   constraints: [/add the constraint (node\.hostname==\w+)/.exec(text)?.[1] ?? expect.unreachable(text)],
 })
 
 describe("several replicas that write to an absolute path", () => {
+  it("see the same files, on one node", async () => {
+    const shop = new Shop({ workers: 2 }, { servesMachines: true })
+    shop.save({ app: replicated() })
+    expect(await shop.deploys()).not.toContain(split)
+    shop.each("app", "echo $SLOT >>/data/file")
+    expect(shop.each("app", "cat /data/file")).toEqual(["1 2 3", "1 2 3", "1 2 3"])
+  })
+
   it.each([
     ["alone", {}],
     ["with a nightly job", { jobs: { backup } }],
-  ])("get a folder on each node, and each deploy says so: %s", async (_, others) => {
+  ])("get a folder on each node if they must spread, and each deploy says so: %s", async (_, others) => {
     const shop = new Shop({ workers: 2 }, { servesMachines: true })
-    shop.save({ app: { ...app, deploy: { replicas: 3 } } }, others)
+    shop.save({ app: replicated([], spread) }, others)
     for (const text of [await shop.deploys(), await shop.deploys()]) {
       expect(text).toContain(split)
       expect(text).not.toMatch(staying)
@@ -50,7 +60,10 @@ describe("several replicas that write to an absolute path", () => {
     const shop = new Shop({ workers: 2 }, { servesMachines: true })
     const reader = { ...server, volumes: ["/srv/a:/data:ro"] }
     const job = { ...backup, command: "cat /data/file" }
-    shop.save({ app: replicated(), reader: { ...reader, deploy: { replicas: 2 } } }, { jobs: { backup: job } })
+    shop.save(
+      { app: replicated([], spread), reader: { ...reader, deploy: { replicas: 2 } } },
+      { jobs: { backup: job } },
+    )
     expect(await shop.deploys()).toContain(
       "node.hostname==NAME to app, reader, and the label drydock.together.files=true to app, backup",
     )
@@ -87,19 +100,6 @@ describe("several replicas that write to an absolute path", () => {
     for (const text of [await shop.deploys(), await shop.deploys()]) expect(text).not.toContain(split)
     shop.each("app", "echo $SLOT >>/data/file")
     expect(shop.each("app", "cat /data/file")).toEqual(["1 2 3", "1 2 3", "1 2 3"])
-  })
-
-  it("get no warning once a written project path has brought them to one node", async () => {
-    const shop = new Shop({ workers: 2 }, { servesMachines: true })
-    shop.write("src/index", "")
-    shop.track("src")
-    shop.save({ app: replicated(["./src:/src"]) })
-    expect(await shop.deploys()).toContain(split)
-
-    shop.shell("app", "echo written >/src/log")
-    shop.cluster.run("3m")
-    expect(await shop.deploys()).not.toContain(split)
-    expect(shop.hosts("app")).toHaveLength(1)
   })
 
   it.each([

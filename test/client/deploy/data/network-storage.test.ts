@@ -163,9 +163,9 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
     expect(tx.get("tasks", holder.ID)?.Serves).toEqual({ ...holder.Serves, MayBeBelow: true })
   })
 
-  it("restarts beside crond on any node, which holds only another database's first start", async () => {
+  it("restarts beside an unknown program on any node, which holds only another database's first start", async () => {
     const { shop, db, save, home, other, servers } = await site(form)
-    for (const host of [home, other]) runOld(shop, host, form, { Image: "alpine", Args: ["crond", "-f"] })
+    for (const host of [home, other]) runOld(shop, host, form, { Image: "alpine", Args: ["report-agent"] })
     await shop.does("service update --force shop_db")
     expect([servers().length, shop.started("db").length]).toEqual([1, 2])
 
@@ -323,7 +323,7 @@ describe("beside a service outside the projects, on another node of its share, a
   it("waits until that is removed", async () => {
     const { shop, other, servers, most } = await besideService()
     expect(servers()).toEqual([other])
-    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain("remove the service olddb")
+    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain("the database olddb runs on it")
     await shop.does("service rm olddb")
     expect([servers(), most()]).toEqual([["worker1"], 1])
   })

@@ -47,6 +47,7 @@ const incidents: Readonly<Record<string, (world: Troubled) => Promise<string>>> 
     return "drydock service update --force shop_app"
   },
   async "a database that has started empty"(world) {
+    await world.type("volume default per-node")
     await world.release(file(server(where("node.role==worker"), "volumes: [data:/data]")))
     world.shell("app", "echo row > /data/table")
     const { home } = world

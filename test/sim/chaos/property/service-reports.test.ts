@@ -94,6 +94,7 @@ it.each(["drydock", "swarm"] as const)(
       volumes: { data: {} },
     }
     const setup = (cluster: Cluster): void => {
+      if (orchestrator === "drydock") cluster.request({ op: "volume.default", policy: "per-node" })
       cluster.pause("worker1")
       deploying(stack)(cluster)
       cluster.activate("worker1")

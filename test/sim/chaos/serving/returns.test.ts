@@ -69,6 +69,7 @@ it.each([
   const write = "sleep 10; while echo PING; do sleep 1; done | nc db 7000 >/tmp/replies; sleep 1d"
   const db = { image: "busybox", command: "nc -l -p 7000 -e cat", volumes, deploy: on("node.role==worker") }
   const app = { image: "busybox", command: ["sh", "-c", write], deploy: on("node.role==manager") }
+  cluster.request({ op: "volume.default", policy: "per-node" })
   cluster.act({ do: "pause", host: "worker1" })
   cluster.deploy({ text: JSON.stringify({ services: { db, app }, volumes: { data: {} } }) }, "shop")
   cluster.run("30s")

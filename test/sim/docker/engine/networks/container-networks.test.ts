@@ -75,7 +75,13 @@ test("names and pages are printed as busybox prints them", () => {
 
 test("a cut link separates containers that can still find each other", () => {
   const cluster = votingApp()
-  const [worker, db] = [only(cluster, "shop_worker"), only(cluster, "shop_db")]
+  const db = only(cluster, "shop_db")
+  cluster.updateService("shop_worker", (spec) => ({
+    ...spec,
+    TaskTemplate: { ...spec.TaskTemplate, Placement: { Constraints: [`node.id!=${db.NodeID}`] } },
+  }))
+  cluster.converge()
+  const worker = only(cluster, "shop_worker")
   const hosts = [worker, db].map((task) => cluster.hostOf(task) ?? "")
   expect(hosts[0]).not.toBe(hosts[1])
   cluster.cut(hosts[0] ?? "", hosts[1] ?? "")
