@@ -1,6 +1,7 @@
 import { descope, type StackSpecs } from "../compose/index.ts"
 import type { Instant } from "../core/instant.ts"
 import { isToRun, type Service } from "../core/model/index.ts"
+import { databaseFoldersOf } from "../scheduler/folders/rules.ts"
 import { boundClaims } from "../scheduler/volumes/claims.ts"
 import { satisfyConstraints } from "../sim/assumptions/constraints.ts"
 import { surroundingsOf } from "./batch.ts"
@@ -249,6 +250,8 @@ function dataLeftBehind(
   const { knowsVolumes, guardsStackData } = cluster.world.policy
   const isBound = knowsVolumes && boundClaims(Spec, guardsStackData ? "follow" : "per-node").length > 0
   if (isBound && boundData(container) === undefined) return undefined
+  // A database runs on another node only if that has the same folder.
+  if (guardsStackData && databaseFoldersOf(Spec).length > 0) return undefined
   const volume =
     boundData(container) ?? writableMounts(container, "").find(({ kind, isData }) => kind === "local" && isData)?.source
   const homes = Object.keys(placed).filter((node) => placed[node]?.includes(descope(namespace, Spec.Name)))

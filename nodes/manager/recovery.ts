@@ -40,7 +40,6 @@ export const isBeforeRecovery = (reader: Reader, recoveredAt: number | undefined
 export function continueAlone(tx: Transaction, nodeId: string, RaftID: MemberId): void {
   unconfirmHomes(tx, tx.find("nodes", "group", "member").length)
   retireManagers(tx, nodeId)
-  awaitNodes(tx, nodeId)
   pauseSchedules(tx)
   const node = tx.get("nodes", nodeId)
   if (node) tx.update("nodes", { ...node, Role: "manager", RaftID, Spec: { ...node.Spec, Role: "manager" } })

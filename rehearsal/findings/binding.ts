@@ -63,7 +63,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
         : []),
     ],
     caveat: caveats.join("; "),
-    ...(canFollow && { onDrydock: [] }),
+    ...(canFollow && { onDrydock: labels }),
     nodeLabel: { label, service: owner, ...(node !== undefined && { node }) },
   }
 }

@@ -136,7 +136,7 @@ export interface Proposal {
   readonly caveat?: string | undefined
   /** The IDs of the service's findings that have to be fixed first. */
   readonly after?: ReadonlyArray<string>
-  /** Set, to no edits, if Drydock needs neither `edits` nor the label of a node. */
+  /** Set if Drydock needs neither `edits` nor the label of a node. Its edits make that so also after `volume default`. */
   readonly onDrydock?: ReadonlyArray<StackEdit>
   /** A label that has to be put on the node of `service` first. `node` is that node in the user's swarm, if known. */
   readonly nodeLabel?: { readonly label: string; readonly service: string; readonly node?: string }

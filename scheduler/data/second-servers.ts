@@ -145,17 +145,18 @@ export function secondServers(
 function mustMeet(a: Database, b: Database, disks: Disks): boolean {
   const isProtected = ({ server: { mount } }: Database): boolean =>
     mount.kind === "named" && (mount.policy ? mount.policy !== "per-node" : disks.isProtected(mount.volume ?? ""))
-  if ([a, b].every((database) => modeOf(database.spec) === "replicated" && isProtected(database))) return true
+  const [ours = [], theirs = []] = [a, b].map(({ spec }) => {
+    const constraints = constraintsOf(spec.TaskTemplate)
+    return [...disks.nodes()].filter((node) => nodeMatches(constraints, node))
+  })
+  // Without a label, a volume does not bind services that no node suits together.
+  const mayBind = [a, b].some(({ server }) => server.mount.policy) || ours.some((node) => theirs.includes(node))
+  if (mayBind && [a, b].every((one) => modeOf(one.spec) === "replicated" && isProtected(one))) return true
   if (!isGuarded(disks.policy, a.spec.Labels)) return false
 
   const isOnNetwork = !a.server.directory.startsWith("/")
   const anchorOf = ({ spec, server }: Database): string | undefined =>
     mountsOf(spec).find(({ Target }) => Target === anchorTarget(server.mount.volume ?? ""))?.Source
   if (isOnNetwork || (anchorOf(a) !== undefined && anchorOf(a) === anchorOf(b))) return true
-
-  const [ours = [], theirs = []] = [a, b].map(({ spec }) => {
-    const constraints = constraintsOf(spec.TaskTemplate)
-    return [...disks.nodes()].filter((node) => nodeMatches(constraints, node))
-  })
   return ours.length === 1 && theirs.length === 1 && ours[0]?.ID === theirs[0]?.ID
 }

@@ -1,6 +1,7 @@
 // The warnings about files that stay behind in a host folder, and how a user accepts that.
 
 import type { FolderFacts, FolderHome } from "../../core/model/data/folders.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
 import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
@@ -19,7 +20,7 @@ import { hostOf } from "../volumes/records.ts"
 import { isHalted, putFolderHome } from "./homes.ts"
 import { localFoldersOf } from "./local-folders.ts"
 import { awaitedHolder, describeHolder, describeStandalone } from "./network-advice.ts"
-import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./rules.ts"
+import { folderHomeOf, foldersOf, guardedFolders, mountingSpec, obstacleOn, stateOn } from "./rules.ts"
 import { standaloneAgainst } from "./standalone-servers.ts"
 
 export interface DataWarning {
@@ -146,14 +147,20 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
   const [rival] = nodeIds.flatMap((id) => standaloneAgainst(reader, task, id) ?? [])
   if (rival) return waitPrefix + describeStandalone(reader, rival)
 
-  const local = localFoldersOf(reader, task).find(({ admits }) => !nodeIds.some(admits))
-  if (local && nodeIds[0])
-    return `${waitPrefix}${local.path} on ${hostOf(reader, local.nodeId)}: the folder is on that node's own disk. To start on another node's: ${acceptCommand(reader, local.path, nodeIds[0])}. For a folder on each node, set ${volumeLabel}=per-node`
+  let admitted = nodeIds
+  for (const { path, nodeId, admits } of localFoldersOf(reader, task)) {
+    const [other] = admitted
+    admitted = admitted.filter(admits)
+    if (other && admitted.length === 0)
+      return `${waitPrefix}${path} on ${hostOf(reader, nodeId)}: the folder is on that node's own disk. To start on another node's: ${acceptCommand(reader, path, other)}. For a folder on each node, set ${volumeLabel}=per-node`
+  }
 
   const homeId = folderHomeOf(reader, task)?.Node
   if (homeId === undefined) return undefined
   for (const path of guardedFolders(reader, task)) {
     const waiting = `${waitPrefix}${path} on ${hostOf(reader, homeId)}`
+    const spec = mountingSpec(reader, task)
+    const asCache = spec && serverOfService(spec)?.canShare ? `. For a cache, set ${volumeLabel}=per-node` : ""
     const atHome = nodeIds.includes(homeId) && obstacleOn(reader, task, path, homeId)
     if (atHome === "unanswered") return `${waiting}: the node has not reported on the folder yet`
     if (atHome)
@@ -161,10 +168,10 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
 
     const copy = nodeIds.find((id) => obstacleOn(reader, task, path, id) === "copy")
     if (copy)
-      return `${waiting}: the folder on ${hostOf(reader, copy)} is a copy, which may be outdated. To start on it anyway: ${acceptCommand(reader, path, copy)}`
+      return `${waiting}: the folder on ${hostOf(reader, copy)} is a copy, which may be outdated. To start on it anyway: ${acceptCommand(reader, path, copy)}${asCache}`
     const blank = nodeIds.find((id) => obstacleOn(reader, task, path, id) === "blank")
     if (blank)
-      return `${waiting}: the folder was ${stateOn(task, path, blank) ?? "unknown"} on ${hostOf(reader, blank)}. To start there, even on an empty folder: ${acceptCommand(reader, path, blank)}`
+      return `${waiting}: the folder was ${stateOn(task, path, blank) ?? "unknown"} on ${hostOf(reader, blank)}. To start there, even on an empty folder: ${acceptCommand(reader, path, blank)}${asCache}`
   }
   return undefined
 }
@@ -193,15 +200,21 @@ export function isAmbiguousFolder(reader: Reader, path: string): boolean {
  */
 export function acceptFolder(tx: Transaction, path: string, nodeId: string): boolean {
   const isAmbiguous = isAmbiguousFolder(tx, path)
+  // They are collected first, because a replica's new home changes what the others wait for.
+  const pending = [...tx.all("tasks")].filter(
+    (task) =>
+      task.Status.State === "pending" && (task.NodeID ?? nodeId) === nodeId && neededPaths(tx, task).includes(path),
+  )
   let isAccepted = false
   for (const service of [...tx.all("services")]) {
-    for (const [slot, home] of Object.entries(service.FolderHomes ?? {})) {
-      const replica = { ServiceID: service.ID, Slot: Number(slot) }
-      const mayRunThere = acceptsNode(service, tx.get("nodes", nodeId))
-      const waiting = tx
-        .find("tasks", "slot", slotKey(replica))
-        .filter((task) => task.Status.State === "pending" && neededPaths(tx, task).includes(path))
-        .filter(({ NodeID = nodeId }) => NodeID === nodeId && mayRunThere)
+    const mayRunThere = acceptsNode(service, tx.get("nodes", nodeId))
+    const own = pending.filter(({ ServiceID }) => ServiceID === service.ID && mayRunThere)
+    for (const Slot of new Set([
+      ...Object.keys(service.FolderHomes ?? {}).map(Number),
+      ...own.map(({ Slot = 0 }) => Slot),
+    ])) {
+      const home = service.FolderHomes?.[Slot] ?? { Node: nodeId, Paths: [path], Left: {} }
+      const waiting = own.filter((task) => (task.Slot ?? 0) === Slot)
       const isWarned = home.Node === nodeId && (home.Left[path] ?? home.Doubts?.[path]) !== undefined
       const isAtRest = !isAmbiguous && isHalted(service) && home.Paths.includes(path) && mayRunThere
       if (waiting.length === 0 && !isWarned && !isAtRest) continue
@@ -212,7 +225,8 @@ export function acceptFolder(tx: Transaction, path: string, nodeId: string): boo
         home.Node === nodeId
           ? { ...kept, Filled: without(path, home.Filled), Doubts: without(path, home.Doubts) }
           : { Node: nodeId, Paths: home.Paths }
-      putFolderHome(tx, replica, { ...accepted, Left: without(path, home.Left) })
+      const Paths = waiting.length > 0 ? [...new Set([...home.Paths, path])] : home.Paths
+      putFolderHome(tx, { ServiceID: service.ID, Slot }, { ...accepted, Paths, Left: without(path, home.Left) })
       // The survey is dropped so that the nodes are queried again, since the user may have copied the files.
       for (const { Folders: _, ...task } of waiting) tx.update("tasks", task)
     }

@@ -3,7 +3,9 @@
  * see the same files. Unlike an anchor, this is in no spec. A database's data folder has the rules in rules.ts instead.
  *
  * 1. A replica runs on the node where the project's writers of the folder run or last ran, or it waits.
- * 2. That holds only while they use one node. Replicas that have copies on several stay free.
+ *    A new folder goes to the node of the folders that a service mounts together with it.
+ * 2. That holds only while they use one node. Replicas that have copies on several stay free, and so does a service whose
+ *    constraints exclude the node of the others.
  * 3. It does not hold for a folder that a node has reported on another kind of storage, or that none could inspect.
  * 4. `per-node` opts out, and for several replicas so do `max_replicas_per_node` and a host port.
  * 5. The home of a volume comes first, and so do constraints that exclude the node in favour of one with files.
@@ -47,15 +49,13 @@ export function localFoldersOf(reader: Reader, task: Task): ReadonlyArray<LocalF
   if (service === undefined || !policyOf(reader).guardsStackData) return []
 
   return commonFoldersOf(mountingSpec(reader, task)).flatMap((path) => {
-    const others = reader
-      .find("services", "stack", stackNameOf(service.Spec) ?? "")
-      .filter(({ ID, Spec }) => ID !== service.ID && commonFoldersOf(Spec).includes(path))
     const own = nodesOfFolder(reader, [service], path, task)
-    const [nodeId, second] = (own?.size === 0 ? nodesOfFolder(reader, others, path, task) : own) ?? []
+    const [nodeId, second] = (own?.size === 0 ? nodesOfOthers(reader, service, path, task) : own) ?? []
     if (nodeId === undefined || second !== undefined) return []
 
     const node = reader.get("nodes", nodeId)
     const isExcluded = node !== undefined && !acceptsNode(service, node)
+    if (isExcluded && own?.size === 0) return []
     const admits = (id: string): boolean =>
       id === nodeId ||
       id === task.NodeID ||
@@ -63,6 +63,20 @@ export function localFoldersOf(reader: Reader, task: Task): ReadonlyArray<LocalF
       (isExcluded && stateOn(task, path, id) === "filled")
     return { path, nodeId, admits }
   })
+}
+
+/** The nodes that the project's other services give a folder: by using it, or else a folder that is linked with it. */
+function nodesOfOthers(reader: Reader, own: Service, path: string, asking: Task): ReadonlySet<string> | undefined {
+  const services = reader.find("services", "stack", stackNameOf(own.Spec) ?? "")
+  const isNew = !Object.values(asking.Folders?.Answers[path] ?? {}).includes("filled")
+  const linked = new Set([path])
+  for (const folder of linked) {
+    const writers = services.filter(({ Spec }) => commonFoldersOf(Spec).includes(folder))
+    const nodes = nodesOfFolder(reader, writers, folder, asking)
+    if (nodes?.size !== 0 || !isNew) return nodes
+    for (const other of writers.flatMap(({ Spec }) => commonFoldersOf(Spec))) linked.add(other)
+  }
+  return undefined
 }
 
 /**

@@ -37,7 +37,8 @@ export function optionsOf(
   if (raftTiming !== undefined && !isTiming(raftTiming)) return Result.fail("invalid timeouts")
 
   // A run of an earlier release keeps its defaults, also when it is continued and recorded again.
-  const isUnguarded = json.unguarded === true || typeof program !== "string" || !atLeast(program, "0.14")
+  const isEarlier = typeof program !== "string" || (program !== "" && !atLeast(program, "0.14"))
+  const isUnguarded = json.unguarded === true || isEarlier
   const more = {
     ...(isUnguarded && { unguarded: true as const }),
     ...(typeof strict === "boolean" && { strict }),

@@ -79,12 +79,12 @@ describe("the label drydock.volume", () => {
   const small = { managers: 1, workers: 1 }
 
   it.each([
-    ["drydock", "drydock.volume=follow"],
-    ["swarm", "node.labels.app-data == true"],
-  ] as const)("for the target %s, the tested proposal is %s", async (as, value) => {
+    ["drydock", undefined],
+    ["swarm", [["node.labels.app-data == true"], 0]],
+  ] as const)("for the target %s, the tested proposal for a service without it is %j", async (as, expected) => {
     const { findings } = await rehearse(optionsOf(file(), { ...small, as }))
     const found = findings.find(({ id }) => id === "loses-volume")
-    expect([found?.proposal?.edits[0]?.value, found?.mended_ms]).toEqual([[value], 0])
+    expect(found && [found.proposal?.edits[0]?.value, found.mended_ms]).toEqual(expected)
   })
 
   it.each([

@@ -75,6 +75,10 @@ const sentences: ReadonlyArray<
       services.some((one) => one.name === name && isComplete(one) && one.wanted === Number(count)),
   ],
   [/^all services run$/, ({ services }) => services.length > 0 && services.every(isComplete)],
+  [
+    /^all services but (\S+) run$/,
+    ({ services }, name) => services.every((one) => one.name === name || isComplete(one)),
+  ],
   [/^(\S+) runs$/, (now, name) => stateOf(now, name) === "running"],
   [/^(\S+) has ended$/, (now, name) => stateOf(now, name) === "exited"],
   [/^no container is left$/, ({ hosts }) => hosts.every(({ isDown, tasks }) => !isDown && tasks.length === 0)],

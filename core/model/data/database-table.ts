@@ -199,7 +199,8 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
 ]
 
 /** Cron daemons and dump programs. They count only in commands: an image with such a name may be a server too. */
-export const helperPrograms = /^(crond?|crontab|anacron|supercronic|go-crond?)$|dump/
+export const helperPrograms =
+  /^(crond?|crontab|anacron|supercronic|go-crond?|(pg_?|mysql|mariadb-|mongo)?dump(all)?(\.sh)?)$/
 
 /** Images and programs that work on the files of others: backup programs, exporters and file browsers. */
 export const fileTools =

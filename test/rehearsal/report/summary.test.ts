@@ -46,7 +46,7 @@ it("a terminal gets the summary, and its last line prints what a pipe gets", asy
     { db: { image: "postgres:17", environment: ["POSTGRES_PASSWORD=x"], volumes: ["data:/var/lib/postgresql/data"] } },
     { volumes: { data: {} } },
   )
-  const args = [..."rehearse --offline --as drydock --managers 1 --workers 1".split(" "), `${shop.folder}/compose.yaml`]
+  const args = [..."rehearse --offline --managers 1 --workers 1".split(" "), `${shop.folder}/compose.yaml`]
   const piped = await shop.run(...args)
   shop.parts = { isTerminal: true, columns: 80 }
   const summary = await shop.run(...args)

@@ -64,3 +64,53 @@ describe("two replicas that write to a host folder", () => {
     expect([shop.hosts("web"), shop.tasks("web").length]).toEqual([[other], 2])
   })
 })
+
+describe("several services that write to host folders", () => {
+  const two = { replicas: 2 }
+  const logs = { type: "bind", source: "/srv/logs", target: "/logs" }
+  const pinned = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } })
+
+  it("each have their own if they are pinned to different nodes", async () => {
+    const shop = new Shop({ workers: 2 })
+    shop.save({ a: web(long, pinned("worker1")), b: web(long, pinned("worker2")) })
+    await shop.deploys(0)
+    expect([shop.hosts("a"), shop.hosts("b")]).toEqual([["worker1"], ["worker2"]])
+  })
+
+  it("start on one node if one of them mounts the folders of the others", async () => {
+    const shop = new Shop({ workers: 2 })
+    shop.save({ a: web(long, two), b: web(logs, two), both: web(long, two, { volumes: [long, logs] }) })
+    await shop.deploys(0)
+    expect(new Set(["a", "b", "both"].flatMap((name) => shop.hosts(name))).size).toBe(1)
+  })
+
+  it("name the folder that keeps a later one from starting, and the command that starts it", async () => {
+    const shop = new Shop({ workers: 2 })
+    const apart = { a: web(long, pinned("worker1")), b: web(logs, pinned("worker2")) }
+    shop.save(apart)
+    await shop.deploys(0)
+    shop.save({ ...apart, both: web(long, two, { volumes: [long, logs] }) })
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("20s")
+
+    const errors = shop.cluster.tasks("shop_both").map(({ Status }) => Status.Err)
+    const [command = "", host] = /volume use \/srv\/\w+ (\w+)/.exec(errors.join()) ?? []
+    await shop.does(command)
+    shop.cluster.run("20s")
+    expect([shop.hosts("both"), shop.tasks("both").length]).toEqual([[host], 2])
+  })
+
+  it("all go to the node that their owner accepts after theirs is lost", async () => {
+    const shop = new Shop({ workers: 3 })
+    const deploy = { ...two, placement: { constraints: ["node.role==worker"] } }
+    shop.save({ a: web(long, deploy), b: web(long, deploy) })
+    await shop.deploys(0)
+    const [home = ""] = shop.hosts("a")
+    const next = home === "worker1" ? "worker2" : "worker1"
+    shop.cluster.apply({ type: "crash", host: home })
+    shop.cluster.run("40s")
+    await shop.does(`volume use /srv/uploads ${next}`)
+    shop.cluster.run("40s")
+    expect([shop.hosts("a"), shop.hosts("b")]).toEqual([[next], [next]])
+  })
+})

@@ -279,14 +279,12 @@ describe("an upgrade from a release that implied nothing", () => {
   }
 
   function addManager(world: StackWorld, name: string, Features: ReadonlyArray<string>): void {
-    world
-      .join(name)
-      .changeNode(name, (node) => ({
-        ...node,
-        Features,
-        Role: "manager",
-        Spec: { ...node.Spec, Role: "manager", Availability: "drain" },
-      }))
+    world.join(name).changeNode(name, (node) => ({
+      ...node,
+      Features,
+      Role: "manager",
+      Spec: { ...node.Spec, Role: "manager", Availability: "drain" },
+    }))
     world.commit(adoptSafeDefaults)
   }
 
@@ -358,5 +356,56 @@ describe("an upgrade from a release that implied nothing", () => {
 
     world.setReplicas("a", 1).after(20).setReplicas("a", 2).after(30)
     expect(world.runningOf("a")).toHaveLength(1)
+  })
+})
+
+describe("a service that joins a volume without a label", () => {
+  const other = (deploy: object = {}, mount?: string) => ({ ...app(deploy, mount), image: "other:1" })
+
+  it("takes the protection from an earlier writer if it is a database that has to run elsewhere", () => {
+    const backup = app(on("node1"))
+    const world = new StackWorld().deployStack({ backup }).after(10)
+    world.deployStack({ backup, db: postgres(placed("node.hostname!=node1")) }).after(10)
+    const [home = ""] = nodesOf(world, "db")
+    expect([volumeOf(world)?.Home, nodesOf(world, "backup")]).toEqual([home, ["node1"]])
+
+    world.down(home)
+    expect(nodesOf(world.after(60), "db")).toEqual([])
+  })
+
+  it("runs on its own disk if it is a database that is pinned to another node", () => {
+    const primary = postgres(on("node1"))
+    const world = new StackWorld().deployStack({ primary }).after(10)
+    world.deployStack({ primary, standby: postgres(on("node2")) }).after(10)
+    expect([nodesOf(world, "primary"), nodesOf(world, "standby")]).toEqual([["node1"], ["node2"]])
+  })
+
+  it("runs on another node if both publish the same host port", () => {
+    const ports = [{ target: 80, published: 80, mode: "host" }]
+    const world = new StackWorld().deployStack({ a: { ...app(), ports }, b: { ...other(), ports } }).after(10)
+    expect(new Set([...nodesOf(world, "a"), ...nodesOf(world, "b")]).size).toBe(2)
+  })
+
+  it("stays with its own data on another node, and is reported", () => {
+    const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
+    const deploy = (services: object): void => {
+      cluster.deploy({ text: JSON.stringify({ services, volumes: { data: {}, certs: {} } }) }, "shop")
+      cluster.run("1m")
+    }
+    const certbot = other(on("worker2"), "certs:/certs")
+    deploy({ certbot, a: app(on("worker1")) })
+    deploy({ certbot, a: { ...app(), volumes: ["data:/data", "certs:/certs:ro"] } })
+    expect(cluster.running("shop_a").map((task) => cluster.hostOf(task))).toEqual(["worker1"])
+    expect(cluster.request({ op: "volume.homes", name: "shop_certs" }).Volumes[0]?.WithoutData).toMatchObject([
+      { Service: "shop_a", DataOn: "worker2" },
+    ])
+  })
+
+  it("is reported if it has left a copy of its own", () => {
+    const world = new StackWorld(["node1", "node2"])
+      .deployStack({ a: app(on("node1")), b: other(on("node2")) })
+      .after(10)
+    world.deployStack({ a: app(), b: other() }).after(30).down("node2")
+    expect(volumeOf(world.after(60))?.WithoutData).toMatchObject([{ Service: "shop_b", DataOn: "node2" }])
   })
 })

@@ -230,7 +230,8 @@ describe("a container in the database's own image", () => {
   it.each([
     [["crond", "-f"], false],
     [["sh", "-c", "crontab /etc/jobs && exec cron -f"], false],
-    [["sh", "-c", "while true; do /scripts/nightly-dump.sh; sleep 86400; done"], false],
+    [["sh", "-c", "while true; do /scripts/dump.sh; sleep 86400; done"], false],
+    [["/load-dump-and-start.sh"], true],
     [["sh", "-c", "crond && exec postgres"], true],
     [["sh", "-c", "crond && /start.sh"], true],
   ])("with the command %j holds the database: %s", (command, holds) => {
