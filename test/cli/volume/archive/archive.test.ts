@@ -84,6 +84,16 @@ describe("volume export and import", () => {
     expect(readFileSync(join(shop.folder, "data.tar"), "latin1")).toContain("first")
   })
 
+  it("export the copy that a move has left if its node is named", async () => {
+    const shop = await exported()
+    const { home } = shop
+    await shop.does("volume move shop_data")
+    shop.sees("echo third >/data/log")
+    await shop.loseHome()
+    expect(await shop.does("volume export shop_data", 1)).toContain("drydock volume export --node NODE shop_data")
+    expect(await shop.does(`volume export --node ${home} shop_data`)).toContain("second")
+  })
+
   it("put a service's volumes on one node after the loss of their home", async () => {
     const shop = await exported("more:/more")
     await shop.loseHome()

@@ -41,6 +41,9 @@ it.each<[string, boolean, object, object?]>([
   ["another volume of that name", false, { mark: "none" }],
   ["no volume", false, { found: "absent", mark: undefined }],
   ["no volume, where a new one is expected", true, { found: "absent", mark: undefined }, { mark, adopts: "new" }],
+  ["its volume, without marks", true, { mark: undefined, createdAt: 1 }, { mark, createdAt: 1 }],
+  ["a volume that was created again, without marks", false, { mark: undefined, createdAt: 2 }, { mark, createdAt: 1 }],
+  ["a volume whose engine names no creation time, without marks", true, { mark: undefined }, { mark, createdAt: 1 }],
   ["a copy whose mark cannot be written yet", true, { mark: "none" }, { mark, adopts: "any" }],
 ])("a task may start on %s: %s", (_, isPermitted, found, expected) => {
   const { resumed, finds, mayStart } = guarding(expected)
