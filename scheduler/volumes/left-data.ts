@@ -39,8 +39,8 @@ export function leftDataAdvice(volume: string, dataOn: string | undefined, node:
 }
 
 /**
- * The warnings about a service that reads or writes another copy of an implied volume, because its constraints exclude
- * the home. There is none if the owners' constraints keep them off its node too, which shows that each is to have its own.
+ * The warnings about a service that reads or writes another copy of an implied volume, because it cannot run at the
+ * home. There is none if the constraints of both keep them off each other's node, so that each is to have its own.
  */
 export function apartFromHome(reader: Reader, service: Service): ReadonlyArray<DataWarning> {
   return reader.find("volumes", "service", service.Spec.Name).flatMap((record) => {
@@ -51,13 +51,18 @@ export function apartFromHome(reader: Reader, service: Service): ReadonlyArray<D
     if (own === undefined || own.claim.isShared || own.claim.label || own.user.DataOn) return []
 
     const node = reader.get("nodes", own.tasks.find(isServing)?.NodeID ?? "")
-    if (node === undefined || node.ID === record.Home || !owners.every((owner) => acceptsNode(owner.service, node)))
-      return []
+    if (node === undefined || node.ID === record.Home) return []
+    const isExcluded = !acceptsNode(service, reader.get("nodes", record.Home ?? ""))
+    if (isExcluded && !owners.every((owner) => acceptsNode(owner.service, node))) return []
+
     const [here, home] = [hostOf(reader, node.ID), hostOf(reader, record.Home)]
+    const remedy = isExcluded
+      ? `let its constraints allow ${home}`
+      : `move its other volumes to ${home}, or free its host ports there`
     return {
       key: `apart ${record.ID}`,
       cause: `${service.Spec.Name} runs without its data: volume ${record.ID} is on ${home}, not ${here}`,
-      advice: `let its constraints allow ${home}. If it is meant to have its own volume, set ${volumeLabel}=per-node`,
+      advice: `${remedy}. If it is meant to have its own volume, set ${volumeLabel}=per-node`,
     }
   })
 }

@@ -49,17 +49,16 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
     const live = liveUsers(tx, record)
     const own = live.find(({ service }) => service.ID === task.ServiceID)
     const start = { record, nodeId: NodeID, others: live.filter((one) => one !== own && isSingle(one)) }
-    const { policy, bound, isImplied } = bindingOf(tx, record)
+    const { policy, isImplied } = bindingOf(tx, record)
     // Until an implied volume has its home, a start elsewhere is reported like any on an unprotected one.
     const isProtected = record.Move !== undefined || (isImplied ? record.Fixed === true : policy !== "per-node")
-    const isFree = !isProtected || (isImplied === true && !bound.some(({ user }) => user === own?.user))
     const isNewHome = !isProtected && !isShared && record.Home !== NodeID && takesHome(start, own)
     const Users = record.Users.map((user): VolumeUser => {
       if (user !== own?.user)
         return isNewHome && isNews && readsElsewhere(start, user) ? { ...user, DataOn: NodeID } : user
       if (isShared) return { ...user, Nodes: { ...user.Nodes, [Slot]: NodeID } }
       // A service that is scaled down to one replica may be left with one that never had the data.
-      const isJudged = isFree && (isNews || user.Nodes !== undefined)
+      const isJudged = !isProtected && (isNews || user.Nodes !== undefined)
       const DataOn = isJudged ? nodeWithOtherData(tx, start, own) : user.DataOn
       const hasFoundData = DataOn === NodeID && (isJudged || followsOthers(record, own))
       return { ...user, Node: NodeID, Nodes: undefined, DataOn: hasFoundData ? undefined : DataOn }

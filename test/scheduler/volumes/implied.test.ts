@@ -396,9 +396,9 @@ describe("a service that joins a volume without a label", () => {
     deploy({ certbot, a: app(on("worker1")) })
     deploy({ certbot, a: { ...app(), volumes: ["data:/data", "certs:/certs:ro"] } })
     expect(cluster.running("shop_a").map((task) => cluster.hostOf(task))).toEqual(["worker1"])
-    expect(cluster.request({ op: "volume.homes", name: "shop_certs" }).Volumes[0]?.WithoutData).toMatchObject([
-      { Service: "shop_a", DataOn: "worker2" },
-    ])
+    expect(cluster.request({ op: "volume.homes", stack: "shop" }).Warnings?.join()).toContain(
+      "shop_a runs without its data: volume shop_certs is on worker2",
+    )
   })
 
   it("is reported if it has left a copy of its own", () => {

@@ -165,7 +165,8 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
 
   it("restarts beside an unknown program on any node, which holds only another database's first start", async () => {
     const { shop, db, save, home, other, servers } = await site(form)
-    for (const host of [home, other]) runOld(shop, host, form, { Image: "alpine", Args: ["report-agent"] })
+    const Args = ["sh", "-c", "while true; do /opt/report; sleep 60; done"]
+    for (const host of [home, other]) runOld(shop, host, form, { Image: "alpine", Args })
     await shop.does("service update --force shop_db")
     expect([servers().length, shop.started("db").length]).toEqual([1, 2])
 

@@ -13,7 +13,8 @@ services:
 volumes: { data: }`
 
 function setup(cluster: Cluster) {
-  cluster.request({ op: "volume.default", policy: "per-node" })
+  // Docker's swarm refuses this, and protects no volume anyway.
+  cluster.ask({ op: "volume.default", policy: "per-node" })
   cluster.deploy({ text }, "shop")
   cluster.converge()
   cluster.exec(cluster.running("shop_db")[0], "echo row > /data/rows")
