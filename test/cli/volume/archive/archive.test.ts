@@ -87,7 +87,7 @@ describe("volume export and import", () => {
   it("export a diverged copy if its node is named", async () => {
     const shop = await exported()
     const { home } = shop
-    await shop.does(`volume use --empty shop_data ${home === "worker1" ? "worker2" : "worker1"}`)
+    await shop.does(`volume use --force --empty shop_data ${home === "worker1" ? "worker2" : "worker1"}`)
     shop.sees("echo third >/data/log")
     await shop.loseHome()
     expect(await shop.does("volume export shop_data", 1)).toContain("drydock volume export --node NODE shop_data")
