@@ -97,12 +97,16 @@ describe("the open connections of a task with data", () => {
     expect(world.request({ op: "volume.use", name: "shop_data", node: "node2", empty: true }).isCutOff).toBe(true)
   })
 
+  it("are cut if its node is lost during a drain, and another node runs its replacement", () => {
+    expect(new LostWorld(withVolume, (world) => world.availability("node1", "drain")).after(40).isCutOff).toBe(true)
+  })
+
   it.each<readonly [string, (world: StackWorld) => unknown]>([
     ["an update", (world) => world.setImage("web", "app:2").after(0)],
     ["a drain", (world) => world.availability("node1", "drain")],
     ["a scaling to 0", (world) => world.setReplicas("web", 0)],
-  ])("stay through %s, whether its node is up or nothing replaces it", (_, act) => {
-    expect(new LostWorld(withVolume, act).after(40).isCutOff).toBe(false)
+  ])("stay through %s, before or after its node is lost, while nothing replaces it", (_, act) => {
+    expect(new LostWorld(protectedVolume, act).after(40).isCutOff).toBe(false)
     const world = new LostWorld({ ...withVolume, ...pinned })
     act(world)
     expect(world.after(40).isCutOff).toBe(false)
