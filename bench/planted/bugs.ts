@@ -189,8 +189,8 @@ export const plantedBugs: ReadonlyArray<PlantedBug> = [
     name: "a new leader reads at its old commit index",
     report: "etcd-io/etcd#7331",
     file: "read-index.ts",
-    right: "Math.max(state.log.commit, state.termStart)",
-    wrong: "state.log.commit",
+    right: "Math.max(state.log.commit, state.termStart, atLeast)",
+    wrong: "Math.max(state.log.commit, atLeast)",
   },
   {
     name: "an earlier heartbeat confirms a read",
