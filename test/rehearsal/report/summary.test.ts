@@ -43,10 +43,13 @@ it("a summary fits 24 rows of 80 columns, keeps the worst problems, and says if 
 it("a terminal gets the summary, and its last line prints what a pipe gets", async () => {
   const shop = new Checkout()
   shop.save(
-    { db: { image: "postgres:17", environment: ["POSTGRES_PASSWORD=x"], volumes: ["data:/var/lib/postgresql/data"] } },
+    {
+      db: { image: "postgres:17", environment: ["POSTGRES_PASSWORD=x"], volumes: ["data:/var/lib/postgresql/data"] },
+      web: { image: "nginx:1.27", ports: ["80:80"] },
+    },
     { volumes: { data: {} } },
   )
-  const args = [..."rehearse --offline --managers 1 --workers 1".split(" "), `${shop.folder}/compose.yaml`]
+  const args = [..."rehearse --offline --as drydock --managers 1 --workers 1".split(" "), `${shop.folder}/compose.yaml`]
   const piped = await shop.run(...args)
   shop.parts = { isTerminal: true, columns: 80 }
   const summary = await shop.run(...args)
