@@ -35,7 +35,10 @@ export const isServer = ({ Image = "", Command = [], Args = [] }: ContainerSpec)
 
 export const isApp = ({ Image = "" }: ContainerSpec): boolean => Image.startsWith(appImage)
 
-export const isCron = ({ Args = [] }: ContainerSpec): boolean => Args[0] === "crond"
+/** A home-made cron. Unlike a cron daemon, it is not known to be a client. */
+export const cronScript = "while true; do /opt/nightly; sleep 86400; done"
+
+export const isCron = ({ Args = [] }: ContainerSpec): boolean => Args.includes(cronScript)
 
 export const projectOf = (service = ""): string => service.replace(/_.*/, "")
 

@@ -12,7 +12,7 @@ import type { World } from "../../cluster/world.ts"
 import type { EngineRequest } from "../../docker/engine/engine-request.ts"
 import { repairs } from "../dependencies/operations.ts"
 import { returns } from "../serving/run.ts"
-import { isServer, listRunning, projectOf } from "./containers.ts"
+import { cronScript, isServer, listRunning, projectOf } from "./containers.ts"
 import {
   backupImage,
   dataTarget,
@@ -141,7 +141,7 @@ const runBackup: Aim = (choice, scene) =>
 
 /** Runs a cron container with the database's mount, as with `--volumes-from`. */
 const runCron: Aim = (choice, scene) =>
-  dockerRun(scene, choice, directoryMount(scene.site), { Image: backupImage, Args: ["crond", "-f"] }, true)
+  dockerRun(scene, choice, directoryMount(scene.site), { Image: backupImage, Args: ["sh", "-c", cronScript] }, true)
 
 const scale = (replicas: number): Aim => onDatabase(({ Spec }) => ({ do: "scale", service: Spec.Name, replicas }))
 
