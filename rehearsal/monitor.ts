@@ -6,9 +6,9 @@ import { serviceIdLabel, taskIdLabel } from "../nodes/agent/container-request.ts
 import type { Endpoint } from "../nodes/network/record.ts"
 import type { NetworkView } from "../nodes/network/view.ts"
 import { conditionIn } from "../scheduler/condition/in-store.ts"
-import type { Host } from "../sim/cluster/host.ts"
 import type { Simulation } from "../sim/cluster/simulation.ts"
 import { entryHosts } from "../sim/ports/entry.ts"
+import type { Host } from "../sim/world/host.ts"
 import { isJob } from "./stack/profile.ts"
 
 /** The state of a service from an instant until its next sample. */

@@ -1,7 +1,7 @@
 // Resolves host names from inside the simulated containers, and connects to their ports.
 
-import type { World } from "../sim/cluster/world.ts"
 import { hostnameOf, type SimulatedContainer } from "../sim/docker/engine/containers/container.ts"
+import type { World } from "../sim/world/world.ts"
 import type { ServiceProfile } from "./stack/profile.ts"
 import { routedBy } from "./stack/traefik.ts"
 import { usedPortsOf } from "./stack/used-ports.ts"

@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
 import { parseCpus, parseSize } from "../../core/go/units.ts"
 import { allowances, offerLabels } from "../../core/model/labels/values/offer.ts"
-import type { HostSizes } from "../../sim/cluster/world.ts"
 import { isEngineVersion, simulatedEngineVersion } from "../../sim/docker/engine/description.ts"
+import type { HostSizes } from "../../sim/world/world.ts"
 import { many, one } from "../args/flag.ts"
 import { csvFields, cut } from "../service/options/key-value.ts"
 

@@ -1,8 +1,8 @@
 import type { ServiceSpec } from "../../core/model/service.ts"
-import type { Host } from "../cluster/host.ts"
-import type { Input } from "../cluster/input.ts"
-import type { World } from "../cluster/world.ts"
 import type { CleanStop } from "../docker/engine/fault.ts"
+import type { Host } from "../world/host.ts"
+import type { Input } from "../world/input.ts"
+import type { World } from "../world/world.ts"
 import type { Row, Tagged } from "./row.ts"
 
 /** A host's name, or "leader" for whichever manager leads at that moment. A step is skipped if none does. */

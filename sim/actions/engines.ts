@@ -1,9 +1,9 @@
-import type { Host } from "../cluster/host.ts"
-import type { Input } from "../cluster/input.ts"
-import type { World } from "../cluster/world.ts"
 import { isUp } from "../docker/engine/containers/container.ts"
 import type { EngineFault } from "../docker/engine/fault.ts"
 import { type RegistryCondition, registryConditions } from "../docker/engine/images/registry-condition.ts"
+import type { Host } from "../world/host.ts"
+import type { Input } from "../world/input.ts"
+import type { World } from "../world/world.ts"
 import {
   type Choice,
   type ClusterRows,

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/instant.ts"
-import type { DiskFaults } from "../cluster/host-conditions.ts"
+import type { DiskFaults } from "../world/host-conditions.ts"
 import { type ClusterRows, cleanStopIn, draw, nth, type OnHost, undoWhere } from "./cluster-row.ts"
 import { type Field, flag, host, isRecord, manager, millis, number, oneOf, signedMillis, someOf } from "./fields.ts"
 import type { NoArguments } from "./row.ts"

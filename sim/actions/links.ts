@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/instant.ts"
-import type { Input, NetworkFaults } from "../cluster/input.ts"
 import type { MessageFault } from "../network/message-faults.ts"
+import type { Input, NetworkFaults } from "../world/input.ts"
 import { type ClusterRows, draw, type HostReference, nth, type OnHost, type Planned } from "./cluster-row.ts"
 import { flag, host, millis, number, oneOf, optional, share } from "./fields.ts"
 import { messageRow, messageTypes } from "./messages.ts"

@@ -1,8 +1,8 @@
 import type { Node } from "../../core/model/node.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
-import type { Host } from "../cluster/host.ts"
-import type { World } from "../cluster/world.ts"
+import type { Host } from "../world/host.ts"
+import type { World } from "../world/world.ts"
 import type { HostReference, Planned } from "./cluster-row.ts"
 import { type Field, manager, optional } from "./fields.ts"
 

@@ -1,8 +1,8 @@
 import { createHash } from "../../core/platform/crypto.ts"
-import type { World } from "../cluster/world.ts"
 import { isUp } from "../docker/engine/containers/container.ts"
 import type { EngineRequest } from "../docker/engine/engine-request.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
+import type { World } from "../world/world.ts"
 import type { ClusterRows, OnHost, Planned } from "./cluster-row.ts"
 import { flag, host, listOf, optional, text } from "./fields.ts"
 

@@ -12,7 +12,6 @@ import {
 } from "../cluster/arguments.ts"
 import { Cluster } from "../cluster/cluster.ts"
 import { TimeoutError } from "../cluster/errors.ts"
-import type { Input, InputCallbacks } from "../cluster/input.ts"
 import {
   type ClusterOptions,
   type ConvergeOptions,
@@ -20,8 +19,9 @@ import {
   type HostName,
   type WaitOptions,
 } from "../cluster/options.ts"
-import { sinceStart } from "../cluster/world.ts"
 import { digestOf } from "../session/digest.ts"
+import type { Input, InputCallbacks } from "../world/input.ts"
+import { sinceStart } from "../world/world.ts"
 import { Command, type CommandOptions, type CommandResult, dockerVariables } from "./command.ts"
 import { InvariantError, type Unrepeatable, unrepeatables } from "./errors.ts"
 import { unwatchResources, watchResources } from "./resources.ts"

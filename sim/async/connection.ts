@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Random } from "../../core/random.ts"
-import type { Host } from "../cluster/host.ts"
+import type { Host } from "../world/host.ts"
 import { socketError } from "./errors.ts"
 import { MemorySocket, type Packet } from "./memory-socket.ts"
 import type { Zone } from "./zone.ts"

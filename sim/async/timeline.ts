@@ -1,7 +1,7 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import { offset } from "../chaos/property/target.ts"
-import type { World } from "../cluster/world.ts"
 import { EventQueue } from "../time/event-queue.ts"
+import type { World } from "../world/world.ts"
 import { NotRepeatableError, ToolError, type Unrepeatable } from "./errors.ts"
 import { currentZone, type Job, outside, real, type ZoneClock } from "./zone.ts"
 

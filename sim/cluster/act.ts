@@ -6,13 +6,13 @@ import { noManager } from "../actions/requests.ts"
 import { checkAction } from "../actions/row.ts"
 import { type Action, clusterRows, planAction } from "../actions/table.ts"
 import type { EngineFault } from "../docker/engine/fault.ts"
+import type { Host } from "../world/host.ts"
+import { hostsIn, type Input, type InputCallbacks } from "../world/input.ts"
+import type { World } from "../world/world.ts"
 import { RequestError, TimeoutError } from "./errors.ts"
-import type { Host } from "./host.ts"
-import { hostsIn, type Input, type InputCallbacks } from "./input.ts"
 import type { Journal } from "./journal.ts"
 import { hostNamed, runningHost } from "./lookup.ts"
 import type { RequestOptions, WaitOptions } from "./options.ts"
-import type { World } from "./world.ts"
 
 /** The parts of a simulation that are needed to carry out an action and wait for its response. */
 interface Driven {

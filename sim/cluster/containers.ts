@@ -1,6 +1,6 @@
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import { isUp } from "../docker/engine/containers/container.ts"
-import type { World } from "./world.ts"
+import type { World } from "../world/world.ts"
 
 /** A task's container that runs on a host, whatever the managers believe. */
 export interface ContainerView {

@@ -1,12 +1,12 @@
 import type { LogReader } from "../../nodes/node/control-client.ts"
 import type { SwarmNode } from "../../nodes/node/swarm-node.ts"
-import { describeDisturbance, factsOfDisturbance } from "./describe-input.ts"
-import { disturb } from "./disturb.ts"
+import { describeDisturbance, factsOfDisturbance } from "../world/describe-input.ts"
+import { disturb } from "../world/disturb.ts"
+import type { Input, InputCallbacks } from "../world/input.ts"
+import type { World } from "../world/world.ts"
 import { TimeoutError } from "./errors.ts"
-import type { Input, InputCallbacks } from "./input.ts"
 import type { Journal } from "./journal.ts"
 import { hostNamed } from "./lookup.ts"
-import type { World } from "./world.ts"
 
 const ignore = (): void => {}
 

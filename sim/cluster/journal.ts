@@ -3,8 +3,8 @@ import { limits } from "../../core/limits.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
 import { electionEvent, eventsOf } from "../../nodes/manager/watch/store-events.ts"
 import type { EventFacts, StatusEvent } from "../../nodes/protocol/status.ts"
-import type { Host } from "./host.ts"
-import type { World } from "./world.ts"
+import type { Host } from "../world/host.ts"
+import type { World } from "../world/world.ts"
 
 export interface Election {
   readonly at: Instant

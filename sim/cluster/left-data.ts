@@ -9,9 +9,9 @@ import { liveUsers } from "../../scheduler/volumes/binding.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { followsOthers } from "../../scheduler/volumes/starts.ts"
 import { factsOf } from "../docker/images/look-up.ts"
+import type { World } from "../world/world.ts"
 import { serviceNameOf } from "./placeholders.ts"
 import { warnOnce } from "./warnings.ts"
-import type { World } from "./world.ts"
 
 /** A start of a service on an empty volume. `from` is the host that has its data, and `to` the one that it runs on. */
 interface Move {

@@ -3,11 +3,11 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { type ClusterStore, specOf } from "../../core/store/index.ts"
 import { withFields } from "../../core/with-fields.ts"
 import type { Manager } from "../../nodes/manager/manager.ts"
+import type { Host } from "../world/host.ts"
+import type { World } from "../world/world.ts"
 import { shown } from "./arguments.ts"
 import { TimeoutError } from "./errors.ts"
-import type { Host } from "./host.ts"
 import type { HostName } from "./options.ts"
-import type { World } from "./world.ts"
 
 /* These functions find what a test names, and throw if it is not there. */
 

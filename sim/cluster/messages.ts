@@ -1,7 +1,7 @@
 import type { Envelope } from "../../nodes/protocol/envelope.ts"
 import type { MessageView } from "../../nodes/protocol/status.ts"
 import type { Message } from "../../raft/index.ts"
-import type { World } from "./world.ts"
+import type { World } from "../world/world.ts"
 
 /** The most messages to show. More would not fit on a screen. */
 const shownMessages = 60

@@ -3,10 +3,10 @@ import type { Instant } from "../../core/instant.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { ManagerView } from "../../nodes/protocol/status.ts"
+import type { World } from "../world/world.ts"
 import { quorumProblem } from "./convergence/hosts.ts"
 import { taskLabel } from "./convergence/tasks.ts"
 import type { Election } from "./journal.ts"
-import type { World } from "./world.ts"
 
 /* What a test can read from the hosts themselves. No time passes, and no message is sent. */
 

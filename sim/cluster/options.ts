@@ -1,9 +1,9 @@
 import { seconds } from "../../core/instant.ts"
 import type { HostSize } from "../docker/engine/description.ts"
 import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
+import type { Input } from "../world/input.ts"
+import type { WorldOptions } from "../world/world.ts"
 import { checkSwitches, type Duration, shown } from "./arguments.ts"
-import type { Input } from "./input.ts"
-import type { WorldOptions } from "./world.ts"
 
 /**
  * A host's name or its node's ID. `undefined` is refused when the test runs. The type allows it so that the results

@@ -7,7 +7,7 @@ import { isHostFolder } from "../docker/engine/containers/policy.ts"
 import { serverCommand } from "../docker/engine/containers/program.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
 import { originOf } from "../docker/images/table.ts"
-import type { World } from "./world.ts"
+import type { World } from "../world/world.ts"
 
 /** A part of a service that the simulation cannot judge, and assumes to work. */
 export interface Placeholder {

@@ -7,10 +7,10 @@ import { logsWantedBy, quoteEntries, quotesFor, tailFor, type WantedLog } from "
 import type { ClusterFacts, HostFault } from "../../nodes/diagnosis/facts.ts"
 import { type Quote, secretsOfTask } from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
+import type { Host } from "../world/host.ts"
+import type { World } from "../world/world.ts"
 import { cutFromLeader } from "./convergence/hosts.ts"
-import type { Host } from "./host.ts"
 import { membersOf } from "./members.ts"
-import type { World } from "./world.ts"
 
 /** A manager's store, with what only a simulation knows of its hosts. */
 export function factsOf(world: World, reader: Reader): ClusterFacts {

@@ -5,13 +5,13 @@ import { releasesForStatus } from "../../nodes/manager/stacks/status.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 import { withoutCredentials } from "../../nodes/protocol/without-credentials.ts"
 import { volumesForStatus } from "../../scheduler/volumes/view.ts"
+import type { Host } from "../world/host.ts"
+import type { World } from "../world/world.ts"
 import { cutFromLeader } from "./convergence/hosts.ts"
-import type { Host } from "./host.ts"
 import type { Journal } from "./journal.ts"
 import { memberOf } from "./members.ts"
 import { messagesOf } from "./messages.ts"
 import { problemsOf } from "./problems.ts"
-import type { World } from "./world.ts"
 
 /** The parts of a status that a world does not know. */
 export interface StatusExtra {

@@ -3,10 +3,10 @@ import { drydockVersion } from "../../core/version.ts"
 import { RecordingWriter } from "../session/recording.ts"
 import { saveFile } from "../session/save-file.ts"
 import type { Entry, SessionOptions } from "../session/session.ts"
-import { describeInput, withHostNames } from "./describe-input.ts"
-import type { Input } from "./input.ts"
-import type { World, WorldOptions } from "./world.ts"
-import { sinceStart } from "./world.ts"
+import { describeInput, withHostNames } from "../world/describe-input.ts"
+import type { Input } from "../world/input.ts"
+import type { World, WorldOptions } from "../world/world.ts"
+import { sinceStart } from "../world/world.ts"
 
 /** A recording on disk. */
 export interface SavedRecording {

@@ -3,8 +3,8 @@ import { repositoryOf, splitTag, withoutHub } from "../../core/image-name.ts"
 import { baseOf } from "../docker/engine/containers/container.ts"
 import { ImageCatalogue } from "../docker/engine/images/catalogue.ts"
 import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
+import type { World } from "../world/world.ts"
 import { warnOnce } from "./warnings.ts"
-import type { World } from "./world.ts"
 
 const lastPart = (repository: string): string => repository.slice(repository.lastIndexOf("/") + 1)
 

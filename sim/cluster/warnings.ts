@@ -12,9 +12,9 @@ import { baseOf, type SimulatedContainer } from "../docker/engine/containers/con
 import { hasKnownPorts, policyOf } from "../docker/engine/containers/policy.ts"
 import { misconfiguration } from "../docker/engine/containers/program.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
+import type { World } from "../world/world.ts"
 import { containerOf } from "./convergence/tasks.ts"
 import { describePlaceholders, isTestPage, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
-import type { World } from "./world.ts"
 
 /** The warnings that were printed already. A chaos test builds hundreds of clusters with the same stack. */
 const printed = new Set<string>()

@@ -1,10 +1,10 @@
 import * as Effect from "effect/Effect"
 import type { Answer } from "../../core/errors.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
-import type { Host } from "../cluster/host.ts"
 import type { Simulation } from "../cluster/simulation.ts"
 import { isUp } from "../docker/engine/containers/container.ts"
 import type { EngineRequest } from "../docker/engine/engine-request.ts"
+import type { Host } from "../world/host.ts"
 import { ClusterRequests, type RequestSession } from "./cluster-requests.ts"
 
 /** The longest time that a step of a build may take before it is killed. */

@@ -10,10 +10,10 @@ import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { LogLines } from "../../nodes/manager/log-broker/chunk.ts"
 import type { Restored } from "../../nodes/node/backup/restore.ts"
 import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts"
-import type { Host } from "../cluster/host.ts"
-import type { Input } from "../cluster/input.ts"
 import type { EngineRequest } from "../docker/engine/engine-request.ts"
 import type { LiveSession } from "../session/live-session.ts"
+import type { Host } from "../world/host.ts"
+import type { Input } from "../world/input.ts"
 
 /**
  * How long the response to a start is delayed. A real engine responds when the program has run for a moment, and

@@ -1,7 +1,7 @@
 import type { HostFolders } from "../../nodes/api/backend.ts"
-import type { Host } from "../cluster/host.ts"
 import type { LocalEngine } from "../docker/api/local-engine.ts"
 import { simulatedLocalEngine } from "../docker/api/simulated.ts"
+import type { Host } from "../world/host.ts"
 import type { ClusterRequests } from "./cluster-requests.ts"
 
 /** The engine of a simulated host, behind that host's own API. */

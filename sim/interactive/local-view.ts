@@ -1,9 +1,9 @@
 import { apiRangeOf } from "../../core/api-version.ts"
 import type { LocalView } from "../../nodes/api/backend.ts"
 import type { LocalSwarm } from "../../nodes/node/swarm-node.ts"
-import type { Host } from "../cluster/host.ts"
-import type { World } from "../cluster/world.ts"
 import { type ContainerState, isUp } from "../docker/engine/containers/container.ts"
+import type { Host } from "../world/host.ts"
+import type { World } from "../world/world.ts"
 
 /** What a simulated host knows without asking the cluster: the base of `docker info`. */
 export function localViewOf(world: World, host: Host): LocalView {

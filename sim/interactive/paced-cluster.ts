@@ -1,11 +1,11 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type { Millis } from "../../core/instant.ts"
-import type { Input } from "../cluster/input.ts"
 import type { Simulation } from "../cluster/simulation.ts"
 import type { LiveSession } from "../session/live-session.ts"
 import { Sequel } from "../session/replay.ts"
 import type { Entry } from "../session/session.ts"
+import type { Input } from "../world/input.ts"
 import { ClusterRequests } from "./cluster-requests.ts"
 
 /** The longest sleep between events. It bounds how long a new request waits for its first event. */

@@ -3,10 +3,10 @@ import * as Semaphore from "effect/Semaphore"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { type Millis, toRfc3339 } from "../../core/instant.ts"
 import type { PastMoment, SimulatedPast } from "../../nodes/api/backend.ts"
-import type { Host } from "../cluster/host.ts"
 import { History, type PastCluster } from "../session/history.ts"
 import type { Target } from "../session/replay.ts"
 import { Diverged } from "../session/session.ts"
+import type { Host } from "../world/host.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 
 /** How long an unused replay is kept. */

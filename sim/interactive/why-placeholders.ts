@@ -1,7 +1,7 @@
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import { describePlaceholder, describePlaceholders, placeholdersOf, serviceNameOf } from "../cluster/placeholders.ts"
-import type { World } from "../cluster/world.ts"
+import type { World } from "../world/world.ts"
 import { movedPortStatements } from "./moved-ports.ts"
 
 /** Adds what only the simulation knows to a manager's explanation of a stack, a service or one of its replicas. */

@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/instant.ts"
-import type { Input, InputCallbacks } from "../cluster/input.ts"
-import type { World } from "../cluster/world.ts"
 import { parseRequest } from "../docker/http/message.ts"
 import { cannotBeRequest } from "../docker/http/stream.ts"
+import type { Input, InputCallbacks } from "../world/input.ts"
+import type { World } from "../world/world.ts"
 import type { PortAddress } from "./entry.ts"
 import type { Stream, StreamListener } from "./stream.ts"
 

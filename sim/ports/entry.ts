@@ -1,11 +1,11 @@
 import type { Millis } from "../../core/instant.ts"
 import { Random } from "../../core/random.ts"
-import type { Host } from "../cluster/host.ts"
-import type { Packet } from "../cluster/packet.ts"
 import { ownerOfPort } from "../docker/engine/networks/node-ports.ts"
 import type { Connection } from "../docker/engine/networks/sandbox.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
+import type { Host } from "../world/host.ts"
+import type { Packet } from "../world/packet.ts"
 
 /** The parts of a world that clients outside the cluster need. */
 export interface VisitedWorld {

@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
 import { atLeast } from "../../core/api-version.ts"
 import { timingFrom } from "../../raft/arguments.ts"
-import type { HostSizes } from "../cluster/world.ts"
 import { isEngineVersion } from "../docker/engine/description.ts"
+import type { HostSizes } from "../world/world.ts"
 import type { SessionOptions } from "./session.ts"
 
 /** The largest cluster that is accepted. */

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { parseValue } from "../../core/go/json/parse.ts"
 import { crc32 } from "../../core/platform/checksum.ts"
-import { inputOf } from "../cluster/input.ts"
+import { inputOf } from "../world/input.ts"
 import { isCount, optionsOf } from "./check-options.ts"
 import type { Entry, Moment, SessionOptions } from "./session.ts"
 

@@ -21,7 +21,7 @@ it("compatibility.md has the table of differences (vitest --update writes it)", 
 })
 
 it("a difference counts as simulated only if the source asks about it", () => {
-  const folders = ["core", "scheduler", "nodes", "sim/cluster"]
+  const folders = ["core", "scheduler", "nodes", "sim/cluster", "sim/world"]
   const source = folders
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((path) => join(folder, path)))
     .filter((path) => path.endsWith(".ts") && !path.endsWith("differences.ts"))

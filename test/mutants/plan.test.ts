@@ -48,7 +48,7 @@ describe("npm run mutate", () => {
     ["raft/roles.ts --fast", "Unknown option '--fast'"],
     ["raft/roles.ts --tests test/raf", "--tests test/raf: no such test file or folder"],
     ["raft/roles.ts --tests test/mutants", "no test in test/mutants loads raft/roles.ts"],
-    ["sim/cluster/world.ts", "no test in test/sim loads sim/cluster/world.ts"],
+    ["sim/world/world.ts", "no test in test/sim loads sim/world/world.ts"],
   ])("refuses %s", (line, message) => {
     expect(() => testsFor(line)).toThrow(message)
   })

@@ -19,7 +19,7 @@ export interface Run {
 }
 
 /** A surviving mutant runs every test that reaches it, and a whole cluster reaches nearly all. */
-const wholeClusters = ["sim/cluster/world.ts", "sim/raft/cluster.ts", "sim/state-machine/group.ts"]
+const wholeClusters = ["sim/world/world.ts", "sim/raft/cluster.ts", "sim/state-machine/group.ts"]
 
 const fromRoot = (path: string): string => relative(".", path).replaceAll("\\", "/")
 

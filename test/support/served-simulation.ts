@@ -2,10 +2,10 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import type { Simulation } from "../../sim/cluster/simulation.ts"
-import { defaultStart, type HostSizes } from "../../sim/cluster/world.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
+import { defaultStart, type HostSizes } from "../../sim/world/world.ts"
 
 /** A simulated cluster with the APIs of its machines: one manager and one worker by default. */
 export interface ServedSimulation {

@@ -1,8 +1,8 @@
 import * as Effect from "effect/Effect"
 import type { Instant } from "../../core/instant.ts"
 import { matters, messageOf } from "../../nodes/protocol/said.ts"
-import type { World } from "../../sim/cluster/world.ts"
 import type { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
+import type { World } from "../../sim/world/world.ts"
 import { type Message, noTraffic, type Traffic } from "../stage/picture.ts"
 
 /** How often `tick` is called. */

@@ -1,7 +1,7 @@
 import { seconds } from "../../../core/instant.ts"
 import { defaultTiming } from "../../../raft/index.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 
 /** A cluster that is large for its hosts, so that a step which grows with the cluster takes too long. */
 export interface Load {

@@ -1,5 +1,5 @@
 import type { MemberId } from "../../../raft/index.ts"
-import type { Host } from "../../cluster/host.ts"
+import type { Host } from "../../world/host.ts"
 
 /** The log that a forced new cluster or a restored backup begins. Managers of the old log may still run beside it. */
 export class LogHistory {

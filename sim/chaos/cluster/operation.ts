@@ -1,7 +1,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import { type Choice, type Draw, type DrawGroup, nth } from "../../actions/cluster-row.ts"
 import { type Action, clusterRows } from "../../actions/table.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import { networkName, serviceName, specOf } from "./specs.ts"
 
 /**

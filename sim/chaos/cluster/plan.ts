@@ -1,7 +1,7 @@
 import { Random } from "../../../core/random.ts"
 import type { Limits } from "../../../raft/index.ts"
 import type { DrawGroup } from "../../actions/cluster-row.ts"
-import type { NetworkFaults } from "../../cluster/input.ts"
+import type { NetworkFaults } from "../../world/input.ts"
 import { type Load, usualLoad } from "./load.ts"
 import { operationsIn, type TimedOperation, weightedKinds } from "./operation.ts"
 import { type Outage, outageAttempts, outageCauses } from "./outages.ts"

@@ -1,7 +1,7 @@
 import { type Choice, nth } from "../../actions/cluster-row.ts"
 import type { Action } from "../../actions/table.ts"
 import { listContainers } from "../../cluster/containers.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import type { Operations } from "../cluster/operation.ts"
 import type { Deployer } from "./deployer.ts"
 import type { StartOrder } from "./start-order.ts"

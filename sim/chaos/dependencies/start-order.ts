@@ -1,5 +1,5 @@
-import type { Host } from "../../cluster/host.ts"
 import { envOf, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
+import type { Host } from "../../world/host.ts"
 
 export interface Violation {
   readonly checker:

@@ -4,7 +4,7 @@ import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { heartbeatPeriodOf } from "../../../nodes/manager/dispatcher/desired-node.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import { runningContainers } from "../cluster/monitor.ts"
 import type { RunUntil } from "../property/target.ts"
 

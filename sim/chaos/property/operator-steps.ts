@@ -5,7 +5,7 @@ import { nth } from "../../actions/cluster-row.ts"
 import type { FaultKind } from "../../actions/row.ts"
 import { baseRelease } from "../../actions/stacks.ts"
 import type { Action } from "../../actions/table.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import { choose } from "./draw-steps.ts"
 
 /** Whether a stack, service or container is given as "#0", "#1" and so on. */

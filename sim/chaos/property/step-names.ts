@@ -1,6 +1,6 @@
 import type { Service } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import { CheckMisuse } from "./check.ts"
 import { isNumbered } from "./operator-steps.ts"
 import type { ClusterAction, ClusterSchedule } from "./schedule.ts"

@@ -1,9 +1,9 @@
 import type { Task } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { slotKey } from "../../../core/store/tables.ts"
-import type { Host } from "../../cluster/host.ts"
-import type { World } from "../../cluster/world.ts"
 import { ownerOfPort } from "../../docker/engine/networks/node-ports.ts"
+import type { Host } from "../../world/host.ts"
+import type { World } from "../../world/world.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../cluster/observation.ts"
 import { type Site, sites } from "./services.ts"
 

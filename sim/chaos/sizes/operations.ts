@@ -5,7 +5,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { type Choice, nth } from "../../actions/cluster-row.ts"
 import type { Action } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import type { Operations } from "../cluster/operation.ts"
 
 const network = "front"

@@ -9,7 +9,7 @@
 
 import { type Instant, seconds } from "../../../core/instant.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import { describeOn, filesOf, listRunning, type Running } from "../writers/containers.ts"
 import { servicesOf } from "../writers/operations.ts"

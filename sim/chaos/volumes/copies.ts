@@ -1,6 +1,6 @@
 import { file, folder } from "../../../core/files/entry.ts"
-import type { Host } from "../../cluster/host.ts"
-import type { World } from "../../cluster/world.ts"
+import type { Host } from "../../world/host.ts"
+import type { World } from "../../world/world.ts"
 
 /** The number of a write, from 1. A copy stores only its latest, which stands for all that the copy had before it. */
 export type Write = number

@@ -1,5 +1,5 @@
-import type { World } from "../../cluster/world.ts"
 import type { SimulatedContainer } from "../../docker/engine/containers/container.ts"
+import type { World } from "../../world/world.ts"
 
 /**
  * Tracks standalone containers that start while a task's start is under way. An agent lists the containers just before

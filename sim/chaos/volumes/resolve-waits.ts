@@ -1,6 +1,6 @@
 import { minutes, seconds } from "../../../core/instant.ts"
-import type { Host } from "../../cluster/host.ts"
-import type { World } from "../../cluster/world.ts"
+import type { Host } from "../../world/host.ts"
+import type { World } from "../../world/world.ts"
 import { isWanted } from "../cluster/checkers/tasks.ts"
 import type { RunUntil } from "../property/target.ts"
 import { findHolders, noWrite, readLatest, type Write } from "./copies.ts"

@@ -2,7 +2,7 @@ import { millisToNanos, seconds } from "../../../core/instant.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { VolumePolicy } from "../../../core/model/volume.ts"
 import { nth } from "../../actions/cluster-row.ts"
-import type { World } from "../../cluster/world.ts"
+import type { World } from "../../world/world.ts"
 import { specOf } from "../cluster/specs.ts"
 
 export const policyLabel = "drydock.volume"

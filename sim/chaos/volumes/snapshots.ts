@@ -1,8 +1,8 @@
 import type { Folder } from "../../../core/files/entry.ts"
 import type { CopyMark } from "../../../core/model/data/volume-mark.ts"
-import type { Host } from "../../cluster/host.ts"
-import type { World } from "../../cluster/world.ts"
 import type { LocalVolume } from "../../docker/engine/volumes/mounts.ts"
+import type { Host } from "../../world/host.ts"
+import type { World } from "../../world/world.ts"
 
 /** A volume as it was on a disk. */
 export interface VolumeSnapshot {

@@ -3,9 +3,9 @@
 import { file, folder } from "../../../core/files/entry.ts"
 import { cleanPath } from "../../../core/go/path.ts"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
-import type { Host } from "../../cluster/host.ts"
-import type { World } from "../../cluster/world.ts"
 import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
+import type { Host } from "../../world/host.ts"
+import type { World } from "../../world/world.ts"
 import { appImage, dataTarget, homeLayout, serverImage, sharedFolder } from "./project.ts"
 
 export interface Running {

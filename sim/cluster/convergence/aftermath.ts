@@ -1,6 +1,6 @@
 import { fromRfc3339, type Instant, seconds } from "../../../core/instant.ts"
-import type { Input } from "../input.ts"
-import type { World } from "../world.ts"
+import type { Input } from "../../world/input.ts"
+import type { World } from "../../world/world.ts"
 import { containerOf } from "./tasks.ts"
 
 /**

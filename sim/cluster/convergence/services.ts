@@ -8,7 +8,7 @@ import { pauseFor } from "../../../nodes/manager/dispatcher/news-pace.ts"
 import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { timeToProve, unfinishedUpdateOf, whyNotConverged } from "../../../scheduler/condition/rest.ts"
-import type { World } from "../world.ts"
+import type { World } from "../../world/world.ts"
 import type { Problem } from "./problem.ts"
 import { containerOf } from "./tasks.ts"
 

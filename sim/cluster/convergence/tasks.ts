@@ -4,7 +4,7 @@ import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { withoutSecrets } from "../../../nodes/agent/failure.ts"
 import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
 import { gapOfCheck } from "../../docker/engine/containers/gaps.ts"
-import type { Host } from "../host.ts"
+import type { Host } from "../../world/host.ts"
 
 /** How many characters of a health check's output a message quotes. */
 const quoted_max = 200

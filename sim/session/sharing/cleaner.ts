@@ -1,6 +1,6 @@
 import { isSecretName } from "../../../core/secret-name.ts"
-import type { Input } from "../../cluster/input.ts"
 import { sha256 } from "../../docker/engine/images/image.ts"
+import type { Input } from "../../world/input.ts"
 import type { SessionOptions } from "../session.ts"
 import { hiddenArchive, hiddenBytes, hiddenLogin, secretsInArchive } from "./bytes.ts"
 import { type Decision, inputs } from "./decisions.ts"

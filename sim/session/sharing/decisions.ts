@@ -1,7 +1,7 @@
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
-import type { Input } from "../../cluster/input.ts"
 import type { EngineRequest } from "../../docker/engine/engine-request.ts"
 import type { EngineFault } from "../../docker/engine/fault.ts"
+import type { Input } from "../../world/input.ts"
 
 /**
  * What is kept of a value when a run is shared:

@@ -1,5 +1,5 @@
 import { isSecretName } from "../../../core/secret-name.ts"
-import type { Input } from "../../cluster/input.ts"
+import type { Input } from "../../world/input.ts"
 import { loginIn, secretsInArchive } from "./bytes.ts"
 
 /**

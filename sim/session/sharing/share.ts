@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { objectAt } from "../../../nodes/api/http/json.ts"
-import type { Input, InputCallbacks } from "../../cluster/input.ts"
+import type { Input, InputCallbacks } from "../../world/input.ts"
 import { digestOf } from "../digest.ts"
 import { LiveSession, SessionLog } from "../live-session.ts"
 import { Replay, Sequel } from "../replay.ts"

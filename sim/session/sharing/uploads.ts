@@ -1,4 +1,4 @@
-import type { Input } from "../../cluster/input.ts"
+import type { Input } from "../../world/input.ts"
 
 type Piece = Extract<Input, { readonly type: "engine" }> & { readonly request: { readonly op: "upload" } }
 const isPiece = (input: Input): input is Piece => input.type === "engine" && input.request.op === "upload"

@@ -20,10 +20,10 @@ import type { HostReport } from "../../../nodes/daemon/api/migration.ts"
 import type { PortHandover } from "../../../nodes/network/ingress/handover.ts"
 import { deployStack } from "../../../sim/cluster/deploy-file.ts"
 import type { Simulation } from "../../../sim/cluster/simulation.ts"
-import { defaultStart } from "../../../sim/cluster/world.ts"
 import { ClusterApis } from "../../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../../sim/interactive/paced-cluster.ts"
 import { LiveSession } from "../../../sim/session/live-session.ts"
+import { defaultStart } from "../../../sim/world/world.ts"
 import { hang_ms } from "../../support/eventually.ts"
 
 class Killed extends Error {}

@@ -7,7 +7,7 @@ import { createBackup } from "../../../nodes/node/backup/create.ts"
 import { encodeHeader } from "../../../nodes/node/backup/format.ts"
 import type { Done, EngineImages } from "../../../nodes/shipping/host.ts"
 import { ImageServer } from "../../../nodes/shipping/image-server.ts"
-import { SimulatedPlatform } from "../../../sim/cluster/platform.ts"
+import { SimulatedPlatform } from "../../../sim/world/platform.ts"
 import { Shipper, webSpec } from "./shipper.ts"
 
 const shippedOn = (shop: Shipper, host = "worker1"): ReadonlyArray<string> =>

@@ -13,7 +13,7 @@ import { filePieces, pack } from "../../../core/tar/tar.ts"
 import type { Deployed, ReleaseOptions } from "../../../nodes/protocol/release.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
 import { AsyncCluster } from "../../../sim/async/index.ts"
-import type { Host } from "../../../sim/cluster/host.ts"
+import type { Host } from "../../../sim/world/host.ts"
 
 /** Text that fills so many different chunks. */
 export const filler = (chunks: number): string =>

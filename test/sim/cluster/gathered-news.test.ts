@@ -4,7 +4,7 @@ import { NetworkUpdates } from "../../../nodes/manager/dispatcher/network-update
 import { NewsPace } from "../../../nodes/manager/dispatcher/news-pace.ts"
 import { digestOf } from "../../../nodes/network/digest.ts"
 import { Cluster } from "../../../sim/cluster/cluster.ts"
-import { SimulatedPlatform } from "../../../sim/cluster/platform.ts"
+import { SimulatedPlatform } from "../../../sim/world/platform.ts"
 
 afterEach(() => {
   vi.restoreAllMocks()

@@ -5,10 +5,10 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterAll, beforeAll, expect, test, vi } from "vitest"
 import { httpEngine } from "../../../client/connection/http.ts"
-import { defaultStart } from "../../../sim/cluster/world.ts"
 import { PacedCluster } from "../../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../../sim/interactive/servers.ts"
 import { LiveSession } from "../../../sim/session/live-session.ts"
+import { defaultStart } from "../../../sim/world/world.ts"
 import { http } from "../../nodes/api/http.ts"
 
 /** Nobody pumps: time moves when it is asked to, or with the wall clock at a request. */

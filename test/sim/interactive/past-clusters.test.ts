@@ -4,10 +4,10 @@ import * as Scope from "effect/Scope"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import type { SimulatedPast } from "../../../nodes/api/backend.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
-import { defaultStart } from "../../../sim/cluster/world.ts"
 import { PacedCluster } from "../../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../../sim/interactive/servers.ts"
 import { LiveSession, SessionLog } from "../../../sim/session/live-session.ts"
+import { defaultStart } from "../../../sim/world/world.ts"
 import { http } from "../../nodes/api/http.ts"
 
 /** Time stands still but for the steps that are asked for. */

@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { defaultStart } from "../../../sim/cluster/world.ts"
 import { LiveSession, SessionLog } from "../../../sim/session/live-session.ts"
 import { RecordingWriter, readRecording } from "../../../sim/session/recording.ts"
+import { defaultStart } from "../../../sim/world/world.ts"
 
 const options = { seed: "a recording", managers: 3, workers: 1, start: defaultStart }
 

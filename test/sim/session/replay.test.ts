@@ -1,13 +1,13 @@
 import * as Result from "effect/Result"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Input } from "../../../sim/cluster/input.ts"
 import { statusOf } from "../../../sim/cluster/status.ts"
-import { defaultStart } from "../../../sim/cluster/world.ts"
 import { LiveSession } from "../../../sim/session/live-session.ts"
 import { readRecording } from "../../../sim/session/recording.ts"
 import { Replay, replayRecording } from "../../../sim/session/replay.ts"
 import { Session } from "../../../sim/session/session.ts"
+import type { Input } from "../../../sim/world/input.ts"
+import { defaultStart } from "../../../sim/world/world.ts"
 import { randomRuns } from "../../support/runs.ts"
 
 const machines = ["manager1", "manager2", "manager3", "worker1", "worker2", "spare"]

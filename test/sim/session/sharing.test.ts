@@ -3,8 +3,6 @@ import { describe, expect, it } from "vitest"
 import { file } from "../../../core/files/entry.ts"
 import { defaultClusterSpec } from "../../../core/model/cluster.ts"
 import { pack } from "../../../core/tar/tar.ts"
-import type { Input } from "../../../sim/cluster/input.ts"
-import { defaultStart } from "../../../sim/cluster/world.ts"
 import { digestOf } from "../../../sim/session/digest.ts"
 import { LiveSession } from "../../../sim/session/live-session.ts"
 import { Replay } from "../../../sim/session/replay.ts"
@@ -13,6 +11,8 @@ import { Session } from "../../../sim/session/session.ts"
 import { Cleaner } from "../../../sim/session/sharing/cleaner.ts"
 import { engineRequests, inputs, requests } from "../../../sim/session/sharing/decisions.ts"
 import { sharedRun } from "../../../sim/session/sharing/share.ts"
+import type { Input } from "../../../sim/world/input.ts"
+import { defaultStart } from "../../../sim/world/world.ts"
 
 /** As passwords are made, and as people make them. */
 const secret = fc

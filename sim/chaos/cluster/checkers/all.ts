@@ -1,4 +1,4 @@
-import type { World } from "../../../cluster/world.ts"
+import type { World } from "../../../world/world.ts"
 import type { Checker } from "../observation.ts"
 import type { OperatorRequest } from "../operator-requests.ts"
 import { AddressesFollowed, AllocatedOnce } from "./addresses.ts"

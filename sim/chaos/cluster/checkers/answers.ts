@@ -2,9 +2,9 @@ import * as Result from "effect/Result"
 import { deadlineExceeded } from "../../../../core/errors.ts"
 import { type Instant, seconds } from "../../../../core/instant.ts"
 import { quorumProblem } from "../../../cluster/convergence/hosts.ts"
-import type { Host } from "../../../cluster/host.ts"
-import type { World } from "../../../cluster/world.ts"
 import { goodConditions } from "../../../network/conditions.ts"
+import type { Host } from "../../../world/host.ts"
+import type { World } from "../../../world/world.ts"
 import type { Checker, ObservedEngines, Reply } from "../observation.ts"
 
 /** How long a manager must have had a working leader: enough to forward a request several times. */

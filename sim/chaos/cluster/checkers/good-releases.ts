@@ -1,6 +1,6 @@
 import type { ServiceSpec } from "../../../../core/model/service.ts"
 import { versionIn, versionOf } from "../../../actions/stacks.ts"
-import type { World } from "../../../cluster/world.ts"
+import type { World } from "../../../world/world.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 
 const keyOf = (spec: ServiceSpec): string => `${spec.Name} ${versionOf(spec)}`

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { file } from "../../../../core/files/entry.ts"
 import { folderId } from "../../../../nodes/protocol/node-folder.ts"
-import { defaultStart } from "../../../../sim/cluster/world.ts"
+import { defaultStart } from "../../../../sim/world/world.ts"
 import { Shop, server } from "../../../support/shop.ts"
 
 const app = { ...server, volumes: ["./data:/data"] }

@@ -3,7 +3,7 @@ import { expect } from "vitest"
 import { CliError } from "../../../../client/errors.ts"
 import { splitWords } from "../../../../core/go/words.ts"
 import { type ContainerView, listContainers } from "../../../../sim/cluster/containers.ts"
-import type { Host } from "../../../../sim/cluster/host.ts"
+import type { Host } from "../../../../sim/world/host.ts"
 import type { Outcome } from "../../../cli/stack/project.ts"
 import { Shop } from "../../../support/shop.ts"
 

@@ -8,8 +8,8 @@ import { Monitor } from "../../../../sim/chaos/cluster/monitor.ts"
 import type { CommittedEntry } from "../../../../sim/chaos/cluster/observation.ts"
 import { drawPlan } from "../../../../sim/chaos/cluster/plan.ts"
 import { type Check, type ClusterRun, runSchedule } from "../../../../sim/chaos/index.ts"
-import type { Input } from "../../../../sim/cluster/input.ts"
-import type { World } from "../../../../sim/cluster/world.ts"
+import type { Input } from "../../../../sim/world/input.ts"
+import type { World } from "../../../../sim/world/world.ts"
 
 /** The long form: DRYDOCK_CAUSE_SEEDS=200 npx vitest run test/sim/chaos/cluster/causes.test.ts */
 const seeds = Number(process.env.DRYDOCK_CAUSE_SEEDS ?? 12)

@@ -4,8 +4,8 @@ import { pickActions } from "../../../../sim/chaos/cluster/operation.ts"
 import { drawPlan } from "../../../../sim/chaos/cluster/plan.ts"
 import { clusterSuite, runPlan } from "../../../../sim/chaos/cluster/run.ts"
 import { Cluster } from "../../../../sim/cluster/cluster.ts"
-import { type Input, inputOf } from "../../../../sim/cluster/input.ts"
 import { digestOf } from "../../../../sim/session/digest.ts"
+import { type Input, inputOf } from "../../../../sim/world/input.ts"
 import { randomRuns } from "../../../support/runs.ts"
 
 /** DRYDOCK_SEEDS: how many seeds; DRYDOCK_SEED: the first of them. */

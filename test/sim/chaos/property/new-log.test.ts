@@ -12,8 +12,8 @@ import {
   oneLeaderPerTerm,
   runSchedule,
 } from "../../../../sim/chaos/index.ts"
-import type { Host } from "../../../../sim/cluster/host.ts"
 import type { Cluster } from "../../../../sim/index.ts"
+import type { Host } from "../../../../sim/world/host.ts"
 
 function setup(cluster: Cluster): void {
   cluster.deploy({ text: "services: { a: { image: nginx, ports: ['80:80'], deploy: { replicas: 3 } } }" }, "s")
