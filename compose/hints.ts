@@ -6,12 +6,13 @@ const old = /^(y|Y|yes|Yes|YES|n|N|no|No|NO|on|On|ON|off|Off|OFF)$/
 
 const scalarIn = ({ source }: ComposeError["location"]): string => /[:-]\s+([^#]*?)\s*(#.*)?$/.exec(source)?.[1] ?? ""
 
-const yamlHint = (message: string, source: string): string | undefined => {
-  if (/tab character|cannot start any token/.test(message) && /^\s*\t|\t/.test(source)) {
-    return "this line has a tab: indent YAML with spaces only"
-  }
-  if (/\bcron:\s+\*/.test(source)) return 'a string that starts with * needs quotes, as in cron: "*/5 * * * *"'
-  if (/cannot start any token/.test(message)) return "a string that starts with this character needs quotes"
+/** A hint about a line that is not valid YAML, whatever the parser says about it. */
+export function lineHint(source: string): string | undefined {
+  if (/^ *\t/.test(source)) return "this line has a tab: indent YAML with spaces only"
+  return /\bcron:\s+\*/.test(source) ? 'a string that starts with * needs quotes, as in cron: "*/5 * * * *"' : undefined
+}
+
+const yamlHint = (message: string): string | undefined => {
   if (/already defined at line/.test(message)) return "a key may appear only once in a mapping"
   if (/map merge requires/.test(message)) {
     return "<<: takes a mapping, an alias of one (*name), or a list of these"
@@ -22,13 +23,6 @@ const yamlHint = (message: string, source: string): string | undefined => {
   if (/contains itself/.test(message)) return "an alias cannot be used inside its own anchor"
   if (/unknown anchor/.test(message))
     return "an alias (*name) needs an anchor (&name) before it; a string that starts with * needs quotes"
-  if (/mapping values are not allowed/.test(message)) {
-    return 'a string that contains ": " needs quotes, or a key is indented too far'
-  }
-  if (/could not find expected ':'/.test(message)) return "a key needs a colon and a space after it"
-  if (/did not find expected key/.test(message)) {
-    return "this line is not indented like the others of its mapping, or a string has quotes in the middle"
-  }
   if (/exceeded max depth/.test(message)) return "the file is nested too deeply"
   return undefined
 }
@@ -80,7 +74,7 @@ const describeNoBreakSpace = (line: number): string =>
 export const hintFor = (error: ComposeError): string | undefined => {
   if (error.hint !== undefined) return error.hint
   if (noBreakSpace.test(error.location.source)) return describeNoBreakSpace(error.location.line)
-  if (error.kind === "yaml") return yamlHint(error.message, error.location.source)
+  if (error.kind === "yaml") return yamlHint(error.message)
   return error.kind === "schema" ? schemaHint(error) : valueHint(error)
 }
 

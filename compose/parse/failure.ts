@@ -1,35 +1,68 @@
+import type { ErrorCode, YAMLError } from "yaml"
 import type { Position } from "../errors.ts"
 
-/** Thrown for invalid YAML and caught by the parser's caller. `message` is Docker's. */
+/** Thrown for invalid YAML and caught by the parser's caller. */
 export class YamlFailure extends Error {
   override readonly name = "YamlFailure"
   readonly at: Position
-  constructor(message: string, at: Position) {
+  readonly hint: string | undefined
+  constructor(message: string, at: Position, hint?: string) {
     super(message)
     this.at = at
+    this.hint = hint
   }
 }
 
-/** Position in the text, counted from 0. */
-export interface Mark {
-  readonly index: number
-  readonly line: number
-  readonly column: number
+/** A mistake at an offset of the text. `problem` has Docker's words where it has some, because people search for them. */
+export interface Mistake {
+  readonly offset: number
+  readonly problem: string
+  readonly hint: string
 }
 
-export const positionOf = (mark: Mark): Position => ({ line: mark.line + 1, column: mark.column + 1 })
+const badStart = "found character that cannot start any token"
+const noKey = "did not find expected key"
+const misaligned = "this line is not indented like the others of its mapping, or a string has quotes in the middle"
+const inBrackets = "a bracket is not closed, or a comma is missing; a string that starts with a bracket needs quotes"
 
-/**
- * Words an error with the line number that Docker's YAML library gives: the line of `context`, or that of the problem
- * if there is no context or it is on the first line. Scanner errors count lines from 1, but grammar errors from 0.
- */
-const sentence = (problem: string, at: Mark, context: Mark | undefined, extra: 0 | 1): string => {
-  const line = context !== undefined && context.line !== 0 ? context.line : at.line
-  return line === 0 ? `yaml: ${problem}` : `yaml: line ${line + extra}: ${problem}`
+/** The errors of the yaml package by their code and the start of their message, each with its problem and hint. */
+const wordings: ReadonlyArray<readonly [ErrorCode, RegExp, string, string]> = [
+  ["TAB_AS_INDENT", /^/, badStart, "this line has a tab: indent YAML with spaces only"],
+  ["BAD_SCALAR_START", /^/, badStart, "a string that starts with this character needs quotes"],
+  ["BAD_DQ_ESCAPE", /^/, "found unknown escape character", "write a backslash twice, or use single quotes"],
+  ["BLOCK_AS_IMPLICIT_KEY", /^A block sequence/, noKey, "this item is not indented like the others of its list"],
+  [
+    "BLOCK_AS_IMPLICIT_KEY",
+    /^/,
+    "mapping values are not allowed in this context",
+    'a string that contains ": " needs quotes, or a key is indented too far',
+  ],
+  ["MULTILINE_IMPLICIT_KEY", /^/, "could not find expected ':'", "a key needs a colon and a space after it"],
+  ["MISSING_CHAR", /^Implicit map keys/, "could not find expected ':'", "a key needs a colon and a space after it"],
+  ["MISSING_CHAR", /^Sequence item/, "did not find expected '-' indicator", misaligned],
+  ["MISSING_CHAR", /flow sequence/i, "did not find expected ',' or ']'", inBrackets],
+  ["MISSING_CHAR", /flow map/i, "did not find expected ',' or '}'", inBrackets],
+  ["BAD_INDENT", /^Flow sequence/, "did not find expected ',' or ']'", inBrackets],
+  ["BAD_INDENT", /^Flow map/, "did not find expected ',' or '}'", inBrackets],
+  ["BAD_INDENT", /^All/, noKey, misaligned],
+  ["UNEXPECTED_TOKEN", /at node end/, noKey, misaligned],
+  [
+    "UNEXPECTED_TOKEN",
+    /^Unexpected block-seq-ind/,
+    "block sequence entries are not allowed in this context",
+    "start the list on a line of its own, or quote the string",
+  ],
+]
+
+export const missingKey = (offset: number): Mistake => ({
+  offset,
+  problem: noKey,
+  hint: "a colon needs a key before it; a string that starts with one needs quotes",
+})
+
+/** Words an error of the yaml package. A rare one keeps the package's message. */
+export function mistakeOf({ code, message, pos: [offset] }: YAMLError): Mistake {
+  const [, , problem = message, hint = "check the indentation, and quote a string that has special characters"] =
+    wordings.find(([own, start]) => own === code && start.test(message)) ?? []
+  return { offset, problem, hint }
 }
-
-export const scannerFailure = (problem: string, at: Mark, context?: Mark): YamlFailure =>
-  new YamlFailure(sentence(problem, at, context, 1), positionOf(at))
-
-export const grammarFailure = (problem: string, at: Mark, context?: Mark): YamlFailure =>
-  new YamlFailure(sentence(problem, at, context, 0), positionOf(at))

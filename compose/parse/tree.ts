@@ -5,17 +5,13 @@ import type { Position } from "../errors.ts"
 import { goText } from "../scalar-text.ts"
 import type { YamlAlias, YamlMapping, YamlNode, YamlScalar } from "./grammar.ts"
 import { plainScalar, taggedScalar } from "./scalar.ts"
+import { depthMax } from "./tokens.ts"
 
 export interface TreeError {
   readonly message: string
   readonly at: Position
 }
 
-/**
- * The deepest nesting of the tree. Aliases within aliases may nest deeper than the text, and later steps must not run
- * out of stack.
- */
-const depthMax = 500
 /** The most nodes in a document, whether they are written out or come from aliases. */
 const nodesMax = 2_000_000
 
@@ -72,7 +68,8 @@ const build = (state: State, node: YamlNode): Node => {
   if (state.aliasDepth > 0) state.aliased++
   if (tooMuchAliasing(state)) return stop(state, node, "yaml: document contains excessive aliasing")
   if (state.decoded > nodesMax) return stop(state, node, `yaml: document has more than ${nodesMax} values`)
-  if (state.depth > depthMax) return stop(state, node, "yaml: exceeded max depth of 500")
+  // Aliases within aliases may nest deeper than the text.
+  if (state.depth > depthMax) return stop(state, node, `yaml: exceeded max depth of ${depthMax}`)
   if (node.kind === "alias") return buildAlias(state, node)
   if (node.kind === "scalar") return buildScalar(state, node)
   state.depth++

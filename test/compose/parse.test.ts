@@ -49,7 +49,7 @@ describe("the parser", () => {
     ["# nothing\n", "top-level object must be a mapping"],
     ["- a\n", "top-level object must be a mapping"],
     ["services:\n\tweb: {}\n", "yaml: line 2: found character that cannot start any token"],
-    ["a: b: c\n", "yaml: mapping values are not allowed in this context"],
+    ["a: b: c\n", "yaml: line 1: mapping values are not allowed in this context"],
     ["a: *nope\n", "yaml: unknown anchor 'nope' referenced"],
     ["a: &a {b: *a}\n", "yaml: anchor 'a' value contains itself"],
     ["a: 1\nb: 2\na: 3\n", 'yaml: unmarshal errors:\n  line 3: mapping key "a" already defined at line 1'],

@@ -1,0 +1,106 @@
+import { CST, Lexer, type LineCounter, Parser } from "yaml"
+import type { Mistake } from "./failure.ts"
+
+/** The deepest nesting of a file, so that no later step runs out of stack. */
+export const depthMax = 500
+
+type Step = () => Generator<string, unknown>
+
+/** The private members of the yaml package's lexer that this file uses. */
+interface LexerInside {
+  indentNext: number
+  flowLevel: number
+  buffer: string
+  pos: number
+  parseFlowCollection: Step
+  parseQuotedScalar: Step
+}
+
+/**
+ * A lexer that lets brackets and quotes continue at any indentation, as Docker does. The package has no option for
+ * that, so its version is pinned, and `test/compose/yaml.test.ts` has each such form.
+ */
+function lenientLexer(): Pick<Lexer, "lex"> & LexerInside {
+  const lexer = new Lexer() as unknown as Pick<Lexer, "lex"> & LexerInside
+  for (const name of ["parseFlowCollection", "parseQuotedScalar"] as const) {
+    const strict = lexer[name].bind(lexer)
+    lexer[name] = function* () {
+      const { indentNext } = lexer
+      lexer.indentNext = 0
+      const next = yield* strict()
+      lexer.indentNext = indentNext
+      return next
+    }
+  }
+  return lexer
+}
+
+/** A word of the text. `isBare` marks the content of a scalar without quotes, which may start with any character. */
+interface Word {
+  readonly source: string
+  readonly isBare: boolean
+  readonly isInBrackets: boolean
+}
+
+/** Splits a text into words. A lone carriage return ends a line. */
+function* wordsOf(text: string): Generator<Word> {
+  const lexer = lenientLexer()
+  let isBare = false
+  for (const source of lexer.lex(text.replace(/\r(?!\n)/g, "\n"))) {
+    const isInBrackets = lexer.flowLevel > 0
+    // Docker reads the dash of `[cat, -, b]` as a string. The lexer takes it for a list with an empty item.
+    const isDash = isInBrackets && source === "-" && /[,\]}]/.test(lexer.buffer.charAt(lexer.pos + 1))
+    if (source !== CST.SCALAR && !(isInBrackets && source === ""))
+      yield { source, isBare: isBare || isDash, isInBrackets }
+    isBare = source === CST.SCALAR
+  }
+}
+
+/** Refuses a word that the yaml package accepts, but that Docker refuses or reads as another value. */
+function mistakeIn({ source, isBare, isInBrackets }: Word, text: string, offset: number): Mistake | undefined {
+  const mistake = (problem: string, hint: string): Mistake => ({ offset, problem, hint })
+  const end = offset + source.length
+  if (isBare) {
+    const isAmbiguous = isInBrackets && (/^:|\?/.test(source) || matchesAt(/\s*:[,[\]{}]/y, text, end))
+    return isAmbiguous
+      ? mistake("found an ambiguous ':' or '?' in brackets", "quote the string, or put a space after a key's colon")
+      : undefined
+  }
+  if (/^[&*]/.test(source) && !/^.[\w-]+$/.test(source)) {
+    const hint = "an anchor's name has only letters, digits, - and _; a string that starts with * or & needs quotes"
+    return mistake("did not find expected alphabetic or numeric character", hint)
+  }
+  if (source.startsWith("!") && !matchesAt(/\s|$/y, text, end))
+    return mistake("did not find expected whitespace or line break", "a string that starts with ! needs quotes")
+  if (/^["']/.test(source) && !/^(".*"|'.*')$/s.test(source.replace(source[0] === '"' ? /\\./gs : /(?!^)''/g, "")))
+    return mistake("found unexpected end of stream", "this quote is never closed")
+  return undefined
+}
+
+export function matchesAt(sticky: RegExp, text: string, offset: number): boolean {
+  sticky.lastIndex = offset
+  return sticky.test(text)
+}
+
+/**
+ * The syntax trees of a text's documents, for a `Composer`. Mistakes that the composer would miss are added to `mistakes`.
+ */
+export function* tokensOf(text: string, lines: LineCounter, mistakes: Array<Mistake> = []): Generator<CST.Token> {
+  lines.addNewLine(0)
+  const parser = new Parser(lines.addNewLine)
+  for (const word of wordsOf(text)) {
+    const { offset } = parser
+    const mistake = mistakeIn(word, text, offset)
+    if (mistake !== undefined) mistakes.push(mistake)
+    if (word.isBare) yield* parser.next(CST.SCALAR)
+    const tokens = [...parser.next(word.source)]
+    yield* tokens
+    if (tokens.some(({ type }) => type === "error")) break
+    // Besides the collections, the stack has the document and a scalar.
+    if (parser.stack.length > depthMax + 2) {
+      mistakes.push({ offset, problem: `exceeded max depth of ${depthMax}`, hint: "the file is nested too deeply" })
+      break
+    }
+  }
+  yield* parser.end()
+}
