@@ -1,16 +1,13 @@
 import * as Effect from "effect/Effect"
-import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { atLeast } from "../../../core/api-version.ts"
 import { apiError } from "../../../core/errors.ts"
 import { type Entry, partsOf } from "../../../core/files/entry.ts"
-import { nanosToMillis } from "../../../core/instant.ts"
-import { defaultStopGracePeriod } from "../../../core/model/defaults.ts"
 import { containerNameLabel } from "../../../core/model/labels/project-labels.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
 import { type Gateway, guestHeader, type StopQuery } from "../../../nodes/api/backend.ts"
 import { withTaskNames } from "../../../nodes/api/docker/name-filter.ts"
-import { type ReplicaHost, startReplica } from "../../../nodes/api/guards/replica-starts.ts"
+import { startReplica } from "../../../nodes/api/guards/replica-starts.ts"
 import { checkMountedVolumes } from "../../../nodes/api/guards/volume-guards.ts"
 import { listAt, objectAt } from "../../../nodes/api/http/json.ts"
 import { ApiLevel } from "../../../nodes/api/http/protocol-version.ts"
@@ -22,7 +19,6 @@ import { hostnameOf, isUp, type SimulatedContainer } from "../engine/containers/
 import { cpusError } from "../engine/containers/container-error.ts"
 import { networkOwner } from "../engine/networks/local-sandbox.ts"
 import { withVolumesFrom } from "../engine/volumes/volumes-from.ts"
-import { signalNumber } from "../kernel/signals.ts"
 import { completeMounts, copyWarnings, hostFoldersOf } from "./bind-mounts.ts"
 import { engineBody } from "./body.ts"
 import { renderContainer } from "./container-inspect.ts"
@@ -38,6 +34,7 @@ import { removeLink, withLinks } from "./links.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { providePackages } from "./mounted-packages.ts"
 import { isOwnPlatform } from "./platform.ts"
+import { begin, isActive, isRunning, kill, replicaHost, stop } from "./start-stop.ts"
 
 /** /containers of a simulated host, for tasks and standalone containers. */
 export const containerRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
@@ -95,11 +92,6 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine,
   const shown = limit > 0 ? found.slice(0, limit) : found
   return json(shown.map((container) => renderListed(engine, container, around)))
 })
-
-const isRunning = ({ State }: SimulatedContainer): boolean => isUp(State)
-
-const isActive = (container: SimulatedContainer): boolean =>
-  isRunning(container) || container.State.Status === "restarting"
 
 const nameError = (name: string): string | undefined =>
   /^\/?[a-zA-Z0-9][a-zA-Z0-9_.-]+$/.test(name)
@@ -206,13 +198,6 @@ function modeError(body: unknown): string | undefined {
   return wrong === undefined ? undefined : `invalid mode: ${wrong}`
 }
 
-export const replicaHost = (gateway: Gateway, engine: LocalEngine): ReplicaHost => ({
-  follow: gateway.local().followReplica,
-  isRunning: (id) => Effect.sync(() => engine.containers().some((other) => other.Id === id && isRunning(other))),
-  start: (id) => Effect.flatMap(findContainer(engine, id), (found) => begin(engine, found)),
-  stop: (id, query) => stop(engine, id, query),
-})
-
 const startAsReplica = (gateway: Gateway, engine: LocalEngine, { Id }: SimulatedContainer, stop?: StopQuery) =>
   startReplica(gateway, replicaHost(gateway, engine), { containerId: Id, stop }, () => engine.dropListener(Id))
 
@@ -298,49 +283,12 @@ function changesOf(engine: LocalEngine, container: SimulatedContainer): Readonly
   return changes.length > 0 ? changes : null
 }
 
-const isSignal = (text: string): boolean => (signalNumber(text) ?? 0) > 0
-
-export const kill = Effect.fnUntraced(function* (engine: LocalEngine, name: string, signal: string) {
-  const container = yield* findContainer(engine, name, `cannot kill container: ${name}: `)
-  if (!isActive(container)) {
-    const text = `cannot kill container: ${name}: container ${container.Id} is not running`
-    return yield* Effect.fail(apiError(409, text))
-  }
-  if (!isSignal(signal))
-    return yield* Effect.fail(apiError(400, `cannot kill container: ${name}: invalid signal: ${signal}`))
-  yield* engine.request({ op: "kill", containerId: container.Id, signal })
-  if (/^(SIG)?KILL$|^9$/i.test(signal)) yield* engine.ended(container.Id)
-  return nothing(204)
-})
-
-const stop = Effect.fnUntraced(function* (engine: LocalEngine, name: string, { t, signal }: StopQuery) {
-  const container = yield* findContainer(engine, name)
-  if (!isActive(container)) return nothing(304)
-  const given = Number(t ?? Number.NaN)
-  const spec = container.Request.spec.ContainerSpec ?? {}
-  const own = nanosToMillis(spec.StopGracePeriod ?? defaultStopGracePeriod)
-  const grace_ms = Number.isInteger(given) ? (given < 0 ? Number.POSITIVE_INFINITY : given * 1_000) : own
-  if (signal && !isSignal(signal)) {
-    const text = `cannot stop container: ${name}: invalid signal: ${signal}`
-    return yield* Effect.fail(apiError(400, text))
-  }
-  yield* engine.request({ op: "stop", containerId: container.Id, grace_ms, ...(signal && { signal }) })
-  return nothing(204)
-})
-
 const start = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const container = yield* find(engine, call)
   if (container.State.Status === "paused")
     return yield* Effect.fail(apiError(409, "cannot start a paused container, try unpause instead"))
   if (yield* startAsReplica(gateway, engine, container)) return nothing(204)
   return isRunning(container) ? nothing(304) : yield* begin(engine, container)
-})
-
-const begin = Effect.fnUntraced(function* (engine: LocalEngine, { Id }: SimulatedContainer) {
-  const started = yield* engine.request({ op: "start", containerId: Id })
-  if (Result.isSuccess(started)) return nothing(204)
-  const error = started.failure.message
-  return yield* Effect.fail(apiError(/^failed to create task|^unable to find user/.test(error) ? 400 : 500, error))
 })
 
 /** POST /containers/{id}/wait. The headers are sent at once, and the body when the container has exited or is gone. */
