@@ -67,10 +67,3 @@ export function encodeFilters(filters: Filters): string | undefined {
   for (const [name, value] of filters) byName.set(name, { ...byName.get(name), [value]: true })
   return JSON.stringify(Object.fromEntries(byName))
 }
-
-/** Whether API version `a` is older than `b`: "1.41" is older than "1.44". */
-export function isOlder(a: string, b: string): boolean {
-  const [aMajor = 0, aMinor = 0] = a.split(".").map(Number)
-  const [bMajor = 0, bMinor = 0] = b.split(".").map(Number)
-  return aMajor < bMajor || (aMajor === bMajor && aMinor < bMinor)
-}

@@ -1,3 +1,4 @@
+import { messageOf } from "../core/thrown.ts"
 /** Ends the command with a message on stderr (unless it is empty) and an exit code. */
 export class CliError extends Error {
   override readonly name: string = "CliError"
@@ -75,9 +76,6 @@ export const isOutOfSequence = (error: unknown): boolean => messageOf(error).inc
 
 /** Whether an update has tried to change the content of a secret or config. */
 export const isImmutable = (error: unknown): boolean => messageOf(error).includes("only updates to Labels are allowed")
-
-/** Text of anything that was thrown. */
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 /** An error on one line, to be quoted in another message. */
 export const reasonOf = ({ message }: Error): string =>

@@ -26,7 +26,7 @@ export default defineConfig({
     plugins: () => [replacements(), compiledAjv(), licences.collect],
     rolldownOptions: { treeshake, output: { codeSplitting: { groups: firstChunks } } },
   },
-  resolve: { alias: { path: "pathe" } },
+  resolve: { alias: { path: "pathe", "@exodus/bytes/encoding-lite.js": "@exodus/bytes/encoding-browser.js" } },
   // What `docker version` says of its client.
   define: { "process.version": '"none"', "process.platform": '"browser"', "process.arch": '"js"' },
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },

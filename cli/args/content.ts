@@ -1,5 +1,6 @@
-import { CliError, messageOf } from "../../client/errors.ts"
+import { CliError } from "../../client/errors.ts"
 import { readFileSync } from "../../core/platform/files.ts"
+import { messageOf } from "../../core/thrown.ts"
 import type { Cli } from "../cli.ts"
 
 /** Reads a file, or stdin for "-". */

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, request as plain, type Server, type
 import { request as secure } from "node:https"
 import type { AddressInfo } from "node:net"
 import { pipeline } from "node:stream"
-import { messageOf } from "../../client/errors.ts"
+import { messageOf } from "../../core/thrown.ts"
 import { type Address, connection } from "../../nodes/engine/client/client.ts"
 import { serveFile } from "./files.ts"
 

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
-import { messageOf } from "../../client/errors.ts"
 import type { ClusterSpec, ExternalCa } from "../../core/model/cluster.ts"
 import { readFileSync } from "../../core/platform/files.ts"
+import { messageOf } from "../../core/thrown.ts"
 import { duration, type FlagValues, int, many, uint } from "../args/flag.ts"
 import { csvFields, cut } from "../service/options/key-value.ts"
 

@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
-import { CliError, messageOf } from "../../client/errors.ts"
+import { CliError } from "../../client/errors.ts"
 import type { Swarm } from "../../client/types.ts"
+import { messageOf } from "../../core/thrown.ts"
 import type { Cli } from "../cli.ts"
 
 export const getSwarm = (cli: Cli): Promise<Swarm> => api.inspectSwarm(cli.engine)

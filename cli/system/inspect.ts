@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
-import { CliError, isNotFound, messageOf } from "../../client/errors.ts"
+import { CliError, isNotFound } from "../../client/errors.ts"
+import { messageOf } from "../../core/thrown.ts"
 import { bool, inspectFormat, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"

@@ -1,5 +1,6 @@
-import { CliError, messageOf } from "../../client/errors.ts"
+import { CliError } from "../../client/errors.ts"
 import { shellWord } from "../../core/shell-word.ts"
+import { messageOf } from "../../core/thrown.ts"
 import type { Cli } from "../cli.ts"
 import { checkAddresses, sharesAddress, withPortsIfNeeded } from "./addresses.ts"
 import { Cluster } from "./cluster.ts"

@@ -1,6 +1,6 @@
 import * as api from "../../client/api/index.ts"
-import { isOlder } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
+import { atLeast } from "../../core/api-version.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
 import { confirmed } from "../confirm.ts"
@@ -18,7 +18,7 @@ export const command = define({
   async run(cli, { flags }) {
     // Up to API 1.41, an engine also removes named volumes, and has no filter for that.
     const { ApiVersion: level = "" } = await api.getVersion(cli.engine)
-    const takesAll = isOlder(level, "1.42")
+    const takesAll = !atLeast(level, "1.42")
     if (flags.all && takesAll) {
       throw new CliError(`"--all" requires API version 1.42, but the Docker daemon API version is ${level}`)
     }

@@ -10,7 +10,7 @@ import type { NodeProcesses } from "../../nodes/protocol/node-processes.ts"
 import type { NodeVolume, VolumeContent } from "../../nodes/protocol/node-volumes.ts"
 import type { Deployed, StackHistory } from "../../nodes/protocol/release.ts"
 import type { HostOutages } from "../../nodes/protocol/status.ts"
-import type { ClusterUsage, ContainerUsage } from "../../nodes/protocol/usage.ts"
+import type { ContainerUsage } from "../../nodes/protocol/usage.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
@@ -96,9 +96,6 @@ export const rebalanceTasks = (engine: Engine, options?: RequestOptions): Promis
 
 export const examineNetwork = (engine: Engine, id: string, options?: RequestOptions): Promise<Examination> =>
   getObject(engine, at("drydock/networks", id, "/doctor"), options)
-
-/** The last known CPU and memory use of every node. A request starts new measurements; it does not wait for them. */
-export const getClusterUsage = (engine: Engine): Promise<ClusterUsage> => getObject(engine, "/drydock/usage")
 
 /**
  * Measures the running tasks of a node for about a second. If `serviceIds` has any, only their tasks are measured.

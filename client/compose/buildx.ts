@@ -1,10 +1,10 @@
 import { execFile, spawn } from "node:child_process"
 import { delimiter } from "node:path"
+import { atLeast } from "../../core/api-version.ts"
 import { existsSync } from "../../core/platform/files.ts"
 import { join } from "../../core/platform/path.ts"
 import type { Caller } from "../caller.ts"
 import { readJson, valueAt } from "../connection/context.ts"
-import { isOlder } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 import { interruptible } from "../interruptible.ts"
 import { lineWriter } from "../tasks/output.ts"
@@ -48,7 +48,7 @@ export const pluginVersion = (caller: BuildxCaller, plugin: "buildx" | "compose"
 export async function hasOldBuildx(caller: BuildxCaller): Promise<boolean> {
   const version = await pluginVersion(caller, "buildx")
   // A buildx that was built from source reports version 0.0.0.
-  return version !== undefined && version !== "0.0" && isOlder(version, "0.17")
+  return version !== undefined && version !== "0.0" && !atLeast(version, "0.17")
 }
 
 /** Runs a docker command against the caller's engine, until it exits or the user interrupts. */

@@ -7,14 +7,16 @@ import { imageOf } from "../../compose/engine/project.ts"
 import { asHashed, type ContainersOf, referencedServices, sharingError } from "../../compose/engine/references.ts"
 import { containersOf, mountedImageDigests, mountedImageIds, type ProjectState } from "../../compose/engine/state.ts"
 import type { Project, Service } from "../../compose/spec/types.ts"
+import { atLeast } from "../../core/api-version.ts"
 import { bytesOf } from "../../core/files/bytes.ts"
 import { resolve } from "../../core/platform/path.ts"
 import { type ArchiveEntry, pack } from "../../core/tar/tar.ts"
+import { messageOf } from "../../core/thrown.ts"
 import { drydockVersion } from "../../core/version.ts"
 import * as api from "../api/index.ts"
 import type { Caller } from "../caller.ts"
-import { at, isOlder } from "../engine-client.ts"
-import { CliError, messageOf } from "../errors.ts"
+import { at } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
 import { pluginVersion } from "./buildx.ts"
 import { proxyVariables } from "./environment.ts"
 import { hashOf, type OpenProject } from "./open.ts"
@@ -137,7 +139,7 @@ async function imageLabel(caller: Caller, service: Service, image: LocalImage | 
   if (!composeVersions.has(caller.env)) composeVersions.set(caller.env, pluginVersion(caller, "compose"))
   const installed = await composeVersions.get(caller.env)
   // A build without a number, such as conda-forge's, counts as current.
-  return installed !== undefined && isOlder(installed, "5.4") ? image.id : digest
+  return installed !== undefined && !atLeast(installed, "5.4") ? image.id : digest
 }
 
 function labelsOf(

@@ -2,7 +2,8 @@ import { existsSync, type FSWatcher, lstatSync, readdirSync, watch } from "node:
 import { dirname, join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { isWindows } from "../../core/platform/path.ts"
-import { CliError, messageOf } from "../errors.ts"
+import { messageOf } from "../../core/thrown.ts"
+import { CliError } from "../errors.ts"
 
 /** How long the files must be quiet before a change is reported, because editors write in several steps. */
 const quiet_ms = 100

@@ -3,9 +3,10 @@ import { existsSync, readFileSync } from "node:fs"
 import { homedir } from "node:os"
 import { join } from "node:path"
 import { homeVariable } from "../../core/client-path.ts"
+import { messageOf } from "../../core/thrown.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
 import type { TlsOptions } from "../../nodes/engine/client/client.ts"
-import { CliError, messageOf } from "../errors.ts"
+import { CliError } from "../errors.ts"
 import { apiAddress, serversIn } from "../servers/metadata.ts"
 
 export type Env = Readonly<Record<string, string | undefined>>

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { closeSync, constants, fstatSync, openSync, readSync } from "../../core/platform/files.ts"
-import { messageOf } from "../errors.ts"
+import { messageOf } from "../../core/thrown.ts"
 
 /**
  * The largest file that is read. No stack needs a larger one, and a dump or an endless device is not read to its end.

@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto"
 import { createServer } from "node:net"
 import * as Schema from "effect/Schema"
+import { messageOf } from "../../core/thrown.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { readPrivateFile, removePrivateFile, writePrivateFile } from "../../nodes/daemon/files/private-file.ts"
-import { CliError, messageOf } from "../errors.ts"
+import { CliError } from "../errors.ts"
 import { MoveRecords, ProjectMigration, SwarmMigration } from "./plan.ts"
 import type { Progress } from "./run-steps.ts"
 

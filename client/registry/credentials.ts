@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { AuthConfig } from "../../core/registry-auth.ts"
+import { messageOf } from "../../core/thrown.ts"
 import type { Caller } from "../caller.ts"
 import { dockerConfig } from "../connection/context.ts"
-import { messageOf } from "../errors.ts"
 
 /** Credentials from `docker login`: in docker's config.json, or with the helpers that are named there. */
 interface DockerConfig {

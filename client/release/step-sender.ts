@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { atLeast } from "../../core/api-version.ts"
 import { serviceWithIds } from "../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { noLogin } from "../../core/registry-auth.ts"
@@ -9,7 +10,7 @@ import { type FileStep, failedTo, type ServiceStep, type Step, shownStep } from 
 import { changesStack, type FileKind } from "../../nodes/protocol/release.ts"
 import { specDigest } from "../../scheduler/spec-diff.ts"
 import * as api from "../api/index.ts"
-import { at, isOlder } from "../engine-client.ts"
+import { at } from "../engine-client.ts"
 import { CliError, isImmutable, isOutOfSequence } from "../errors.ts"
 import { poll } from "../poll.ts"
 import { specWarnings } from "../registry/distribution.ts"
@@ -82,7 +83,7 @@ export class StepSender {
     if (step.Action === "remove") await engine.delete(at(`${step.Kind}s`, step.ID))
     else if (step.Kind === "network") {
       // From API version 1.44 on, engines themselves refuse a second network with the same name.
-      const check = isOlder(engine.apiVersion ?? "1.44", "1.44") && { CheckDuplicate: true }
+      const check = !atLeast(engine.apiVersion ?? "1.44", "1.44") && { CheckDuplicate: true }
       const { Warning } = await api.createNetwork(engine, { body: { ...step.Spec, ...check } })
       if (Warning) this.#caller.err(`WARNING: ${Warning}\n`)
     } else await this.#putFile(step)

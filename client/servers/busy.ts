@@ -1,5 +1,5 @@
 // Detects running package installers. A cloud server accepts logins while it still installs its first updates.
-import { messageOf } from "../errors.ts"
+import { messageOf } from "../../core/thrown.ts"
 import { fieldOf, type Server } from "./server.ts"
 
 /** A program that changes the host's packages. */

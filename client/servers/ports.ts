@@ -1,7 +1,9 @@
 // Tests the ports between hosts before anything is installed, when `network doctor` has no overlay to probe yet. The
 // probes are written in Perl, which every Debian and Ubuntu host has.
+
 import { randomUUID } from "node:crypto"
-import { CliError, messageOf } from "../errors.ts"
+import { messageOf } from "../../core/thrown.ts"
+import { CliError } from "../errors.ts"
 import { fieldOf, type Server } from "./server.ts"
 
 /** A present or future node. */

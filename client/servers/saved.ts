@@ -1,6 +1,8 @@
 // A cluster of real servers is saved as a docker context. Its endpoint is one manager, and its metadata lists all servers.
+
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
+import { messageOf } from "../../core/thrown.ts"
 import {
   contextFile,
   currentContext,
@@ -10,7 +12,7 @@ import {
   readJson,
   valueAt,
 } from "../connection/context.ts"
-import { CliError, messageOf } from "../errors.ts"
+import { CliError } from "../errors.ts"
 import { apiAddress, defaultContext, type SavedServer, savedFormat, serversIn } from "./metadata.ts"
 
 export interface SavedCluster {

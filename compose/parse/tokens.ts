@@ -60,6 +60,10 @@ function* wordsOf(text: string): Generator<Word> {
 function mistakeIn({ source, isBare, isInBrackets }: Word, text: string, offset: number): Mistake | undefined {
   const mistake = (problem: string, hint: string): Mistake => ({ offset, problem, hint })
   const end = offset + source.length
+  if (source.includes("\ufffd") && (isBare || !source.startsWith("#"))) {
+    const hint = "save the file as UTF-8, and replace each \ufffd; to keep one, write \\uFFFD in double quotes"
+    return { offset: offset + source.indexOf("\ufffd"), problem: "found a character that is not UTF-8", hint }
+  }
   if (isBare) {
     const isAmbiguous = isInBrackets && (/^:|\?/.test(source) || matchesAt(/\s*:[,[\]{}]/y, text, end))
     return isAmbiguous

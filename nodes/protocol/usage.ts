@@ -7,7 +7,7 @@ export interface NodeUsage {
   readonly Unknown?: string
 }
 
-/** GET /drydock/usage: every node of the cluster, by ID. */
+/** What every node of the cluster uses, by ID. */
 export type ClusterUsage = Readonly<Record<string, NodeUsage>>
 
 export const notMeasuredYet: NodeUsage = { Unknown: "not measured yet" }

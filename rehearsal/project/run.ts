@@ -1,10 +1,11 @@
 // Runs the scenarios of a project on one simulated host, with the code of `drydock compose up`.
 
-import { messageOf, ServiceError } from "../../client/errors.ts"
+import { ServiceError } from "../../client/errors.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { descope, type Project } from "../../compose/index.ts"
 import { repositoryOf } from "../../core/image-name.ts"
 import { seconds } from "../../core/instant.ts"
+import { messageOf } from "../../core/thrown.ts"
 import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
 import { isWhole, type Moment, measure, type ScenarioOutcome, unharmed } from "../outcome.ts"
 import { deployment, hostCrash, hostReboot, type Scenario, start } from "../scenario.ts"

@@ -5,12 +5,12 @@ import { expect, it, onTestFinished } from "vitest"
 import { earlyEnvironment } from "../../client/compose/read-project.ts"
 import { Cluster } from "../../sim/index.ts"
 
-// The values are those of docker compose 2.40.
+// The values are those of docker compose 2.40, but for the last: compose has a U+FFFD for each byte of a cut-off character.
 it.each([
   ["# f\xfcr\r\nA=1\r\n", "1"],
   ["A=f\xc3\xbcr # f\xfcr", "für"],
   ['A="f\xfcr"', "f\ufffdr"],
-  ["A=\xe4\xb0x", "\ufffd\ufffdx"],
+  ["A=\xe4\xb0x", "\ufffdx"],
 ])("the bytes %j in .env and env_file set A to %s", (bytes, value) => {
   const cwd = mkdtempSync(join(tmpdir(), "drydock-env-"))
   onTestFinished(() => rmSync(cwd, { recursive: true }))

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from "vitest"
 import * as api from "../../client/api/index.ts"
 import { httpEngine } from "../../client/connection/http.ts"
 import type { Input } from "../../sim/world/input.ts"
-import { acrossNodesContract, createServices, type Hosts } from "../cli/container/across-nodes.ts"
+import { acrossNodesContract, clusterUsage, createServices, type Hosts } from "../cli/container/across-nodes.ts"
 import { drydockAt, openCat, Session } from "../cli/container/session.ts"
 import { eventually } from "../support/eventually.ts"
 import { type ServedSimulation, serveSimulation } from "../support/served-simulation.ts"
@@ -21,9 +21,7 @@ const hosts = (): Hosts => ({
 })
 const apply = (input: Input): Promise<void> => Effect.runPromise(simulation.paced.apply(input))
 const workerUsage = async () =>
-  (await api.getClusterUsage(httpEngine(hosts().leader, "test")))[
-    simulation.cluster.world.host("worker1")?.nodeId ?? ""
-  ]
+  (await clusterUsage(httpEngine(hosts().leader, "test")))[simulation.cluster.world.host("worker1")?.nodeId ?? ""]
 
 beforeAll(async () => {
   simulation = await serveSimulation("exec", 10, {}, { managers: 3, workers: 1 })

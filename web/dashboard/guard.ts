@@ -3,7 +3,7 @@ import * as api from "../../client/api/index.ts"
 import { engineOf } from "../../client/connection/in-process.ts"
 import type { Handler } from "../../client/connection/request.ts"
 import type { Query } from "../../client/engine-client.ts"
-import { messageOf } from "../../client/errors.ts"
+import { messageOf } from "../../core/thrown.ts"
 import { plannable } from "../../nodes/protocol/plannable.ts"
 
 /** A request that would change a real cluster, and its dry run. */

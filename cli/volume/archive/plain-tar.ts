@@ -1,9 +1,10 @@
 import { pipeline } from "node:stream"
 import { createGunzip } from "node:zlib"
-import { CliError, messageOf } from "../../../client/errors.ts"
+import { CliError } from "../../../client/errors.ts"
 import { ByteReader, type Bytes, joined, prepended } from "../../../client/shipping/tar-stream.ts"
 import { hasRightChecksum } from "../../../core/tar/tar-header.ts"
 import { block } from "../../../core/tar/tar-reader.ts"
+import { messageOf } from "../../../core/thrown.ts"
 
 const gzipMagic = "1f8b08"
 

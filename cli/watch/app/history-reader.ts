@@ -1,4 +1,4 @@
-import { messageOf } from "../../../client/errors.ts"
+import { messageOf } from "../../../core/thrown.ts"
 import type { HistoryPosition, HistorySnapshot } from "./history.ts"
 import type { ScreenEvent } from "./reduce.ts"
 

@@ -1,6 +1,7 @@
 import * as api from "../../../client/api/index.ts"
 import { type Engine, engineNow } from "../../../client/engine-client.ts"
-import { CliError, isOutOfSequence, messageOf, ResponseError } from "../../../client/errors.ts"
+import { CliError, isOutOfSequence, ResponseError } from "../../../client/errors.ts"
+import { messageOf } from "../../../core/thrown.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { askWhy } from "../../history/ask-why.ts"
 import { statementLine } from "../../history/format.ts"

@@ -35,7 +35,6 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
       }),
     )
   return [
-    route("GET", "/drydock/usage", () => onManager(() => Effect.sync(nodes.usage))),
     route("GET", "/drydock/nodes/:id/stats", (call) =>
       onManager(() => {
         const idsOf = (name: string): ReadonlyArray<string> => call.query(name)?.split(",") ?? []

@@ -4,6 +4,7 @@ import { basename, dirname, join, resolve } from "node:path"
 import type { Duplex } from "node:stream"
 import { stagedName } from "../../../core/model/data/volume-import.ts"
 import { judgeCopy, leadsTo, markToWrite } from "../../../core/model/data/volume-mark.ts"
+import { messageOf } from "../../../core/thrown.ts"
 import { disconnected, reporting, reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { mergeStray } from "../../engine/project-files/strays.ts"
@@ -49,8 +50,6 @@ interface Transfer extends VolumeJob {
   isImport?: true
   receiver?: { readonly from: string; readonly options: ReceiverOptions; readonly emit: Emit }
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 const failure = ({ name, id }: VolumeJob, error: unknown): VolumeEvent => ({
   type: "failed",

@@ -6,6 +6,7 @@ import { dirname, join, resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
+import { messageOf } from "../../../core/thrown.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { removeStale, socketPathBytes_max } from "../api/listen.ts"
 import { checkChunkFormat } from "../shipping/chunk-folder.ts"
@@ -124,5 +125,3 @@ export function makeFolder(path: string): void {
   if (above !== path) makeFolder(above)
   mkdirSync(path, { mode: 0o700 })
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))

@@ -2,11 +2,13 @@
  * Both ends of an export or import between a manager and a node. They use the frames of exec sessions, so that a lost
  * connection never looks like the end of an archive.
  */
+
 import { type Duplex, duplexPair } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import { type ApiError, apiError } from "../../../core/errors.ts"
+import { messageOf } from "../../../core/thrown.ts"
 import { disconnected, reporting } from "../../../core/unexpected.ts"
 import type { ArchiveUpload, ExportedVolume } from "../../api/backend.ts"
 import { endSession } from "../../api/drydock/task-exec.ts"
@@ -20,8 +22,6 @@ import type { NodeRequest } from "./requests.ts"
 export type ArchiveRequest = Extract<NodeRequest, { readonly op: "export-volume" | "stage-volume" }>
 
 const decodeFacts = Schema.decodeUnknownSync(Schema.Struct({ size: Schema.Int, paused_ms: Schema.Int }))
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 /** Yields a stream's frames up to "exit". Throws if the stream ends in any other way. */
 async function* framesOf(stream: Duplex): AsyncGenerator<ExecFrame, void> {

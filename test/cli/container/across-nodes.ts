@@ -1,7 +1,10 @@
 import { connect } from "node:net"
 import { expect, it } from "vitest"
+import { fetchStatus } from "../../../cli/watch/fetch.ts"
 import * as api from "../../../client/api/index.ts"
 import { httpEngine } from "../../../client/connection/http.ts"
+import type { Engine } from "../../../client/engine-client.ts"
+import type { ClusterUsage } from "../../../nodes/protocol/usage.ts"
 import { eventually } from "../../support/eventually.ts"
 import { drydockAt, Session } from "./session.ts"
 
@@ -30,6 +33,10 @@ export async function createServices({ leader, workerName }: Hosts): Promise<voi
     expect(running).toHaveLength(2 + (await api.listNodes(engine)).length)
   })
 }
+
+/** What each node uses, as the screen asks for it. */
+export const clusterUsage = async (engine: Engine): Promise<ClusterUsage> =>
+  (await fetchStatus(engine, "test", true)).usage ?? {}
 
 /** What `exec`, `service forward` and `stats` do in every kind of cluster, after `createServices`. */
 export function acrossNodesContract(hosts: () => Hosts): void {
@@ -130,7 +137,6 @@ export function acrossNodesContract(hosts: () => Hosts): void {
     const refused = "not a swarm manager"
     await expect(engine.hijack(`/drydock/tasks/${Labels?.["com.docker.swarm.task.id"]}/exec`)).rejects.toThrow(refused)
     await expect(api.getTaskStats(engine, Labels?.["com.docker.swarm.node.id"] ?? "")).rejects.toThrow(refused)
-    await expect(api.getClusterUsage(engine)).rejects.toThrow(refused)
   })
 
   it("answers bytes that are no frames with an error", async () => {
@@ -178,6 +184,6 @@ export function acrossNodesContract(hosts: () => Hosts): void {
     const engine = httpEngine(hosts()[at], "test")
     const known = { NanoCPUs: expect.any(Number), MemoryBytes: expect.any(Number) }
     const expected = Object.fromEntries((await api.listNodes(engine)).map(({ ID }) => [ID, known]))
-    await eventually("all nodes are measured", async () => expect(await api.getClusterUsage(engine)).toEqual(expected))
+    await eventually("all nodes are measured", async () => expect(await clusterUsage(engine)).toEqual(expected))
   })
 }

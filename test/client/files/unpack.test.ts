@@ -17,8 +17,8 @@ import { join } from "node:path"
 import fc from "fast-check"
 import tar from "tar-stream"
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from "vitest"
-import { messageOf } from "../../../client/errors.ts"
 import { unpackTo } from "../../../client/files/unpack.ts"
+import { messageOf } from "../../../core/thrown.ts"
 
 const base = realpathSync(mkdtempSync(join(tmpdir(), "unpack-")))
 const target = join(base, "target")

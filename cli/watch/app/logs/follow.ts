@@ -1,10 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises"
 import * as api from "../../../../client/api/index.ts"
 import { at, type Engine } from "../../../../client/engine-client.ts"
-import { messageOf } from "../../../../client/errors.ts"
 import { branchOf } from "../../../../client/interruptible.ts"
 import { stackFilter } from "../../../../client/release/namespace.ts"
 import { frames, linesOf } from "../../../../client/stream.ts"
+import { messageOf } from "../../../../core/thrown.ts"
 import { type LogTarget, serviceTarget } from "../../../logs/task-logs.ts"
 import type { LogSubject, ReceivedLine } from "./log.ts"
 

@@ -4,7 +4,7 @@ import { httpEngine } from "../../../../client/connection/http.ts"
 import { requestType } from "../../../../nodes/daemon/remote/requests.ts"
 import { encodeExecFrame } from "../../../../nodes/protocol/exec-session.ts"
 import type { StreamHeader } from "../../../../nodes/transport/links/links.ts"
-import { acrossNodesContract, createServices, type Hosts } from "../../../cli/container/across-nodes.ts"
+import { acrossNodesContract, clusterUsage, createServices, type Hosts } from "../../../cli/container/across-nodes.ts"
 import { drydockAt, openCat } from "../../../cli/container/session.ts"
 import { eventually } from "../../../support/eventually.ts"
 import { type LiveMachine, LiveWorld } from "../live-world.ts"
@@ -115,5 +115,5 @@ it("a node that stops ends its sessions with an error, and its use is unknown", 
   const Unknown = `node ${worker.name} is unreachable`
   const engine = httpEngine(host, "test")
   await expect(api.getTaskStats(engine, id)).rejects.toThrow(Unknown)
-  await eventually("it is unknown", async () => expect((await api.getClusterUsage(engine))[id]).toEqual({ Unknown }))
+  await eventually("it is unknown", async () => expect((await clusterUsage(engine))[id]).toEqual({ Unknown }))
 })
