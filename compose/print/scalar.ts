@@ -24,8 +24,8 @@ const isKeyword = (text: string): boolean =>
 const readsAsOtherType = (text: string): boolean =>
   typeof plainScalar(text) !== "string" || oldBooleans.test(text) || base60.test(text)
 
-/** The characters that need an escape: those that Docker escapes, and those that our parser refuses unescaped. */
-const special = /[^\t\n\r\x20-\x7e\xa0-\ud7ff\ue000-\ufefe\uff00-\ufffc]|[\u2028\u2029]/u
+/** The characters that need an escape: those that Docker escapes, and U+FFFD, which our parser takes for a wrong byte. */
+const special = /[^\t\n\r\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufefe\uff00-\ufffc]/u
 
 const escapes: ReadonlyMap<string, string> = new Map([
   ["\0", "\\0"],
@@ -71,7 +71,8 @@ const plainIsSafe = (text: string): boolean => {
  * space before a break or at its end, or control characters.
  */
 const literal = (text: string, indent: string): string | undefined => {
-  if (!text.includes("\n") || special.test(text) || /[ \t]\n|\r|[ \t]$/.test(text)) return undefined
+  if (!text.includes("\n") || special.test(text) || /[ \t]\n|\r|[\u0085\u2028\u2029]|[ \t]$/.test(text))
+    return undefined
   const hint = /^[ \n]/.test(text) ? "2" : ""
   const chomp = text.endsWith("\n\n") || text === "\n" ? "+" : text.endsWith("\n") ? "" : "-"
   // Docker's printer loses a line break at the very start.

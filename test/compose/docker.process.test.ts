@@ -79,6 +79,11 @@ describe.skipIf(!hasDocker)("docker stack config", () => {
           return
         }
         const sentence = theirs.stderr.split("\n").find((line) => line !== "" && !line.startsWith("time=")) ?? ""
+        // A mistake in the syntax has our words and line. Those in values and keys, such as a duplicate, have docker's.
+        if (/^yaml: (line \d+: )?(did not|could not|found|mapping|block)/.test(sentence)) {
+          expect(mine.error).toMatch(/yaml: line \d+: .*hint: /s)
+          return
+        }
         // Of several equally specific mistakes docker picks one at random: that it is among ours is what counts.
         expect(squash(mine.error ?? "no error")).toContain(squash(sentence).trim())
       }),

@@ -128,7 +128,7 @@ describe("a path that is not a readable compose file", () => {
     ["pipe", "read pipe: no process writes to this pipe"],
     ["/dev/zero", "read /dev/zero: larger than 16 MiB"],
     ["huge.yml", "read huge.yml: larger than 16 MiB"],
-    ["bad.yml", "bad.yml:1:3: yaml: invalid leading UTF-8 octet"],
+    ["bad.yml", "bad.yml:1:3: yaml: line 1: found a character that is not UTF-8"],
   ])("%s is an error", async (path, message) => {
     const outcome = await drydock(["stack", "config", "-c", path], {}, { cwd: here })
     expect(outcome.exitCode).toBe(1)
