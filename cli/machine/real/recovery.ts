@@ -1,4 +1,5 @@
 // `machine create` when the saved servers no longer serve their cluster.
+
 import { CliError } from "../../../client/errors.ts"
 import { type ClusterView, viewCluster } from "../../../client/servers/cluster.ts"
 import { apiAddress, type SavedServer } from "../../../client/servers/metadata.ts"
@@ -6,6 +7,7 @@ import type { Peer } from "../../../client/servers/ports.ts"
 import { readCluster, type SavedCluster } from "../../../client/servers/saved.ts"
 import { type Answer, isFromManager, isFromOwnManager, surveyServers } from "../../../client/servers/survey.ts"
 import type { Node } from "../../../client/types.ts"
+import { returnWait_ms } from "../../../core/model/node.ts"
 import { shellWord } from "../../../core/shell-word.ts"
 import { shownText } from "../../../core/shown-text.ts"
 import type { Cli } from "../../cli.ts"
@@ -145,7 +147,7 @@ export function checkNoRival(
 export function describeRestored(own: Node, cluster: SavedCluster, nodes: ReadonlyArray<Node>): string {
   const others = nodes.filter(({ ID }) => ID !== own.ID)
   const removal = [
-    `The backup also lists ${namesOf(others)}. Remove the nodes that are gone for good:`,
+    `The backup also lists ${namesOf(others)}. Their tasks are replaced after ${returnWait_ms / 60_000} minutes, or once you remove the nodes that are gone for good:`,
     removalCommands(cluster, others, nodes),
   ]
   const rest = `Add more servers, and then import the data of each volume that '${drydockAt(cluster.context)} volume ls --cluster' lists.`

@@ -1,5 +1,5 @@
 import { volumesIfKnown } from "../../../client/volumes.ts"
-import { returnWaitNotice } from "../../../core/model/node.ts"
+import { lostNodesNotice, returnWaitNotice } from "../../../core/model/node.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import type { Restored } from "../../../nodes/node/backup/restore.ts"
 import { text } from "../../args/flag.ts"
@@ -44,7 +44,7 @@ async function report(cli: Cli, restored: Restored): Promise<void> {
     lines.push(
       `The other nodes look for a manager at ${ManagerAddrs.join(", ")}, and will not find this one at ${Addr}.`,
     )
-    lines.push("Run `drydock swarm leave --force` on each, and join it again.")
+    lines.push("Run `drydock swarm leave --force` on each, and join it again.", ...lostNodesNotice.split("\n"))
   } else if (OtherNodes > 0) {
     lines.push(
       "Start the daemons that you have stopped. The other nodes reconnect by themselves, as workers. One whose certificate has expired must join again.",

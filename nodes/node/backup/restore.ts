@@ -118,8 +118,8 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const raftId = retireManagers(tx)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
   unconfirmHomes(tx, members.length)
-  // At another address, no node would find this manager.
-  if (others.length < managers.length && !host.isUnguarded) awaitNodes(tx, nodeId)
+  // At another address no node finds this manager, but their containers run on until they leave.
+  if (!host.isUnguarded) awaitNodes(tx, nodeId)
   pauseSchedules(tx)
   recordRestore(tx, { NodeID: nodeId, Node: hostName(host.hostname), BackupAt: header.CreatedAt })
 

@@ -1,6 +1,10 @@
+import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { minutes, seconds } from "../../../../core/instant.ts"
+import { complete } from "../../../../core/work.ts"
 import { networkRecords } from "../../../../nodes/manager/dispatcher/network-records.ts"
+import { createBackup } from "../../../../nodes/node/backup/create.ts"
+import { encodeHeader } from "../../../../nodes/node/backup/format.ts"
 import { sentence } from "../../../../nodes/protocol/history.ts"
 import { Cluster } from "../../../../sim/index.ts"
 import { backUp } from "../../../scheduler/volumes/volume-cluster.ts"
@@ -84,5 +88,37 @@ describe.each(Object.entries(recoveries))("after a manager has %s", (words, prep
   it("the history says so", () => {
     const { Events } = recovered().cluster.request({ op: "history", limit: 100 })
     expect(Events.map((one) => sentence(one)).join("\n")).toContain(`manager1 ${words}`)
+  })
+})
+
+describe("after a restore at another address", () => {
+  function restored() {
+    const cluster = new Cluster({ seed: 1, managers: 1, workers: 1 })
+    cluster.deploy({ text: file }, "shop")
+    cluster.converge()
+    const { header, snapshot } = Result.getOrThrow(complete(createBackup(cluster.world.bestStore(), 0)))
+    const backup = Buffer.concat([encodeHeader(header), snapshot]).toString("base64")
+    const worker = cluster.tasks("shop_billing")[0]?.NodeID ?? expect.unreachable()
+    cluster.crash("manager1")
+    cluster.addHost("new1")
+    cluster.apply({ type: "restore", host: "new1", request: { listenAddr: "", advertiseAddr: "" }, backup })
+    cluster.run(seconds(45))
+    return { cluster, worker, copies: (): number => cluster.containers("shop_billing").length }
+  }
+
+  it("a task that runs on gets a second copy only after five minutes", () => {
+    const { cluster, copies } = restored()
+    cluster.run(minutes(3))
+    expect(copies()).toBe(1)
+    cluster.run(minutes(2))
+    expect(copies()).toBe(2)
+  })
+
+  it("the task of a lost node is replaced as soon as that node is removed, which needs no force", () => {
+    const { cluster, worker, copies } = restored()
+    cluster.crash("worker1")
+    cluster.request({ op: "node.remove", name: worker, force: false })
+    cluster.run(seconds(15))
+    expect(copies()).toBe(1)
   })
 })
