@@ -4,12 +4,13 @@ import { hooksLabel } from "../core/model/labels/values/hooks.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { secretsInCommands } from "../core/redaction/commands.ts"
 import { isSecretArgument, secretArgumentsIn } from "../core/redaction/flags.ts"
+import { hideSecrets } from "../core/redaction/hide.ts"
 import { masked, type Span } from "../core/redaction/mask.ts"
 import { isHostSetting, isRevision } from "../core/redaction/public-settings.ts"
 import { Redactor } from "../core/redaction/redactor.ts"
 import type { Setting } from "../core/redaction/settings.ts"
 import { isHiddenName } from "../core/secret-name.ts"
-import { secretsOf, withoutSecrets } from "../nodes/agent/failure.ts"
+import { secretsOf } from "../nodes/agent/failure.ts"
 import type { Change } from "../scheduler/spec-diff.ts"
 
 /**
@@ -50,7 +51,7 @@ export function shownChange(
 function hiderFor(specs: ReadonlyArray<ServiceSpec>): (field: string, content: unknown) => unknown {
   const known = specs.flatMap(({ TaskTemplate }) => [...secretsOf({ spec: TaskTemplate })])
   const named = specs.flatMap(({ TaskTemplate }) => secretsInCommands(TaskTemplate))
-  const hideKnown = (text: string): string => withoutSecrets(text, undefined, known)
+  const hideKnown = (text: string): string => hideSecrets(text, { values: known })
   const hide = (text: string): string => {
     // A word that is hidden by its value stays for now, because it may be the start of a longer secret.
     const isUnknown = ({ start, end }: Span): boolean => hideKnown(text.slice(start, end)) !== "***"

@@ -2,7 +2,7 @@ import { type Cause, detail_max, type FailedTask, type Incident } from "../core/
 import { type Node, nodeName } from "../core/model/node.ts"
 import type { Service } from "../core/model/service.ts"
 import type { Task } from "../core/model/task.ts"
-import { maskSecrets } from "../core/redaction/mask.ts"
+import { hideSecrets } from "../core/redaction/hide.ts"
 import { shortened } from "../core/shown-text.ts"
 import type { Reader } from "../core/store/reader.ts"
 
@@ -32,7 +32,7 @@ export function endOf({ Status, StopCause }: Task, node: Node | undefined): Inci
       ...(Gap && { Gap }),
     }
   if (State === "failed" || State === "rejected")
-    return { ...onNode("error", node), ...(Err && { Detail: shortened(maskSecrets(Err), detail_max) }) }
+    return { ...onNode("error", node), ...(Err && { Detail: shortened(hideSecrets(Err), detail_max) }) }
   if (State === "shutdown" && typeof StopCause === "object") return StopCause
   // An agent shuts down a task that is still wanted only when its node leaves the swarm.
   if (State === "shutdown") return { ...onNode("node-down", node), Detail: "left the swarm" }

@@ -193,14 +193,15 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
 
 const earlier = async <Earlier>(
   { cli, flags, paths }: Invocation,
-  { runner }: OpenedRehearsal,
-  how: Omit<BaselineOptions<Earlier>, "paths" | "open">,
+  { runner, stack }: OpenedRehearsal,
+  how: Omit<BaselineOptions<Earlier>, "paths" | "files" | "open">,
 ): Promise<Baseline<Earlier> | undefined> =>
   flags.baseline === ""
     ? undefined
     : baselineOf(cli, flags.baseline, {
         ...how,
         paths,
+        files: stack.files,
         open: (sources, read) => prepare(cli, flags, sources, read, runner),
       })
 

@@ -14,7 +14,7 @@ export const isSecretArgument = (before: string, word: string): boolean =>
 
 /**
  * Matches a flag and what separates it from its value, in a shell's line or a JSON list. An unquoted `--flag=value` is
- * left to `maskSecrets`.
+ * left to `hideSecrets`.
  */
 const flagInText = /(?<![\w.-])(--?\w[\w.-]{0,100})(?:",\s*(?=")|["']?(?:\s|\\\r?\n)+|=(?=["']))/g
 

@@ -1,6 +1,3 @@
-import { isHiddenName } from "../secret-name.ts"
-import { credentialsInLog } from "./credentials.ts"
-
 /** A part of a text. `end` is the first index after it. */
 export interface Span {
   readonly start: number
@@ -17,11 +14,3 @@ export function masked(text: string, spans: Iterable<Span>): string {
   }
   return result + text.slice(done)
 }
-
-const setting = /(?<![\w.-])([\w.-]{1,100})=([^\s"'\\,&]+)/g
-
-/** Hides what a text itself shows to be secret: credentials in URLs, and values as in `--password=value`. */
-export const maskSecrets = (text: string): string =>
-  masked(text, credentialsInLog(text)).replace(setting, (whole, name: string) =>
-    isHiddenName(name) ? `${name}=***` : whole,
-  )

@@ -36,8 +36,16 @@ export const valuesOfSecret = (text: string): Iterable<string> => valuesIn(text,
  * The texts to hide for a variable or an option: all of it if its name is secret, and otherwise only the passwords
  * within.
  */
-export const valuesOfSetting = (setting: Setting): Iterable<string> =>
-  valuesIn(setting.value, secrecyOf(setting, "ordinary"), depth_max)
+export function* valuesOfSetting(setting: Setting): Generator<string> {
+  yield* valuesIn(setting.value, secrecyOf(setting, "ordinary"), depth_max)
+  yield* loginsIn(setting)
+}
+
+/** The logins in a list such as `SFTP_USERS=name:password:1001`, and their passwords. */
+export const loginsIn = ({ name, value }: Setting): ReadonlyArray<string> =>
+  /(^|[-_.])(users|accounts)$/i.test(name)
+    ? [...value.matchAll(/(?<![^\s,;])\w[\w.@-]*:(?!\/\/)([^\s:,;]+)[^\s,;]*/g)].flat()
+    : []
 
 function secrecyOf({ name }: Setting, outer: Secrecy): Secrecy {
   if (isHiddenName(name)) return "secret"

@@ -3,7 +3,8 @@ import { detail_max, type Incident } from "../../core/model/history.ts"
 import { hooksOf } from "../../core/model/labels/values/hooks.ts"
 import { secretsInCommands } from "../../core/redaction/commands.ts"
 import { secretArgumentsIn } from "../../core/redaction/flags.ts"
-import { masked, maskSecrets } from "../../core/redaction/mask.ts"
+import { hideSecrets } from "../../core/redaction/hide.ts"
+import { masked } from "../../core/redaction/mask.ts"
 import { randomPartsOf } from "../../core/redaction/random-parts.ts"
 import { Redactor } from "../../core/redaction/redactor.ts"
 import { settingOf } from "../../core/redaction/settings.ts"
@@ -28,17 +29,10 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
 
 /**
  * A program's output without the task's secrets, and without what the text itself shows to be secret. Escape sequences
- * are removed after the secrets, because a broken one can swallow a secret's first letter. `more` has other values to
- * hide.
+ * are removed after the known secrets, because a broken one can swallow a secret's first letter.
  */
-export const withoutSecrets = (
-  text: string,
-  assignment: Secrets | undefined,
-  more: ReadonlyArray<string | Buffer> = [],
-): string =>
-  maskSecrets(
-    new Redactor([...secretsOf(assignment), ...more]).redact(text).replace(new RegExp(escapeSequence, "g"), ""),
-  )
+export const withoutSecrets = (text: string, assignment: Secrets | undefined): string =>
+  hideSecrets(hideSecrets(text, { values: secretsOf(assignment) }).replace(new RegExp(escapeSequence, "g"), ""))
 
 /**
  * Removes secrets from an engine's error, which may quote the command, or the options of a volume or log driver. The
@@ -51,7 +45,7 @@ export function engineErrorWithoutSecrets(error: string, assignment: Secrets | u
     const word = error.slice(start, end)
     return ofCommands.redact(word) !== word
   })
-  return maskSecrets(new Redactor(driverSecretsOf(assignment)).redact(masked(error, flagged)))
+  return hideSecrets(masked(error, flagged), { values: driverSecretsOf(assignment) })
 }
 
 function* driverSecretsOf(assignment: Secrets | undefined): Generator<string> {

@@ -8,7 +8,7 @@ import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { hasWorked } from "../../core/model/worked.ts"
-import { maskSecrets } from "../../core/redaction/mask.ts"
+import { hideSecrets } from "../../core/redaction/hide.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
 import type { Work } from "../../core/work.ts"
@@ -165,7 +165,7 @@ function obstacleOf(reader: Reader, service: Service, task: Task | undefined): O
   const host = hostOf(reader, task.NodeID)
   const { PreStart = [], PostStart = [] } = hooksOf(specOf(reader, task))
   const { State, Err } = task.Status
-  if (Err) return { Cause: maskSecrets(Err), Advice }
+  if (Err) return { Cause: hideSecrets(Err), Advice }
   if (State === "starting")
     return {
       Cause: `its ${PostStart.length > 0 ? "post_start hook or its " : ""}health check has not succeeded on ${host}`,

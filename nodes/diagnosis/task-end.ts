@@ -2,7 +2,7 @@ import type { Incident } from "../../core/model/history.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { maskSecrets } from "../../core/redaction/mask.ts"
+import { hideSecrets } from "../../core/redaction/hide.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { endOf, slotName } from "../../scheduler/causes.ts"
 import { hasEndedByItself } from "../../scheduler/condition/slot.ts"
@@ -83,7 +83,7 @@ function describeTask(reader: Reader, { Spec }: Service, task: Task, { Type }: I
   // Docker calls a task "complete" if it exits with 0 when it is stopped for being unhealthy.
   if (State === "complete" && Type === "unhealthy") return `${subject}: stopped because it was unhealthy`
   const code = ContainerStatus?.ExitCode ? `, exit code ${ContainerStatus.ExitCode}` : ""
-  return `${subject}: ${State}${code}${Err ? `: ${maskSecrets(Err)}` : ""}`
+  return `${subject}: ${State}${code}${Err ? `: ${hideSecrets(Err)}` : ""}`
 }
 
 /** The exit codes after SIGKILL and SIGTERM. */

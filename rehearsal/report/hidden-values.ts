@@ -1,13 +1,15 @@
 import type { Caller } from "../../client/caller.ts"
 import { CliError } from "../../client/errors.ts"
 import type { ReadObserver } from "../../client/files/read.ts"
+import { hideSecrets } from "../../core/redaction/hide.ts"
+import { looksSecret } from "../../core/redaction/looks-secret.ts"
+import { distinctPasswordsIn } from "./file-passwords.ts"
 import { type OwnFiles, unquoted } from "./foreign-files.ts"
 import { escaped } from "./junit.ts"
 import { plain } from "./markdown.ts"
 
 /** The shortest value that is hidden. Shorter ones reveal little, and would match words in every report. */
 const length_min = 8
-const confidential = /pass|pwd|secret|token|key|cred|auth/i
 /**
  * The variables with the shell's current and previous folder. They are not hidden, because a report names files there.
  */
@@ -57,8 +59,8 @@ export async function withHiddenValues<A>(
 }
 
 /**
- * Returns a function that hides the values of variables. `texts` are public. `foreign` texts are not, and may set
- * variables. Values are also found in their JSON, HTML or Markdown form.
+ * Returns a function that hides variables and passwords. `texts` are public, except for their passwords. `foreign`
+ * texts are not, and may set variables. Values are also found in their JSON, HTML or Markdown form.
  */
 export function hidingValues(
   texts: ReadonlyArray<string>,
@@ -72,7 +74,9 @@ export function hidingValues(
   for (const name of used)
     for (const inner of namesIn(assigned.flatMap(([one, value]) => (one === name ? value : [])))) used.add(inner)
   const variables = [
-    ...Object.entries(env).filter(([name]) => named.has(name) || (confidential.test(name) && !folders.has(name))),
+    ...Object.entries(env).filter(
+      ([name, value = ""]) => named.has(name) || (looksSecret({ name, value }) && !folders.has(name)),
+    ),
     ...assigned.filter(([name]) => used.has(name)),
   ]
   // A value that also occurs in the public files or their names, such as "production", is no secret.
@@ -81,15 +85,17 @@ export function hidingValues(
     if (!isSecret(value)) return []
     const written = [value, JSON.stringify(value).slice(1, -1), escaped(value), plain(value)]
     const parts = randomPartsOf(value).filter(isSecret)
-    return [...new Set([...written, ...parts])].map((form) => [form, `\${${name}}`] as const)
+    return [...new Set([...written, ...parts])].map((form) => [form, name] as const)
   })
-  // The longest values are replaced first, because one value may be part of another.
-  forms.sort(([a], [b]) => b.length - a.length)
-  return (text) => forms.reduce((shown, [form, name]) => shown.replaceAll(form, () => name), text)
+  const known = { variables: new Map(forms.reverse()), values: texts.flatMap(distinctPasswordsIn) }
+  return (text) => hideSecrets(text, known)
 }
 
+/** Matches a variable that is interpolated, or that is listed without a value and so taken from the environment. */
+const variable = /\$\{?(\w+)|(?:^ *(?:- +)?|[[{,] *)["']?([A-Z]\w+)(?=["']?:? *(?:$|[,\]}#]))/gm
+
 const namesIn = (texts: ReadonlyArray<string>): Set<string> =>
-  new Set(texts.flatMap((text) => [...text.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => name)))
+  new Set(texts.flatMap((text) => [...text.matchAll(variable)].map(([, used, listed]) => used ?? listed ?? "")))
 
 /**
  * The parts of a value that look random. They are hidden separately, because output may split a value at its colons,

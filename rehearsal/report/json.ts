@@ -3,6 +3,7 @@ import { type Finding, statementsOf } from "../finding.ts"
 import { ruleOf } from "../findings/all.ts"
 import { outcomeOf, type ScenarioOutcome } from "../outcome.ts"
 import type { Report } from "../rehearse.ts"
+import { withoutPasswords } from "./file-passwords.ts"
 
 /** A label for the node that has a service's data. */
 interface NodeLabel {
@@ -35,11 +36,28 @@ export function reportJson(report: Report, files: ReadonlyArray<SourceFile>, tar
     return { ...finding, proposal: { ...finding.proposal, nodeLabel } }
   })
   const { timeline: start, failure } = report.outcomes[0] ?? {}
-  const mended = { ...report.mended, labels: [...labels.values()] }
+  const mended = {
+    files: shown(report.mended.files),
+    text: withoutPasswords(report.mended.text),
+    labels: [...labels.values()],
+  }
   const outcomes = report.outcomes.map(reported)
   // With `files`, a later run can rehearse the deployment from this report's version.
-  return { target, ...report, findings, outcomes, mended, files, scenarios: outcomes.length, start, failure }
+  return {
+    target,
+    ...report,
+    findings,
+    outcomes,
+    mended,
+    files: shown(files),
+    scenarios: outcomes.length,
+    start,
+    failure,
+  }
 }
+
+const shown = (files: ReadonlyArray<SourceFile>): ReadonlyArray<SourceFile> =>
+  files.map((file) => ({ ...file, text: withoutPasswords(file.text) }))
 
 const reported = (outcome: ScenarioOutcome): ScenarioOutcome => ({
   ...outcome,

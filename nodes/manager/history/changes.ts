@@ -1,4 +1,5 @@
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { hideSecrets } from "../../../core/redaction/hide.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import type { SpecChange } from "../../protocol/history.ts"
@@ -24,8 +25,8 @@ export function shownChanges(reader: Reader, before: ServiceSpec, after: Service
     .filter(({ path }) => path !== `Labels.${imageLabel}`)
     .map(({ path, before, after }) => ({
       Path: path,
-      ...(before !== undefined && { Before: withoutSecrets(before, path) }),
-      ...(after !== undefined && { After: withoutSecrets(after, path) }),
+      ...(before !== undefined && { Before: withoutFreeText(before, path) }),
+      ...(after !== undefined && { After: withoutFreeText(after, path) }),
     }))
   const forcedBefore = before.TaskTemplate.ForceUpdate ?? 0
   const forcedAfter = after.TaskTemplate.ForceUpdate ?? 0
@@ -33,10 +34,13 @@ export function shownChanges(reader: Reader, before: ServiceSpec, after: Service
   return [...changes, { Path: "TaskTemplate.ForceUpdate", Before: forcedBefore, After: forcedAfter }]
 }
 
-function withoutSecrets(value: unknown, path: string): unknown {
+/** Leaves out all free text, because a history outlasts its specs, and no rule recognizes every secret. */
+function withoutFreeText(value: unknown, path: string): unknown {
   const isFree = freeText.test(path)
-  if (typeof value === "string") return !isFree && shownText.test(path) ? value : hidden
-  if (Array.isArray(value)) return isFree ? hidden : value.map((item) => withoutSecrets(item, path))
+  if (typeof value === "string") return !isFree && shownText.test(path) ? hideSecrets(value) : hidden
+  if (Array.isArray(value)) return isFree ? hidden : value.map((item) => withoutFreeText(item, path))
   if (typeof value !== "object" || value === null) return value
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withoutSecrets(inner, `${path}.${key}`)]))
+  return Object.fromEntries(
+    Object.entries(value).map(([key, inner]) => [key, withoutFreeText(inner, `${path}.${key}`)]),
+  )
 }

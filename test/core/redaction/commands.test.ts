@@ -17,6 +17,7 @@ it.each<Partial<ContainerSpec>>([
   { Healthcheck: { Test: ["CMD", "redis-cli", "-a", "tulip-42", "ping"] } },
   { Healthcheck: { Test: ["CMD-SHELL", "curl -f -u admin:tulip-42 localhost"] } },
   { Env: ["REDIS_ARGS=--requirepass tulip-42"] },
+  { Env: ["SFTP_USERS=foo:pw:1001 bar:tulip-42:1002"] },
 ])("a quoted log hides the password of %j", (container) => {
   expect(withoutSecrets("refused tulip-42", taskWith(container))).toBe("refused ***")
 })
@@ -33,4 +34,9 @@ it("an engine's error hides a password after its flag, and shows an image of the
     "exec: redis-server --requirepass *** not found",
   )
   expect(engineErrorWithoutSecrets("No such image: redis:7", task)).toBe("No such image: redis:7")
+})
+
+it("a quoted log hides a login with a short password, and shows a user with its group", () => {
+  const task = taskWith({ Env: ["SFTP_USERS=foo:pw:1001", "RUN_USER=www-data:staff", "ADMIN_USERS=alice,carol"] })
+  expect(withoutSecrets("foo:pw:1001 www-data:staff alice", task)).toBe("*** www-data:staff alice")
 })
