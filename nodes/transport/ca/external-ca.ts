@@ -5,6 +5,7 @@ import * as Schema from "effect/Schema"
 import type { Credentials } from "../credentials.ts"
 import { exchange } from "../join/exchange.ts"
 import { wireLimits } from "../limits.ts"
+import { trustAnchors } from "./trust-anchors.ts"
 
 /**
  * A request to an external CA, as cfssl's API has it. Fields that are left out are taken from the certificate request.
@@ -58,7 +59,14 @@ export const isReachable = (url: string, { certificate, key, trust }: Credential
     if (protocol !== "https:") return resume(Effect.succeed(false))
     const host = hostname.replace(/^\[|\]$/g, "")
     const servername = isIP(host) ? "" : host
-    const socket = connect({ host, port: Number(port || 443), servername, ca: trust, cert: certificate, key })
+    const socket = connect({
+      host,
+      port: Number(port || 443),
+      servername,
+      ca: trustAnchors(trust),
+      cert: certificate,
+      key,
+    })
     const end = (reachable: boolean) => {
       socket.destroy()
       resume(Effect.succeed(reachable))

@@ -2,6 +2,7 @@ import { request } from "node:https"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import { jsonOr } from "../../../core/unexpected.ts"
+import { trustAnchors } from "../ca/trust-anchors.ts"
 import { wireLimits } from "../limits.ts"
 
 export interface Exchange {
@@ -50,7 +51,7 @@ export const exchange = ({
         agent: false,
         minVersion: "TLSv1.2",
         rejectUnauthorized: trust !== undefined,
-        ...(trust ? { ca: trust.roots, servername: trust.name } : {}),
+        ...(trust ? { ca: trustAnchors(trust.roots), servername: trust.name } : {}),
         ...(own ? { cert: own.certificate, key: own.key } : {}),
         headers: body === undefined ? {} : { "content-type": "application/json" },
         signal,

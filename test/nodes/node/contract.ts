@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest"
 import type { Answer } from "../../../core/errors.ts"
-import { makeOwnRoot } from "../transport/own-root.ts"
+import { makeIntermediate, makeOwnRoot } from "../transport/own-root.ts"
 import { backupContract } from "./backup-contract.ts"
 import { type ContractWorld, init, noRotation, TestCluster } from "./test-cluster.ts"
 
@@ -256,6 +256,21 @@ export function swarmNodeContract(what: string, { makeWorld, patient }: Contract
       expect(
         await cluster.refused((reply) => cluster.node(0).update({ ...noRotation, version: 0, spec }, reply)),
       ).toMatch(/the signing CA cert must also be provided$/)
+    })
+
+    it("takes an intermediate CA as its root, and then admits nodes and rotates again", async () => {
+      const cluster = await make(3)
+      await cluster.init(0)
+      await cluster.join(1, "worker", 0)
+      const { CACert, CAKey } = await makeIntermediate("department")
+      await cluster.update(0, {}, { CAConfig: { SigningCACert: CACert, SigningCAKey: CAKey } })
+      const trustsIt = (at: number) => cluster.node(at).identity?.certificate.tls.TrustRoot === CACert
+      await cluster.world.until(() => !cluster.rotates(0) && trustsIt(0) && trustsIt(1), 60_000)
+
+      await cluster.join(2, "manager", 0)
+      expect(trustsIt(2)).toBe(true)
+      await cluster.update(0, {}, { CAConfig: { ForceRotate: 1 } })
+      await cluster.world.until(() => !cluster.rotates(0) && ![0, 1, 2].some(trustsIt), 60_000)
     })
 
     it.runIf(patient)(

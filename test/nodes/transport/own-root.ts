@@ -16,6 +16,24 @@ const algorithms = {
 
 export type KeyKind = keyof typeof algorithms
 
+/** A CA that another has signed, as a company's PKI hands one out. */
+export async function makeIntermediate(name: string): Promise<RootKeys> {
+  const signingAlgorithm = algorithms["P-256"]
+  const newKeys = () => webcrypto.subtle.generateKey(signingAlgorithm, true, ["sign", "verify"])
+  const [keys, above] = [await newKeys(), await newKeys()]
+  const certificate = await x509.X509CertificateGenerator.create({
+    subject: `CN=${name}`,
+    issuer: "CN=company",
+    publicKey: keys.publicKey,
+    signingKey: above.privateKey,
+    notBefore: new Date("2020-01-01"),
+    notAfter: new Date("2049-01-01"),
+    signingAlgorithm,
+    extensions: await rootExtensions(keys.publicKey),
+  })
+  return { CACert: toPem(certificate), CAKey: await exportKey(keys.privateKey) }
+}
+
 /** A root certificate that somebody has made elsewhere. */
 export async function makeOwnRoot(kind: KeyKind, name: string, { ca = true } = {}): Promise<RootKeys> {
   const keys = await webcrypto.subtle.generateKey(algorithms[kind], true, ["sign", "verify"])

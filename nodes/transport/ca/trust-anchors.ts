@@ -1,0 +1,13 @@
+/** OpenSSL's addition to a certificate, in DER, that trusts it for TLS servers and clients. */
+const trustedForTls = "3016301406082b0601050507030106082b06010505070302"
+
+/**
+ * Roots as the option `ca` of TLS. They are marked as trusted, because a swarm's root may be an intermediate CA, at which
+ * OpenSSL would not end a chain. Node's servers ignore `allowPartialTrustChain`.
+ */
+export const trustAnchors = (roots: string): string =>
+  roots.replace(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g, (_, base64: string) => {
+    const der = Buffer.from(base64, "base64")
+    const marked = Buffer.concat([der, Buffer.from(trustedForTls, "hex")]).toString("base64")
+    return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replace(/.{1,64}/g, "$&\n")}-----END TRUSTED CERTIFICATE-----`
+  })
