@@ -2,6 +2,7 @@ import fs from "node:fs"
 import { basename, dirname, join } from "node:path"
 import type { Attributes } from "../../../core/files/entry.ts"
 import type { Work } from "../../../core/work.ts"
+import { remappedRoot } from "../../engine/docker/remapped-root.ts"
 import { dataOf, type FileFacts, type Owner, type VolumeFiles } from "../../engine/project-files/volume-files.ts"
 import { flushFile } from "../files/flush.ts"
 import { readMark } from "./marks.ts"
@@ -26,17 +27,13 @@ function unlessVanished<A>(act: () => A): A | undefined {
 /** The files in a Docker engine's folder `volumes`. Owners are given as containers see them. */
 export class DiskFiles implements VolumeFiles {
   readonly root: string
-  /**
-   * The host's user and group ID for root in a container. With userns-remap, the engine's data root is named after
-   * them.
-   */
+  /** The host's user and group ID for root in a container. */
   readonly #shift: Owner
   #flushing: Promise<void> | undefined
 
   constructor(root: string) {
     this.root = root
-    const [, uid = 0, gid = 0] = /^(\d+)\.(\d+)$/.exec(basename(dirname(root))) ?? []
-    this.#shift = { uid: Number(uid), gid: Number(gid) }
+    this.#shift = remappedRoot(dirname(root))
   }
 
   stat(path: string): FileFacts | undefined {

@@ -27,6 +27,7 @@ import type { Networks } from "./networks.ts"
 import { Processes } from "./processes.ts"
 import { hasAdoptedVolume, ProjectFiles, type ProjectFilesOptions } from "./project-files.ts"
 import { Pulls } from "./pulls.ts"
+import { rootOf } from "./remapped-root.ts"
 import { canReplaceFiles } from "./single-files.ts"
 import { addressOf, healthOf, hostPorts, summaryOf } from "./summary.ts"
 
@@ -257,7 +258,7 @@ export class Commands {
     const { networks, files, labels, cleared = Effect.void } = this.#options
     const error = mountsError(asked.spec.ContainerSpec?.Mounts ?? [])
     if (error !== undefined) return Effect.fail(new EngineError({ message: error, status: 400 }))
-    const make = files.write(request).pipe(
+    const make = files.write(request, rootOf(this.#options.docker, request)).pipe(
       Effect.flatMap((mounts) =>
         networks
           .with(request.networks ?? [], (attachments) => {

@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import type { FileTarget } from "../../../core/model/container-spec.ts"
 import { reporting } from "../../../core/unexpected.ts"
 import type { ContainerRequest } from "../engine.ts"
+import type { Owner } from "../project-files/volume-files.ts"
 import { missingReference } from "../references.ts"
 import type { ContainerInspect } from "./api-types.ts"
 import type { FileMount } from "./create-body.ts"
@@ -37,22 +38,27 @@ export class TaskFiles {
     this.#warn = warn
   }
 
-  /** Writes a container's files, replacing those of an earlier container with its name. */
-  write(request: ContainerRequest): Effect.Effect<ReadonlyArray<FileMount>, EngineError> {
+  /** Writes a container's files, replacing those of an earlier container with its name. `root` finds the host's IDs of the container's root. */
+  write(
+    request: ContainerRequest,
+    root: Effect.Effect<Owner, EngineError>,
+  ): Effect.Effect<ReadonlyArray<FileMount>, EngineError> {
     const missing = missingReference(request.spec.ContainerSpec, request)
     if (missing !== undefined) return Effect.fail(new EngineError({ message: missing, status: 400 }))
     const files = wantedFiles(request)
     if (files.length === 0) return Effect.succeed([])
     const folder = this.#of(request.name)
-    return Effect.tryPromise({
-      try: async () => {
-        await this.#mount()
-        await rm(folder, { recursive: true, force: true })
-        await mkdir(folder, { recursive: true, mode: 0o700 })
-        return await Promise.all(files.map((file, number) => writeOne(join(folder, String(number)), file)))
-      },
-      catch: (error) => new EngineError({ message: `error injecting secret: ${String(error)}`, status: 500 }),
-    })
+    return Effect.flatMap(root, (shift) =>
+      Effect.tryPromise({
+        try: async () => {
+          await this.#mount()
+          await rm(folder, { recursive: true, force: true })
+          await mkdir(folder, { recursive: true, mode: 0o700 })
+          return await Promise.all(files.map((file, number) => writeOne(join(folder, String(number)), file, shift)))
+        },
+        catch: (error) => new EngineError({ message: `error injecting secret: ${String(error)}`, status: 500 }),
+      }),
+    )
   }
 
   /**
@@ -172,9 +178,9 @@ function wantedFiles({ spec, secrets = [], configs = [] }: ContainerRequest): Re
 
 const targetOf = (folder: string, name: string): string => (isAbsolute(name) ? name : posix.join(folder, name))
 
-async function writeOne(source: string, { target, file, data }: WantedFile): Promise<FileMount> {
+async function writeOne(source: string, { target, file, data }: WantedFile, shift: Owner): Promise<FileMount> {
   await writeFile(source, Buffer.from(data, "base64"), { mode: 0o600 })
-  await chown(source, numeric(file.UID), numeric(file.GID))
+  await chown(source, shift.uid + numeric(file.UID), shift.gid + numeric(file.GID))
   await chmod(source, unixMode(file.Mode))
   return { source, target }
 }
