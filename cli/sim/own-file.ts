@@ -1,6 +1,6 @@
 // Opens the file of `drydock sim FILE`, which may be a stranger's, as a stack or as a project.
 
-import { homedir } from "node:os"
+import { devNull, homedir } from "node:os"
 import * as Result from "effect/Result"
 import { defaultFiles, readText } from "../../client/compose/read-project.ts"
 import { withoutGit } from "../../client/deploy/checkout.ts"
@@ -80,6 +80,10 @@ async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions):
       const kind = runner === "stack" ? "stack" : "compose project"
       return {
         ...opened,
+        deploy(cluster) {
+          confinePackages(boundary)
+          return opened.deploy(cluster)
+        },
         boundaryNotes: () => [...variableLines(opened.variables, Object.keys(taken), withheld), ...unread()],
         title: `${files[0]?.path} runs as the ${kind} ${opened.specs.namespace}, because ${reason}`,
       }
@@ -90,6 +94,16 @@ async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions):
     }
   }
   throw new CliError([withCause(firstError?.message ?? "", files), ...unread()].join("\n"))
+}
+
+/**
+ * Leaves simulated builds only the packages that are installed in the file's checkout. They look below the working
+ * directory and in npm's cache, which has the private packages of the user's other projects.
+ */
+function confinePackages({ root, isHome }: CheckoutBoundary): void {
+  process.env.npm_config_cache = devNull
+  if (isHome) process.env.DRYDOCK_HOST_PACKAGES = "0"
+  else process.chdir(root)
 }
 
 /** The line that names the files outside the boundary, if the file has asked for any. */

@@ -1,8 +1,12 @@
 import { execFileSync, spawn } from "node:child_process"
+import { createHash } from "node:crypto"
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
+import { gzipSync } from "node:zlib"
 import { beforeAll, expect, it, onTestFinished } from "vitest"
+import { file } from "../../../core/files/entry.ts"
+import { pack } from "../../../core/tar/tar.ts"
 import { hang_ms, until } from "../../support/eventually.ts"
 import { main, mustBeBuilt, runDrydock } from "../../support/processes.ts"
 
@@ -203,4 +207,46 @@ it("a build does not get the folder .git", async () => {
   await sim.eventually("exec", "shop_web", "ls", "-A", "/site").toContain("Dockerfile")
   expect(await sim.drydock("exec", "shop_web", "ls", "-A", "/site")).not.toContain(".git")
   expect(sim.output()).toContain("./.git was not read")
+})
+
+it("a build gets the packages that are installed in its checkout, and none from npm's cache", async () => {
+  const manifestOf = (name: string) => ({ name, version: "1.0.0" })
+  const tarball = gzipSync(pack([["package/package.json", file(JSON.stringify(manifestOf("cached")))]]))
+  const digest = createHash("sha512").update(tarball).digest()
+  const place = digest.toString("hex").replace(/(..)(..)/, "$1/$2/")
+  const entry = {
+    key: "https://registry.test/cached/-/cached-1.0.0.tgz",
+    integrity: `sha512-${digest.toString("base64")}`,
+  }
+  const folder = checkout({
+    "compose.yaml": { services: { app: { build: ".", restart: "always" } } },
+    Dockerfile: 'FROM node\nWORKDIR /app\nCOPY package.json .\nRUN npm install\nCMD ["sleep", "inf"]',
+    "package.json": { dependencies: { cached: "1", installed: "1" } },
+    "node_modules/installed/package.json": manifestOf("installed"),
+    [`../cache/_cacache/index-v5/${place}`]: `\nsum\t${JSON.stringify(entry)}`,
+    [`../cache/_cacache/content-v2/sha512/${place}`]: "",
+  })
+  const cache = join(folder, "../cache")
+  writeFileSync(join(cache, "_cacache/content-v2/sha512", place), tarball)
+  const sim = await simulate(cache, ["../shop"], { npm_config_cache: cache })
+  await sim.runs("shop_app 1/1")
+  expect(await sim.drydock("exec", "shop_app", "ls", "/app/node_modules")).toBe("installed")
+})
+
+it("a system that does not tell who connects is named once, and its clients are served", async () => {
+  // As on Windows, there is neither a table of sockets nor lsof.
+  const folder = checkout({
+    "stack.yml": { services: { web: { image: "nginx" } } },
+    "../no-tables.cjs": `const fs = require("node:fs"), { existsSync } = fs
+      fs.existsSync = (path) => !String(path).startsWith("/proc/net/") && existsSync(path)
+      require("node:module").syncBuiltinESMExports()`,
+  })
+  const warningsWith = async (variables: object): Promise<number> => {
+    const sim = await simulate(folder, ["stack.yml"], variables)
+    await sim.runs("shop_web 1/1")
+    expect(await sim.drydock("stack", "ls")).toContain("shop")
+    return sim.output().split("does not tell who connects").length - 1
+  }
+  expect(await warningsWith({ PATH: folder, NODE_OPTIONS: "--require ../no-tables.cjs" })).toBe(1)
+  expect(await warningsWith({})).toBe(0)
 })
