@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest"
 import { contextFile } from "../../client/connection/context.ts"
 import { chooseEndpoint } from "../../client/connection/endpoint.ts"
 import { serversIn } from "../../client/servers/metadata.ts"
+import { returnWait_ms } from "../../core/model/node.ts"
 import { Random } from "../../core/random.ts"
 import { DiskFiles } from "../../nodes/daemon/copier/disk-files.ts"
 import { readMark } from "../../nodes/daemon/copier/marks.ts"
@@ -98,7 +99,7 @@ describe.each([
     await other.run("swarm", "leave", "--force")
     const restored = await other.run("swarm", "restore", "--passphrase-file", "passphrase", kept("cluster.backup"))
     expect(restored).toMatchObject({ code: 0 })
-    other.cluster.run(90_000)
+    other.cluster.run(returnWait_ms + 90_000)
     const { cluster } = other
     const page = () =>
       cluster.exec(cluster.running("notes_site")[0], "cat /usr/share/nginx/html/index.html").stdout.trim()
