@@ -34,7 +34,9 @@ export const down = composeCommand({
   usage: "[OPTIONS] [SERVICES]",
   arity: atLeast(0),
   flags: {
-    "keep-folders": bool("With --volumes, keep a deployed project's data folders, such as ./uploads"),
+    "keep-folders": bool(
+      "With --volumes, keep a deployed project's data folders, such as ./uploads, without asking. =false deletes them",
+    ),
     ...orphansFlag,
     rmi: text(
       'Remove images used by services. "local" remove only images that don\'t have a custom tag ("local"|"all")',
@@ -62,7 +64,7 @@ export const down = composeCommand({
       return takeDownDeployed(cli, deployed, {
         keys: args,
         volumes,
-        keepFolders: flags["keep-folders"],
+        keepFolders: input.changed.has("keep-folders") ? flags["keep-folders"] : undefined,
         yes: flags.yes,
       })
     }

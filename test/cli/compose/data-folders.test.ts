@@ -36,9 +36,16 @@ describe("a project's data folders", () => {
     expect(await rowsAfterDeploy(shop)).toBe("uploads site")
   })
 
-  it("are deleted by down --volumes --yes", async () => {
+  it("outlast down --volumes --yes, as under docker compose", async () => {
     const shop = await filled()
-    expect(await shop.does("compose down --volumes --yes")).toContain("--keep-folders")
+    expect(await shop.does("compose down --volumes --yes")).toContain("--keep-folders=false")
+    expect(await rowsAfterDeploy(shop)).toBe("uploads site")
+  })
+
+  it("are deleted with --keep-folders=false, also after a down that has kept them", async () => {
+    const shop = await filled()
+    await shop.does("compose down --volumes --yes")
+    await shop.does("compose down --volumes --yes --keep-folders=false")
     expect(await rowsAfterDeploy(shop)).toBe("")
   })
 

@@ -119,7 +119,7 @@ describe("on a deployed project, compose", () => {
     },
   )
 
-  it("shares a written project folder with run, and deletes it and anonymous volumes with -v", async () => {
+  it("shares a written project folder with run, and deletes it and anonymous volumes with -v --keep-folders=false", async () => {
     const { shop, compose, stored } = await deployed({ db: { ...db, volumes: ["/data"] } }, {})
     shop.write("site/page", "shipped")
     shop.track("site")
@@ -130,7 +130,7 @@ describe("on a deployed project, compose", () => {
     expect(shop.shell("db", "cat /site/new /data/table")).toBe("made\nrows")
 
     await compose("down --yes")
-    expect(await compose("-p shop down -v --yes")).not.toContain("still list")
+    expect(await compose("-p shop down -v --yes --keep-folders=false")).not.toContain("still list")
     expect(stored()).toEqual([])
   })
 
