@@ -5,8 +5,7 @@ import { listed } from "../watch/words.ts"
 
 export const actionOf = ({ Action, Restores }: Release): string => (Restores ? `rollback to ${Restores}` : Action)
 
-/** The outcome of a release. Drydock 0.5.0 recorded only failures. */
-export const outcomeOf = ({ Outcome, Failed }: Release): string => Outcome?.State ?? (Failed ? "failed" : "")
+export const outcomeOf = ({ Outcome }: Release): string => Outcome?.State ?? ""
 
 export const shortCommit = ({ Commit = "" }: Release): string => Commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,}/, "$1")
 

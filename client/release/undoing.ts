@@ -1,3 +1,4 @@
+import { hasFailed } from "../../core/model/worked.ts"
 import type { StackHistory } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
 import { isCliError } from "../errors.ts"
@@ -64,5 +65,5 @@ function endOf({ Releases }: StackHistory, release: number): Undone | undefined 
   if (State === "deploying") return undefined
   if (State === "good") return { verdict: "rolled back", ending: "was rolled back" }
   if (failsOnlyChecks(Failures)) return { verdict: "failed", ending: `was rolled back. ${notTheCause}: ${Reason}` }
-  return rollback.Failed ? { verdict: "failed", ending: `its rollback has not converged: ${Reason}` } : replaced
+  return hasFailed(rollback) ? { verdict: "failed", ending: `its rollback has not converged: ${Reason}` } : replaced
 }

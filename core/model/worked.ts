@@ -1,12 +1,15 @@
 // Whether a version has worked. The leader's verdicts on releases decide that, and everything else asks here.
 
-import type { ReleaseRecord } from "./stack.ts"
+import type { ReleaseOutcome, ReleaseRecord } from "./stack.ts"
 
 type Judged = Pick<ReleaseRecord, "Release">
 
 /** Whether a release is good, so that a rollback may choose it. */
-export const isGood = ({ Release: { Outcome, Failed } }: Judged): boolean =>
-  Outcome ? Outcome.State === "good" : !Failed
+export const isGood = ({ Release: { Outcome } }: Judged): boolean => Outcome === undefined || Outcome.State === "good"
+
+/** Whether a release has failed, at once or later. */
+export const hasFailed = ({ Outcome }: { readonly Outcome?: ReleaseOutcome | undefined }): boolean =>
+  Outcome?.State === "failed" || Outcome?.State === "failed later"
 
 /** Whether a release has been good at some time. */
 export const hasWorked = (record: Judged): boolean => isGood(record) || record.Release.Outcome?.State === "failed later"

@@ -1,6 +1,7 @@
 import { fromRfc3339, minutes } from "../../core/instant.ts"
 import type { Service } from "../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../core/model/stack.ts"
+import { hasFailed } from "../../core/model/worked.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { each, type Work } from "../../core/work.ts"
 import { hasCompleted, hasEndedByItself } from "../../scheduler/condition/slot.ts"
@@ -48,8 +49,8 @@ export function* releaseProblems(facts: ClusterFacts, known: ReadonlyArray<Probl
  * Whether a release still counts as failed. One that failed only later counts only if a service was rolled back,
  * because a service's own problems show whether its crashes are over.
  */
-const isStillFailed = ({ Release: { Failed, Outcome } }: ReleaseRecord): boolean =>
-  Failed === true &&
+const isStillFailed = ({ Release: { Outcome } }: ReleaseRecord): boolean =>
+  hasFailed({ Outcome }) &&
   (Outcome?.State !== "failed later" || (Outcome.Failures ?? []).some(({ Verdict }) => Verdict === "rolled back"))
 
 /** The problem of a failed release whose services all run, but perhaps not in the same version. */

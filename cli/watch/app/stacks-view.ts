@@ -1,5 +1,6 @@
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { descope } from "../../../core/model/stack.ts"
+import { hasFailed } from "../../../core/model/worked.ts"
 import { hasLatestVersion } from "../../../scheduler/current-task.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { actionOf, changesOf, outcomeOf, shortCommit, userOf } from "../../stack/release-words.ts"
@@ -45,8 +46,8 @@ export function stacksView(state: State, items: ReadonlyArray<Item>): Picture {
   return [...table, ...details]
 }
 
-function outcomeStyle({ Outcome, Failed }: ReleaseRow): Style {
-  if (Failed) return { fg: "bad", bold: true }
+function outcomeStyle({ Outcome }: ReleaseRow): Style {
+  if (hasFailed({ Outcome })) return { fg: "bad", bold: true }
   if (Outcome?.State === "deploying") return { fg: "warn" }
   return Outcome?.State === "good" ? { fg: "good" } : faint
 }
@@ -73,7 +74,7 @@ function detailLines({ size, unicode }: State, model: Model, release: ReleaseRow
   const refusal = Outcome?.Undo?.State === "refused" ? `not rolled back: ${Outcome.Undo.Reason}` : undefined
   const reasons = [Outcome?.Reason, refusal]
     .flatMap((text) => (text ? wrap(printable(withShortImages(text), unicode), size.columns - 2) : []))
-    .map((text): Line => [span(` ${text}`, release.Failed ? { fg: "bad" } : faint)])
+    .map((text): Line => [span(` ${text}`, hasFailed(release) ? { fg: "bad" } : faint)])
   if (!isLatest) return [blank, ...reasons]
 
   const stack = printable(Stack, unicode)

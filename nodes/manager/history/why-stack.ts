@@ -1,6 +1,7 @@
 import { naturalCompare } from "../../../core/go/natural-order.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { describeCopy } from "../../../core/model/data/rollback-copy.ts"
+import { hasFailed } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Work } from "../../../core/work.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
@@ -49,7 +50,7 @@ function lastRelease(reader: Reader, stack: string): ReadonlyArray<Statement> {
   const What = `release ${last.Release.Number} ${Restores === undefined ? "was deployed" : `restored release ${Restores}`}`
   const deployed: Statement = { What, At: last.CreatedAt, ...(By && { By }), Level: "info" }
   const copies = (last.Release.Copies ?? []).map((copy): Statement => ({ What: describeCopy(copy), Level: "info" }))
-  if (!last.Release.Failed || !Outcome) return [deployed, ...copies]
+  if (!Outcome || !hasFailed({ Outcome })) return [deployed, ...copies]
 
   const undo = Outcome.Undo?.State === "refused" ? `. It was not undone: ${Outcome.Undo.Reason}` : ""
   return [deployed, ...copies, { What: `it has ${Outcome.State}: ${Outcome.Reason}${undo}`, Level: "warning" }]

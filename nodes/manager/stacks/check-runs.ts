@@ -9,7 +9,6 @@ import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { type NewTaskContext, stopTask } from "../../../scheduler/tasks.ts"
 import { getsNewTasks, skipRun } from "./migrations.ts"
-import { trialOf } from "./records.ts"
 
 /** What the leader has to do with a check: start a new run, begin to count its time, or have it wait again. */
 export type CheckStep = "start" | "time" | "postpone"
@@ -43,7 +42,7 @@ export function takeCheckSteps(
   steps: ReadonlyMap<string, CheckStep>,
 ): ReleaseRecord {
   if (steps.size === 0) return record
-  const trial = trialOf(record)
+  const trial = record.Trial
   const Checks = (trial.Checks ?? []).map((run): CheckRun => {
     const { Name } = run
     const [check] = tx.find("services", "name", Name)

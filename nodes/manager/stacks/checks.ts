@@ -31,7 +31,6 @@ import { describeReason } from "../history/condition-words.ts"
 import { describeIncident } from "../history/words.ts"
 import { type CheckStep, isRunnableCheck } from "./check-runs.ts"
 import { lacksNode, missingServices } from "./lost-nodes.ts"
-import { trialOf } from "./records.ts"
 
 export type CheckFinding =
   | { readonly type: "passed" }
@@ -150,7 +149,7 @@ function failureOf(
 
   // A check that cannot start has as much time as any other service of the release.
   const [reason] = condition.reasons
-  const isLate = tx.steadyTime >= (trialOf(record).Deadline ?? Number.POSITIVE_INFINITY)
+  const isLate = tx.steadyTime >= (record.Trial.Deadline ?? Number.POSITIVE_INFINITY)
   const isStuck = condition.state === "paused" || (isLate && condition.state === "degraded")
   if (reason === undefined || !isStuck || lacksNode(tx, check, condition)) return undefined
   return `the check cannot start: ${describeReason(reason)}`
@@ -164,7 +163,7 @@ function progressOf(
   now: Instant,
 ): CheckFinding {
   const hasStarted = slots.some(({ task }) => stateRank(task.Status.State) >= stateRank("starting"))
-  const limit = Deadline ?? trialOf(record).Deadline
+  const limit = Deadline ?? record.Trial.Deadline
   return {
     type: "undecided",
     Reason: reason ? `checking: ${describeReason(reason)}` : "checking",
@@ -176,7 +175,7 @@ function progressOf(
 /** Starts a check whose turn has come, unless it has to wait for a missing service. */
 function* startOrWait(tx: Transaction, record: ReleaseRecord, { Spec }: Service, now: Instant): Work<CheckFinding> {
   const missing = yield* missingServices(tx, record.Stack)
-  const { Stranded = [] } = trialOf(record)
+  const { Stranded = [] } = record.Trial
   const needed = withAllDependencies(tx, [Spec.Name])
   const awaited = missing.find(({ name, isStranded }) => !isStranded || !Stranded.includes(name) || needed.has(name))
   if (awaited) return waiting(`waiting for ${awaited.name} to run again`)
@@ -244,7 +243,7 @@ export function* verdictOnCheck(tx: Transaction, record: ReleaseRecord, check: S
   const Verdict = JobStatus ? "completed" : "converged"
   const condition = yield* conditionIn(tx, check, tx.wallTime)
   const state = checkStateOf(check, condition)
-  const hasRun = trialOf(record).Checks?.some(({ Name, StartedAt }) => Name === Spec.Name && StartedAt !== undefined)
+  const hasRun = record.Trial.Checks?.some(({ Name, StartedAt }) => Name === Spec.Name && StartedAt !== undefined)
   // `--rerun-jobs` starts a skipped script without a new release.
   const wasSkipped = record.Release.SkippedChecks && JobStatus && isRunnableCheck(Spec)
   const runsAfterAll = wasSkipped && condition.slots.some(({ task }) => task.Status.Message !== notRunMessage)

@@ -16,7 +16,7 @@ import { CheckExaminer, type OtherServices, verdictOnCheck } from "./checks.ts"
 import { Judge, type Look, withoutEarlierRollback } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { oneShot_ms_max } from "./one-shots.ts"
-import { isSameSpec, trialOf } from "./records.ts"
+import { isSameSpec } from "./records.ts"
 import {
   departureFrom,
   isBystander,
@@ -42,7 +42,7 @@ export interface Findings {
 export const isBroken = ({ Verdict }: ServiceFailure): boolean => Verdict !== "superseded"
 
 export const mustBeUndone = (record: ReleaseRecord, { failures }: Pick<Findings, "failures">): boolean =>
-  failures.some((failure) => isBroken(failure) && trialOf(record).UndoFor?.includes(failure.Name))
+  failures.some((failure) => isBroken(failure) && record.Trial.UndoFor?.includes(failure.Name))
 
 /**
  * Judges the services of one release. A new examiner can take over without knowing earlier looks: it only takes longer
@@ -125,7 +125,7 @@ export class Examiner {
     const checkSteps = new Map<string, CheckStep>()
     let { until } = services
 
-    const { Checks = [], UndoFor = [] } = trialOf(record)
+    const { Checks = [], UndoFor = [] } = record.Trial
     const isOpen = record.Release.Outcome?.State === "deploying" && !mustBeUndone(record, services)
     for (const run of Checks) {
       const mayDecide = services.failures.length === 0 || (isOpen && UndoFor.includes(run.Name))
@@ -184,7 +184,7 @@ export class Examiner {
     record: ReleaseRecord,
     look: Look,
   ): Work<{ readonly present: ReadonlyArray<Seen>; readonly departures: ReadonlyArray<ServiceFailure> }> {
-    const { Unproven, FailsFast } = trialOf(record)
+    const { Unproven, FailsFast } = record.Trial
     const unproven = new Set(Unproven)
     const present: Array<Seen> = []
     const departures: Array<ServiceFailure> = []
@@ -219,7 +219,7 @@ function situationOf(
   present: ReadonlyArray<Seen>,
   counted: ReadonlyArray<Seen>,
 ): Situation {
-  const { Deadline } = trialOf(record)
+  const { Deadline } = record.Trial
   const deadline = Deadline === undefined ? undefined : look.now + Deadline - tx.steadyTime
   return {
     record,

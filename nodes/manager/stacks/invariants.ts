@@ -12,7 +12,7 @@ const nextStates: Readonly<Record<State, ReadonlyArray<State>>> = {
   superseded: ["good", "deploying"],
 }
 
-/** The rule that a new outcome would break. `before` is undefined if Drydock 0.5.0 has stored the release. */
+/** The rule that a new outcome would break. `before` is undefined if no leader has judged the release. */
 export function outcomeError(
   before: ReleaseOutcome | undefined,
   { State, Failures = [], Undo }: ReleaseOutcome,

@@ -14,7 +14,7 @@ import { describeReason } from "../history/condition-words.ts"
 import { areConfirmed, type Look, probationEnds } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { guardedServices } from "./outcomes.ts"
-import { haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
+import { haveSameTasks, outcomeWith, releasesOf, setOutcome } from "./records.ts"
 import { departureFrom } from "./standings.ts"
 
 type Asking = Pick<Look, "now" | "hasConfirmed">
@@ -94,11 +94,11 @@ function blame(tx: Transaction, stack: string, service: Service, crashes: Readon
   const current = records.findLastIndex(({ CreatedAt }) => Date.parse(CreatedAt) <= began)
   // A service that is rolled back or changed by hand runs its spec before a release records it.
   const origin = records.slice(Math.max(current, 0)).find((record) => hasSpecOf(record, service))
-  if (!origin || !trialOf(origin).Unproven.includes(Name)) return
+  if (!origin?.Trial.Unproven.includes(Name)) return
   // No earlier release is marked while a check may still undo the last one. That release may be the cause, and its
   // rollback needs a good one to return to.
   const guarded = guardedServices(tx, stack)
-  if (records.at(-1)?.Trial?.Checks?.some((check) => guarded.includes(check.Name))) return
+  if (records.at(-1)?.Trial.Checks?.some((check) => guarded.includes(check.Name))) return
 
   const Reason = describeReason({ type: isDown ? "given-up" : "crash-loop", tasks: crashes })
   for (const record of records) {

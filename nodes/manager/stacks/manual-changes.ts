@@ -46,7 +46,7 @@ export function* recordOutsideChanges(
     ?.Release.Outcome?.Failures?.filter(({ Name, Verdict }) => Verdict === "rolled back" && isStillRolledBack(tx, Name))
   // A change by hand runs no checks, so it does not make up for those that the last release has not passed.
   const last = releasesOf(tx, stack).at(-1)
-  const Checks = last && !hasWorked(last) ? last.Trial?.Checks : undefined
+  const Checks = last && !hasWorked(last) ? last.Trial.Checks : undefined
   const failures = last ? [...uncuredCrashes(last, present), ...(yield* brokenChecks(tx, last, differing))] : []
   const Trial = { ...(yield* nextTrial(tx, stack, rewritten)), ...(Checks && { Checks }) }
   const found = recordRelease(tx, stack, { Action: "found", Created: [], Updated: [], Removed: [] }, { Trial })
@@ -85,7 +85,7 @@ function* brokenChecks(
 
     // The release's record also counts as proof of a pass, because the task that passed may have been replaced since.
     const hasPassed =
-      check.result.Number > 1 || (hasWorked(last) && last.Trial?.Checks?.some((run) => run.Name === Name))
+      check.result.Number > 1 || (hasWorked(last) && last.Trial.Checks?.some((run) => run.Name === Name))
     const failedAt = Date.parse(check.task.UpdatedAt)
     if (hasPassed && changed.some((name) => firstChangeOf(tx, name, last) <= failedAt))
       failures.push({ Name, Verdict: "failed", Reason: "the check has failed since a manual change", IsCheck: true })

@@ -40,12 +40,12 @@ export function* knownOneShots(
   const records = releasesOf(tx, stack)
   // A rollback takes the list of the release that it restores: its reason may be that a server has begun to exit at
   // once.
-  if (restores !== undefined) return records.find(({ Release }) => Release.Number === restores)?.Trial?.OneShots ?? []
+  if (restores !== undefined) return records.find(({ Release }) => Release.Number === restores)?.Trial.OneShots ?? []
 
   // The lists of deploys since the last working one are inherited, because a failed or unfinished run says nothing new.
   const settled = records.findLastIndex((record) => record.Release.Action === "deploy" && hasWorked(record))
   const deploys = records.slice(settled + 1).filter(({ Release }) => Release.Action === "deploy")
-  const names = new Set(deploys.flatMap(({ Trial }) => Trial?.OneShots ?? []))
+  const names = new Set(deploys.flatMap(({ Trial }) => Trial.OneShots ?? []))
 
   for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
     const { state } = yield* conditionIn(tx, service, tx.wallTime)

@@ -10,7 +10,7 @@ export function pathAnswersOf(records: ReadonlyArray<ReleaseRecord>): Readonly<R
   let specs: ReadonlyArray<ServiceSpec> = []
   for (const { Release, Services, Trial } of records) {
     if (Release.Action !== "deploy") continue
-    const isSkipped = ({ Name }: ServiceSpec): boolean => Trial?.Skipped?.includes(Name) ?? false
+    const isSkipped = ({ Name }: ServiceSpec): boolean => Trial.Skipped?.includes(Name) ?? false
     specs = [...specs.filter(isSkipped), ...Services.filter((spec) => !isSkipped(spec))]
   }
   return Object.fromEntries(specs.flatMap(answersIn))

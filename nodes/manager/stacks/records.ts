@@ -1,8 +1,8 @@
 import { limits } from "../../../core/limits.ts"
 import { dependenciesOf } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import type { Release, ReleaseOutcome, ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
-import { hasWorked, isGood } from "../../../core/model/worked.ts"
+import type { Release, ReleaseOutcome, ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
+import { hasFailed, hasWorked, isGood } from "../../../core/model/worked.ts"
 import { checkInvariant } from "../../../core/store/assertions.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -16,24 +16,20 @@ import { specWork } from "./plan-services.ts"
 /** The kept releases of a stack, the oldest first. */
 export function releasesOf(reader: Reader, stack: string): ReadonlyArray<ReleaseRecord> {
   const records = reader.find("releases", "stack", stack).toSorted((a, b) => a.Release.Number - b.Release.Number)
-  return records.map((record) => (record === records.at(-1) ? record : withoutStaleOutcome(record)))
+  return records.map((record) => (record === records.at(-1) ? record : closed(record)))
 }
 
-/**
- * Drops an earlier release's outcome if it is out of date. A leader with Drydock 0.5.0 replaces a release without
- * closing it, and only records whether it has failed.
- */
-function withoutStaleOutcome(record: ReleaseRecord): ReleaseRecord {
+/** Closes an earlier release that was stored as open. It has no outcome then, or a failed one without a rollback. */
+function closed(record: ReleaseRecord): ReleaseRecord {
   const { Outcome, ...Release } = record.Release
-  const isOpen = Outcome?.State === "deploying" || Outcome?.Undo?.State === "pending"
-  return isOpen || (Release.Failed && Outcome?.State === "good") ? { ...record, Release } : record
+  if (Outcome?.State === "deploying") return { ...record, Release }
+  if (Outcome?.Undo?.State !== "pending") return record
+  const { Undo: _, ...failed } = Outcome
+  return { ...record, Release: { ...Release, Outcome: failed } }
 }
 
 export const specsOf = (reader: Reader, stack: string): ReadonlyArray<ServiceSpec> =>
   reader.find("services", "stack", stack).map(({ Spec }) => Spec)
-
-export const trialOf = ({ Trial, Release }: ReleaseRecord): Trial =>
-  Trial ?? { Unproven: [...Release.Created, ...Release.Updated] }
 
 export function outcomeWith(State: ReleaseOutcome["State"], Failures: ReadonlyArray<ServiceFailure>): ReleaseOutcome {
   const [first] = Failures
@@ -51,7 +47,7 @@ export function setOutcome(tx: Transaction, record: ReleaseRecord, Outcome: Rele
   checkRelease(tx, record.Stack, record.Release.Number, outcomeError(record.Release.Outcome, Outcome, isLast))
 
   const { Failed: _, ...release } = record.Release
-  const Failed = Outcome.State === "failed" || Outcome.State === "failed later"
+  const Failed = hasFailed({ Outcome })
   return tx.update("releases", { ...record, Release: { ...release, Outcome, ...(Failed && { Failed }) } })
 }
 

@@ -17,7 +17,7 @@ import type { ReleaseContext } from "./take-step.ts"
 
 /** The names of the scripts that have completed, in the last release or the one before. Call it before the steps. */
 export function* completedScripts(tx: Transaction, stack: string): Work<ReadonlySet<string>> {
-  const names = new Set(releasesOf(tx, stack).at(-1)?.Trial?.OneShots)
+  const names = new Set(releasesOf(tx, stack).at(-1)?.Trial.OneShots)
   for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
     // A service with `pre_start` jobs may be a server that has begun to exit at once, and whose label is only for those
     // jobs.

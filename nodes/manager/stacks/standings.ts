@@ -29,7 +29,7 @@ import type { ReleaseWait } from "../../protocol/release.ts"
 import { describeIncident } from "../history/words.ts"
 import type { Judge, Judgement, Look } from "./judge.ts"
 import { mayBeOneShot } from "./one-shots.ts"
-import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
+import { haveSameTasks, isSameButForScale } from "./records.ts"
 
 /** A service that does not work yet. */
 export interface Undecided extends ReleaseWait {
@@ -101,7 +101,7 @@ export function departureFrom(spec: ServiceSpec, service: Service | undefined): 
  */
 export function isBystander(record: ReleaseRecord, { spec, service, judge, isUnproven }: Seen): boolean {
   if (isUnproven) return false
-  const wasUnwell = trialOf(record).Ignored?.includes(spec.Name) ?? false
+  const wasUnwell = record.Trial.Ignored?.includes(spec.Name) ?? false
   return service.JobStatus !== undefined || wasUnwell || !hasCrashedSince(judge, record)
 }
 
@@ -198,9 +198,9 @@ const delaysChecks = (record: ReleaseRecord, seen: Seen): boolean =>
   !wasStranded(record, seen) && !isEarlierRun(record, seen.service)
 
 const wasStranded = (record: ReleaseRecord, { spec }: Seen): boolean =>
-  trialOf(record).Stranded?.includes(spec.Name) ?? false
+  record.Trial.Stranded?.includes(spec.Name) ?? false
 
-const wasOneShot = (record: ReleaseRecord, name: string): boolean => trialOf(record).OneShots?.includes(name) ?? false
+const wasOneShot = (record: ReleaseRecord, name: string): boolean => record.Trial.OneShots?.includes(name) ?? false
 
 /** Whether a service is a job or a script that was already at work when the release came. */
 function isEarlierRun(record: ReleaseRecord, { Spec: { Name }, JobStatus }: Service): boolean {

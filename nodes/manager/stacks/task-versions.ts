@@ -9,13 +9,13 @@ import { type Reader, specOf } from "../../../core/store/reader.ts"
 import { hasLatestVersion } from "../../../scheduler/current-task.ts"
 import { isPaused, isUnderWay } from "../../../scheduler/orchestrator/update/status.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
-import { releasesOf, trialOf } from "./records.ts"
+import { releasesOf } from "./records.ts"
 
 /** Whether an update or a release is waiting to see how this task fares. */
 export function isOnTrial(reader: Reader, service: Service, task: Task): boolean {
   if (!hasLatestVersion(service, task)) return false
   const last = releasesOf(reader, stackNameOf(service.Spec) ?? "").at(-1)
-  const isJudged = last?.Release.Outcome?.State === "deploying" && trialOf(last).Unproven.includes(service.Spec.Name)
+  const isJudged = last?.Release.Outcome?.State === "deploying" && last.Trial.Unproven.includes(service.Spec.Name)
   return isJudged || isUnderWay(service)
 }
 

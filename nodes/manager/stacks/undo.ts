@@ -12,7 +12,7 @@ import type { Work } from "../../../core/work.ts"
 import { dataFactsOf, hasMounted } from "../../../scheduler/data/known-data.ts"
 import { takenData } from "../../../scheduler/data/taken-data.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import { isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
+import { isSameButForScale, isSameSpec, releasesOf, specsOf } from "./records.ts"
 import { wantedBy } from "./rollback.ts"
 
 const byName = (specs: ReadonlyArray<ServiceSpec> = []): ReadonlyMap<string, ServiceSpec> =>
@@ -48,7 +48,7 @@ function* furtherEffect(
   const before = between.at(-1)
   if (before === undefined) return undefined
   const [wanted, had] = [byName(target.Services), byName(before.Services)]
-  const { Skipped = [], UndoFor = [] } = trialOf(failed)
+  const { Skipped = [], UndoFor = [] } = failed.Trial
 
   // The target is compared with the release before the failed one, because what only the failed one has added goes with
   // it.

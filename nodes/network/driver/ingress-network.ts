@@ -13,7 +13,7 @@ import { deviceName, vxlanDevice } from "./overlay.ts"
 import { forwardedMtu } from "./packet-sizes.ts"
 import { rangesTable } from "./port-ranges.ts"
 import { ingressContainerRules, ingressInterface, ingressMark, markOf, publishedPortTables } from "./published-ports.ts"
-import { earlierConnectionRules, sourcePortRange, zoneRules, zonesTable } from "./source-ports.ts"
+import { sourcePortRange, zoneRules } from "./source-ports.ts"
 import { tableName } from "./virtual-ips.ts"
 
 export interface IngressNetworkOptions {
@@ -164,7 +164,6 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     const state = [address, ...here.nodes].join(" ")
     const device = deviceOf(id)
     if (attached.get(container) === state && ports.has(device)) return
-    const isInherited = !attached.has(container) && ports.has(device)
     const mtu = mtuOf(here.network)
     const peer = `peer name ${ingressInterface} address ${macOf(address)} mtu ${mtu} netns ${pid}`
     yield* batch([`link add ${device} mtu ${mtu} type veth ${peer}`]).pipe(
@@ -196,8 +195,6 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     if (route?.prefsrc === undefined) return
     const tables = [ingressContainerRules(address, route.prefsrc, here.nodes)]
     if (hasZones) tables.push(zoneRules(ingressInterface, here.nodes))
-    if (hasZones && isInherited && !(yield* hostCommand("nft", ["list", "tables"], { pid })).includes(zonesTable))
-      tables.push(earlierConnectionRules(ingressInterface, here.nodes))
     yield* applyRules(tables.join("\n"), pid)
     attached.set(container, state)
     ports?.add(device)

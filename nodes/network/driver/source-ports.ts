@@ -3,11 +3,10 @@ import { macOf } from "../../../core/ip.ts"
 /*
  * Tasks see the client's own address. So if a client uses one source port towards two nodes, a task gets two
  * connections that look the same. Its kernel keeps them apart by a conntrack zone for each node, and gives the second
- * another port. Before 0.4.0 each node used only a range of the source ports instead.
+ * another port. On a kernel without zones, each node uses only a range of the source ports instead.
  */
 
-export const zonesTable = "drydock-zones"
-const earlierTable = "drydock-earlier"
+const zonesTable = "drydock-zones"
 
 export const dividedSourcePorts = 4_032
 
@@ -22,21 +21,6 @@ export function zoneRules(device: string, nodes: ReadonlyArray<string>): string 
   const zones = nodes.map((node) => `${macOf(node)} : ${zoneNumber(node)}`).join(", ")
   return rawTable(zonesTable, -300, [`iifname ${device} ct original zone set ether saddr map { ${zones} }`])
 }
-
-/**
- * The rules for a container that release 0.3.0 has attached. Its open connections are in no zone, and would be reset if
- * they moved to one. They are recognized by their node's range of source ports. These rules are written once, because
- * the ranges shift when nodes join.
- */
-export const earlierConnectionRules = (device: string, nodes: ReadonlyArray<string>): string =>
-  rawTable(
-    earlierTable,
-    -301,
-    nodes.map((node, i) => {
-      const ports = `meta l4proto { tcp, udp } th sport ${sourcePortRange(i)}`
-      return `iifname ${device} ether saddr ${macOf(node)} ${ports} ct zone set 0`
-    }),
-  )
 
 /** A node's conntrack zone: the last two bytes of its address on the ingress network. */
 function zoneNumber(address: string): number {

@@ -149,7 +149,7 @@ export class Convergence {
     for (const { Stack, Release, Trial } of store.all("releases")) {
       if (Release.Outcome?.Undo?.State === "pending") yield { text: `${Stack} is about to be rolled back` }
       const isOpen = Release.Outcome?.State === "deploying" && releasesOf(store, Stack).at(-1)?.Release === Release
-      if (!isOpen || Trial?.Checks === undefined) continue
+      if (!isOpen || Trial.Checks === undefined) continue
       for (const { Name } of Trial.Checks) checking.add(Name)
       yield { text: `release ${Release.Number} of ${Stack} has not passed its checks yet` }
     }

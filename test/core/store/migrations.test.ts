@@ -19,10 +19,42 @@ it("reads the names that 0.1.0 used for answers to requests and for join IDs", (
   ])
 })
 
+const read = (table: string, object: object) =>
+  decodeChangeSet(stored({ format: 4, changes: [{ op: "put", table, object }] }))[0]
+
+const stopped = { State: "unknown", Message: "the daemon was shut down; its containers keep running" }
+const Release = { Number: 1, Created: ["a"], Updated: ["b"], Removed: ["c"] }
+const Trial = { Unproven: ["a", "b"] }
+const failed = { ...Release, Failed: true, Outcome: { State: "failed", Reason: "the reason was not recorded" } }
+
+it.each([
+  ["a stopped node", "nodes", { Status: stopped }, { Status: { ...stopped, IsStopped: true } }],
+  ["a release", "releases", { Release }, { Release, Trial }],
+  ["a failed release", "releases", { Release: { ...Release, Failed: true } }, { Release: failed, Trial }],
+  [
+    "a good release that an older leader has failed",
+    "releases",
+    { Release: { ...Release, Failed: true, Outcome: { State: "good" } }, Trial },
+    { Release: failed, Trial },
+  ],
+])("fills in what early releases did not store of %s, and only once", (_, table, old, object) => {
+  expect(read(table, old)).toEqual({ op: "put", table, object })
+  expect(read(table, object)).toEqual({ op: "put", table, object })
+})
+
+it.each([
+  ["nodes", { Status: { State: "unknown", Message: "heartbeat failure" } }],
+  ["nodes", { Status: { ...stopped, State: "down" } }],
+  ["releases", { Release: { ...Release, Outcome: { State: "deploying" } }, Trial: { Unproven: [] } }],
+  ["releases", { Release: { ...Release, Failed: true, Outcome: { State: "failed later", Reason: "a: exit" } }, Trial }],
+])("reads a row of today's %s as it was written: %j", (table, object) => {
+  expect(read(table, object)).toEqual({ op: "put", table, object })
+})
+
 it("names both releases when a later one has written the state", () => {
-  const read = () => decodeChangeSet(stored({ format: 99, release: "9.1.0", changes: [] }))
-  expect(read).toThrow(NewerDataError)
-  expect(read).toThrow(`written by Drydock 9.1.0. This is Drydock ${drydockVersion}`)
+  const decode = () => decodeChangeSet(stored({ format: 99, release: "9.1.0", changes: [] }))
+  expect(decode).toThrow(NewerDataError)
+  expect(decode).toThrow(`written by Drydock 9.1.0. This is Drydock ${drydockVersion}`)
 })
 
 it.each([

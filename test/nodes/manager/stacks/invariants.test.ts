@@ -40,5 +40,7 @@ it.each<[string, number, Partial<Release>]>([
 ])("no release is recorded that %s", (error, after_s, fields) => {
   const world = new StackWorld().deploy({ web: { image: "app:1" } }).after(after_s)
   const next = { Action: "deploy", Created: [], Updated: [], Removed: [], ...fields } as const
-  expect(() => world.commit((tx) => recordRelease(tx, "shop", next, {}))).toThrow(`release 2 of shop ${error}`)
+  expect(() => world.commit((tx) => recordRelease(tx, "shop", next, { Trial: { Unproven: [] } }))).toThrow(
+    `release 2 of shop ${error}`,
+  )
 })
