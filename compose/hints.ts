@@ -8,6 +8,7 @@ const scalarIn = ({ source }: ComposeError["location"]): string => /[:-]\s+([^#]
 
 /** A hint about a line that is not valid YAML, whatever the parser says about it. */
 export function lineHint(source: string): string | undefined {
+  if (source.startsWith("```")) return "this line is Markdown, not YAML: remove it"
   if (/^ *\t/.test(source)) return "this line has a tab: indent YAML with spaces only"
   return /\bcron:\s+\*/.test(source) ? 'a string that starts with * needs quotes, as in cron: "*/5 * * * *"' : undefined
 }
