@@ -82,11 +82,42 @@ export interface HostEnvironment {
   readonly trace?: Trace | undefined
 }
 
-/** What runs on a host while it is up. A crash loses all of it. */
-interface Running {
+/**
+ * The state of a host's life.
+ *
+ *   from      to        when
+ *   down      up        `start`, or its stopped engine starts again
+ *   up        exiting   a clean stop has ended the node, and the engine can signal the tasks
+ *   up        down      `crash`, or any other stop. A killed daemon passes through "down" when it starts again
+ *   exiting   down      the tasks have exited, or `crash`
+ */
+type Life = Down | Up | Exiting
+
+interface Down {
+  readonly state: "down"
+  /** Whether a stop of the engine has ended the node, as in Docker's swarm. */
+  isEngineStopped: boolean
+}
+
+/** A host whose node runs. A crash loses all of this. Any of the three flags can hold together with another. */
+interface Up {
+  readonly state: "up"
   readonly node: SwarmNode
   readonly platform: SimulatedPlatform
   readonly engine: EngineProcess
+  /** Whether the node was told to stop, and still withdraws its tasks or hands over. */
+  isStopping: boolean
+  isDaemonKilled: boolean
+  /** Whether a hanging engine has frozen the node, as in Docker's swarm. */
+  isFrozenByEngine: boolean
+}
+
+/** A host whose node has ended, while its tasks exit. */
+interface Exiting extends Pick<Down, "isEngineStopped"> {
+  readonly state: "exiting"
+  readonly engine: EngineProcess
+  /** Whether the host starts once the tasks have exited. */
+  startsAgain: boolean
 }
 
 /**
@@ -114,18 +145,12 @@ export class Host {
   #disk: RaftDisk<MemoryLogStorage>
   #starts = 0
   #engine: SimulatedEngine
-  #running: Running | undefined
-  #stopping: Running | undefined
-  /** The engine while its tasks exit after a clean stop of the node. `startsAgain`: the host starts once they have. */
-  #exiting: { readonly engine: EngineProcess; startsAgain: boolean } | undefined
+  #life: Life = { state: "down", isEngineStopped: false }
   /** Whether Docker's node has announced its stop, and has not got its networks from the managers since. */
   #hasLeftGossip = false
   #awaitsNetworks = false
-  /** The engine's fault, if it has also stopped or frozen the node, as in Docker's swarm. */
-  #engineFault: "stopped" | "hangs" | undefined
   /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
   #hasAttached = false
-  #isDaemonKilled = false
   /**
    * The networks that a killed daemon has left in the kernel. They apply until the next daemon gets its own from the
    * leader.
@@ -150,13 +175,17 @@ export class Host {
     this.#identity = new IdentityDisk(world.queue, options.secrets.fork("identity disk"))
   }
 
+  get #running(): Up | undefined {
+    return this.#life.state === "up" ? this.#life : undefined
+  }
+
   get running(): boolean {
     return this.#running !== undefined
   }
 
   /** Whether the host was told to shut down and has not finished. */
   get isStopping(): boolean {
-    return this.#exiting !== undefined || (this.#running !== undefined && this.#running === this.#stopping)
+    return this.#life.state === "exiting" || this.#running?.isStopping === true
   }
 
   /** Whether the other nodes find the host alive, if the network lets them. */
@@ -219,7 +248,7 @@ export class Host {
   }
 
   get #engineProcess(): EngineProcess | undefined {
-    return (this.#running ?? this.#exiting)?.engine
+    return this.#life.state === "down" ? undefined : this.#life.engine
   }
 
   /** What a crash would leave of the host's Raft log. */
@@ -234,7 +263,7 @@ export class Host {
 
   /** Whether the host is down only because its engine was stopped, as a node of Docker's swarm is. */
   get isDownWithEngine(): boolean {
-    return this.#engineFault === "stopped"
+    return this.#life.state !== "up" && this.#life.isEngineStopped
   }
 
   /** The host's CPUs and memory. In NanoCPUs, 1e9 is one CPU. */
@@ -252,15 +281,22 @@ export class Host {
   }
 
   start(): void {
-    if (this.#exiting) this.#exiting.startsAgain = true
-    if (this.#running || this.#exiting) return
-    this.#engineFault = undefined
+    if (this.#life.state === "exiting") this.#life.startsAgain = true
+    if (this.#life.state !== "down") return
     this.#awaitsNetworks = this.#starts > 0
     const random = this.#options.random.fork(`start ${++this.#starts}`)
     const engine = this.#process()
     const platform = this.#platform(random, engine)
     const node = new SwarmNode(platform)
-    this.#running = { node, platform, engine }
+    this.#life = {
+      state: "up",
+      node,
+      platform,
+      engine,
+      isStopping: false,
+      isDaemonKilled: false,
+      isFrozenByEngine: false,
+    }
     this.#world.network.attach(this.name, (from, packet) =>
       this.conditions.deliver(() => platform.receive(node, from, packet)),
     )
@@ -280,7 +316,7 @@ export class Host {
     // A daemon must run in order to shut down.
     this.thaw()
     const stopping = this.#running
-    this.#stopping = stopping
+    if (stopping) stopping.isStopping = true
     const { nodeId } = this
     const followers = this.#world.hosts().filter((host) => host !== this && host.node?.manager?.leaderId === nodeId)
     stopping?.node.stop(timeout, () =>
@@ -298,7 +334,7 @@ export class Host {
     if (this.isStopping) return
     this.thaw()
     const stopping = this.#running
-    this.#stopping = stopping
+    if (stopping) stopping.isStopping = true
     stopping?.node.runtime.withdraw(withdraw_ms, () =>
       this.#world.queue.after(0, () => {
         if (this.#running === stopping) this.stop(timeout, clean)
@@ -311,7 +347,7 @@ export class Host {
    * first tells the other nodes, but not the managers' Raft, that it goes.
    */
   #switchOff(clean: CleanStop | undefined): void {
-    if (this.#exiting) this.#exiting.startsAgain = false
+    if (this.#life.state === "exiting") this.#life.startsAgain = false
     const running = this.#running
     if (running === undefined) return
     // An engine that hangs or is down cannot signal anything.
@@ -323,11 +359,10 @@ export class Host {
       this.#hasLeftGossip = true
       this.#world.detector.announceStop(this)
     }
-    const exiting = { engine: running.engine, startsAgain: false }
-    this.#exiting = exiting
-    this.#endNode(running)
+    const exiting: Exiting = { state: "exiting", engine: running.engine, startsAgain: false, isEngineStopped: false }
+    this.#endNode(running, exiting)
     running.engine.stopTasks(clean, () => {
-      if (this.#exiting !== exiting) return
+      if (this.#life !== exiting) return
       this.#endEngine(exiting.engine, false)
       if (exiting.startsAgain) this.start()
     })
@@ -336,14 +371,14 @@ export class Host {
   /** Kills only the daemon. Its containers run on, and connections are forwarded as before. `thaw` starts it again. */
   killDaemon(): void {
     if (!this.#running) return
-    this.#isDaemonKilled = true
+    this.#running.isDaemonKilled = true
     this.conditions.freeze(this.#world.queue.now)
     for (const { name } of this.#world.hosts().filter((host) => host !== this))
       this.#world.network.send(this.name, name, { kind: "closed", nodeId: this.nodeId })
   }
 
   thaw(): void {
-    if (!this.#isDaemonKilled) {
+    if (!this.#running?.isDaemonKilled) {
       this.conditions.thaw(this.#world.queue.now)
       return
     }
@@ -363,14 +398,12 @@ export class Host {
   #end(keepsContainers: boolean): void {
     const running = this.#running
     const engine = this.#engineProcess
-    if (running) this.#endNode(running)
+    if (running) this.#endNode(running, { state: "down", isEngineStopped: false })
     if (engine) this.#endEngine(engine, keepsContainers)
   }
 
-  #endNode({ platform, node }: Running): void {
-    this.#running = undefined
-    this.#engineFault = undefined
-    this.#isDaemonKilled = false
+  #endNode({ platform, node }: Up, next: Down | Exiting): void {
+    this.#life = next
     this.#leftNetworks = undefined
     this.volumes.copier = undefined
     this.conditions.crash()
@@ -382,7 +415,7 @@ export class Host {
   }
 
   #endEngine(process: EngineProcess, keepsContainers: boolean): void {
-    this.#exiting = undefined
+    this.#life = { state: "down", isEngineStopped: this.isDownWithEngine }
     process.end()
     this.#engine = this.#newEngine(process.engine.durable(), keepsContainers)
     this.engineClients.disconnect()
@@ -427,21 +460,24 @@ export class Host {
   }
 
   #stopEngine(hangs: boolean, clean: CleanStop | undefined): void {
-    if (this.#exiting && !hangs) this.#exiting.startsAgain = false
+    if (this.#life.state === "exiting" && !hangs) this.#life.startsAgain = false
     if (this.#running && !this.#world.policy.outlivesEngine) {
       if (hangs) this.conditions.freeze(this.#world.queue.now)
       else this.#switchOff(clean)
-      this.#engineFault = hangs ? "hangs" : "stopped"
+      if (this.#life.state === "up") this.#life.isFrozenByEngine = true
+      else this.#life.isEngineStopped = true
     }
     this.#running?.engine.stop(hangs)
   }
 
   #startEngine(): void {
-    const fault = this.#engineFault
-    // A start that has to wait may still be cancelled by another stop.
-    if (this.#exiting === undefined) this.#engineFault = undefined
-    if (fault === "stopped") this.start()
-    if (fault === "hangs") this.conditions.thaw(this.#world.queue.now)
+    const life = this.#life
+    // An exiting host stays marked, because another stop may still cancel the start for which it waits.
+    if (this.isDownWithEngine) this.start()
+    else if (life.state === "up" && life.isFrozenByEngine) {
+      life.isFrozenByEngine = false
+      this.conditions.thaw(this.#world.queue.now)
+    }
     this.#running?.engine.start()
   }
 
@@ -498,12 +534,12 @@ export class Host {
 
   #cloneAddress(nodeId: string, endpoint: string, linked: string | undefined): string | undefined {
     const { hosts, network } = this.#world
-    const twins = hosts().filter((host) => host.nodeId === nodeId)
+    const clones = hosts().filter((host) => host.nodeId === nodeId)
     // A real node keeps a link to every manager, also before it has sent anything.
-    const first = twins.find(({ name }) => name === linked) ?? twins[0]
+    const first = clones.find(({ name }) => name === linked) ?? clones[0]
     if (!first?.running || first.name === endpoint || first.conditions.isFrozen) return undefined
     const responds = network.connected(this.name, first.name) && network.connected(first.name, this.name)
-    return responds ? twins.find(({ name }) => name === endpoint)?.addr : undefined
+    return responds ? clones.find(({ name }) => name === endpoint)?.addr : undefined
   }
 
   #member(): MemberStorage {
