@@ -11,6 +11,7 @@ const besideCode = [
   "test/README.md",
   "nodes/transport/README.md",
   "packaging/README.md",
+  "sim/README.md",
   "sim/actions/README.md",
   "sim/programs/README.md",
   "test/releases/README.md",
