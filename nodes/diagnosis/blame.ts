@@ -20,10 +20,10 @@ export function blameFor(reader: Reader, service: Service, incident: Incident, t
   if (known !== undefined || task === undefined) return known ?? "unknown"
 
   // If an engine has started the same spec, the spec is not at fault.
-  const twins = reader.find("tasks", "spec", specId(service.ID, task.SpecVersion))
-  const runsElsewhere = twins.some(({ Status, NodeID }) => Status.State === "running" && NodeID !== task.NodeID)
-  if (runsElsewhere || (failedToStart(task) && twins.some(hasRun))) return "host"
-  return twins.some((twin) => twin.NodeID !== task.NodeID && wasRefused(reader, twin)) ? "container" : "unknown"
+  const siblings = reader.find("tasks", "spec", specId(service.ID, task.SpecVersion))
+  const runsElsewhere = siblings.some(({ Status, NodeID }) => Status.State === "running" && NodeID !== task.NodeID)
+  if (runsElsewhere || (failedToStart(task) && siblings.some(hasRun))) return "host"
+  return siblings.some((other) => other.NodeID !== task.NodeID && wasRefused(reader, other)) ? "container" : "unknown"
 }
 
 /** Whether the task's container failed to start, by Docker's error message. */

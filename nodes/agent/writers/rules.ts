@@ -4,7 +4,7 @@
  * 1. A database's server waits for another server of its data directory (core/model/data/servers.ts), unless they can
  *    share it. At its first start on a host folder, every known database waits for a server outside its project.
  *    A container that only has a database's mount point counts only at the first start on that data, or if it has the
- *    same image and command. Such twins do not wait for each other where another service is certainly the server.
+ *    same image and command. Such look-alikes do not wait for each other where another service is certainly the server.
  * 2. A job or a step waits while a database of its project, to whose directory it writes, would wait by rule 1.
  * 3. On a protected volume, a task waits for a service that the leader calls its rival, such as its former self.
  * 4. There it also waits for a standalone writer that may be the same program, or that may be a restore.
@@ -86,12 +86,12 @@ export function findRivalServer(start: Start, server: Server, others: ReadonlyAr
 /** The container that a database waits for. A certain server comes first, because it does the most harm. */
 function rivalAmong(server: ProjectDatabase, others: ReadonlyArray<Writer>): Writer | undefined {
   const { hasRun, program } = server
-  const isTwin = (other: Writer): boolean =>
+  const isLookAlike = (other: Writer): boolean =>
     program !== undefined && hasSameImage(program, other) && program.command.join() === other.command.join()
   const rivals = others.filter((other) => {
     const theirs = other.isRunning ? serverOf(other) : undefined
     if (theirs === undefined || !areRivalServers(server, theirs)) return false
-    return !hasRun || !hasOnlyMountPoint(other) || isTwin(other)
+    return !hasRun || !hasOnlyMountPoint(other) || isLookAlike(other)
   })
   return rivals.find((other) => serverOf(other)?.isCertain) ?? rivals[0]
 }
