@@ -14,8 +14,8 @@ import { at } from "../engine-client.ts"
 import { CliError, isImmutable, isOutOfSequence } from "../errors.ts"
 import { poll } from "../poll.ts"
 import { specWarnings } from "../registry/distribution.ts"
+import { AwaitedNodes } from "../tasks/awaited-nodes.ts"
 import { linesOf } from "../tasks/output.ts"
-import { RemovalWait } from "../tasks/removal-wait.ts"
 import { unfinishedTasks } from "../tasks/task-states.ts"
 import type { Service } from "../types.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
@@ -155,10 +155,10 @@ export class StepSender {
     await this.#caller.engine.delete(at("services", id))
     this.#hasChanged = true
     if (deadline === undefined) return
-    const wait = new RemovalWait(this.#caller, [])
+    const nodes = new AwaitedNodes(this.#caller)
     const haveStopped = async (): Promise<true | undefined> => {
       const tasks = (await unfinishedTasks(this.#caller, stack)).filter(({ ServiceID }) => ServiceID === id)
-      await wait.explain(tasks)
+      await nodes.explain(() => nodes.of(tasks))
       return tasks.length === 0 || undefined
     }
     if (!(await poll(this.#caller, haveStopped, { limit: deadline })))
