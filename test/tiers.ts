@@ -82,10 +82,13 @@ export function isOptional(path: string): boolean {
 const isInGate = (path: string): boolean =>
   isOptional(path) ? gateList.some((line) => path.startsWith(line)) : tierOf(path) !== "quick"
 
+/** The time to assume for a file that has no recorded time, or none that counts. Even such a file has to be loaded. */
+const seconds_min = 0.2
+
 /** Times are recorded with a fifth of the seeds, and a share runs all. */
 function secondsWithAllSeeds(path: string): number {
   const hasSeeds = readFileSync(path, "utf8").includes('/support/runs.ts"')
-  return (times.get(path) ?? 0) * (hasSeeds ? 5 : 1)
+  return Math.max(times.get(path) ?? 0, seconds_min) * (hasSeeds ? 5 : 1)
 }
 
 /** Divides files into shares of about the same time: the longest that is left goes to the shortest share. */

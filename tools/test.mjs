@@ -43,7 +43,7 @@ async function withTestsOfSource(arg) {
   }
   const within = `in the tier ${tiers.join(" or ")}`
   if (chosen.length === 0) refuse(`no test ${within} mirrors or imports ${arg}`)
-  if (folder) console.error(`No test ${within} mirrors or imports ${arg}, so those of test/${folder} run.`)
+  if (folder) console.error(`No test ${within} mirrors ${arg}, so those of test/${folder} run too.`)
   return chosen
 }
 

@@ -16,10 +16,16 @@ it.each(["./rehearsal/excuses.ts", resolve("rehearsal/excuses.ts")])(
   },
 )
 
-it("a path without tests of its own gets those of the nearest folder that has some", () => {
-  const tests = ["test/core/ip.test.ts", "test/core-more/ip.test.ts", "test/raft/log.test.ts"]
-  expect(testsOf("core/go/", tests)).toEqual({ chosen: ["test/core/ip.test.ts"], folder: "core", leftOut: [] })
+it("a path without tests of its own gets those of the nearest folder that has some, unless that is a top folder", () => {
+  const tests = ["test/core/ip.test.ts", "test/core/go/quote.test.ts", "test/core/go-more/quote.test.ts"]
+  expect(testsOf("core/go/json/", tests)).toEqual({ chosen: [tests[1]], folder: "core/go", leftOut: [] })
+  expect(testsOf("core/tar/", tests).chosen).toEqual([])
   expect(testsOf("web/page/", tests).chosen).toEqual([])
+})
+
+it("a file that tests only import also gets the tests of its folder", () => {
+  const [importer, beside] = ["test/sim/cluster/gathered-news.test.ts", "test/sim/world/slow-link.test.ts"]
+  expect(testsOf("sim/world/platform.ts", [importer, beside]).chosen).toEqual([importer, beside])
 })
 
 it("a file whose own tests are all in other tiers gets those of its folder, and the others are named", () => {
