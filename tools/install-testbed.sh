@@ -20,3 +20,5 @@ done
 # For examples/testing. dockerode is not among the project's own packages, because it brings install scripts.
 [ -d dockerode/node_modules ] ||
   npm install --silent --ignore-scripts --prefix "$folder/dockerode" dockerode@5.0.1 @types/dockerode@4.0.2 @types/node@20.19.43
+# fast-check 5 needs Node 22, so it is not among the project's own packages either.
+[ -d fast-check5/node_modules ] || npm install --silent --ignore-scripts --prefix "$folder/fast-check5" fast-check@5.0.1

@@ -49,7 +49,6 @@ const operations = chaos.clusterSchedules(fc, {
   ],
 })
 const shop: chaos.RunOptions = {
-  strict: true,
   setup(cluster) {
     cluster.deploy({ path: "examples/testing/shop.yml" }, "shop")
     cluster.converge()

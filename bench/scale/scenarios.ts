@@ -69,7 +69,7 @@ function readme(): void {
     return { text: JSON.stringify({ services: { web } }) }
   }
   const test = (seed: number): void => {
-    const cluster = new Cluster({ seed, managers: 3, workers: 3, strict: true })
+    const cluster = new Cluster({ seed, managers: 3, workers: 3 })
     cluster.deploy(file("nginx:1.27-alpine"), "shop")
     cluster.converge()
     const traffic = cluster.traffic("http://localhost:8080/")

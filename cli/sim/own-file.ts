@@ -20,6 +20,7 @@ import { shownPath } from "../../sim/assumptions/files.ts"
 import { supplyCluster } from "../../sim/assumptions/supply.ts"
 import { statement } from "../../sim/assumptions/words.ts"
 import { convertFor } from "../../sim/cluster/deploy-file.ts"
+import { noteIgnoredNames } from "../../sim/cluster/ignored-names.ts"
 import { type ClusterRequest, convertLoaded, deploySpecs, StackError } from "../../sim/cluster/stack.ts"
 import type { Cli } from "../cli.ts"
 import { ProjectRefused } from "../library/simulated-deploy.ts"
@@ -158,6 +159,7 @@ function openStack(cli: Cli, source: FileSource): Deployable {
     deploy(cluster) {
       const ask: ClusterRequest = (request) => cluster.request(request)
       cli.err(ignoredText(loaded.ignored))
+      noteIgnoredNames(cluster, loaded)
       const supplied = supplyCluster(specs, loaded.config, ask)
       const converted: StackSpecs = withKnowableConstraints(convertFor(ask, loaded, namespace, checkout)).specs
       for (const note of converted.notes ?? []) cli.err(`Note: ${note}\n`)

@@ -1,6 +1,6 @@
 // Import this before the tool, which may keep the timers that it finds when it loads.
 import { AsyncCluster } from "drydock/sim/async"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it, onTestFinished } from "vitest"
 import { autoscale } from "./autoscaler.ts"
 
@@ -10,7 +10,7 @@ const stack = "services: { web: { image: nginx:1.27 } }"
 const replicas = (cluster: AsyncCluster): number => cluster.service("shop_web").Spec.Mode?.Replicated?.Replicas ?? 0
 
 function startCluster(needed: () => number, retryBlindly = false): AsyncCluster {
-  const cluster = new AsyncCluster({ seed: 1, workers: 1, strict: true })
+  const cluster = new AsyncCluster({ seed: 1, workers: 1 })
   cluster.deploy({ text: stack }, "shop")
   const urls = managers.map((name) => cluster.url(name))
   cluster.launch(() => autoscale({ managers: urls, service: "shop_web", needed, retryBlindly }))

@@ -1,6 +1,6 @@
 import { defineMachine } from "drydock/raft"
 import { assertMachine, everyCommand, machineSchedules, sometimes } from "drydock/raft/simulate"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { type LockState, lock } from "./lock.js"
 
@@ -12,8 +12,8 @@ const onlyTheHolderReleases = everyCommand<typeof lock>(
     before.holder === null || before.holder === who || after.holder === before.holder,
 )
 
-test("the lock is linearizable under faults, and only its holder releases it", () => {
-  assertMachine(fc, lock, schedules, [
+test("the lock is linearizable under faults, and only its holder releases it", async () => {
+  await assertMachine(fc, lock, schedules, [
     onlyTheHolderReleases,
     everyCommand("tokens never fall", ({ before, after }) => after.token >= before.token),
     sometimes(
@@ -23,7 +23,7 @@ test("the lock is linearizable under faults, and only its holder releases it", (
   ])
 }, 60_000)
 
-test("a release that does not check its caller is found, and shrunk to a few steps", () => {
+test("a release that does not check its caller is found, and shrunk to a few steps", async () => {
   const careless: typeof lock = defineMachine({
     ...lock,
     commands: {
@@ -31,7 +31,7 @@ test("a release that does not check its caller is found, and shrunk to a few ste
       release: (state: LockState, _who: string) => [{ ...state, holder: null }, true],
     },
   })
-  expect(() => assertMachine(fc, careless, schedules, [onlyTheHolderReleases], { seed: 1 })).toThrow(
-    /^only the holder gives up the lock: it does not hold for release.*shrunk to [2-6] steps/s,
-  )
+  await expect(async () =>
+    assertMachine(fc, careless, schedules, [onlyTheHolderReleases], { seed: 1 }),
+  ).rejects.toThrow(/^only the holder gives up the lock: it does not hold for release.*shrunk to [2-6] steps/s)
 }, 60_000)

@@ -1,14 +1,13 @@
 import { assertProperty, clusterSchedules, invariants, linearizable } from "drydock/chaos"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 
-it("runs the shop's replicas, whatever hosts and operators do", () => {
+it("runs the shop's replicas, whatever hosts and operators do", async () => {
   const hosts = ["crash", "partition", "link", "transfer", "drain", "pause"] as const
   const services = ["scale", "update", "rollback", "kill", "remove", "deploy", "rollback-stack"] as const
   const routines = ["create", "maintenance", "replace-node"] as const
   const schedules = clusterSchedules(fc, { workers: 2, faults: [...hosts, ...services, ...routines] })
-  const { coverage } = assertProperty(fc, schedules, [invariants(), linearizable()], {
-    strict: true,
+  const { coverage } = await assertProperty(fc, schedules, [invariants(), linearizable()], {
     setup(cluster) {
       cluster.deploy({ path: "shop.yml" }, "shop")
       cluster.converge()

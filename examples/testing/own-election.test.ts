@@ -1,5 +1,5 @@
 import { assertElection, type ElectionNode, sometimes } from "drydock/chaos"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { lease, store } from "./lease.ts"
 import { type Message, vote } from "./vote.js"

@@ -1,5 +1,5 @@
 import { assertElection, type ElectionNode } from "drydock/chaos"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { it } from "vitest"
 import { type Message, startRaft } from "./sqlite-raft.js"
 

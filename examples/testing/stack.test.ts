@@ -1,6 +1,6 @@
 import { always, assertProperty, type ClusterRun, clusterSchedules, eventually } from "drydock/chaos"
 import { Cluster } from "drydock/sim"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 
 function deploy(cluster: Cluster, env: Record<string, string> = {}): void {
@@ -9,7 +9,7 @@ function deploy(cluster: Cluster, env: Record<string, string> = {}): void {
 }
 
 it("replaces the task of a worker that crashes", () => {
-  const cluster = new Cluster({ seed: 1, managers: 3, workers: 3, strict: true })
+  const cluster = new Cluster({ seed: 1, managers: 3, workers: 3 })
   deploy(cluster)
 
   cluster.crash(cluster.hostOf(cluster.running("shop_web")[0]))
@@ -19,7 +19,7 @@ it("replaces the task of a worker that crashes", () => {
 })
 
 it("replaces a task that hangs", () => {
-  const cluster = new Cluster({ seed: 1, managers: 1, workers: 2, strict: true })
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
   deploy(cluster)
   const [task] = cluster.running("shop_web")
 
@@ -39,16 +39,16 @@ const checks = () => [
   eventually<ClusterRun>("both replicas run", ({ cluster }) => cluster.converged()),
 ]
 
-it("serves whichever host crashes", () => {
-  assertProperty(fc, oneCrash, checks(), { setup: deploy, strict: true, numRuns: 10 })
+it("serves whichever host crashes", async () => {
+  await assertProperty(fc, oneCrash, checks(), { setup: deploy, numRuns: 10 })
 })
 
-it("finds a planted bug: the stack is pinned to one worker", () => {
+it("finds a planted bug: the stack is pinned to one worker", async () => {
   const setup = (cluster: Cluster) => {
     cluster.deploy({ path: "stack.yml" }, "shop", { env: { WEB_NODES: "node.hostname == worker1" } })
     cluster.scale("shop_web", 1)
     cluster.converge()
   }
-  const failure = () => assertProperty(fc, oneCrash, checks(), { setup, strict: true, seed: 1 })
-  expect(failure).toThrow(/^a replica runs: .*shrunk to 1 step.* worker1 (crashed|stopped)/s)
+  const failure = async () => assertProperty(fc, oneCrash, checks(), { setup, seed: 1 })
+  await expect(failure).rejects.toThrow(/^a replica runs: .*shrunk to 1 step.* worker1 (crashed|stopped)/s)
 })

@@ -44,7 +44,8 @@ export function* failingService(
     return [{ ...heading, Cause, Advice: "deploy it again, or roll it back" }]
   }
 
-  const end = describeEnd(facts.reader, service, incident, task)
+  const ending = describeEnd(facts.reader, service, incident, task)
+  const end = state === "given up" ? { ...ending, Advice: withPolicyAdvice(service, incident, ending.Advice) } : ending
   const blame = isOwnFailure(incident) ? blameFor(facts.reader, service, incident, task) : undefined
   const node = facts.reader.get("nodes", task?.NodeID ?? "")
   if (blame === "host" && node) return [brokenEngine(node, incident, { service, state, evidence: end.Evidence })]
@@ -69,6 +70,17 @@ export function* failingService(
   if (blame === "unknown")
     return [{ ...problem, Advice: `${end.Advice}. If it names none, restart Docker on ${incident.Node ?? "its node"}` }]
   return [{ ...problem, ...(yield* rollbackFor(facts, service, blame, end.Advice)) }]
+}
+
+/** Names the limit that keeps a service down. A single crash is enough to reach it, so the program may well be correct. */
+function withPolicyAdvice({ Spec, JobStatus }: Service, { ExitCode }: Incident, advice: string): string {
+  const { Condition, MaxAttempts } = Spec.TaskTemplate.RestartPolicy ?? {}
+  if (JobStatus || ExitCode === 0) return advice
+  if (Condition === "none")
+    return `if it should outlive a crash, set restart_policy.condition to any. Otherwise ${advice}`
+  return MaxAttempts
+    ? `remove restart_policy.max_attempts, which is ${MaxAttempts}. If it keeps failing, ${advice}`
+    : advice
 }
 
 interface Victim {

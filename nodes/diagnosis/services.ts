@@ -12,6 +12,7 @@ import { waitsForFolder } from "../../scheduler/folders/advice.ts"
 import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { isDesiredRunning, mayBeAlive } from "../../scheduler/tasks.ts"
 import { taskOfRun } from "../../scheduler/triggers/runs.ts"
+import { acceptsNode } from "../../scheduler/volumes/binding.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { containerName } from "../agent/container-request.ts"
 import { taskName } from "../manager/history/why-task.ts"
@@ -61,7 +62,7 @@ export function* examineService(
   const next = condition.slots.flatMap((slot) => slot.next ?? [])
   const hasNoNode = condition.reasons.some(({ type }) => type === "no-eligible-node")
   return [
-    ...lostTasks(service, condition),
+    ...lostTasks(facts, service, condition),
     ...(hasNoNode ? yield* examinePlacement(facts, room, service, []) : []),
     ...next.filter(waitsForFolder).map((task) => examineFolderWait(facts, service, task)),
     ...(yield* examinePending(
@@ -148,14 +149,23 @@ function* isPlainlyWell(facts: ClusterFacts, service: Service, tasks: ReadonlyAr
   return isWhole && !isPaused(service) && ![...nodeIds].some((id) => isOutOfAction(facts, id))
 }
 
-function lostTasks({ Spec }: Service, { slots }: ServiceCondition<Task>): ReadonlyArray<Consequence> {
+function lostTasks(
+  { reader }: ClusterFacts,
+  service: Service,
+  { slots }: ServiceCondition<Task>,
+): ReadonlyArray<Consequence> {
+  const { Spec } = service
+  const constraints = Spec.TaskTemplate.Placement?.Constraints ?? []
+  const isPinnedTo = (nodeId: string): boolean =>
+    constraints.length > 0 &&
+    [...reader.all("nodes")].every((node) => node.ID === nodeId || !acceptsNode(service, node))
   const counts = new Map<string, number>()
   for (const { state, task } of slots)
     if (state === "lost" && task.NodeID) counts.set(task.NodeID, (counts.get(task.NodeID) ?? 0) + 1)
   return Array.from(counts, ([nodeId, count]) => ({
     nodeId,
     service: Spec.Name,
-    text: `${Spec.Name} has ${counted(count, "task")} there`,
+    text: `${Spec.Name} has ${counted(count, "task")} there${isPinnedTo(nodeId) ? `, and no other node meets ${constraints.join(", ")}` : ""}`,
   }))
 }
 

@@ -1,5 +1,6 @@
 // Findings about how connections between services behave over time.
 
+import { remedies } from "../../sim/assumptions/remedies.ts"
 import { commandOf, settingsOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { labelsOf } from "../stack/traefik.ts"
@@ -73,8 +74,7 @@ export const resolvesOnce = faultRule(
       title: "nginx keeps a service's old address",
       scenario:
         "It resolves a name at startup, or with a `resolver` every 10 minutes, and keeps the old address of a container that is recreated. On Docker Swarm it exits if the service has no running task yet.",
-      remedy:
-        "Reach the service at its virtual IP (`endpoint_mode: vip`). Where there is none, put the address into a variable and set `resolver 127.0.0.11 valid=2s`: requests then fail for 2 s at most.",
+      remedy: remedies["resolves-once"],
       example:
         "services: { app: { image: nginx:1.27, restart: always, configs: [site] }, api: { image: shop/api } }, configs: { site: { content: 'proxy_pass http://api:8000;' } }",
     },

@@ -1,4 +1,5 @@
 import type { Millis } from "../../core/instant.ts"
+import { remedies } from "../../sim/assumptions/remedies.ts"
 import { type ServiceProfile, startsFirst } from "../stack/profile.ts"
 import { type Draft, downtime, edit, namesWithTimes, noticed, type Rule, seenIn } from "./rule.ts"
 import { mayOverlap, startFirst } from "./updates.ts"
@@ -12,7 +13,7 @@ export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom
       title: "Requests fail in every update",
       scenario:
         "The old task stops before the new one starts, or the new one gets requests before it responds. This is a note if two tasks must not overlap, or if the service is not user-facing.",
-      remedy: "A health check and `order: start-first`.",
+      remedy: remedies["fails-in-updates"],
       example: "services: { app: { image: nginx:1.27, ports: [ 8080:80 ] } }",
     },
     find(subject) {

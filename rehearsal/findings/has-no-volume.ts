@@ -1,4 +1,5 @@
 import { hasUnnamedData } from "../../core/model/data/servers.ts"
+import { remedies } from "../../sim/assumptions/remedies.ts"
 import { commandOf, runsServer } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { writableMounts } from "../stack/storage.ts"
@@ -12,8 +13,7 @@ export const hasNoVolume: Rule<string> = {
     title: "Data is kept in the container",
     scenario:
       "No named volume is mounted where the image keeps its data. In a swarm every new task starts empty; on one host, `compose down` discards the data. For an anonymous volume, or a store whose folder is unknown, this is a note.",
-    remedy:
-      "Copy the data out of the container, then mount a volume at that path. For disposable data, list the service under `stateless`.",
+    remedy: `${remedies["has-no-volume"]} For disposable data, list the service under \`stateless\`.`,
     example: "services: { app: { image: mongo:7 } }",
   },
   find(subject) {

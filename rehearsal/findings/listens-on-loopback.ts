@@ -1,3 +1,4 @@
+import { remedies } from "../../sim/assumptions/remedies.ts"
 import { commandOf, settingsOf } from "../stack/known-images.ts"
 import { sharesNetwork } from "../stack/profile.ts"
 import { fault, faultRule, replacement, them } from "./rule.ts"
@@ -10,7 +11,7 @@ export const listensOnLoopback = faultRule(
       title: "A server listens only on localhost",
       scenario:
         "Published ports and other services connect to the container's network address, where nothing listens. Many development servers default to 127.0.0.1.",
-      remedy: "Listen on 0.0.0.0.",
+      remedy: remedies["listens-on-loopback"],
       example: "services: { app: { image: shop/api, command: 'serve --host 127.0.0.1', ports: ['80:8000'] } }",
     },
   },

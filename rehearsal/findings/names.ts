@@ -1,7 +1,9 @@
 // Findings about host names. The simulation has resolved each from inside its service: see ../wiring.ts.
+
 import { descope } from "../../compose/index.ts"
 import { closestMatch } from "../../core/edit-distance.ts"
 import { repositoryOf } from "../../core/image-name.ts"
+import { remedies } from "../../sim/assumptions/remedies.ts"
 import { outcomeOf } from "../outcome.ts"
 import { browserVariable, isLoopback, withoutTasks } from "../stack/addresses.ts"
 import { networksOf, shareNetwork } from "../stack/calls.ts"
@@ -22,7 +24,7 @@ export const noCommonNetwork = faultRule(
       title: "A service is on no network of a service that it calls",
       scenario:
         "A service's name resolves only on its own networks. A service with `networks` is not on `default` unless it lists it.",
-      remedy: "Put both on one network.",
+      remedy: remedies["no-common-network"],
       example:
         "services: { app: { image: shop/api, environment: { CACHE_HOST: cache }, networks: [front] }, cache: { image: redis:7 } }, networks: { front: {} }",
     },
@@ -82,7 +84,7 @@ export const unknownHost = faultRule(
       title: "A host name does not resolve",
       scenario:
         "No service on the caller's networks has that name. A swarm ignores `container_name` and `links`, and a name such as `shop_db` exists only if the stack is deployed as `shop`.",
-      remedy: "Use the service's name from the file.",
+      remedy: remedies["unknown-host"],
       example: "services: { app: { image: shop/api, environment: { CACHE_HOST: redis } }, cache: { image: redis:7 } }",
     },
   },
@@ -165,7 +167,7 @@ export const callsLocalhost = faultRule(
     page: {
       title: "A service looks for another one on localhost",
       scenario: "Each container has its own localhost. Other services are not there, even if they publish their ports.",
-      remedy: "Use the other service's name and its container port.",
+      remedy: remedies["calls-localhost"],
       example:
         "services: { app: { image: shop/api, environment: { REDIS_HOST: localhost } }, cache: { image: redis:7 } }",
     },

@@ -1,3 +1,4 @@
+import { remedies } from "../../sim/assumptions/remedies.ts"
 import { healthcheckFor } from "../stack/healthcheck.ts"
 import { variableOf } from "../stack/known-images.ts"
 import { hasOwnSettings } from "../stack/storage.ts"
@@ -12,7 +13,7 @@ export const noHealthCheck: Rule<null> = {
     title: "A release that hangs is rolled out as if it worked",
     scenario:
       "Without a health check, a swarm replaces every task as long as the new ones run. This is a note if the image may have its own check.",
-    remedy: "Add a health check with a program that the image has, or `healthcheck: { disable: true }`.",
+    remedy: `${remedies["no-health-check"]} Or set \`healthcheck: { disable: true }\`.`,
     example: "services: { app: { image: nginx:1.27, ports: [ 8080:80 ] } }",
   },
   find(subject) {

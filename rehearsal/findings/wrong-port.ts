@@ -1,5 +1,6 @@
 // Finds ports on which nothing listens. The simulation has connected to each from inside its caller: see ../wiring.ts.
 
+import { remedies } from "../../sim/assumptions/remedies.ts"
 import { madeUpPorts } from "../../sim/assumptions/variables.ts"
 import { checkOf, settingsOf, variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
@@ -31,7 +32,7 @@ export const wrongPort: Rule<Facts> = {
     title: "Nothing listens on a port that is used",
     scenario:
       "An address, a proxy's label, a published port or a health check names a port that the container does not listen on. Its ports are taken from its command, its `PORT` variable, and the defaults of well-known images.",
-    remedy: "Use the container's own port, not the published one.",
+    remedy: remedies["wrong-port"],
     example: "services: { app: { image: nginx:1.27, ports: ['8080:8080'] } }",
   },
   find(subject) {

@@ -16,6 +16,7 @@ import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { readdirSync } from "../../core/platform/files.ts"
 import { type Template, templatesIn } from "../../sim/assumptions/variables.ts"
+import { composeNamesOf } from "../../sim/cluster/ignored-names.ts"
 import { type Address, addressesOf, type ContainerFile } from "./addresses.ts"
 import { hostNamesOf } from "./calls.ts"
 
@@ -96,11 +97,7 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
   const honoured = loaded.forDeploy && restrictingKeys(config)
   const isHonoured = (key: string) => honoured?.has(key) || (isDeploy && isHandledKey(key))
   const services = [...(project ?? config).services]
-  const links = services.flatMap(([, { links = [] }]) => links.map((link) => link.split(":")))
-  const composeNames = (name: string): ReadonlyArray<string> => [
-    ...[(project ?? config).services.get(name)?.container_name ?? []].flat(),
-    ...links.flatMap(([target, alias]) => (target === name && alias) || []),
-  ]
+  const composeNames = (name: string): ReadonlyArray<string> => composeNamesOf(services, name)
   const names = new Set([
     ...specs.services.flatMap((spec) => hostNamesOf(spec, specs.namespace)),
     ...services.flatMap(([name]) => composeNames(name)),

@@ -7,32 +7,59 @@ import { outside, wrap, type Zone } from "./zone.ts"
  * for replacing its transport differs between releases.
  */
 
-/** How long Node's `fetch` waits for a silent server. The next two limits are also those of Node's `fetch`. */
+/** How long Node's `fetch` waits for a silent server. The next three limits are also those of Node's `fetch`. */
 const silence_ms: Millis = 300_000
+const connect_ms: Millis = 10_000
 const keepAlive_ms: Millis = 4_000
 const redirects_max = 20
 
 const redirectStatuses = [301, 302, 303, 307, 308]
 const statusesWithoutBody = [204, 205, 304]
 
+/** The ports from 1024 up to which the Fetch standard allows no request. */
+const blockedPorts = /^(1719|172[03]|2049|3659|4045|4190|506[01]|6000|6566|666[5-9]|6679|6697|10080)$/
+
+/** The headers that a redirect drops: if it leads to another origin, and if it drops the body. */
+const privateHeaders = /^(authorization|proxy-authorization|cookie)$/
+const bodyHeaders = /^content-(encoding|language|length|location|type)$/
+
 const agents = new WeakMap<Zone, http.Agent>()
 
 const fetchFailed = (cause: unknown): TypeError => new TypeError("fetch failed", { cause })
+
+/** An error as Node's client raises it, such as ConnectTimeoutError with the code UND_ERR_CONNECT_TIMEOUT. */
+const clientError = (kind: string, message = `${kind} Error`): Error =>
+  Object.assign(new Error(message), {
+    name: `${kind.replaceAll(" ", "")}Error`,
+    code: `UND_ERR_${kind.replaceAll(" ", "_").toUpperCase()}`,
+  })
+
+/** A connection that its server has closed is no ECONNRESET to `fetch`, as it is to node:http. */
+const asClientError = (error: unknown): unknown =>
+  error instanceof Error && /^(socket hang up|aborted)$/.test(error.message)
+    ? clientError("Socket", "other side closed")
+    : error
 
 /** One request on the wire. A redirect makes another. */
 interface Hop {
   readonly url: URL
   readonly method: string
+  readonly headers: ReadonlyArray<readonly [string, string]>
   readonly body: Buffer | undefined
 }
 
-function send(zone: Zone, request: Request, { url, method, body }: Hop): Promise<IncomingMessage> {
+function send(zone: Zone, request: Request, { url, method, headers: given, body }: Hop): Promise<IncomingMessage> {
   const agent = agents.get(zone) ?? new http.Agent({ keepAlive: true, timeout: keepAlive_ms })
   agents.set(zone, agent)
   return new Promise((resolve, reject) => {
     request.signal.throwIfAborted()
-    const headers = { accept: "*/*", "user-agent": "node", ...Object.fromEntries(request.headers) }
-    const outgoing = http.request(url.href, { agent, method, headers })
+    const headers = {
+      accept: "*/*",
+      "user-agent": "node",
+      ...Object.fromEntries(given),
+      ...(body && { "content-length": body.length }),
+    }
+    const outgoing = http.request(url.href, { agent, method, headers, timeout: silence_ms })
     let incoming: IncomingMessage | undefined
     const abort = (): void => {
       reject(request.signal.reason)
@@ -40,13 +67,16 @@ function send(zone: Zone, request: Request, { url, method, body }: Hop): Promise
     }
     request.signal.addEventListener("abort", abort)
     outgoing.on("close", () => request.signal.removeEventListener("abort", abort))
-    outgoing.setTimeout(silence_ms, () => {
-      const part = incoming ? "Body" : "Headers"
-      const error = Object.assign(new Error(`${part} Timeout Error`), { code: `UND_ERR_${part.toUpperCase()}_TIMEOUT` })
-      const stream = incoming ?? outgoing
-      stream.destroy(error)
+    outgoing.on("socket", (socket) => {
+      if (!socket.connecting) return
+      const timer = setTimeout(() => outgoing.destroy(clientError("Connect Timeout")), connect_ms)
+      for (const event of ["connect", "close"]) socket.once(event, () => clearTimeout(timer))
     })
-    outgoing.on("error", (error) => reject(fetchFailed(error)))
+    outgoing.on("timeout", () => {
+      const stream = incoming ?? outgoing
+      stream.destroy(clientError(incoming ? "Body Timeout" : "Headers Timeout"))
+    })
+    outgoing.on("error", (error) => reject(fetchFailed(asClientError(error))))
     outgoing.on("response", (response) => {
       incoming = response
       resolve(response)
@@ -64,7 +94,9 @@ function bodyStream(incoming: IncomingMessage, request: Request): ReadableStream
         if (done) controller.close()
         else controller.enqueue(new Uint8Array(value))
       } catch (cause) {
-        controller.error(request.signal.aborted ? request.signal.reason : new TypeError("terminated", { cause }))
+        controller.error(
+          request.signal.aborted ? request.signal.reason : new TypeError("terminated", { cause: asClientError(cause) }),
+        )
       }
     },
     cancel: () => void incoming.destroy(),
@@ -85,7 +117,12 @@ function toResponse(incoming: IncomingMessage, request: Request, url: URL, redir
 async function fetchInZone(zone: Zone, ...args: Parameters<typeof fetch>): Promise<Response> {
   const request = new Request(...args)
   const body = request.body ? Buffer.from(await request.arrayBuffer()) : undefined
-  let hop: Hop = { url: new URL(request.url), method: request.method, body }
+  let hop: Hop = {
+    url: new URL(request.url),
+    method: request.method,
+    headers: [...request.headers].filter(([name]) => name !== "host"),
+    body,
+  }
   for (let redirects = 0; redirects <= redirects_max; redirects++) {
     if (hop.url.protocol !== "http:") {
       zone.clock.report(
@@ -94,6 +131,7 @@ async function fetchInZone(zone: Zone, ...args: Parameters<typeof fetch>): Promi
       )
       throw fetchFailed(new Error(`${hop.url.origin} cannot be reached from the simulation`))
     }
+    if (blockedPorts.test(hop.url.port)) throw fetchFailed(new Error("bad port"))
     const incoming = await send(zone, request, hop)
     const { statusCode = 200, headers } = incoming
     if (!redirectStatuses.includes(statusCode) || headers.location === undefined || request.redirect === "manual") {
@@ -101,9 +139,14 @@ async function fetchInZone(zone: Zone, ...args: Parameters<typeof fetch>): Promi
     }
     incoming.resume()
     if (request.redirect === "error") throw fetchFailed(new Error("unexpected redirect"))
+    if (!URL.canParse(headers.location, hop.url.href)) throw fetchFailed(new TypeError("Invalid URL"))
     const url = new URL(headers.location, hop.url)
     const becomesGet = statusCode === 303 ? hop.method !== "HEAD" : statusCode < 303 && hop.method === "POST"
-    hop = becomesGet ? { url, method: "GET", body: undefined } : { ...hop, url }
+    const isForeign = url.origin !== hop.url.origin
+    const kept = hop.headers.filter(
+      ([name]) => !(isForeign && privateHeaders.test(name)) && !(becomesGet && bodyHeaders.test(name)),
+    )
+    hop = { ...hop, url, headers: kept, ...(becomesGet && { method: "GET", body: undefined }) }
   }
   throw fetchFailed(new Error("redirect count exceeded"))
 }

@@ -1,5 +1,5 @@
 import crypto from "node:crypto"
-import { wrap, type Zone } from "./zone.ts"
+import { refuseCalls, wrap, type Zone } from "./zone.ts"
 
 function fill<View extends ArrayBufferView>(zone: Zone, view: View): View {
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
@@ -19,7 +19,7 @@ function uuid(zone: Zone): string {
   return digits.replace(/(.{8})(.{4})(.{3})(.{3})/, "$1-$2-4$3-8$4-")
 }
 
-/** Makes the seed decide what `Math.random` and the common random functions of `crypto` return in a zone. */
+/** Makes the seed decide what `Math.random` and the common random functions of `crypto` return in a zone. The others are reported. */
 export function wrapRandomness(): void {
   wrap(Math, "random", ({ zone }) => zone.random.next())
   wrap(crypto, "randomBytes", ({ zone }, size: number, callback: unknown) =>
@@ -33,6 +33,20 @@ export function wrapRandomness(): void {
     return deliver(min + zone.random.int(max - min), args.at(-1))
   })
   wrap(crypto, "randomUUID", ({ zone }) => uuid(zone))
+  if ("randomUUIDv7" in crypto) {
+    wrap(crypto, "randomUUIDv7", ({ zone }) => {
+      const time = zone.clock.now.toString(16).padStart(12, "0")
+      return `${time.slice(0, 8)}-${time.slice(8)}-7${uuid(zone).slice(15)}`
+    })
+  }
   wrap(crypto.webcrypto, "randomUUID", ({ zone }) => uuid(zone))
   wrap(crypto.webcrypto, "getRandomValues", ({ zone }, view: ArrayBufferView) => fill(zone, view))
+
+  // OpenSSL draws keys and primes itself.
+  const generators = ["generateKey", "generateKeyPair", "generatePrime"].flatMap((name) => [name, `${name}Sync`])
+  refuseCalls("random", "crypto", crypto, generators)
+  refuseCalls("random", "crypto.subtle", crypto.webcrypto.subtle, ["generateKey"])
+  refuseCalls("random", "ECDH", crypto.ECDH.prototype, ["generateKeys"])
+  for (const kind of [crypto.DiffieHellman, crypto.DiffieHellmanGroup])
+    refuseCalls("random", "DiffieHellman", kind.prototype, ["generateKeys"])
 }

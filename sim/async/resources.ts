@@ -46,7 +46,8 @@ function noteResource(zone: Zone, id: number, type: string, resource: object): v
   else if (type === "Timeout") {
     zone.clock.report("clock", "set a timer on the wall clock (import drydock/sim/async before the tool)")
   } else if (type === "RANDOMBYTESREQUEST") {
-    if (!isDrawnByWs()) zone.clock.report("random", "used random bytes that the seed does not decide")
+    if (!isDrawnByWs())
+      zone.clock.report("random", "used random bytes that the seed does not decide, as from crypto.randomFill()")
   }
   // A job of node:crypto has `ondone` unless it is synchronous.
   else if (type.endsWith("REQUEST")) beginJob(zone, id, "crypto", () => !Reflect.get(resource, "ondone"))

@@ -38,6 +38,10 @@ export interface ZoneFiles {
 export interface ZoneClock {
   readonly now: Instant
   readonly start: Instant
+  /** What the wall clock showed at the start. Default: `start`, which moves with a step of that clock. */
+  readonly origin?: Instant
+  /** How long the host had been running at the start. */
+  readonly uptime_ms?: Millis
   /** The thread pool jobs that are under way, by their async IDs. */
   readonly jobs: Map<number, Job>
   /**
@@ -108,4 +112,23 @@ export function wrap<Args extends Array<unknown>>(
   const { prototype: _, ...properties } = Object.getOwnPropertyDescriptors(original)
   Object.defineProperties(wrapper, properties)
   Reflect.set(owner, name, wrapper)
+}
+
+/** Replaces a property's getter with one that calls `inZone` inside a zone, and the original elsewhere. */
+export function wrapGetter(owner: object, name: string, inZone: Parameters<typeof wrap<[]>>[2]): void {
+  const descriptor = Object.getOwnPropertyDescriptor(owner, name)
+  if (descriptor?.get === undefined) return
+  wrap(descriptor, "get", inZone)
+  Object.defineProperty(owner, name, descriptor)
+}
+
+/** Makes a zone report each call of these functions, by its name. Those that this version of Node lacks are skipped. */
+export function refuseCalls(kind: Unrepeatable, ownerName: string, owner: object, names: ReadonlyArray<string>): void {
+  const reason = kind === "clock" ? "which uses the real clock" : "whose result the seed does not decide"
+  for (const name of names.filter((name) => name in owner)) {
+    wrap(owner, name, ({ zone, original }) => {
+      zone.clock.report(kind, `called ${ownerName}.${name}(), ${reason}`)
+      return original()
+    })
+  }
 }

@@ -73,6 +73,9 @@ export class InputRouter {
       case "attach":
         hostNamed(this.#world, input.host).node?.runtime.attach(input.attachments)
         break
+      case "ignored-names":
+        for (const name of input.names) this.#world.ignoredNames.add(String(name).toLowerCase())
+        break
       case "port-connect":
       case "port-send":
       case "port-request":

@@ -1,6 +1,9 @@
-// Notices a database that has moved and left its volume behind, as in Docker. A test that only waits for convergence
-// would miss that.
+// Notices a database that starts empty: it has moved and left its volume behind, as in Docker, or it has no volume for
+// its data. A test that only waits for convergence would miss that.
 
+import { joined } from "../../core/counted.ts"
+import { cleanPath } from "../../core/go/path.ts"
+import { chosenFolder, isWithin, rowOfImage } from "../../core/model/data/databases.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -8,6 +11,8 @@ import type { Reader } from "../../core/store/reader.ts"
 import { liveUsers } from "../../scheduler/volumes/binding.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { followsOthers } from "../../scheduler/volumes/starts.ts"
+import { remedies } from "../assumptions/remedies.ts"
+import type { SimulatedContainer } from "../docker/engine/containers/container.ts"
 import { factsOf } from "../docker/images/look-up.ts"
 import type { World } from "../world/world.ts"
 import { serviceNameOf } from "./placeholders.ts"
@@ -34,6 +39,7 @@ export function watchLeftData(world: World): void {
     warnOnce(text, `left data ${service}`)
   }
 
+  watchUnmountedData(world)
   if (!knowsVolumes) watchEngines(world, report)
   else
     world.observe(({ manager }, output) => {
@@ -83,4 +89,47 @@ function watchEngines(world: World, report: (move: Move) => void): void {
       if (from !== to && isEmpty) report({ service: serviceNameOf(container) ?? "", volume, from, to })
     }
   })
+}
+
+/** Finds replicas whose next container starts without the data of the last. A cache may want that, so it is no warning. */
+function watchUnmountedData(world: World): void {
+  /** The replicas that have had a container with such a folder, each by its service's ID and its slot or node. */
+  const started = new Set<string>()
+  world.listen(({ name, engine }, { Action, Actor }) => {
+    const container = Action === "start" ? engine.container(Actor.ID) : undefined
+    const service = container && serviceNameOf(container)
+    const folder = container && service !== undefined ? unmountedFolderOf(container) : undefined
+    if (container === undefined || service === undefined || folder === undefined) return
+
+    const key = `${container.Request.labels["com.docker.swarm.service.id"]} ${container.Name.split(".").at(-2)}`
+    const targets = (container.Request.spec.ContainerSpec?.Mounts ?? []).flatMap(
+      ({ Source, Target }) => (Source && Target) || [],
+    )
+    const others = targets.length > 0 ? `, only at ${joined(targets, "and")}` : ""
+    const text = `${service} has started empty on ${name}: it keeps its data in ${folder}, and has no named volume there${others}`
+    if (started.has(key) && !world.leftData.has(service))
+      world.leftData.set(service, `${text}. ${remedies["has-no-volume"]}`)
+    started.add(key)
+  })
+}
+
+/** The folder with a database server's data, if the next container of its replica will not get it. */
+function unmountedFolderOf({ Argv, Defaults, Request }: SimulatedContainer): string | undefined {
+  const spec = Request.spec.ContainerSpec ?? {}
+  if (Argv.length > 0 || !keepsData(spec.Image)) return undefined
+  const row = rowOfImage(spec.Image ?? "")
+  const folder =
+    (row && chosenFolder(row, spec)) ?? factsOf(spec.Image ?? "").data ?? Object.keys(Defaults?.Volumes ?? {})[0]
+  if (folder === undefined) return undefined
+
+  // The image's own volume at the folder hides a mount above it.
+  const mounts = (spec.Mounts ?? []).map((mount) => ({ ...mount, Target: cleanPath(mount.Target ?? "") }))
+  const [deepest] = mounts
+    .filter(({ Target }) => isWithin(folder, Target))
+    .sort((a, b) => b.Target.length - a.Target.length)
+  const isKept =
+    deepest?.Source ||
+    deepest?.Type === "tmpfs" ||
+    mounts.some(({ Source, Target }) => Source && isWithin(Target, folder))
+  return isKept ? undefined : folder
 }

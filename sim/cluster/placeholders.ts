@@ -61,7 +61,7 @@ export const serviceNameOf = ({ Request }: SimulatedContainer): string =>
   Request.labels["com.docker.swarm.service.name"] ?? ""
 
 /** The containers of tasks that run, and of jobs that have completed. Replicas with the same image count once. */
-export function* sampleTasks(world: World): Generator<readonly [SimulatedEngine, SimulatedContainer]> {
+function* sampleTasks(world: World): Generator<readonly [SimulatedEngine, SimulatedContainer]> {
   const seen = new Set<string>()
   const store = world.bestStore()
   for (const { engine } of world.hosts) {

@@ -10,6 +10,7 @@ import type { World } from "../world/world.ts"
 import { connect } from "./connect.ts"
 import { clientTimeout, type PortAddress, resolvePort } from "./entry.ts"
 import { exchange, failureTexts, type HttpResult } from "./exchange.ts"
+import { describePath } from "./path.ts"
 import type { FailureCode } from "./stream.ts"
 
 export interface FetchOptions {
@@ -35,8 +36,9 @@ export interface FetchResponse {
 export class FetchError extends Error {
   override readonly name = "FetchError"
   readonly code: FailureCode
-  constructor(url: string, code: FailureCode) {
-    super(`${url}: ${failureTexts[code]}`)
+  /** `path`: lines that say who has failed the request. */
+  constructor(url: string, code: FailureCode, path: ReadonlyArray<string> = []) {
+    super([`${url}: ${failureTexts[code]}`, ...path].join("\n  "))
     this.code = code
   }
 }
@@ -96,11 +98,15 @@ export function fetchFrom(cluster: Simulation, url: string, options: FetchOption
   checkOptionNames("fetch", options, fetchOptionNames)
   const { to, request, timeout_ms } = readRequest(cluster.world, url, options)
 
+  const { clients } = cluster.world
   const results: Array<HttpResult> = []
   const stream = exchange(
     (listener) => connect(cluster, to, listener, timeout_ms),
     request,
-    (result) => results.push(result),
+    (result, attempt) => {
+      results.push(result)
+      clients.noteResult(result, attempt, request)
+    },
   )
   try {
     cluster.runUntil(() => results.length > 0, { within: timeout_ms, what: `a response from ${url}` })
@@ -109,7 +115,14 @@ export function fetchFrom(cluster: Simulation, url: string, options: FetchOption
   }
 
   const result: HttpResult = results[0] ?? Result.fail("ETIMEDOUT")
-  const { status, headers = {}, body } = Result.getOrThrowWith(result, (code) => new FetchError(url, code))
+  const {
+    status,
+    headers = {},
+    body,
+  } = Result.getOrThrowWith(result, (code) => {
+    const failure = results.length > 0 ? clients.lastFailure : undefined
+    return new FetchError(url, code, failure && describePath(cluster.world, failure))
+  })
   const inLowerCase = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value])
   return { status, headers: Object.fromEntries(inLowerCase), body: textOf(body) }
 }

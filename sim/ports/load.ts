@@ -1,8 +1,7 @@
-import * as Result from "effect/Result"
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { AppRequest } from "../docker/http/request.ts"
 import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
-import { exchange } from "./exchange.ts"
+import { causeOfFailure, exchange, type OnEnd } from "./exchange.ts"
 import type { Stream, StreamListener } from "./stream.ts"
 import { Tally } from "./tally.ts"
 
@@ -15,12 +14,20 @@ export class Load {
   readonly #queue: EventQueue
   readonly #connect: (listener: StreamListener) => Stream
   readonly #request: AppRequest
+  readonly #onEnd: OnEnd
   readonly #interval_ms: Millis
   readonly #startedAt: Instant
   #next: ScheduledEvent | undefined
   #open = 0
 
-  constructor(queue: EventQueue, connect: (listener: StreamListener) => Stream, request: AppRequest, rate: number) {
+  constructor(
+    queue: EventQueue,
+    connect: (listener: StreamListener) => Stream,
+    request: AppRequest,
+    rate: number,
+    onEnd: OnEnd,
+  ) {
+    this.#onEnd = onEnd
     this.#queue = queue
     this.#connect = connect
     this.#request = request
@@ -44,11 +51,12 @@ export class Load {
     this.#next = this.#queue.at(this.#startedAt + (number + 1) * this.#interval_ms, () => this.#send(number + 1))
 
     this.#open++
-    const stream = exchange(this.#connect, this.#request, (result) => {
+    const stream = exchange(this.#connect, this.#request, (result, attempt) => {
       this.#open--
-      if (Result.isFailure(result)) this.tally.addFailed(number, result.failure)
-      else if (result.success.status < 400) this.tally.addGood()
-      else this.tally.addFailed(number, `HTTP ${result.success.status}`)
+      const cause = causeOfFailure(result)
+      if (cause === undefined) this.tally.addGood()
+      else this.tally.addFailed(number, cause)
+      this.#onEnd(result, attempt, this.#request)
       // The stream is closed in a later event, because the server is still in the middle of its write.
       this.#queue.after(0, () => stream.close())
     })

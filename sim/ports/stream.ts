@@ -1,15 +1,18 @@
 import type { Millis } from "../../core/instant.ts"
-import { type Connection, connectTime } from "../docker/engine/networks/sandbox.ts"
+import { type Attempt, type Connection, connectTime } from "../docker/engine/networks/sandbox.ts"
 import { openStream, serverOf } from "../docker/http/stream.ts"
 import { retransmission_ms } from "../docker/kernel/route.ts"
 import type { Socket } from "../docker/kernel/socket.ts"
 import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
+import type { PortAddress } from "./entry.ts"
 
 /** Why a client got no response, by the codes of Node's own errors. */
 export type FailureCode = "ECONNREFUSED" | "EHOSTUNREACH" | "ETIMEDOUT" | "ECONNRESET" | "EPROTO"
 
 /** Receives the events of a connection. Data is bytes as latin1, and "" is the end of one direction. */
 export interface StreamListener {
+  /** Called first, with where the connection has gone. */
+  attempted?(attempt: Attempt): void
   data(data: string): void
   failed(code: FailureCode): void
 }
@@ -34,7 +37,14 @@ export class OutsideStream implements Stream {
   #socket: Socket | undefined
   #isClosed = false
 
-  constructor(queue: EventQueue, connection: Connection, listener: StreamListener | undefined, timeout_ms?: Millis) {
+  constructor(
+    queue: EventQueue,
+    { address = "localhost", port }: PortAddress,
+    connection: Connection,
+    listener: StreamListener | undefined,
+    timeout_ms?: Millis,
+  ) {
+    listener?.attempted?.({ at: queue.now, target: address, port, state: connection.state, hop: connection.hop })
     this.#queue = queue
     this.#listener = listener
     this.isBuiltIn = connection.state === "open" && serverOf(connection)?.open === undefined

@@ -8,7 +8,7 @@ import type { Entry, Moment, SessionOptions } from "./session.ts"
 /**
  * Format of a recorded session: one JSON object a line, appended as it happens.
  *
- *   {"drydock":"session","version":3,"program":"0.7.0","seed":"x","managers":3,"workers":3,"start":1767258000000,"crc":"..."}
+ *   {"drydock":"session","version":4,"program":"0.14.0","seed":"x","managers":3,"workers":3,"start":1767258000000,"crc":"..."}
  *   {"event":1234,"at":1767258012345,"input":{"type":"crash","host":"manager1"},"crc":"..."}
  *   {"event":1300,"at":1767258012355,"crc":"..."}
  *   {"event":2345,"at":1767258013000,"digest":"...","crc":"..."}
@@ -17,9 +17,9 @@ import type { Entry, Moment, SessionOptions } from "./session.ts"
  * a digest. `crc` is the CRC-32 of all text before it, which finds damaged, missing and misplaced lines.
  *
  * Version 2 adds the option `raftTiming`, the inputs `messages`, `rejoin`, `shut-down` and `skip`, and the requests of stacks. Version 3
- * adds the inputs of clients at published ports. Neither changes anything else, so older versions are read as they are.
+ * adds the inputs of clients at published ports, and version 4 the input `ignored-names`. None changes anything else, so older versions are read as they are.
  */
-const recordingVersion = 3
+const recordingVersion = 4
 
 /** A digest of the world at a moment, which a replay must reproduce. */
 export interface Checkpoint extends Moment {

@@ -1,10 +1,12 @@
+import type * as FastCheckModule from "fast-check"
 import type { Arbitrary } from "fast-check"
 import { type AnyMachine, checkMachine, type MachineCall } from "../../raft/machine/definition.ts"
-import { checkCount, type FastCheck } from "../chaos/property/arbitraries.ts"
+import { checkCount } from "../chaos/property/arbitraries.ts"
 import { type PropertyResult, requirePassed, searchSchedules } from "../chaos/property/assert.ts"
 import type { Check } from "../chaos/property/check.ts"
 import { linearizable } from "../chaos/property/checks.ts"
 import { type Effect, reportUntested } from "../chaos/property/effects.ts"
+import { andThen, checkFastCheck, type FastCheck, type Searched } from "../chaos/property/fast-check.ts"
 import { runChecks } from "../chaos/property/run-schedule.ts"
 import { inContext } from "../chaos/property/schedule-arbitrary.ts"
 import { describePass } from "../chaos/property/search.ts"
@@ -42,17 +44,16 @@ export interface MachineRunResult<M extends AnyMachine> {
  *
  * @example
  * const schedules = machineSchedules(fc, counter, () => fc.constantFrom(["add", 1], ["count"]))
- * assertMachine(fc, counter, schedules, [always("not negative", ({ state }) => state >= 0)])
+ * await assertMachine(fc, counter, schedules, [always("not negative", ({ state }) => state >= 0)])
  */
-export function assertMachine<M extends AnyMachine>(
-  fc: FastCheck,
+export function assertMachine<M extends AnyMachine, FC extends FastCheck = typeof FastCheckModule>(
+  fc: FC,
   machine: M,
   schedules: Arbitrary<MachineSchedule<MachineCall<NoInfer<M>>>>,
   checks: ReadonlyArray<Check<MachineRun<NoInfer<M>>>> = [],
   options: MachinePropertyOptions = {},
-): PropertyResult {
-  if (typeof fc?.check !== "function")
-    throw new TypeError('assertMachine takes fast-check first: import fc from "fast-check"')
+): Searched<FC, PropertyResult> {
+  checkFastCheck("assertMachine", fc)
   checkMachine("assertMachine", machine)
   if (typeof schedules?.generate !== "function")
     throw new TypeError("assertMachine takes the result of machineSchedules")
@@ -68,7 +69,7 @@ export function assertMachine<M extends AnyMachine>(
     writes += outcome.run.acknowledgedWrites
     return outcome
   }
-  const result = searchSchedules(
+  const searched = searchSchedules(
     fc,
     inContext(fc, schedules, { keepsMembers: true, listed }),
     checks,
@@ -76,9 +77,11 @@ export function assertMachine<M extends AnyMachine>(
     play,
     "a command or query of the machine, or else a check,",
   )
-  const counts = { fault: effects.length, "acknowledged write": writes }
-  const summary = describePass([linearizable(), ...checks], result.runs, counts)
-  return { summary: reportUntested(summary, listed, effects), ...result }
+  return andThen(searched, (result): PropertyResult => {
+    const counts = { fault: effects.length, "acknowledged write": writes }
+    const summary = describePass([linearizable(), ...checks], result.runs, counts)
+    return { summary: reportUntested(summary, listed, effects), ...result }
+  }) as Searched<FC, PropertyResult>
 }
 
 /** Runs one schedule as a regression test, and throws ChaosError if a check fails. */

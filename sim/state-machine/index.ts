@@ -1,7 +1,8 @@
 /** Tests a machine of `defineMachine` under faults, in virtual time. See docs/guides/state-machines.md. */
-export type { FastCheck } from "../chaos/property/arbitraries.ts"
+
 export type { PropertyResult } from "../chaos/property/assert.ts"
 export { always, type Check, eventually, sometimes } from "../chaos/property/check.ts"
+export type { FastCheck, Searched } from "../chaos/property/fast-check.ts"
 export { ChaosError } from "../chaos/property/search.ts"
 export {
   assertMachine,

@@ -126,6 +126,7 @@ export function describeInput(input: Input, world?: World): string | undefined {
     case "logs-taken":
     case "logs-stop":
     case "attach":
+    case "ignored-names":
     case "download":
     case "upload":
     case "upload-status":

@@ -66,6 +66,7 @@ export interface HostEnvironment {
   readonly detector: { look(): void; announceStop(host: Host): void }
   /** The name of the host with this IP address. */
   readonly endpointAt: (ip: string) => string | undefined
+  readonly ignoredNames: ReadonlySet<string>
   readonly wire: WireObserver
   readonly dialling: Map<string, SimulatedPlatform>
   readonly observe: (host: Host, output: ManagerOutput) => void
@@ -169,6 +170,7 @@ export class Host {
       now: () => world.queue.now,
       after: (delay_ms, act) => void world.queue.after(delay_ms, act),
       hosts: world.hosts,
+      ignoredNames: world.ignoredNames,
       ...containerLinks(world.network, world.packets),
     })
     this.#engine = this.#newEngine(undefined)

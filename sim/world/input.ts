@@ -53,6 +53,8 @@ export type Input =
   | { readonly type: "engine"; readonly host: string; readonly request: EngineRequest }
   /** All standalone containers of a host that are attached to the swarm's networks. */
   | { readonly type: "attach"; readonly host: string; readonly attachments: ReadonlyArray<AttachmentRequest> }
+  /** Names that a compose file gives its services, and that a swarm ignores. They then do not pass for outside names. */
+  | { readonly type: "ignored-names"; readonly names: ReadonlyArray<string> }
   | PortInput
   | Disturbance
 
@@ -137,6 +139,7 @@ const shapes: Readonly<Record<Input["type"], Readonly<Record<string, Kind>>>> = 
   "logs-taken": { reader: "number", ticket: "string" },
   "logs-stop": { reader: "number" },
   engine: { ...onHost, request: "object" },
+  "ignored-names": { names: "list" },
   "port-connect": { client: "number", port: "number" },
   "port-send": { client: "number", data: "string" },
   "port-request": { client: "number", request: "object" },

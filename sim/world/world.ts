@@ -52,9 +52,12 @@ export interface WorldOptions {
   readonly observeRaft?: HostEnvironment["observeRaft"]
   /** What to simulate: "drydock", the default, or "swarm" for Docker's. */
   readonly orchestrator?: Orchestrator | undefined
-  /** For replays and rehearsals: whether the data of a stack without labels is left behind, as up to 0.13.0. */
+  /**
+   * For replays and rehearsals: the defaults up to 0.13.0. The data of a stack without labels is left behind, and only
+   * the tasks of projects are strict.
+   */
   readonly unguarded?: true | undefined
-  /** Whether tasks fail where real ones would. Default: only those of projects do, and others cause a warning. */
+  /** Whether tasks fail where real ones would. Default: true. With `false`, they keep running. */
   readonly strict?: boolean | undefined
   /** How images behave that the engines do not know, or that should differ from their defaults. */
   readonly images?: ReadonlyArray<ImageBehaviour> | undefined
@@ -83,7 +86,9 @@ export class World {
   readonly closedPorts = new Map<number, string>()
   /** The published ports that need root on the user's machine, each with the port that is open in its place. */
   readonly movedPorts = new Map<number, number>()
-  /** The databases that have started on an empty volume, each with a sentence about that. */
+  /** The aliases of `links` and the values of `container_name` in the deployed files, which no task can resolve. */
+  readonly ignoredNames = new Set<string>()
+  /** The databases that have started empty, each with a sentence about that. */
   readonly leftData = new Map<string, string>()
   /**
    * Tries a port on the user's machine, and resolves with the error that opening it would give, if any. It is only set
@@ -125,16 +130,16 @@ export class World {
     this.trace = options.trace ? new Trace() : undefined
 
     this.rules = {
-      strict: options.strict,
+      strict: options.strict ?? (options.unguarded ? "projects" : true),
       built: new Set(),
       origins: new Map(),
-      forgivenPulls: new Set(),
       initialised: new Set(),
     }
     this.#environment = {
       policy: this.policy,
       images: options.images ?? [],
       rules: this.rules,
+      ignoredNames: this.ignoredNames,
       entries: new SharedEntries(),
       packets: new Random(`${this.seed}/packets`),
       memory: new MemoryBudget(),

@@ -63,7 +63,7 @@ describe("data in local volumes", () => {
   })
 
   it("makes the advice for an unplaceable task name the node that has its data", () => {
-    const cluster = new Cluster({ seed: "data", managers: 1, workers: 2 })
+    const cluster = new Cluster({ seed: "data", managers: 1, workers: 2, strict: false })
     cluster.createService({ Name: "db", TaskTemplate: {}, ...database() })
     cluster.converge()
     const [home] = cluster.running("db").map((task) => cluster.hostOf(task))

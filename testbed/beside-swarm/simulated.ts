@@ -12,7 +12,7 @@ const sample_ms = 50
 export function playInSimulation(scenario: Scenario, seed: number, orchestrator: Orchestrator): Promise<Outcome> {
   const { managers } = scenario
   const images = [{ repository: missingRepository, exists: false }]
-  const cluster = new Cluster({ seed, managers, workers: 3 - managers, orchestrator, images, strict: true })
+  const cluster = new Cluster({ seed, managers, workers: 3 - managers, orchestrator, images })
   // On a busy machine, a real container takes up to 1.5 s to start, which decides some races.
   if (seed % 2 === 0) for (const { name } of cluster.world.hosts) cluster.slowEngine(name, 6)
   return play(new SimulatedSwarm(cluster, 200 * Math.floor(((seed - 1) % 8) / 2)), scenario)

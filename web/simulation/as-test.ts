@@ -132,7 +132,7 @@ export function asTest(played: Played): string {
   const code = ([method, ...args]: Call) =>
     `cluster.${method}(${args.map((argument) => JSON.stringify(argument)).join(", ")})`
   const lines = Array.from(sayingsOf(played), ({ call, line }) => (call ? code(call) : `// ${comment(line)}`))
-  return testFile({ seed, managers, workers, strict }, lines, end)
+  return testFile({ seed, managers, workers, ...(strict === false && { strict }) }, lines, end)
 }
 
 /** The same for any run: it repeats each input after the same event. */

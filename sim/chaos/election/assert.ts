@@ -3,9 +3,9 @@ import type * as FastCheckModule from "fast-check"
 import { real } from "../../async/zone.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { warnOnce } from "../../cluster/warnings.ts"
-import type { FastCheck } from "../property/arbitraries.ts"
 import type { PropertyOptions, PropertyResult } from "../property/assert.ts"
 import { type Effect, reportUntested } from "../property/effects.ts"
+import { checkFastCheck, type FastCheck, runAsyncProperty } from "../property/fast-check.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "../property/search.ts"
 import type { Failure } from "../suite.ts"
 import { holdDatabases } from "./databases.ts"
@@ -86,13 +86,11 @@ async function failsAgain(spec: ElectionSpec, schedule: ElectionSchedule, known:
  * await assertElection(fc, { timeout_ms: 300, checks: ["term", "recovery", "failover"], start })
  */
 export async function assertElection<Message>(
-  fc: FastCheck & Pick<typeof FastCheckModule, "asyncProperty">,
+  fc: FastCheck,
   election: ElectionSpec<Message>,
   options: ElectionOptions = {},
 ): Promise<ElectionResult> {
-  if (typeof fc?.asyncProperty !== "function") {
-    throw new TypeError('assertElection takes fast-check first: import fc from "fast-check"')
-  }
+  checkFastCheck("assertElection", fc)
   const spec = election as ElectionSpec
   checkSpec(spec)
   checkOptionNames("assertElection", options, ["numRuns", "seed", "schedule", "trace"])
@@ -190,7 +188,7 @@ function withWarnings(error: Error, { lines }: Warnings): Error {
 }
 
 async function assertMany(
-  fc: Parameters<typeof assertElection>[0],
+  fc: FastCheck,
   spec: ElectionSpec,
   parameters: SearchParameters,
   run: Run,
@@ -224,8 +222,8 @@ async function assertMany(
       return search.abort(error)
     }
   }
-  const property = fc.asyncProperty(electionSchedules(fc, spec), passes)
-  let details = await fc.check(property, { ...parameters, ignoreEqualValues: true })
+  const schedules = electionSchedules(fc, spec)
+  let details = await runAsyncProperty(fc, schedules, passes, { ...parameters, ignoreEqualValues: true })
   // A path in fast-check's global settings replays one run, and a time limit there ends the search.
   const isReplay = Boolean(details.runConfiguration.path)
   const mayDrawOn = (): boolean => !isReplay && !details.failed && !details.interrupted && !search.isAborted
@@ -233,7 +231,12 @@ async function assertMany(
   while (hasTestedNothing() && details.numRuns < shortSearch_runs_max && mayDrawOn()) {
     // The path skips the runs so far, so this is the run that a longer search with the same seed would make next.
     const { seed, numRuns } = details
-    const next = await fc.check(property, { seed, path: String(numRuns), numRuns: 1, ignoreEqualValues: true })
+    const next = await runAsyncProperty(fc, schedules, passes, {
+      seed,
+      path: String(numRuns),
+      numRuns: 1,
+      ignoreEqualValues: true,
+    })
     details = { ...next, numRuns: numRuns + 1 }
   }
   const [found] = details.counterexample ?? []

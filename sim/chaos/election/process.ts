@@ -35,6 +35,8 @@ export interface Host {
   /** The number of requests sent. It is counted across boots, so that a late reply never answers a newer request. */
   requests: number
   clockStep_ms: Millis
+  /** When the host got power, in the run's time. A crash of its process does not change that. */
+  poweredAt: Instant
   process: NodeProcess | undefined
 }
 
@@ -105,6 +107,8 @@ export class NodeProcess implements ZoneClock {
   readonly zone: Zone
   readonly world: Surroundings
   readonly pid: number
+  readonly origin: Instant
+  readonly uptime_ms: Millis
   readonly files: ProcessFiles
   /** Stands in for `process` as an emitter of signals and uncaught errors. */
   readonly events = new EventEmitter()
@@ -138,6 +142,8 @@ export class NodeProcess implements ZoneClock {
     this.#host = host
     this.world = world
     this.#bootedAt = world.timeline.now
+    this.origin = this.start
+    this.uptime_ms = this.start - this.#wallClock(host.poweredAt)
     this.jobs = world.timeline.jobs
     this.files = new ProcessFiles(this, host.disk)
     this.zone = new Zone(this, host.random.fork("boot"), (to) => world.connectHttp(this, to))

@@ -1,16 +1,18 @@
-import type { Arbitrary } from "fast-check"
+import type * as FastCheckModule from "fast-check"
+import type { Arbitrary, RunDetails } from "fast-check"
 import { orchestratorNames } from "../../../core/model/differences.ts"
 import type { Policy } from "../../../core/store/policy.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { savesFailures } from "../../session/save-file.ts"
 import { foldRepeats } from "../fold-repeats.ts"
 import type { Failure } from "../suite.ts"
-import type { FastCheck } from "./arbitraries.ts"
 import type { Check } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { addCoverage, type Coverage } from "./coverage.ts"
 import { describeServices } from "./describe-services.ts"
 import { type Effect, reportUntested } from "./effects.ts"
+import { andThen, checkFastCheck, type FastCheck, runProperty, type Searched } from "./fast-check.ts"
+import { describeSpared, HostTour } from "./host-tour.ts"
 import { leftOutOf } from "./left-out.ts"
 import {
   type RunOf,
@@ -60,14 +62,15 @@ const shorten = (schedule: Schedule): WrittenSchedule =>
  * Runs many schedules with these checks. If one fails, it shrinks the schedule and throws ChaosError.
  *
  * @example
- * assertProperty(fc, clusterSchedules(fc), [oneLeaderPerTerm(), leaderWithin("5s"), noLostWrites()])
+ * await assertProperty(fc, clusterSchedules(fc), [oneLeaderPerTerm(), leaderWithin("5s"), noLostWrites()])
  */
-export function assertProperty<S extends Schedule>(
-  fc: FastCheck,
+export function assertProperty<S extends Schedule, FC extends FastCheck = typeof FastCheckModule>(
+  fc: FC,
   schedules: Arbitrary<S>,
   checks: ReadonlyArray<Check<NoInfer<RunOf<S>>>>,
   options: PropertyOptions = {},
-): Required<PropertyResult> {
+): Searched<FC, Required<PropertyResult>> {
+  checkFastCheck("assertProperty", fc)
   checkOptionNames("assertProperty", options, ["numRuns", "seed", ...runOptionNames])
   const all = withAfterRun("assertProperty", checks, options)
   const { numRuns: asked, seed, ...ofRuns } = options
@@ -76,29 +79,42 @@ export function assertProperty<S extends Schedule>(
   const fitsAnyMembers = !options.setup && !options.afterRun && checks.every((check) => check.fitsAnyMembers)
   const listed = new Set<string>()
   const effects: Array<Effect> = []
-  const drawn = inContext(fc, schedules, { keepsMembers: !fitsAnyMembers, listed })
+  const hosts = new Set<string>()
+  const hitHosts = new Set<string>()
+  const tour = options.setup && new HostTour(options.orchestrator ?? options.as)
+  const drawn = inContext(fc, schedules, { keepsMembers: !fitsAnyMembers, listed, tour })
   const numRuns = askedRuns(fc, options)
   const enoughRuns = ({ target }: S): number | undefined =>
     numRuns === undefined && target === "cluster" ? clusterRuns : undefined
   let policy: Policy | undefined
   const search = { ...parameters, enoughRuns, shorten }
-  const result = searchSchedules(fc, drawn, all, search, (schedule) => {
+  const searched = searchSchedules(fc, drawn, all, search, (schedule) => {
     const outcome = runSchedule(schedule, checks, ofRuns)
     policy = policyOfRun(outcome.run)
     covered.push(outcome.run.coverage)
     effects.push(...outcome.run.effects)
+    if (outcome.run instanceof ClusterTarget) {
+      for (const { name } of outcome.run.cluster.world.hosts) hosts.add(name)
+      for (const name of outcome.run.hitHosts) hitHosts.add(name)
+    }
     return outcome
   })
 
-  const runs = covered.length
-  const coverage = covered.reduce(addCoverage)
-  const counts = {
-    fault: effects.length,
-    election: coverage.elections,
-    "acknowledged write": coverage.acknowledgedWrites,
-  }
-  const passed = [describePass(all, runs, counts), ...describeOrchestrator(policy, checks)].join(" ")
-  return { summary: reportUntested(passed, listed, effects), ...result, runs, coverage }
+  return andThen(searched, (result): Required<PropertyResult> => {
+    const runs = covered.length
+    const coverage = covered.reduce(addCoverage)
+    const counts = {
+      fault: effects.length,
+      election: coverage.elections,
+      "acknowledged write": coverage.acknowledgedWrites,
+    }
+    const passed = [
+      describePass(all, runs, counts),
+      ...describeSpared(hosts, hitHosts),
+      ...describeOrchestrator(policy, checks),
+    ]
+    return { summary: reportUntested(passed.join(" "), listed, effects), ...result, runs, coverage }
+  }) as Searched<FC, Required<PropertyResult>>
 }
 
 const policyOfRun = (run: ChaosRun): Policy | undefined =>
@@ -154,7 +170,7 @@ export function searchSchedules<S extends Steps>(
   { enoughRuns, shorten, ...parameters }: SearchOptions<S>,
   play: (schedule: S) => Explainable,
   usersCode = "a check or the setup",
-): PropertyResult {
+): PropertyResult | Promise<PropertyResult> {
   const search = new Search<Explainable>(checks, askedRuns(fc, parameters))
   const passes = (schedule: S): boolean => {
     const enough = enoughRuns?.(schedule)
@@ -166,21 +182,23 @@ export function searchSchedules<S extends Steps>(
       return search.abort(error)
     }
   }
-  const details = fc.check(fc.property(schedules, passes), parameters)
-  search.end()
-  const [shrunk] = details.counterexample ?? []
-  if (shrunk === undefined || search.failed === undefined)
-    return { runs: details.numRuns, reached: search.conclude(details) }
-  const schedule = withOrchestrator(shrunk, search.failed.run)
-  const again = play(schedule)
-  const heading = describeShrinking(schedule.steps.length, details)
-  if (again.failure === undefined) {
-    const cause = `${usersCode} is not deterministic. Look for Date.now(), Math.random() and state that outlives a run`
-    const first = explain(search.failed.failure, search.failed, heading)
-    throw new ChaosError(`a schedule failed once and passed when it was run again: ${cause}.\n\n${first}`, schedule)
+  const conclude = (details: RunDetails<[S]>): PropertyResult => {
+    search.end()
+    const [shrunk] = details.counterexample ?? []
+    if (shrunk === undefined || search.failed === undefined)
+      return { runs: details.numRuns, reached: search.conclude(details) }
+    const schedule = withOrchestrator(shrunk, search.failed.run)
+    const again = play(schedule)
+    const heading = describeShrinking(schedule.steps.length, details)
+    if (again.failure === undefined) {
+      const cause = `${usersCode} is not deterministic. Look for Date.now(), Math.random() and state that outlives a run`
+      const first = explain(search.failed.failure, search.failed, heading)
+      throw new ChaosError(`a schedule failed once and passed when it was run again: ${cause}.\n\n${first}`, schedule)
+    }
+    const repeat = `the schedule, for a regression test:\n  ${JSON.stringify(shorten?.(schedule) ?? schedule)}`
+    throw new ChaosError(`${explain(again.failure, again, heading)}\n\n${repeat}`, schedule)
   }
-  const repeat = `the schedule, for a regression test:\n  ${JSON.stringify(shorten?.(schedule) ?? schedule)}`
-  throw new ChaosError(`${explain(again.failure, again, heading)}\n\n${repeat}`, schedule)
+  return andThen(runProperty(fc, schedules, passes, parameters), conclude)
 }
 
 function explain(failure: Failure, { steps, run }: Explainable, heading: string): string {
@@ -189,9 +207,12 @@ function explain(failure: Failure, { steps, run }: Explainable, heading: string)
     what,
     "",
     `${heading}:`,
-    ...[...foldRepeats(steps), `${offset(failure.at_ms)} the check fails`].map((step) => `  ${step}`),
+    ...[
+      ...foldRepeats(run instanceof ClusterTarget ? run.changingSteps : steps),
+      `${offset(failure.at_ms)} the check fails`,
+    ].map((step) => `  ${step}`),
   ]
-  if (run instanceof ClusterTarget && run.hasServices) lines.push(...describeServices(run.cluster))
+  if (run instanceof ClusterTarget && run.hasServices) lines.push(...describeServices(run.cluster, what))
   const policy = policyOfRun(run)
   if (policy) lines.push("", `the orchestrator: ${orchestratorNames[policy.orchestrator]}`)
   if (run instanceof ClusterTarget && savesFailures()) {

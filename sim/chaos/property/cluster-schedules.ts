@@ -7,10 +7,14 @@ import { faultKinds, operatorKinds, routineKinds } from "../../actions/row.ts"
 import { clusterEnding, clusterRows } from "../../actions/table.ts"
 import { type Duration, toMillis } from "../../cluster/arguments.ts"
 import { drawRoutines, withoutOrphans } from "../routines/draw.ts"
-import { checkCount, checkOptions, type FastCheck, type ScheduleOptions } from "./arbitraries.ts"
+import { checkCount, checkOptions, type ScheduleOptions } from "./arbitraries.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
+import { effectOf } from "./effects.ts"
+import type { FastCheck } from "./fast-check.ts"
+import type { HostTour } from "./host-tour.ts"
 import { withLostAnswers } from "./lost-answers.ts"
 import { operatorDraws } from "./operator-steps.ts"
+import type { Step } from "./player.ts"
 import { drawReleaseHistory } from "./release-histories.ts"
 import type { ClusterAction, ClusterSchedule, ClusterStep } from "./schedule.ts"
 import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
@@ -23,7 +27,10 @@ export interface ClusterScheduleOptions extends ScheduleOptions {
   readonly managers?: number
   /** The number of workers. Default: 0. */
   readonly workers?: number
-  /** The longest wait that is drawn. Default: "2s", or with workers "20s", which is long enough for a node to be down. */
+  /**
+   * The longest wait that is drawn. Default: "2s", or with workers "20s". With a `setup`, the first runs also lose each
+   * host for as long as it takes to be `Down`.
+   */
   readonly maxWait?: Duration
   /**
    * If true, steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed.
@@ -45,7 +52,7 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   const fixed = options.faults?.includes("membership") ? options : { ...options, managers }
   const drafts = draftArbitrary(
     fc,
-    (random, keepsMembers) => drawRun(random, keepsMembers ? fixed : options, maxWait_ms),
+    (random, context) => drawWithFault(random, context?.keepsMembers ? fixed : options, maxWait_ms, context?.tour),
     options.faults,
   )
   return drafts.map(({ settings, steps }) => ({
@@ -62,13 +69,46 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   }))
 }
 
+/** The default of `maxSteps`. */
+const singleSteps = 12
+
 /** The default of `maxSteps` if routines follow the single steps. */
 const stepsWithRoutines = 30
 
 const named = (role: string, length: number): Array<string> => Array.from({ length }, (_, i) => `${role}${i + 1}`)
 
-function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Millis): Draft<Settings, ClusterAction> {
-  const { workers = 0, faults = faultKinds, maxSteps = 12 } = options
+/** How often a run without a fault is drawn again. The options may allow no fault at all. */
+const redraws_max = 8
+
+const isFault = ({ action }: Step<ClusterAction>): boolean => effectOf(action.do, undefined, false) !== undefined
+
+/** Draws a run that has a fault. It begins with the loss of a host, if the tour has one left. */
+function drawWithFault(
+  random: Random,
+  options: ClusterScheduleOptions,
+  maxWait_ms: Millis,
+  tour: HostTour | undefined,
+): Draft<Settings, ClusterAction> {
+  let run = drawRun(random, options, maxWait_ms)
+  for (let redraws = 0; redraws < redraws_max && !run.steps.some(isFault); redraws++)
+    run = drawRun(random, options, maxWait_ms)
+  // Routines are drawn last, so that listing them changes nothing else that a seed draws.
+  const draft = { settings: run.settings, steps: [...run.steps, ...run.drawRoutines()] }
+
+  const hosts = [...named("manager", draft.settings.managers), ...named("worker", draft.settings.workers)]
+  const limit_ms = options.maxWait === undefined ? Number.POSITIVE_INFINITY : maxWait_ms
+  const loss = tour?.drawLoss(random, hosts, options.faults ?? faultKinds, limit_ms)
+  if (loss === undefined) return draft
+  const room = Math.min(draft.steps.length, (options.maxSteps ?? Math.max(singleSteps, draft.steps.length)) - 1)
+  // A user's filter may count the steps of a kind, so each refused draft is followed by a shorter one.
+  return { ...draft, steps: [loss, ...draft.steps.slice(0, tour?.wasRefused ? random.int(room + 1) : room)] }
+}
+
+/** A run's single steps, and a function that draws the routines after them. */
+type SingleSteps = Draft<Settings, ClusterAction> & { drawRoutines(): ReadonlyArray<Step<ClusterAction>> }
+
+function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Millis): SingleSteps {
+  const { workers = 0, faults = faultKinds, maxSteps = singleSteps } = options
   const isSized = options.managers !== undefined || options.workers !== undefined
   const managers = named("manager", options.managers ?? (isSized ? 3 : choose(random, [3, 3, 3, 4, 5])))
   const changes = (options.faults ? faults.includes("membership") : !isSized) && random.chance(0.3)
@@ -121,10 +161,8 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
 
   const single = withLostAnswers(random, steps, source, managers, maxSteps)
   // What becomes of a release is judged only if no later request has come.
-  if (isOfReleases || !routineKinds.some((kind) => options.faults?.includes(kind))) return { settings, steps: single }
-
-  // Routines are drawn last, so that listing them changes nothing else that a seed draws.
-  const limit = options.maxSteps ?? stepsWithRoutines
-  const routines = drawRoutines(random, source, { hosts, workers: named("worker", workers) }, limit - single.length)
-  return { settings, steps: [...single, ...routines] }
+  const hasRoutines = !isOfReleases && routineKinds.some((kind) => options.faults?.includes(kind))
+  const room = (options.maxSteps ?? stepsWithRoutines) - single.length
+  const names = { hosts, workers: named("worker", workers) }
+  return { settings, steps: single, drawRoutines: () => (hasRoutines ? drawRoutines(random, source, names, room) : []) }
 }

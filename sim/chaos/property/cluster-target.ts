@@ -26,7 +26,8 @@ import type { ClientHistory } from "../raft/history.ts"
 import { CheckMisuse } from "./check.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
 import { type Effect, Effects, effectOf } from "./effects.ts"
-import { LastingFaults } from "./lasting-faults.ts"
+import { hasFaults, IdleSteps, isNeedless } from "./idle-steps.ts"
+import { hostsOf, LastingFaults } from "./lasting-faults.ts"
 import { ManagerMonitor } from "./manager-monitor.ts"
 import { withNames } from "./operator-steps.ts"
 import { playSteps, type Stage } from "./player.ts"
@@ -76,6 +77,8 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly performed: Array<string> = []
   /** The faults that were neither skipped nor refused. */
   readonly effects = new Effects()
+  /** The hosts that a fault has hit. */
+  readonly hitHosts = new Set<string>()
   /** The requests that the operator's steps have sent to the managers. */
   readonly requests: Array<OperatorRequest> = []
   healedAt: Millis | undefined
@@ -87,6 +90,7 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly #monitor: ManagerMonitor
   readonly #meter = new CoverageMeter(this)
   readonly #faults = new LastingFaults()
+  readonly #idle = new IdleSteps()
   #covered: Coverage | undefined
   #actions = 0
   /** The effect of the step that is being carried out. */
@@ -164,6 +168,11 @@ export class ClusterTarget implements Target, ClusterRun {
     return this.#hasServices
   }
 
+  /** The steps without those that were skipped or refused, or had no fault to end. */
+  get changingSteps(): ReadonlyArray<string> {
+    return this.steps.filter((line) => !this.#idle.has(line))
+  }
+
   get isHealed(): boolean {
     return this.healedAt !== undefined
   }
@@ -216,6 +225,8 @@ export class ClusterTarget implements Target, ClusterRun {
     } catch (cause) {
       throw new CheckMisuse(`the setup failed: ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
     }
+    // A setup may well try a request until it succeeds.
+    this.cluster.world.clients.lastFailure = undefined
     if (result instanceof Promise) throw new CheckMisuse("the setup must not be async: nothing waits for it")
   }
 
@@ -282,8 +293,12 @@ export class ClusterTarget implements Target, ClusterRun {
       else {
         // The step's place in the list is noted first, because a refusal can come at once, and belongs after it.
         const place = this.steps.length
+        const isIdle = isNeedless(this.cluster.world, action)
         const words = this.#perform(action)
-        this.steps.splice(place, 0, `${offset(this.now)} ${words}`)
+        const line = `${offset(this.now)} ${words}`
+        this.steps.splice(place, 0, line)
+        if (isIdle || this.#actions === before) this.#idle.add(line)
+        else this.#idle.addIfRefused(line, this.#effect)
       }
       this.afterEvent()
       return this.#actions > before
@@ -299,11 +314,14 @@ export class ClusterTarget implements Target, ClusterRun {
       ending: (action) => (Object.values(action).includes("leader") ? undefined : clusterEnding(action)),
       perform: (action, isTriggered) => {
         this.#names.checkContainer(action)
-        const due = this.#faults.begin(this.#aim(action, undefined))
+        const aimed = this.#aim(action, undefined)
+        const due = this.#faults.begin(aimed)
         this.#effect = effectOf(action.do, (clusterRows as AnyRows)[action.do]?.kind, isTriggered)
         const hasHit = this.cluster.world.network.messageFaults.watchAdded(() => {
-          if (!carryOut(action)) this.#skip(this.#effect)
-          else this.performed.push(action.do === "operation" ? action.operation.kind : action.do)
+          if (!carryOut(action)) return this.#skip(this.#effect)
+          this.performed.push(action.do === "operation" ? action.operation.kind : action.do)
+          if (this.#effect)
+            for (const host of "minority" in aimed ? aimed.minority : hostsOf(aimed)) this.hitHosts.add(host)
         })
         this.effects.add(this.#effect, hasHit)
         this.#effect = undefined
@@ -381,8 +399,11 @@ export class ClusterTarget implements Target, ClusterRun {
     this.#hasServices ||= this.cluster.world.hosts.some(({ manager }) => manager?.store.count("services"))
   }
 
-  #note(words: string): void {
-    this.steps.push(`${offset(this.now)} ${words}`)
+  /** Adds a line to the steps, and returns it. */
+  #note(words: string): string {
+    const line = `${offset(this.now)} ${words}`
+    this.steps.push(line)
+    return line
   }
 
   #skip(effect: Effect | undefined): void {
@@ -394,17 +415,21 @@ export class ClusterTarget implements Target, ClusterRun {
     runUntil(() => !this.cluster.world.hosts.some(({ isStopping }) => isStopping), 60_000)
   }
 
-  #endFaults(words: string, runUntil: RunUntil): void {
+  /** Ends the faults, and returns the line that it adds to the steps. */
+  #endFaults(words: string, runUntil: RunUntil): string {
     this.#awaitStops(runUntil)
-    this.#note(words)
+    const line = this.#note(words)
     this.cluster.recover()
+    return line
   }
 
   /** Ends the faults. What an operator has done is no fault, so the log names the nodes that stay without tasks. */
   #endAllFaults(runUntil: RunUntil): void {
-    this.#endFaults("all faults end", runUntil)
+    const isIdle = !hasFaults(this.cluster.world)
+    const line = this.#endFaults("all faults end", runUntil)
     const lasting = unusableNodes(this.cluster.world)
     if (lasting.length > 0) this.#note(`but ${lasting.join(", and ")}`)
+    else if (isIdle) this.#idle.add(line)
   }
 
   #partition({ minority, shape }: PartialPartition<string>, runUntil: RunUntil): void {
@@ -414,7 +439,7 @@ export class ClusterTarget implements Target, ClusterRun {
       minority: minority.map((name) => (name === "leader" ? (cluster.leader() ?? name) : name)),
     }
     if (partition.minority.includes("leader")) {
-      this.#note("(partial-partition is skipped: no manager leads)")
+      this.#idle.add(this.#note("(partial-partition is skipped: no manager leads)"))
       return
     }
     if (minority.length === 0 || partition.minority.some((name) => cluster.world.host(name)?.role !== "manager"))
@@ -484,7 +509,7 @@ export class ClusterTarget implements Target, ClusterRun {
       const refusal = definiteError(given) ?? (sent && releaseRefusal(sent.request.op, given))
       if (refusal === undefined) return
       this.#skip(effect)
-      this.#note(`(${step} is refused: ${refusal})`)
+      this.#idle.refuse(effect, this.#note(`(${step} is refused: ${refusal})`))
     }
     this.cluster.apply(this.#schedule.cleanStops ? input : withoutCleanStop(input), { answer })
   }

@@ -2,7 +2,8 @@ import { clusterEnding } from "../../actions/table.ts"
 import type { Loss } from "../liveness/failover.ts"
 import type { ClusterAction } from "./schedule.ts"
 
-const hostsOf = (action: ClusterAction): ReadonlyArray<string> => [
+/** The hosts that an action names. */
+export const hostsOf = (action: ClusterAction): ReadonlyArray<string> => [
   ...("host" in action && action.host ? [action.host] : []),
   ...("other" in action ? [action.other] : []),
 ]

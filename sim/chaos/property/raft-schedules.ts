@@ -15,8 +15,9 @@ import { checkOptionNames } from "../../cluster/arguments.ts"
 import { goodDisk } from "../../disk/disk.ts"
 import { goodConditions } from "../../network/conditions.ts"
 import { raftEnding, raftRows } from "../../raft/fault.ts"
-import { checkCount, checkOptions, type FastCheck, type ScheduleOptions } from "./arbitraries.ts"
+import { checkCount, checkOptions, type ScheduleOptions } from "./arbitraries.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
+import type { FastCheck } from "./fast-check.ts"
 import type { RaftAction, RaftSchedule } from "./schedule.ts"
 import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
 import { defaultClient } from "./short-schedule.ts"
@@ -54,7 +55,7 @@ export function raftSchedules(fc: FastCheck, options: RaftScheduleOptions = {}):
   const fixed = options.faults?.includes("membership") ? options : { ...options, members, behaviour }
   const drafts = draftArbitrary(
     fc,
-    (random, keepsMembers) => drawRun(random, keepsMembers ? fixed : options),
+    (random, context) => drawRun(random, context?.keepsMembers ? fixed : options),
     options.faults,
   )
   return drafts.map(({ settings, steps }) => ({

@@ -154,7 +154,7 @@ function targetOf(schedule: WrittenSchedule, checks: ReadonlyArray<Pick<Check, "
       .flatMap((check) => check.raftCheckers?.() ?? [])
       .filter((checker, i, all) => all.findIndex(({ name }) => name === checker.name) === i)
   if (schedule.target === "cluster") return new ClusterTarget(schedule, options, createCheckers)
-  // `strict` is accepted for Raft groups too, because existing tests pass it.
+  // `strict` is harmless for Raft groups, so one set of options serves both targets.
   const misplaced = runOptionNames.find((name) => name !== "maxEvents" && name !== "strict" && options[name])
   if (misplaced) throw new TypeError(`${misplaced} is for schedules of whole clusters`)
   return new RaftTarget(withDefaults(schedule), {

@@ -2,7 +2,8 @@ import type * as FastCheckModule from "fast-check"
 import type { Arbitrary } from "fast-check"
 import { Random } from "../../../core/random.ts"
 import { type Attempts, removableParts, resumeAttempts } from "../shrink.ts"
-import type { FastCheck } from "./arbitraries.ts"
+import { type FastCheck, shrunkValues } from "./fast-check.ts"
+import type { HostTour } from "./host-tour.ts"
 import type { Step } from "./player.ts"
 
 /** A schedule before its steps get the form of their target. */
@@ -38,11 +39,13 @@ function simplerSteps<Action>(steps: Steps<Action>): Attempts<Steps<Action>> {
 }
 
 /** What a property shares with the drafts in its arbitrary. */
-interface DrawContext {
+export interface DrawContext {
   /** Whether the property's code may count on the default members. */
   readonly keepsMembers: boolean
   /** The fault kinds that the drafts list in their `faults`. Each draft adds its own. */
   readonly listed: Set<string>
+  /** For a property with a setup: the hosts that its runs have yet to lose. */
+  readonly tour?: HostTour | undefined
 }
 
 /**
@@ -53,7 +56,10 @@ const contexts = new WeakMap<FastCheckModule.Random, DrawContext>()
 
 /** The same arbitrary, whose drafts are drawn in this context. */
 export function inContext<S>(fastCheck: FastCheck, schedules: Arbitrary<S>, drawContext: DrawContext): Arbitrary<S> {
-  return beforeEachDraw(fastCheck, schedules, (source) => contexts.set(source, drawContext))
+  return beforeEachDraw(fastCheck, schedules, (source) => {
+    contexts.set(source, drawContext)
+    drawContext.tour?.beginRun()
+  })
 }
 
 /** The same arbitrary, which reports to its property the kinds that its `faults` list. */
@@ -97,7 +103,7 @@ function beforeEachDraw<S>(
  */
 export function draftArbitrary<Settings, Action>(
   fastCheck: FastCheck,
-  draw: (random: Random, keepsMembers: boolean) => Draft<Settings, Action>,
+  draw: (random: Random, context: DrawContext | undefined) => Draft<Settings, Action>,
   listed: ReadonlyArray<string> = [],
 ): Arbitrary<Draft<Settings, Action>> {
   type Drawn = Draft<Settings, Action>
@@ -105,8 +111,7 @@ export function draftArbitrary<Settings, Action>(
 
   class Drafts extends fc.Arbitrary<Drawn> {
     generate(source: FastCheckModule.Random): FastCheckModule.Value<Drawn> {
-      const context = contexts.get(source)
-      return new fc.Value(draw(new Random(source.nextInt(0, 2 ** 31 - 1)), context?.keepsMembers ?? false), 0)
+      return new fc.Value(draw(new Random(source.nextInt(0, 2 ** 31 - 1)), contexts.get(source)), 0)
     }
 
     canShrinkWithoutContext(_: unknown): _ is Drawn {
@@ -114,10 +119,14 @@ export function draftArbitrary<Settings, Action>(
     }
 
     /** Shrinks a draft. `context` is the position of the last attempt that worked. */
-    shrink({ settings, steps }: Drawn, context: unknown): FastCheckModule.Stream<FastCheckModule.Value<Drawn>> {
-      const attempts = resumeAttempts(simplerSteps(steps), Number(context))
-      return fc.stream(attempts).map(([steps, position]) => new fc.Value({ settings, steps }, position))
+    shrink(draft: Drawn, context: unknown): FastCheckModule.Stream<FastCheckModule.Value<Drawn>> {
+      return shrunkValues(fc, simplerDrafts(draft, Number(context)))
     }
+  }
+
+  function* simplerDrafts({ settings, steps }: Drawn, from: number): Generator<FastCheckModule.Value<Drawn>> {
+    for (const [simpler, position] of resumeAttempts(simplerSteps(steps), from))
+      yield new fc.Value({ settings, steps: simpler }, position)
   }
   return listing(fc, new Drafts(), listed)
 }

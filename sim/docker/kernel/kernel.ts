@@ -87,7 +87,6 @@ export class Kernel implements System<Process> {
   memoryLimit: number
   standsFor: string | undefined
   hasUnknownPorts = false
-  forgiven?: () => string | undefined
 
   constructor(options: KernelOptions) {
     this.#options = options

@@ -59,8 +59,6 @@ export interface System<P> {
   readonly policy: Policy
   /** Whether a part of the container's server that is not simulated may listen at any port. */
   hasUnknownPorts: boolean
-  /** Set by a server that goes on although the real one may have exited. Returns the real one's error, if any. */
-  forgiven?: () => string | undefined
   readonly isBuildStep: boolean
   readonly host: HostAccess | undefined
   /** Whether there is room for another process. */

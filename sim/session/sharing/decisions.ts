@@ -221,6 +221,7 @@ export const inputs: Decisions<Input, "type"> = {
   cut: { a: "text", b: "text", oneWay: "plain" },
   link: { a: "text", b: "text", oneWay: "plain", latency_ms: "plain", loss: "plain", bandwidth: "plain" },
   "heal-link": { a: "text", b: "text" },
+  "ignored-names": { names: "text" },
   heal: {},
   rejoin: onHost,
   skip: { span_ms: "plain" },

@@ -17,7 +17,7 @@ it.each([
 ])("without protection by default, the library %s", (_, stack, image, labels, calls) => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
-  const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 2, strict: false })
   cluster.request({ op: "volume.default", policy: "per-node" })
   const volumes = ["data:/var/lib/postgresql/data"]
   const db = { image, environment: { POSTGRES_PASSWORD: "example" }, volumes, deploy: { labels } }
@@ -34,7 +34,7 @@ it.each([
 it("as Swarm, a database that moves to the empty volume of a read-only backup service gets its warning", () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
-  const cluster = new Cluster({ orchestrator: "swarm", seed: 1, managers: 1, workers: 2 })
+  const cluster = new Cluster({ orchestrator: "swarm", seed: 1, managers: 1, workers: 2, strict: false })
   const db = {
     image: "postgres:17",
     environment: { POSTGRES_PASSWORD: "example" },

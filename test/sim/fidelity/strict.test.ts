@@ -3,7 +3,6 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { placeholdersOf } from "../../../sim/cluster/placeholders.ts"
-import { warnOfGuesses } from "../../../sim/cluster/warnings.ts"
 import { Cluster } from "../../../sim/index.ts"
 import { ProjectCluster } from "../../cli/stack/project.ts"
 
@@ -14,16 +13,19 @@ function deploy(cluster: Cluster, service: object): void {
 
 const clusterWith = (strict?: boolean): Cluster => new Cluster({ seed: 1, managers: 1, workers: 0, strict })
 
-it("a library that is not strict runs postgres without a password, and warns once", () => {
+it("postgres without a password fails by default, and runs without a warning in a lenient cluster", () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
   deploy(clusterWith(false), { image: "postgres:16" })
   expect(warn).not.toHaveBeenCalled()
 
+  expect(() => deploy(clusterWith(), { image: "postgres:16" })).toThrow(/strict_db.*password/s)
+})
+
+it("a published port at which the image does not listen refuses requests by default", () => {
   const cluster = clusterWith()
-  deploy(cluster, { image: "postgres:16" })
-  cluster.converge()
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/strict_db would fail.*password/)]])
+  deploy(cluster, { image: "nginx:1.27-alpine", ports: ["8080:8000"] })
+  expect(() => cluster.fetch("http://localhost:8080/")).toThrow("Connection refused")
 })
 
 it("a database that was initialised before needs no password", () => {
@@ -101,13 +103,10 @@ it("a build does not take the other tags of its repository from the registry", a
   expect(shop.cluster.running()).toHaveLength(shop.cluster.nodes().length)
 })
 
-it("a library that is not strict runs an unpushed image everywhere, and warns", async () => {
-  const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
-  onTestFinished(() => warn.mockRestore())
-  const shop = await buildAndRunEverywhere("acme/myapp:2")
+it("a lenient cluster runs an unpushed image everywhere", async () => {
+  const shop = await buildAndRunEverywhere("acme/myapp:2", false)
   shop.cluster.converge()
-  warnOfGuesses(shop.cluster.world, undefined)
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/app would fail.*acme.myapp:2.*never pushed/)]])
+  expect(shop.cluster.running()).toHaveLength(shop.cluster.nodes().length)
 })
 
 it("the deploy and why name a placeholder once, however many replicas it has", async () => {
@@ -225,4 +224,66 @@ it("a test prints no note about a stock web server's test page, which it can sti
   cluster.converge()
   expect(warn).not.toHaveBeenCalled()
   expect(cluster.placeholders()).toHaveLength(1)
+})
+
+it.each([
+  ["a name in a variable", "set $to localhost; proxy_pass http://$to:81;", 502],
+  ["a name beside a variable", "proxy_pass http://localhost:81$request_uri;", 502],
+  ["an address in a variable", "set $to 127.0.0.1; proxy_pass http://$to:81;", 200],
+  ["an upstream in a variable", "set $to OWN; proxy_pass http://$to;", 200],
+  ["a name that another location has", "proxy_pass http://localhost:82$request_uri;", 200],
+])("nginx without a resolver answers as nginx 1.31 does for %s", (_, location, status) => {
+  const cluster = clusterWith()
+  cluster.createConfig(
+    "site",
+    `upstream own { server 127.0.0.1:81 resolve; } server { listen 81; listen 82; return 200; }
+    server { listen 80; location /other { proxy_pass http://localhost:82; } location / { ${location} } }`,
+  )
+  const db = {
+    image: "nginx",
+    ports: ["8080:80"],
+    configs: [{ source: "site", target: "/etc/nginx/conf.d/default.conf" }],
+  }
+  cluster.deploy({ text: JSON.stringify({ services: { db }, configs: { site: { external: true } } }) }, "strict")
+  cluster.converge()
+  expect(cluster.fetch("http://localhost:8080/").status).toBe(status)
+})
+
+it.each([
+  ["resolver 127.0.0.11; upstream u { server api resolve; }", "to be in shared memory"],
+  ["upstream u { zone u 64k; server api resolve; }", "no resolver defined"],
+])("nginx does not start with %s", async (text, error) => {
+  const cluster = await deployWithFile("nginx", "a.conf", text)
+  expect(
+    cluster.world.hosts.flatMap(({ engine }) => engine.containers().flatMap(({ Id }) => engine.logs(Id, {}))),
+  ).toContainEqual(expect.objectContaining({ data: expect.stringContaining(error) }))
+  expect(cluster.tasks().map(({ Status }) => Status.State)).toContain("failed")
+})
+
+it.each([
+  ["postgres:18", [], "exits"],
+  ["postgres", [], "exits"],
+  ["postgres:18", ["PGDATA=/var/lib/postgresql/data"], "runs"],
+  ["postgres:17", [], "runs"],
+  ["postgres:alpine3.19", [], "runs"],
+  ["postgres:bookworm", [], "exits"],
+  ["postgis/postgis:18-3.6", [], "exits"],
+])("%s with %j and a volume at /var/lib/postgresql/data %s", (image, more, verb) => {
+  const db = { image, environment: ["POSTGRES_PASSWORD=example", ...more], volumes: ["data:/var/lib/postgresql/data/"] }
+  const start = expect(() => deploy(clusterWith(), db))
+  if (verb === "runs") start.not.toThrow()
+  else start.toThrow("unused mount/volume")
+})
+
+it("the names of links and container_name do not resolve although they have a dot, and other domains do", () => {
+  const cluster = clusterWith()
+  const services = {
+    db: { image: "alpine", command: "sleep 1d", links: ["api:api.internal"] },
+    api: { image: "nginx", container_name: "Api.Example.com" },
+  }
+  cluster.deploy({ text: JSON.stringify({ services }) }, "strict")
+  cluster.converge()
+  const resolves = (name: string) =>
+    cluster.exec(cluster.running("strict_db")[0], ["getent", "hosts", name]).exitCode === 0
+  expect(["api.internal", "api.example.com", "db.internal", "api"].filter(resolves)).toEqual(["db.internal", "api"])
 })

@@ -139,6 +139,13 @@ describe("a recording", () => {
     expect(cluster.exec(task, "cat /tmp/got").stdout).toBe("hello")
   })
 
+  it("of version 4 keeps the names that its stack's links gave", () => {
+    const { options, entries, end } = read("test/releases/recording-4.jsonl")
+    const session = new Session(options)
+    new Sequel(session, entries).runUntil(end.at)
+    expect([...session.world.ignoredNames]).toEqual(["api.internal"])
+  })
+
   it("of version 3 still sends its requests", () => {
     const { options, entries, end } = read("test/releases/recording-3.jsonl")
     const session = new Session(options)

@@ -78,6 +78,6 @@ it("a recording with deeply nested values is replayed or refused, and never cras
     const nested = `${'{"a":'.repeat(depth)}1${"}".repeat(depth)}`
     for (const value of ['{"a":"b"}', '"a"', '"nginx"'])
       await replaysOrIsRefused(resealed(whole.replace(value, nested)))
-    await replaysOrIsRefused(resealed(whole.replace('"version":3', `"version":${nested}`)))
+    await replaysOrIsRefused(resealed(whole.replace('"version":4', `"version":${nested}`)))
   }
 })

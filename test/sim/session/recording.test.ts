@@ -85,8 +85,8 @@ describe("a recording", () => {
     for (const foreign of ["", "\n", "hello\n", "{}\n", "[1]\n", '{"version":1}\n', "\u0000\u0001"]) {
       expect(errorOf(foreign)).toBe("1: not a recording of drydock sim")
     }
-    const later = text.replace('"version":3', '"version":4')
-    expect(errorOf(later)).toBe("1: a recording of version 4; this drydock reads versions 1 to 3")
+    const later = text.replace('"version":4', '"version":5')
+    expect(errorOf(later)).toBe("1: a recording of version 5; this drydock reads versions 1 to 4")
     expect(errorOf(text.replace('"workers":1', '"workers":-1'))).toBe("1: the recording's first line is incomplete")
     expect(errorOf(text.replace('"managers":3', '"managers":9000'))).toBe("1: invalid number of nodes")
   })

@@ -98,6 +98,12 @@ export class ContainerServers {
     return published.includes(port) || (ports?.includes(port) ?? published.length === 0)
   }
 
+  /** Whether a container's program has stopped working without exiting. */
+  isHung(containerId: string): boolean {
+    const { containers, runtime } = this.#engine
+    return runtime.run(containerId)?.isHung === true || containers.get(containerId)?.Defect === "hangs"
+  }
+
   /** The request handler of a container's application, if it has one. */
   answering(container: SimulatedContainer | undefined, from = gateway): Pick<Server, "answer"> {
     const { clock, runtime } = this.#engine

@@ -10,14 +10,12 @@ import { baseOf, type SimulatedContainer } from "./container.ts"
 
 /** What the engines of one simulation share. */
 export interface TaskRules {
-  /** Whether tasks are strict. If it is undefined, only the tasks of projects are. */
-  readonly strict?: boolean | undefined
+  /** Whether tasks are strict. Default: true. Recordings up to 0.13.0 need "projects": only the tasks of those are. */
+  readonly strict?: boolean | "projects"
   /** The names of the images that some engine has built, tagged or loaded. */
   readonly built?: Set<string>
   /** Where each reference was first seen. An attempt to push counts as "registry", because outside registries take no pushes. */
   readonly origins?: Map<string, "host" | "registry">
-  /** The references that a lenient engine has pulled, although only another host has them. */
-  readonly forgivenPulls?: Set<string>
   /** The volumes on which a database has started. Its files are only written at the first query. */
   readonly initialised?: Set<string>
 }
@@ -29,8 +27,8 @@ export const standInPortsLabel = "drydock.rehearsal.ports"
  * Whether a task is strict. A rehearsal's stand-in never is: it has lost its command and its user, so a failure would
  * say nothing about the real task.
  */
-export const isStrictTask = ({ strict }: TaskRules, { kept, labels }: ContainerRequest): boolean =>
-  (strict ?? kept !== undefined) && labels[standInPortsLabel] === undefined
+export const isStrictTask = ({ strict = true }: TaskRules, { kept, labels }: ContainerRequest): boolean =>
+  (strict === "projects" ? kept !== undefined : strict) && labels[standInPortsLabel] === undefined
 
 /** Whether only the real host has a mount's contents, which may decide what a program does. */
 export const isHostFolder = ({ Type, Target = "", VolumeOptions }: Mount): boolean =>
@@ -84,4 +82,7 @@ export function hasKnownPorts(container: SimulatedContainer): boolean {
 /**
  * Whether an image is Postgres 18 or later, which keeps its data in another folder than the catalogue's image declares.
  */
-export const hasVersionedData = (base: string): boolean => /^postgres:(1[89]|latest|alpine)/.test(base)
+export const hasVersionedData = (base: string): boolean =>
+  /^(postgres|postgis\/postgis|pgvector\/pgvector):(pg)?(1[89]|[2-9]\d)\b|^postgres:(latest|alpine|bookworm|trixie)(@|$)/.test(
+    base,
+  )

@@ -1,9 +1,10 @@
+import { cleanPath } from "../../../../core/go/path.ts"
 import { repositoryOf } from "../../../../core/image-name.ts"
 import type { Millis } from "../../../../core/instant.ts"
 import { contentsOf } from "../../images/contents.ts"
 import { durationOf } from "../duration.ts"
 import { baseOf, type SimulatedContainer, wordsOf } from "./container.ts"
-import { isStandIn } from "./policy.ts"
+import { hasVersionedData, isStandIn } from "./policy.ts"
 
 /** A piece of a container's output. Its bytes are latin1. */
 export interface Print {
@@ -70,6 +71,21 @@ interface Refusal {
   readonly text: string
 }
 
+const unusedDataMount =
+  "Error: in 18+, the image keeps its data below /var/lib/postgresql, so place a single mount there. Found: /var/lib/postgresql/data (unused mount/volume)"
+
+/** Whether Postgres 18 or later has a mount at the data folder of earlier versions, and no data in its own. */
+function hasUnusedDataMount(container: SimulatedContainer): boolean {
+  const { Request, Settings, MayHaveData } = container
+  // A standalone container's unnamed volume there is that of the catalogue's image.
+  const isAt = (folder: string): boolean =>
+    (Request.spec.ContainerSpec?.Mounts ?? []).some(
+      ({ Source, Target = "" }) => cleanPath(Target) === folder && Boolean(Source || !Settings),
+    )
+  if (!hasVersionedData(baseOf(container)) || !isAt("/var/lib/postgresql/data")) return false
+  return !(MayHaveData && isAt("/var/lib/postgresql"))
+}
+
 /** The error with which a well-known server exits if its container lacks a required setting. */
 export function misconfiguration(container: SimulatedContainer): Refusal | undefined {
   const env = [...(container.Defaults?.Env ?? []), ...(container.Request.spec.ContainerSpec?.Env ?? [])]
@@ -80,6 +96,8 @@ export function misconfiguration(container: SimulatedContainer): Refusal | undef
   const needs = mayLack ? contentsOf(baseOf(container)).needs : undefined
   if (needs?.message && !container.MayHaveData && !env.some((pair) => /=./.test(pair) && needs.pattern.test(pair)))
     return { exitCode: 1, text: needs.message }
+  if (hasUnusedDataMount(container) && !has(/^PGDATA=(?!\/var\/lib\/postgresql\/\d+\/docker$)./))
+    return { exitCode: 1, text: unusedDataMount }
   if (repository === "mysql" && has(/^MYSQL_USER=root$/))
     return {
       exitCode: 1,

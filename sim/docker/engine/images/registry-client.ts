@@ -63,7 +63,7 @@ export class RegistryClient {
     if (exists === false || this.#catalogue.isMisspelt(repository)) return accessDenied(repository)
     // A digest can only have come from a registry.
     const isPinned = image.includes("@") && !isLocalName(image)
-    if (this.#rules.strict && !isPinned && this.isUnpushed(image)) return accessDenied(repository)
+    if (this.#rules.strict === true && !isPinned && this.isUnpushed(image)) return accessDenied(repository)
     const remote = this.#manifest(image, auth)
     if (remote !== undefined) return typeof remote === "string" ? remote : undefined
     const reference = familiarName(image)

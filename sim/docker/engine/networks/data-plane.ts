@@ -9,7 +9,7 @@ import { isLoopback, Socket } from "../../kernel/socket.ts"
 import { baseOf, hostnameOf, isOnHostNetwork, isUp, type SimulatedContainer } from "../containers/container.ts"
 import type { SimulatedEngine } from "../simulated-engine.ts"
 import { ownerOfPort } from "./node-ports.ts"
-import type { Connection, NetworkSandbox } from "./sandbox.ts"
+import type { Attempt, Connection, NetworkSandbox } from "./sandbox.ts"
 
 /** A host as the networks of containers see it. */
 export interface DataPlaneHost {
@@ -36,6 +36,8 @@ export interface DataPlaneOptions {
    */
   readonly passes: (from: string, to: string) => boolean
   readonly packet_ms: (from: string, to: string) => Millis | undefined
+  /** Names that look like outside domains, but were meant for services. */
+  readonly ignoredNames?: ReadonlySet<string>
   /** Whether a stand-in's page says which server it stands for, because nothing else tells the user. */
   readonly namesStandIns?: boolean
 }
@@ -74,6 +76,9 @@ function linksOf({ from, via, to }: Path): ReadonlyArray<readonly [DataPlaneHost
 const stackOf = ({ Request }: SimulatedContainer): string | undefined =>
   Request.spec.ContainerSpec?.Labels?.[namespaceLabel]
 
+/** How many attempts are kept of one container: those of some seconds of steady traffic. */
+const attempts_max = 256
+
 /** The address of every name outside the cluster (TEST-NET-1, RFC 5737). */
 const outside = "192.0.2.1"
 const isPrivate = (address: string): boolean => /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./.test(address)
@@ -88,6 +93,9 @@ export class DataPlane {
   /** How many connections went to each virtual IP or published port: its endpoints take turns. */
   readonly #turns = new Map<string | number, number>()
 
+  /** The latest attempts of each container, by its request: a container's object changes with its state. */
+  readonly #attempts = new WeakMap<SimulatedContainer["Request"], Array<Attempt>>()
+
   constructor(host: DataPlaneHost, options: DataPlaneOptions) {
     this.#host = host
     this.#options = options
@@ -96,10 +104,30 @@ export class DataPlane {
   sandbox(container: SimulatedContainer): NetworkSandbox {
     return {
       interfaces: () => addressesOf(container).map((address) => ({ address })),
-      resolve: (name) => this.#resolve(container, name),
-      connect: (address, port) => this.#connect(container, address, port),
+      resolve: (name) => {
+        const addresses = this.#resolve(container, name)
+        if (!addresses?.length) this.#note(container, { target: name, state: "unknown name" })
+        return addresses
+      },
+      connect: (address, port) => {
+        const connection = this.#connect(container, address, port)
+        if (!isLoopback(address) || connection.state !== "open")
+          this.#note(container, { target: address, port, state: connection.state, hop: connection.hop })
+        return connection
+      },
       askedPlaceholder: (since) => this.#askedPlaceholder(container, since),
     }
+  }
+
+  /** The latest attempts of a container on this host, the oldest first. */
+  attemptsOf({ Request }: SimulatedContainer): ReadonlyArray<Attempt> {
+    return this.#attempts.get(Request) ?? []
+  }
+
+  #note({ Request }: SimulatedContainer, attempt: Omit<Attempt, "at">): void {
+    const attempts = this.#attempts.get(Request) ?? []
+    if (attempts.push({ at: this.#options.now(), ...attempt }) > attempts_max) attempts.shift()
+    this.#attempts.set(Request, attempts)
   }
 
   /**
@@ -119,7 +147,7 @@ export class DataPlane {
   accept(port: number, { from, turn, isLocal, loopback }: PortClient = {}): Connection {
     const via = this.#host
     const here = { from, via, to: via }
-    if (!this.#passes(here)) return { state: "unreachable" }
+    if (!this.#passes(here)) return { state: "unreachable", hop: { entry: via.name } }
 
     const owner = ownerOfPort(via, port, this.#options.now(), isLocal ? undefined : (loopback ?? via.addr))
     if (owner && owner.kind !== "mesh") {
@@ -130,9 +158,9 @@ export class DataPlane {
 
     const targets = owner?.targets() ?? []
     const target = turn === undefined ? this.#inTurn(port, targets) : targets[turn % targets.length]
-    if (target === undefined) return { state: "refused", route: this.#route(here) }
+    if (target === undefined) return { state: "refused", route: this.#route(here), hop: { entry: via.name } }
     const task = this.#reachTask(target)
-    if (task === undefined) return { state: "unreachable" }
+    if (task === undefined) return { state: "unreachable", hop: { entry: via.name, taskId: target.taskId } }
     return this.#answer({ from, via, to: task.host }, task.container, target.port, [target.port], from?.addr)
   }
 
@@ -148,7 +176,8 @@ export class DataPlane {
   /** Whether a name is an outside domain, and not a name in a network that the container is not on. */
   #isOutside(name: string): boolean {
     const [, domain] = /\.([a-z][\w-]*)\.?$/i.exec(name) ?? []
-    if (domain === undefined || name.startsWith("tasks.")) return false
+    if (domain === undefined || name.startsWith("tasks.") || this.#options.ignoredNames?.has(name.toLowerCase()))
+      return false
     return !this.#options.hosts().some(({ outline }) => outline?.networks.some(({ Spec }) => Spec.Name === domain))
   }
 
@@ -169,7 +198,7 @@ export class DataPlane {
     const endpoint = this.#inTurn(address, endpoints)
     if (endpoint === undefined) return { state: "refused" }
     const task = this.#reachTask(endpoint)
-    if (task === undefined) return { state: "unreachable" }
+    if (task === undefined) return { state: "unreachable", hop: { taskId: endpoint.taskId } }
     const source = addressesOf(container).at(-1)?.replace(/\/.*/, "")
     return this.#answer({ from, to: task.host }, task.container, port, this.#published(endpoint.serviceId), source)
   }
@@ -212,9 +241,11 @@ export class DataPlane {
   ): Connection {
     const host = path.to
     const route = this.#route(path, server)
+    const taskId = server.Request.labels[taskIdLabel]
+    const hop = { ...(taskId && { taskId }), server: { host: host.name, id: server.Id, port } }
     host.engine.servers.noteClient(server.Id, source)
     if (port !== undefined && !host.engine.servers.listens(this.#options.now(), server.Id, port, published, source)) {
-      return { state: "refused", route }
+      return { state: "refused", route, hop }
     }
     const { open, ...found } = host.engine.servers.at(server, port, source)
     const named = this.#options.namesStandIns && { standsFor: baseOf(server) }
@@ -223,6 +254,7 @@ export class DataPlane {
     return {
       state: "open",
       route,
+      hop,
       server: { ...named, ...page, ...found, ...(open && { open: () => this.#across(open, path, route) }) },
     }
   }

@@ -41,6 +41,27 @@ export interface Server {
 export type Connection = ConnectionState & {
   /** The connection's route. Present between the containers of tasks, and at a host's ports. */
   readonly route?: Route
+  /** Where the data plane has sent the connection. Only reports read it. */
+  readonly hop?: Hop
+}
+
+/** How far a connection has come. Without any field, nothing had its address or port. */
+export interface Hop {
+  /** The name of the host whose port was asked. */
+  readonly entry?: string
+  /** The task that was chosen. Absent if the service had none that takes connections. */
+  readonly taskId?: string
+  /** The container that was reached, and its port. Absent if the chosen task could not be reached. */
+  readonly server?: { readonly host: string; readonly id: string; readonly port: number | undefined }
+}
+
+/** A container's attempt to connect to an address, or to look up a name that does not exist. */
+export interface Attempt {
+  readonly at: Instant
+  readonly target: string
+  readonly port?: number | undefined
+  readonly state: Connection["state"] | "unknown name"
+  readonly hop?: Hop | undefined
 }
 
 type ConnectionState =

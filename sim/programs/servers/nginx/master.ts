@@ -57,13 +57,14 @@ function* configure(process: Process, line: CommandLine): Run<Configuration | un
     if (process.kernel.policy.isExact && !optionOf(line, "s")) makeTemporaryFolder(process, http)
     for (const what of unsimulatedIn(main)) yield* process.write(`nginx: [warn] not simulated: ${what}\n`, 2)
     const upstreams = new Upstreams(process, http)
+    const unresolvable = upstreams.checkResolving()
+    if (unresolvable) throw unresolvable
     for (let round = 0; process.kernel.policy.isExact; round++) {
       const missing = upstreams.resolve()
       if (missing === undefined) break
       if (round === lookups.count) throw missing
       yield* process.sleep(lookups.every_ms)
     }
-    process.kernel.forgiven = () => new Upstreams(process, http).resolve()?.message
     const pidFile = named(main, "pid")[0]?.args[0] ?? "/var/run/nginx.pid"
     return {
       http,
@@ -75,7 +76,6 @@ function* configure(process: Process, line: CommandLine): Run<Configuration | un
     }
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    process.kernel.forgiven = () => error.message
     yield* process.write(`nginx: [emerg] ${error.message}\n`, 2)
     return undefined
   }

@@ -243,7 +243,10 @@ export class Phases {
       // As the real one, it passes an upgrade on only where its configuration sets these two.
       ([name]) => headerOf(set, name.toLowerCase()) === undefined && !/^(upgrade|connection)$/i.test(name),
     )
-    const peers = this.#upstreams.next(url, state.inherited("resolver")[0])
+    const [resolver] = state.inherited("resolver")
+    if (isVariable && resolver === undefined && this.#upstreams.needsResolver(url))
+      return yield* this.#error(502, `no resolver defined to resolve ${url.host}`)
+    const peers = this.#upstreams.next(url, resolver)
     for (const { address, port } of peers) {
       const until = worker.kernel.now + timeout_ms
       const connection = yield* connectTo(worker, address, port, timeout_ms)

@@ -1,4 +1,5 @@
 import type { Instant, Millis } from "../../../../core/instant.ts"
+import { parseAddress } from "../../../../core/ip.ts"
 import { parseUrl, type Url } from "../../../docker/http/url.ts"
 import { addressesOf } from "../../../docker/kernel/connect.ts"
 import type { Process } from "../../../docker/kernel/process.ts"
@@ -29,6 +30,13 @@ function validity(resolver: Directive | undefined): Millis {
   return parts.reduce((sum, part) => sum + part, 0) || timeToLive_ms
 }
 
+const keyOf = ({ host, port }: Url): string => `${host}:${port}`
+
+const resolvesLater = (upstream: Directive): boolean =>
+  named(upstream, "server").some(
+    ({ args }) => args.includes("resolve") && parseAddress(parseUrl(args[0] ?? "").host) === undefined,
+  )
+
 /**
  * The servers that requests are passed to. Names are looked up once, at startup. A name in a variable, or in a `server`
  * with `resolve`, is looked up again when the resolver's answer has expired.
@@ -58,6 +66,25 @@ export class Upstreams {
     return undefined
   }
 
+  /** The error for an `upstream` that looks up names at run time, and lacks a zone or a resolver for that. */
+  checkResolving(): ConfigError | undefined {
+    for (const block of named(this.#http, "upstream").filter(resolvesLater)) {
+      const upstream = `upstream "${block.args[0]}"`
+      if (named(block, "zone").length === 0)
+        return new ConfigError(`resolving names at run time requires ${upstream} to be in shared memory`, block.place)
+      if (this.#resolverOf(block) === undefined)
+        return new ConfigError(`no resolver defined to resolve names at run time in ${upstream}`, block.place)
+    }
+    return undefined
+  }
+
+  /** Whether a URL needs a resolver: its host is no address, no `upstream`, and not one of a directive without variables. */
+  needsResolver(url: Url): boolean {
+    const isFixed = ({ name, args: [target = "$"] }: Directive): boolean =>
+      name.endsWith("_pass") && !target.includes("$") && keyOf(parseUrl(target)) === keyOf(url)
+    return parseAddress(url.host) === undefined && !this.#block(url) && ![...descendants(this.#http)].some(isFixed)
+  }
+
   /** The servers in the order in which they are tried for the next request. `resolver` is that of the request's location. */
   next(url: Url, resolver: Directive | undefined): ReadonlyArray<Peer> {
     const peers = this.#peers(url, validity(resolver))
@@ -70,18 +97,21 @@ export class Upstreams {
   }
 
   #block({ authority }: Url): Directive | undefined {
-    return named(this.#http, "upstream").find(({ args }) => args[0] === authority)
+    return named(this.#http, "upstream").find(({ args }) => args[0]?.toLowerCase() === authority.toLowerCase())
   }
 
   /** How long the addresses of an `upstream` block are kept. */
   #validityOf(block: Directive): Millis {
-    if (!named(block, "server").some(({ args }) => args.includes("resolve"))) return Number.POSITIVE_INFINITY
-    return validity([...named(block, "resolver"), ...named(this.#http, "resolver")][0])
+    return resolvesLater(block) ? validity(this.#resolverOf(block)) : Number.POSITIVE_INFINITY
+  }
+
+  #resolverOf(block: Directive): Directive | undefined {
+    return [...named(block, "resolver"), ...named(this.#http, "resolver")][0]
   }
 
   /** The servers of a URL. If they have to be looked up and no block lists them, they are kept for `valid_ms`. */
   #peers(url: Url, valid_ms: Millis): ReadonlyArray<Peer> {
-    const key = `${url.host}:${url.port}`
+    const key = keyOf(url)
     const { now } = this.#process.kernel
     const { peers: known = [], until = now } = this.#groups.get(key) ?? {}
     if (now < until) return known

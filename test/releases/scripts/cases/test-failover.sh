@@ -7,7 +7,7 @@ YAML
 cat >failover.mjs <<'JS'
 import { Cluster } from "drydock/sim"
 
-const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
+const cluster = new Cluster({ seed: 1, managers: 1, workers: 2, strict: false })
 cluster.deploy({ path: "stack.yml" }, "shop")
 cluster.converge()
 

@@ -130,7 +130,7 @@ test.each([
   "until nc -z db 5432 2>/dev/null\ndo\n  echo waiting\n  sleep 1\ndone\necho up\nexec npm start",
   "until pg_isready -h db >/dev/null 2>&1; do echo waiting; sleep 1; done; until nc -z db 5432; do :; done && echo up && npm start",
 ])("a start-up script that waits for the database goes on when it is up: %s", (script) => {
-  const cluster = new Cluster({ seed: 3, managers: 1, workers: 2 })
+  const cluster = new Cluster({ seed: 3, managers: 1, workers: 2, strict: false })
   cluster.deploy({ text: stack(script) }, "shop")
   cluster.converge()
   const app = only(cluster, "shop_app")
@@ -149,7 +149,7 @@ test.each([
 })
 
 test("a health check that calls another service fails while that one is down", () => {
-  const cluster = new Cluster({ seed: 5, managers: 1, workers: 2 })
+  const cluster = new Cluster({ seed: 5, managers: 1, workers: 2, strict: false })
   const healthcheck = `{ test: "nc -z db 5432 || exit 1", interval: 2s, retries: 2 }`
   const text = `
 services:
