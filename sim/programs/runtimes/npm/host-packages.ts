@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs"
+import { type Dirent, readdirSync, readFileSync } from "node:fs"
 import { readdir, readFile } from "node:fs/promises"
 import { homedir } from "node:os"
 import { join } from "node:path"
@@ -46,13 +46,16 @@ function collection(): { readonly add: Add; readonly source: PackageSource } {
   }
 }
 
+/** Whether a folder has its own node_modules. A link of that name could lead out of a stranger's checkout. */
+const hasModules = (entries: ReadonlyArray<Dirent>): boolean =>
+  entries.some((entry) => entry.name === "node_modules" && entry.isDirectory())
+
 /** A client sends its build context, and not where that is. */
 async function findProject(manifest: string): Promise<string | undefined> {
   const folders = [process.cwd()]
   for (const folder of folders) {
     const entries = await list(folder)
-    const isInstalled = entries.some(({ name }) => name === "node_modules")
-    if (isInstalled && (await read(join(folder, "package.json"))) === manifest) return folder
+    if (hasModules(entries) && (await read(join(folder, "package.json"))) === manifest) return folder
     for (const entry of entries)
       if (entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name) && folders.length < folders_max)
         folders.push(join(folder, entry.name))
@@ -67,7 +70,8 @@ async function addInstalled(modules: string, add: Add): Promise<void> {
     const folder = join(modules, entry.name)
     const manifest = parseManifest(await read(join(folder, "package.json")))
     if (manifest) add(manifest.name, manifest.version, () => gzipSync(pack(filesOf(folder, "package")), { level: 1 }))
-    await addInstalled(/^(@[^+]*|\.pnpm)$/.test(entry.name) ? folder : join(folder, "node_modules"), add)
+    if (/^(@[^+]*|\.pnpm)$/.test(entry.name)) await addInstalled(folder, add)
+    else if (hasModules(await list(folder))) await addInstalled(join(folder, "node_modules"), add)
   }
 }
 

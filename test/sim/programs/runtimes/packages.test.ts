@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto"
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { gzipSync } from "node:zlib"
@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import { expect, onTestFinished, test, vi } from "vitest"
 import { file } from "../../../../core/files/entry.ts"
 import { pack } from "../../../../core/tar/tar.ts"
+import { hostPackages } from "../../../../sim/programs/runtimes/npm/host-packages.ts"
 import { offerFolder, offerFor } from "../../../../sim/programs/runtimes/npm/offer.ts"
 import { Resolver } from "../../../../sim/programs/runtimes/npm/resolver.ts"
 import { ByHand } from "../../docker/by-hand.ts"
@@ -67,6 +68,35 @@ test("npm refuses what the real one refuses, and names what it could not install
   expect(engine.sh("app", "su node -c 'npm install'")).toContain("EACCES")
   expect(engine.sh("app", "npm install")).toMatch(/NOT installed.*: rare\n\nadded 0 packages/)
   expect(engine.sh("app", `node -e 'require("rare")'`)).toContain("could not install rare")
+})
+
+test("a node_modules that is a link gives no packages, in the project or in one of its packages", async () => {
+  const home = mkdtempSync(join(tmpdir(), "drydock-npm-"))
+  const cwd = vi.spyOn(process, "cwd")
+  vi.stubEnv("npm_config_cache", home)
+  onTestFinished(() => {
+    cwd.mockRestore()
+    vi.unstubAllEnvs()
+    rmSync(home, { recursive: true })
+  })
+  for (const [folder, name] of Object.entries({
+    "other/private": "private",
+    "inner/node_modules/own": "own",
+    inner: "shop",
+    outer: "shop",
+  })) {
+    mkdirSync(join(home, folder), { recursive: true })
+    writeFileSync(join(home, folder, "package.json"), JSON.stringify({ name, version: "1.0.0" }))
+  }
+  for (const link of ["outer/node_modules", "inner/node_modules/own/node_modules"])
+    symlinkSync(join(home, "other"), join(home, link))
+
+  const found = async (project: string) => {
+    cwd.mockReturnValue(join(home, project))
+    const source = await hostPackages(JSON.stringify({ name: "shop", version: "1.0.0" }))
+    return ["own", "private"].filter((name) => source(name).size > 0)
+  }
+  expect([await found("outer"), await found("inner")]).toEqual([[], ["own"]])
 })
 
 test("packages come from npm's cache and the project's node_modules, in the versions of the lock file", async () => {
