@@ -6,12 +6,7 @@ import { isCheck } from "../../core/model/check.ts"
 import { isToRun, type Task } from "../../core/model/index.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import { runsOnce } from "../../scheduler/dependencies/run-once.ts"
-import {
-  describePlaceholders,
-  placeholdersOf,
-  serviceNameOf,
-  standsForProgram,
-} from "../../sim/cluster/placeholders.ts"
+import { describePlaceholders, placeholdersOf, serviceNameOf } from "../../sim/cluster/placeholders.ts"
 import { isUp } from "../../sim/docker/engine/containers/container.ts"
 import type { LiveSession } from "../../sim/session/live-session.ts"
 
@@ -25,7 +20,7 @@ export const notePlaceholders = Effect.fnUntraced(function* (session: LiveSessio
   while (session.now < end && [...(session.world.bestStore()?.all("tasks") ?? [])].some(isStarting))
     yield* Effect.sleep(250)
   describePlaceholders(
-    placeholdersOf(session.world, () => true).filter(({ image, folder }) => image ?? folder),
+    placeholdersOf(session.world, () => true).filter(({ kind }) => kind === "program" || kind === "folder"),
   ).forEach(note)
 })
 
@@ -47,7 +42,7 @@ export const completePlaceholderJobs = Effect.fnUntraced(function* (
       const isJob = store !== undefined && (service.JobStatus !== undefined || runsOnce(store, service))
       if (!isJob || stackNameOf(Spec) !== stack || isCheck(Spec)) continue
       const placeholders = placeholdersOf(session.world, (one) => serviceNameOf(one) === Spec.Name && isUp(one.State))
-      if (!placeholders.some(standsForProgram)) continue
+      if (!placeholders.some(({ kind }) => kind === "program")) continue
 
       session.act({ do: "exit", service: Spec.Name, exitCode: 0 })
       if (!noted.has(Spec.Name)) note(`Assumed: the job ${Spec.Name} completes, although its program is not simulated`)

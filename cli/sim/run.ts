@@ -99,7 +99,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
       `Starting ${managers + workers} simulated hosts${stack || like || own ? ", and deploying to them" : ""} ...\n`,
     )
   const opening = cli.now()
-  const file = options.record === undefined ? undefined : yield* recordingFile(options.record)
+  const recording = options.record === undefined ? undefined : yield* recordingFile(options.record)
   if (options.record) {
     cli.err(`Warning: ${options.record} will contain all requests, including secrets, passwords and files\n`)
     cli.err(`For a link to it: drydock watch --replay ${shellWord(options.record)} --web\n`)
@@ -114,12 +114,12 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     ...(orchestrator !== "drydock" && { orchestrator }),
     ...(nodes && worldOf(nodes)),
     ...(images?.length && { images }),
-    ...(file && { record: file.write }),
+    ...(recording && { record: recording.write }),
     program: drydockVersion,
   })
   const { cluster } = session
   if (managers > 0) cluster.form()
-  if (file) yield* Effect.addFinalizer(() => Effect.sync(() => session.recordCheckpoint()))
+  if (recording) yield* Effect.addFinalizer(() => Effect.sync(() => session.recordCheckpoint()))
   const paced = new PacedCluster(session, speed, [], isPreloading)
   const servers = yield* Servers.start(paced, {
     port: options.port,
@@ -129,20 +129,10 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   if (!canIdentifyClients())
     cli.err("Warning: this system does not tell who connects, so all its users can read and change the simulation\n")
   cluster.run(Math.max(0, opening - cluster.now))
-  const preparing = Effect.sync(() => {
-    const ask: ClusterRequest = (request) => session.request(request)
-    labelNodes(options.labels, ask)
-    if (nodes) prepareNodes(nodes, ask)
-    if (like) deploy(othersIn(like, (stack ?? own)?.specs), cli, ask)
-    if (stack === undefined) return
-    const { namespace } = stack.specs
-    const specs = orRefuse(namespace, () => convertFor(ask, stack.loaded, namespace))
-    for (const note of specs.notes ?? []) cli.err(`Note: ${note}\n`)
-    explainingConstraints(stack.loaded, () =>
-      deploy(options.isDemo ? withDatabaseOnWorker(specs, workers) : specs, cli, ask),
-    )
-  })
-  yield* file ? Effect.catchDefect(preparing, (defect) => Effect.andThen(file.ifBroken, Effect.die(defect))) : preparing
+  const preparing = Effect.sync(() => prepare(cli, options, stack, (request) => session.request(request)))
+  yield* recording
+    ? Effect.catchDefect(preparing, (defect) => Effect.andThen(recording.ifBroken, Effect.die(defect)))
+    : preparing
 
   const notes: Array<string> = []
   const note = (text: string): void => {
@@ -175,7 +165,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     if (!options.screen) cli.err(`published port ${port} cannot be opened on this machine: ${reason}\n`)
   }
   yield* servePublishedPorts(paced, onUnavailable, { onMoved: (port, local) => note(describeMovedPort(port, local)) })
-  if (file)
+  if (recording)
     yield* Effect.forkScoped(
       Effect.forever(
         Effect.andThen(
@@ -196,8 +186,23 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   })
   // The pump only ends when an event has thrown. The command then exits with that error.
   const running = Effect.raceFirst(shown, Fiber.join(pump))
-  yield* file ? Effect.raceFirst(running, file.broken) : running
+  yield* recording ? Effect.raceFirst(running, recording.broken) : running
 })
+
+/** Sets up the nodes, and deploys the stacks of the copied swarm and that of `--stack`. */
+function prepare(cli: Cli, options: SimulationOptions, stack: StackFile | undefined, ask: ClusterRequest): void {
+  const { like, labels, workers, isDemo } = options
+  const labelled = Object.entries(labels).map(([name, nodeLabels]) => ({ name, nodeLabels }))
+  for (const nodes of [options.assumedNodes?.nodes ?? labelled, like?.nodes ?? []])
+    if (nodes.length > 0) prepareNodes(nodes, ask)
+  if (like) deploy(othersIn(like, (stack ?? options.file)?.specs), cli, ask)
+  if (stack === undefined) return
+
+  const { namespace } = stack.specs
+  const specs = orRefuse(namespace, () => convertFor(ask, stack.loaded, namespace))
+  for (const note of specs.notes ?? []) cli.err(`Note: ${note}\n`)
+  explainingConstraints(stack.loaded, () => deploy(isDemo ? withDatabaseOnWorker(specs, workers) : specs, cli, ask))
+}
 
 const cannotListen = ({ cause }: ServeError): CliError => {
   const { code, port } = cause as NodeJS.ErrnoException & { readonly port?: number }
@@ -206,14 +211,6 @@ const cannotListen = ({ cause }: ServeError): CliError => {
       ? `port ${port} is already in use: choose another --port, or 0 for any free port`
       : `cannot listen: ${String(cause)}`,
   )
-}
-
-function labelNodes(labels: NodeSetup["labels"], ask: ClusterRequest): void {
-  if (Object.keys(labels).length === 0) return
-  for (const { ID, Version, Spec, Description } of ask({ op: "node.list", filters: {} })) {
-    const more = labels[Description.Hostname]
-    if (more) ask({ op: "node.update", name: ID, version: Version.Index, spec: { ...Spec, Labels: more } })
-  }
 }
 
 /** Deploys a stack. External objects that its file expects are created first. */
@@ -240,6 +237,8 @@ const refusalOf =
     const isRefusal = error instanceof StackError || error instanceof RequestError || error instanceof TimeoutError
     throw isRefusal ? new CliError(`cannot deploy ${stack}: ${error.message}`) : error
   }
+
+type StackFile = ReturnType<typeof readStackFile>
 
 function readStackFile({ file, name }: { readonly file: string; readonly name: string }, cli: Cli) {
   try {

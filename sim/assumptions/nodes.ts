@@ -33,7 +33,7 @@ export function worldOf(nodes: ReadonlyArray<PlannedNode>) {
 }
 
 /** Gives the nodes their labels and availability, once the cluster runs. */
-export function prepareNodes(nodes: ReadonlyArray<PlannedNode>, ask: ClusterRequest): void {
+export function prepareNodes(nodes: ReadonlyArray<Omit<PlannedNode, "role">>, ask: ClusterRequest): void {
   const known = ask({ op: "node.list", filters: {} })
   for (const { name, nodeLabels = {}, availability = "active" } of nodes) {
     const node = known.find(({ Description }) => Description.Hostname === name)

@@ -17,9 +17,14 @@ export interface Placeholder {
 
 /** A placeholder, with the details that a note about several of them lists. */
 export interface FoundPlaceholder extends Placeholder {
-  /** The image whose program is not simulated, if that is the reason. */
+  /**
+   * What is assumed. A "program" replaces the task's own, and so never exits. A "test page" is that of a stock web
+   * server, which a real engine shows too. A "gap" is a part of a program that does run.
+   */
+  readonly kind: "program" | "test page" | "folder" | "gap"
+  /** For a program: its image. */
   readonly image?: string
-  /** The folder of the host whose contents are unknown, if that is the reason. */
+  /** For a folder, whose contents are unknown: its path on the host. */
   readonly folder?: string
 }
 
@@ -31,9 +36,9 @@ export const describePlaceholder = ({ service, reason }: Placeholder): string =>
  * folders, and one line for each gap in a program that does run.
  */
 export function describePlaceholders(all: ReadonlyArray<FoundPlaceholder>): ReadonlyArray<string> {
-  const programs = all.filter(({ image }) => image !== undefined)
+  const programs = all.filter(({ kind }) => kind === "program")
   const others = all.filter(({ service }) => !programs.some((program) => program.service === service))
-  const folders = others.filter(({ folder }) => folder !== undefined)
+  const folders = others.filter(({ kind }) => kind === "folder")
   const list = (some: ReadonlyArray<FoundPlaceholder>): string =>
     [...new Set(some.map(({ service, image, folder }) => `${service} (${image ?? folder})`))].join(", ")
   const note = [
@@ -44,18 +49,9 @@ export function describePlaceholders(all: ReadonlyArray<FoundPlaceholder>): Read
   ]
   return [
     ...(note.length > 0 ? [note.join(" ")] : []),
-    ...others.filter(({ folder }) => !folder).map(describePlaceholder),
+    ...others.filter(({ kind }) => kind !== "folder").map(describePlaceholder),
   ]
 }
-
-const testPage = "answers every request with a test page"
-
-/** Whether a placeholder is only a stock web server's test page, which a real engine shows too. */
-export const isTestPage = ({ reason }: Placeholder): boolean => reason.endsWith(testPage)
-
-/** Whether a placeholder replaces the task's own program, and so never exits. */
-export const standsForProgram = ({ reason }: Pick<Placeholder, "reason">): boolean =>
-  /^the program of |runs until it is stopped$/.test(reason)
 
 export const serviceNameOf = ({ Request }: SimulatedContainer): string =>
   Request.labels["com.docker.swarm.service.name"] ?? ""
@@ -123,34 +119,37 @@ function* reasonsOf(
   const { Id, Argv, Request } = container
   const folders = Request.spec.ContainerSpec?.Mounts?.filter(isHostFolder) ?? []
   for (const { Source: folder = "" } of folders)
-    yield { reason: `${folder} is assumed to exist on the host, and its contents are unknown`, folder }
+    yield { kind: "folder", reason: `${folder} is assumed to exist on the host, and its contents are unknown`, folder }
 
   const base = baseOf(container)
   const image = familiarName(base.replace(/@.*/, ""))
-  const ownProgram = { reason: `the program of ${image} is not simulated`, image }
+  const ownProgram = { kind: "program", reason: `the program of ${image} is not simulated`, image } as const
   // A server that is given files or options gets a process, even if only its name and its port are known.
   const kernel = engine.kernel(Id)
   const isOnlyListening = kernel !== undefined && kernel.serverPorts.size > 0 && kernel.standsFor === undefined
   const isIdle = Argv.length === 0 && (!serverCommand(container) || isOnlyListening)
   if (isIdle && !builtIn.test(originOf(base)))
-    yield /^(nginx|httpd)$/.test(repositoryOf(base)) ? { reason: `${image} ${testPage}` } : ownProgram
+    yield /^(nginx|httpd)$/.test(repositoryOf(base))
+      ? { kind: "test page", reason: `${image} answers every request with a test page` }
+      : ownProgram
 
   const unchecked = uncheckedOptions(container).join(", ")
-  if (unchecked) yield { reason: `whether ${originOf(base)} starts with ${unchecked} is not simulated` }
+  if (unchecked) yield { kind: "gap", reason: `whether ${originOf(base)} starts with ${unchecked} is not simulated` }
 
   // During its start period, a task can fail its checks for longer than a deploy waits.
   const check = engine.healthLog(Id).at(-1)
   const gap = check?.ExitCode ? gapOfCheck(check.Output) : undefined
-  if (gap) yield { reason: `the simulation cannot judge its health check: ${withoutSecrets(gap, Request)}` }
+  if (gap)
+    yield { kind: "gap", reason: `the simulation cannot judge its health check: ${withoutSecrets(gap, Request)}` }
 
   // Programs report what they skip. A database goes on after an error only if the SQL may be valid on a real server.
   const output = [...engine.logs(Id, {}).map(({ data }) => textOf(data)), check?.Output ?? ""]
   for (const line of output.flatMap((text) => text.split("\n"))) {
     if (line === gap || !(isNotice(line) || line.includes(".sql: ERROR"))) continue
     const reason = withoutSecrets(line, Request)
-    if (!standsForProgram({ reason })) yield { reason }
+    if (!line.endsWith("runs until it is stopped")) yield { kind: "gap", reason }
     // The command is only arguments for an entrypoint that the simulation does not know.
     else if (Argv[0]?.startsWith("-")) yield ownProgram
-    else yield { reason, image }
+    else yield { kind: "program", reason, image }
   }
 }

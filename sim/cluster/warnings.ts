@@ -9,7 +9,7 @@ import { checkStateOf } from "../../scheduler/condition/check.ts"
 import { conditionIn } from "../../scheduler/condition/in-store.ts"
 import type { World } from "../world/world.ts"
 import { containerOf } from "./convergence/tasks.ts"
-import { describePlaceholders, isTestPage, placeholdersOf } from "./placeholders.ts"
+import { describePlaceholders, placeholdersOf } from "./placeholders.ts"
 
 /** The warnings that were printed already. A chaos test builds hundreds of clusters with the same stack. */
 const printed = new Set<string>()
@@ -21,7 +21,9 @@ export function warnOnce(text: string, key = text): void {
 
 /** Warns of the placeholders of strict tasks. */
 export function warnOfPlaceholders(world: World): void {
-  const placeholders = placeholdersOf(world, ({ IsStrict }) => IsStrict === true).filter((one) => !isTestPage(one))
+  const placeholders = placeholdersOf(world, ({ IsStrict }) => IsStrict === true).filter(
+    ({ kind }) => kind !== "test page",
+  )
   for (const note of describePlaceholders(placeholders)) warnOnce(note)
 }
 

@@ -9,7 +9,7 @@ import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
 import { runsOnce } from "../../../scheduler/dependencies/run-once.ts"
 import { isDesiredRunning, latestOf } from "../../../scheduler/tasks.ts"
 import type { World } from "../../world/world.ts"
-import { placeholdersOf, serviceNameOf, standsForProgram } from "../placeholders.ts"
+import { placeholdersOf, serviceNameOf } from "../placeholders.ts"
 import { problemsOf } from "../problems.ts"
 import type { Problem } from "./problem.ts"
 import { lastFailedCheck, taskLabel } from "./tasks.ts"
@@ -42,7 +42,7 @@ export function reportOf(world: World, missed: ReadonlyArray<Problem>): Readonly
 function endlessJob(world: World, store: Reader, service: Service): string | undefined {
   if (!service.JobStatus && !runsOnce(store, service)) return undefined
   const found = placeholdersOf(world, (container) => serviceNameOf(container) === service.Spec.Name).find(
-    standsForProgram,
+    ({ kind }) => kind === "program",
   )
   return found && `the simulation cannot judge this job (${found.reason}). In the test, give it the entrypoint "true"`
 }
