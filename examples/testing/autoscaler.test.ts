@@ -63,8 +63,9 @@ it("never overshoots", async () => {
 })
 
 it("finds a planted bug: a blind retry after a lost answer scales twice", async () => {
-  const { counterexample, errorInstance } = await fc.check(neverOvershoots(true), { seed: 1 })
-  expect(String(errorInstance)).toMatch(/"no more replicas than were needed" does not hold.*\(answer lost\)/s)
-  expect(counterexample?.[0]).toContainEqual({ do: "lose an answer" })
-  expect(counterexample?.[0].length).toBeLessThanOrEqual(6)
+  const error = await fc.assert(neverOvershoots(true), { seed: 1 }).catch((thrown: Error) => thrown)
+  expect(String(error?.cause)).toMatch(/"no more replicas than were needed" does not hold.*\(answer lost\)/s)
+  const counterexample = /^Counterexample: .*/m.exec(String(error))?.[0] ?? ""
+  expect(counterexample).toContain("lose an answer")
+  expect(counterexample.match(/"do"/g)?.length).toBeLessThanOrEqual(6)
 })

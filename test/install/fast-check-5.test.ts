@@ -51,9 +51,9 @@ describe.skipIf(lacksTestbed())("the packed package with fast-check 5, on Node 2
       "seeded.config.mjs",
       'import base from "./vitest.config.ts"\nexport default { test: { ...base.test, setupFiles: ["seed.mjs"] } }',
     )
-    const files = ["stack", "election-bug", "lock", "own-election"].map((name) => `./${name}.test.ts`)
+    const files = ["stack", "election-bug", "lock", "own-election", "autoscaler"].map((name) => `./${name}.test.ts`)
     const outcome = await run(join(root, "node_modules/.bin/vitest"), "run", "--config", "seeded.config.mjs", ...files)
-    expect(succeeded(outcome)).toMatch(/Test Files +4 passed/)
+    expect(succeeded(outcome)).toMatch(/Test Files +5 passed/)
   }, 900_000)
 
   const imports = 'import * as chaos from "drydock/chaos"\nimport * as fc from "fast-check"'
