@@ -230,6 +230,16 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     const bytes = asked.reduce((sum, url) => sum + statSync(`dist/web${url}.br`).size, 0)
     console.log(`${bytes} bytes in ${asked.length} files`)
     expect(bytes).toBeLessThan(firstBytes_max)
+    await page.locator(".console[data-busy=false]").waitFor()
+    expect(await page.locator(".console").innerText()).not.toMatch(/error|not loaded/i)
+  })
+
+  it("explains what is wrong, with code that the first load leaves out", async () => {
+    const page = await open()
+    await type(page, "docker service create --name lost --detach --constraint node.labels.zone==moon nginx")
+    await page.getByText("lost 0/1").waitFor()
+    await type(page, "drydock why lost")
+    await printed(page, "fix: label a node that qualifies")
   })
 
   it("shows the past, and a run again after a reload and from its link", async () => {
