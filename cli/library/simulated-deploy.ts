@@ -143,8 +143,7 @@ export class SimulatedDeploy {
     const { boundary } = this.#request
     const context: DeployContext = {
       ...this.#caller,
-      // Without a PATH, the release does not get the name of the user's account.
-      ...(boundary && { env: { ...this.#caller.env, PATH: "", Path: "" } }),
+      isAnonymous: boundary !== undefined,
       // A build context follows no links, so `.git` is the only part of it that can be outside the boundary.
       ...(boundary && { isPrivate: (path) => /^\.git$/i.test(basename(path)) && boundary.excludes(path) }),
       engine: engineOf(HttpEffect.toWebHandler(app)),

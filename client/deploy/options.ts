@@ -10,6 +10,8 @@ export interface DeployContext
   extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep" | "isPrivate"> {
   /** The addresses of the other managers. None of them is taken for a local builder. */
   readonly others?: ReadonlyArray<string>
+  /** Whether the release's commit and user come only from `env`, so that neither git nor the user's account is asked. */
+  readonly isAnonymous?: boolean
   /** Subscribes to the user's interrupt. If it is absent, nobody can stop the deploy. */
   readonly onInterrupt?: Caller["onInterrupt"]
   /** The signals of a real process. SIGTERM then interrupts a build, which cleans up. */
