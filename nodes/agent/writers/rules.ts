@@ -20,6 +20,7 @@ import {
   hasOnlyMountPoint,
   type ImageAndCommand,
   isKnownClient,
+  isToleratedRival,
   type MountedServer,
   mayBeSameDirectory,
   type PlacedMount,
@@ -91,7 +92,7 @@ function rivalAmong(server: ProjectDatabase, others: ReadonlyArray<Writer>): Wri
   const rivals = others.filter((other) => {
     const theirs = other.isRunning ? serverOf(other) : undefined
     if (theirs === undefined || !areRivalServers(server, theirs)) return false
-    return !hasRun || !hasOnlyMountPoint(other) || isLookAlike(other)
+    return !isToleratedRival({ hasOnlyMountPoint: hasOnlyMountPoint(other) }, hasRun === true) || isLookAlike(other)
   })
   return rivals.find((other) => serverOf(other)?.isCertain) ?? rivals[0]
 }
