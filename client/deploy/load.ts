@@ -21,7 +21,7 @@ export interface Bind {
    * Any other path is the node's.
    */
   readonly isOfProject: boolean
-  /** The path's name in the project, such as "./data", if it is the node's because the project runs in place. */
+  /** The source's name in the project, such as "./data". Only a project that runs in place, from a node's folder, has it. */
   readonly inPlaceAs?: string
 }
 

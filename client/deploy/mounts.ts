@@ -59,8 +59,8 @@ export function innerMounts(
   const covering = [...volumes.map(({ target = "" }) => target), ...tmpfs.map((text) => text.replace(/:.*/, ""))]
     .map(cleanPath)
     .filter((target) => target.startsWith(`${folder}/`))
-  // Whether the service already runs without this path's mount inside the outer folder, as 0.5.0 deployed it. Adding
-  // that mount would restart a database only to show its data at a second place.
+  // A service that 0.5.0 deployed mounts the outer folder without the volumes of the paths within. It stays so, because
+  // adding such a mount would restart a database only to show its data at a second place.
   const runsWithout = ({ treatment, earlier }: ProjectPath, target: string): boolean =>
     treatment !== "ship" &&
     outer?.earlier?.targets?.has(service) === true &&

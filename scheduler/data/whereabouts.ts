@@ -112,8 +112,8 @@ export function whereabouts(reader: Reader, task: Task, question: Question = {})
 }
 
 /**
- * The row for the node whose label pins this slot. The data of such slots has the same name on all hosts, so it cannot
- * have a home.
+ * Where a replica's data is according to a slot label: on the node that has the label. A volume's home cannot say
+ * that, because all replicas use the same volume name, each on its own host.
  */
 function slotLabel(reader: Reader, { ServiceID, Slot }: Task): Rows {
   // Slot labels outlive their service, so they are ignored for a later service of that name that has no mounts.

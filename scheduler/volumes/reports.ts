@@ -65,8 +65,8 @@ export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string
   }
   // A new `Since` withdraws the order that the report was for.
   const renewed = changeVolume(tx, ID, { Since: tx.timestamp, Doubt: undefined })
-  // During an install or after a recovery, the data may be under another name or on another node. The next start finds
-  // out.
+  // The volume does not count as removed while a move installs it, or after the cluster's recovery: its data may be
+  // under another name or on another node. The next start of a task finds out.
   if (Move?.State === "installing" || Unconfirmed) return
   endMove(tx, renewed, { Result: "failed", Error: `${ID} was removed on ${hostOf(tx, nodeId)}` })
   const isUnused = liveUsers(tx, record).length === 0 || (wasUnused && !Missing)

@@ -141,7 +141,10 @@ const managedPlugins = (address: UnixAddress): Effect.Effect<unknown, ApiError> 
     error.status === 503 ? Effect.fail(error) : Effect.succeed([]),
   )
 
-/** Opens a real engine. The runner only sees what belongs to this node, and a host that joins again is a new node. */
+/**
+ * Makes the runner for a real Docker engine. It sees only the objects of this node, and so none from before its host
+ * left and joined again.
+ */
 const dockerRunner: (
   options: EngineRunnerOptions,
   address: UnixAddress,
