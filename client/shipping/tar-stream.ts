@@ -1,3 +1,4 @@
+import { headerText } from "../../core/tar/tar-header.ts"
 import { block } from "../../core/tar/tar-reader.ts"
 import { CliError } from "../errors.ts"
 
@@ -71,14 +72,13 @@ export async function* tarEntries(source: Bytes): AsyncGenerator<TarEntry> {
   for (;;) {
     const header = await joined(reader.upTo(reader.position + block))
     if (header.every((byte) => byte === 0)) break
-    const field = (from: number, to: number): string => header.toString("latin1", from, to).replace(/\0.*/s, "")
-    const digits = field(124, 136).trim()
+    const digits = headerText(header, 124, 12).trim()
     if (header.length < block || !/^[0-7]*$/.test(digits))
       throw new CliError("the image has an invalid tar header, or a layer of 8 GiB or more")
 
-    const name = field(0, 100)
+    const name = headerText(header, 0, 100)
     // The oldest format marks a folder only by its slash. A name that fills its field may have been cut there.
-    const type = field(156, 157) || (name.endsWith("/") && name.length < 100 ? "5" : "0")
+    const type = headerText(header, 156, 1) || (name.endsWith("/") && name.length < 100 ? "5" : "0")
     // As in Go's archive/tar, links, devices, folders and pipes have no content, whatever size they state.
     const size = "123456".includes(type) ? 0 : Number.parseInt(digits || "0", 8)
     const { position } = reader
