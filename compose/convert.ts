@@ -64,7 +64,7 @@ export interface ConvertOptions {
 }
 
 /** Docker's error for an invalid stack name; undefined if it is valid. Names of only blanks and quotes are invalid. */
-export const stackNameError = (namespace: string): string | undefined =>
+const stackNameError = (namespace: string): string | undefined =>
   namespace.replace(/[\s'"]/g, "") === "" ? `invalid stack name: ${quote(namespace)}` : undefined
 
 const sorted = <T>(map: ReadonlyMap<string, T>): ReadonlyArray<readonly [string, T]> =>

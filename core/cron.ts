@@ -42,8 +42,7 @@ export function cronError(expression: string): string | undefined {
   return Result.isFailure(first) ? "no such day exists" : undefined
 }
 
-export const isTimeZone = (name: string): boolean =>
-  /^[a-z]/i.test(name) && Result.isSuccess(Cron.parse("* * * * *", name))
+const isTimeZone = (name: string): boolean => /^[a-z]/i.test(name) && Result.isSuccess(Cron.parse("* * * * *", name))
 
 /**
  * Parses a cron expression in a time zone. When daylight saving time changes, a skipped time is due an hour later, and

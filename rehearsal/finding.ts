@@ -1,3 +1,4 @@
+import { joined } from "../core/counted.ts"
 import type { Millis } from "../core/instant.ts"
 import { ruleOf, rules } from "./findings/all.ts"
 import {
@@ -23,7 +24,6 @@ import {
 import { noQuorumRule } from "./findings/target.ts"
 import { noQuorum, outcomeOf, type ScenarioOutcome } from "./outcome.ts"
 import type { Location } from "./stack/locate.ts"
-import { listed } from "./words.ts"
 
 /**
  * Something about a service that its owner should know. `--json` prints its fields, with the changes of `reportJson`.
@@ -123,7 +123,7 @@ function withCaveat(draft: Draft, subject: Subject, { dangers, hurdles }: Obstac
       ]
     : []
   const before = isRisky ? [...dangers, ...hurdles].map(({ id }) => id) : []
-  const first = before.length > 0 ? [`fix ${listed(before, "and")} first`] : []
+  const first = before.length > 0 ? [`fix ${joined(before, "and")} first`] : []
   const conditions = [...new Set([...risks, ...onlyIf, ...conditionsOfRollingBack(subject, proposal.edits)])]
   const parts = [...first, ...(conditions.length > 0 ? [`only if ${conditions.join(", and ")}`] : [])]
   const isReplacing = proposal.edits.some((edit) => replacesTasks(edit) && edit.path[3] !== "replicas")

@@ -14,7 +14,7 @@ const limits = {
 }
 
 /** The exit code for an exceeded limit. It is not 1, which means that problems were found. */
-export const limitExitCode = 3
+const limitExitCode = 3
 
 /** Throws CliError if there are more of something than a rehearsal supports. */
 export function checkLimit(what: keyof typeof limits, count: number): void {

@@ -1,8 +1,8 @@
+import { joined } from "../core/counted.ts"
 import { type Difference, differences } from "../core/model/differences.ts"
 import { type Surroundings, surroundingsOf } from "./batch.ts"
 import { withAcceptances, withBaseline } from "./excuses.ts"
 import { examine, type Finding, worstFirst } from "./finding.ts"
-
 import type { ScenarioOutcome } from "./outcome.ts"
 import { playAll, playProject, type RehearseOptions, runOptions, subjectsOf } from "./play.ts"
 import { allScenarios, deployment, powerCut, type Scenario, start, tightUpdates } from "./scenario.ts"
@@ -11,7 +11,6 @@ import { profilesOf, type ServiceProfile } from "./stack/profile.ts"
 import { usedPortsOf } from "./stack/used-ports.ts"
 import { type Mended, testProposals } from "./test-proposals.ts"
 import { hostsOf } from "./wiring.ts"
-import { listed } from "./words.ts"
 
 export interface Report {
   /** The findings, worst first, and then in the order of the file. */
@@ -98,7 +97,7 @@ function unexamined(
 ): ReadonlyArray<string> {
   const some = (is: (profile: ServiceProfile) => boolean, words: (names: string) => string): ReadonlyArray<string> => {
     const names = profiles.filter(is).map(({ name }) => name)
-    return names.length === 0 ? [] : [words(listed(names, "and"))]
+    return names.length === 0 ? [] : [words(joined(names, "and"))]
   }
   const connections = profiles.flatMap(({ name, source }) =>
     (started?.links?.[name]?.addresses ?? []).map(({ services }, i) => ({ services, port: source.addresses[i]?.port })),

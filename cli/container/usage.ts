@@ -24,7 +24,7 @@ export const usageListing: Listing = {
 }
 
 /** A container's resource usage, which the engine measures for about a second. */
-export const measureContainer = async (cli: Cli, container: string): Promise<ContainerUsage> =>
+const measureContainer = async (cli: Cli, container: string): Promise<ContainerUsage> =>
   containerUsage(await api.getStats(cli.engine, container, { query: { stream: 0 } }))
 
 /** A container's usage as a row. `container` is the name or ID that the user gave. */

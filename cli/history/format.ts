@@ -14,7 +14,7 @@ const localClock = (date: Date): string =>
 export const fullTime = (at: string): string => `${localDate(new Date(at))} ${localClock(new Date(at))}`
 
 /** Formats a time as "03:12:07", with the date unless that is today's. */
-export const shortTime = (at: string, now: number): string =>
+const shortTime = (at: string, now: number): string =>
   localDate(new Date(at)) === localDate(new Date(now)) ? localClock(new Date(at)) : fullTime(at)
 
 /** A statement as a line for a terminal. It can quote what a container has printed. */

@@ -3,6 +3,7 @@ import { defaultFiles } from "../../client/compose/read-project.ts"
 import { CliError } from "../../client/errors.ts"
 import { fileReader } from "../../client/files/read.ts"
 import { type ReadFile, textLengthMax } from "../../compose/index.ts"
+import { joined } from "../../core/counted.ts"
 import { replicasOf } from "../../core/model/defaults.ts"
 import { isAbsolute, relative } from "../../core/platform/path.ts"
 import { shellWord } from "../../core/shell-word.ts"
@@ -39,7 +40,7 @@ import { start } from "../../rehearsal/scenario.ts"
 import { readSources, type Sources } from "../../rehearsal/sources.ts"
 import { mayBlock } from "../../rehearsal/thread.ts"
 import { ThreadPool } from "../../rehearsal/thread-pool.ts"
-import { duration, listed } from "../../rehearsal/words.ts"
+import { duration } from "../../rehearsal/words.ts"
 import { bool, type FlagValues, list, text, uint } from "../args/flag.ts"
 import type { Cli, Playable } from "../cli.ts"
 import { command as declare } from "../command.ts"
@@ -106,7 +107,7 @@ export const command = declare({
     checkLimit("seeds", flags.seeds ?? 1)
     const usual = flags.real ? "stays-down" : "hardening"
     const least = severities.find((one) => one === (flags["fail-on"] || usual).replace(" ", "-"))
-    if (least === undefined) throw new CliError(`--fail-on takes ${listed(severities, "or")}, not ${flags["fail-on"]}`)
+    if (least === undefined) throw new CliError(`--fail-on takes ${joined(severities, "or")}, not ${flags["fail-on"]}`)
     const piped = paths.includes("-") ? await cli.stdin(textLengthMax) : undefined
     const own = new OwnFiles(cli.cwd, paths)
     await withHiddenValues(cli, own, async (output, hide) => {

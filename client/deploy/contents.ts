@@ -18,7 +18,7 @@ import { below, type Extent, type ProjectPath } from "./paths.ts"
 import { convertedMode, type Umasks } from "./umask.ts"
 
 /** The limits of a shipped path. Each task gets its own copy, so anything larger belongs in an image. */
-export const pathLimits = { bytes: 50_000_000, entries: 20_000 }
+const pathLimits = { bytes: 50_000_000, entries: 20_000 }
 
 /** The name of a single file within its volume. */
 export const singleFile = "file"

@@ -13,11 +13,7 @@ import { waitFor } from "./run-steps.ts"
  */
 export type PortPhase = "old" | "lent" | "taken" | "new"
 
-export const handoversOf = (
-  moves: ReadonlyArray<ServiceMove>,
-  host: string,
-  phase: PortPhase,
-): ReadonlyArray<PortHandover> =>
+const handoversOf = (moves: ReadonlyArray<ServiceMove>, host: string, phase: PortPhase): ReadonlyArray<PortHandover> =>
   moves.flatMap(({ ports, order, hosts }) =>
     ports.flatMap(({ protocol, port, standIn }): ReadonlyArray<PortHandover> => {
       if (standIn !== undefined) {

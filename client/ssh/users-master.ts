@@ -24,7 +24,7 @@ export async function findUsersMaster(destination: ReadonlyArray<string>): Promi
  * The user's own ControlMaster. It may have no keepalives, and ssh cannot add them later, so this runs `true` over it
  * now and then.
  */
-export class UsersMaster implements Login {
+class UsersMaster implements Login {
   readonly options = ["-o", "ControlMaster=no"]
   readonly ready = Promise.resolve(true)
   sessions = 0

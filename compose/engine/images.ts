@@ -45,7 +45,7 @@ const units_ms: Readonly<Record<string, number>> = { s: 1e3, m: 6e4, h: 36e5, d:
  * The age in milliseconds from which the pull policies `daily`, `weekly`, `every_1d12h` and `refresh` pull an image
  * again. Undefined for other policies.
  */
-export function refreshAfter_ms({ pull_policy: policy = "" }: Service): number | undefined {
+function refreshAfter_ms({ pull_policy: policy = "" }: Service): number | undefined {
   const named = new Map([
     ["daily", "1d"],
     ["weekly", "1w"],

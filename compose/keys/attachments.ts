@@ -58,7 +58,7 @@ export const secrets = references(
 const address = text.ignored({ stack: "silent", spec: "warning" })
 const priority = specValue(spec.integer, json.type("number")).composeOnly()
 
-export const serviceNetwork = object({
+const serviceNetwork = object({
   aliases: nameSet,
   driver_opts: driverOptions.since(13),
   gw_priority: priority,

@@ -87,7 +87,7 @@ const noLocation = { file: "-", line: 1, column: 1, source: "" }
 const normaliseProjectName = (name: string): string =>
   (name.toLowerCase().match(/[a-z0-9_-]/g) ?? []).join("").replace(/^[_-]+/, "")
 
-export const projectNameError = (name: string): string | undefined =>
+const projectNameError = (name: string): string | undefined =>
   normaliseProjectName(name) === name
     ? undefined
     : `invalid project name ${JSON.stringify(name)}: must consist only of lowercase alphanumeric characters, hyphens, and underscores as well as start with a letter or number`

@@ -5,7 +5,7 @@ import type { CopyKeeper } from "./data/rollback-copy.ts"
 import type { ImportOutcome, VolumeImport } from "./data/volume-import.ts"
 import type { Adoption } from "./data/volume-mark.ts"
 
-export const volumePolicies = ["follow", "stay", "per-node"] as const
+const volumePolicies = ["follow", "stay", "per-node"] as const
 
 /**
  * The policies for what happens to a task whose volume is on a node that it cannot use. "per-node" is Swarm's

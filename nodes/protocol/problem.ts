@@ -96,7 +96,7 @@ export type RepairAction =
   | { readonly Type: "start-engine"; readonly Host: string }
   | { readonly Type: "reconnect-hosts" }
 
-export const describeLastLine = (line: string): string => `in its log: ${line}`
+const describeLastLine = (line: string): string => `in its log: ${line}`
 
 /** What a client has read from logs. */
 export type Quotes = Pick<Problem, "LastLine" | "FinalLine" | "LoggedErrors">

@@ -45,7 +45,7 @@ export function showSave({ hardState, snapshot, compactTo, truncateFrom, entries
  * Request numbers start at a random multiple of this after each start. Transcripts show only the remainder: 1, 2, 3.
  */
 const requestsPerStart = 2 ** 16
-export const showRequest = (request: number): string => `request ${request % requestsPerStart}`
+const showRequest = (request: number): string => `request ${request % requestsPerStart}`
 
 const showVote = (granted: boolean): string => (granted ? "granted" : "refused")
 

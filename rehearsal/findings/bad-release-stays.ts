@@ -1,5 +1,5 @@
+import { joined } from "../../core/counted.ts"
 import { isWhole } from "../outcome.ts"
-import { listed } from "../words.ts"
 import { loss, namesOf, type Rule, seenIn } from "./rule.ts"
 import { rollback } from "./updates.ts"
 
@@ -37,7 +37,7 @@ export const badReleaseStays: Rule<{ readonly running: number; readonly desired:
     )
     const harms = [
       ...(down.length > 0 ? [`takes ${namesOf(down)} down`] : []),
-      ...(short.length > 0 ? [`leaves ${listed(short, "and")}`] : []),
+      ...(short.length > 0 ? [`leaves ${joined(short, "and")}`] : []),
     ]
     return {
       text: `a bad release ${harms.join(", and ")}: nothing rolls it back`,

@@ -2,11 +2,11 @@
 // on Drydock a service label.
 
 import { descope, namespaceLabel } from "../../compose/index.ts"
+import { joined } from "../../core/counted.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import { bindingOf, needsRoom, type ServiceProfile, startsFirst } from "../stack/profile.ts"
 import { mostFragile, readsHostFiles } from "../stack/storage.ts"
-import { listed } from "../words.ts"
 import { type Draft, edit, type Subject } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
 import { stopFirst } from "./updates.ts"
@@ -41,7 +41,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
     "before you deploy, label the node that has the data now, and no other: without the label it stays pending, on another node it starts empty",
     ...(writers.length > 1
       ? [
-          `if ${listed(writers, "and")} run on several nodes, choose whose files stay: those on other nodes are no longer used`,
+          `if ${joined(writers, "and")} run on several nodes, choose whose files stay: those on other nodes are no longer used`,
         ]
       : []),
     ...together.flatMap((one) =>

@@ -1,6 +1,7 @@
 // The conditions for deploying a proposed change safely. Most changes replace a service's tasks, and a new task may
 // lack data or files that the old one had.
 
+import { joined } from "../../core/counted.ts"
 import { impliedClaims } from "../../scheduler/data/moves.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { boundClaims } from "../../scheduler/volumes/claims.ts"
@@ -9,7 +10,6 @@ import type { StackEdit } from "../stack/edit.ts"
 import { isBinding, type ServiceProfile } from "../stack/profile.ts"
 import { isAgent, isApplication, isStore } from "../stack/roles.ts"
 import { hasOwnSettings, hostPathsOf, isExpendable, mountName, pathName, writableMounts } from "../stack/storage.ts"
-import { listed } from "../words.ts"
 import type { Subject } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
 
@@ -64,8 +64,8 @@ export function conditionsOfMoving(subject: Subject): ReadonlyArray<string> {
     (path) => !folders.includes(path) && !subject.file.shippedPaths?.includes(path),
   )
   return [
-    ...(folders.length > 0 ? [`all nodes share ${listed(folders.map(mountName), "and")}`] : []),
-    ...(paths.length > 0 ? [`every node has the same ${listed(paths.map(pathName), "and")}`] : []),
+    ...(folders.length > 0 ? [`all nodes share ${joined(folders.map(mountName), "and")}`] : []),
+    ...(paths.length > 0 ? [`every node has the same ${joined(paths.map(pathName), "and")}`] : []),
     ...(hasHostPort || (hasHostNetwork && isServer)
       ? ["its clients find it on any node (it uses a port of its host)"]
       : []),
@@ -77,7 +77,7 @@ export function conditionsOfLeaving(subject: Subject): ReadonlyArray<string> {
   const { name, container, localVolumes, isSaidStateless } = subject.service
   if (!mayMove(subject) || isSaidStateless) return []
   const volumes = localVolumes.filter((volume) => !isExpendable(container, volume))
-  return volumes.length > 0 ? [`${name} can start with an empty ${listed(volumes.map(mountName), "and")}`] : []
+  return volumes.length > 0 ? [`${name} can start with an empty ${joined(volumes.map(mountName), "and")}`] : []
 }
 
 /**
@@ -104,7 +104,7 @@ export function conditionsOfRenewing(service: ServiceProfile): ReadonlyArray<str
   const { name, spec, container, known, state, data } = service
   if (state === "stateless") return []
   const anonymous = writableMounts(container, "").flatMap(({ isLost, target }) => (isLost ? target : []))
-  if (anonymous.length > 0) return [`it may lose what it has in ${listed(anonymous, "and")} (an anonymous volume)`]
+  if (anonymous.length > 0) return [`it may lose what it has in ${joined(anonymous, "and")} (an anonymous volume)`]
   const isAsked = spec.EndpointSpec?.Ports?.some(({ TargetPort = 0 }) => storePorts.includes(TargetPort))
   const holds = (known.state ?? "none") !== "none" || isStore(name, container) || isAsked
   if (holds && data.length === 0) return ["it may lose what it holds (it has no volume for data)"]

@@ -1,8 +1,9 @@
 // Findings about names that resolve, but to several services or too late.
+
+import { joined } from "../../core/counted.ts"
 import { networksOf } from "../stack/calls.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { isClusterMember } from "../stack/roles.ts"
-import { listed } from "../words.ts"
 import { type Followed, followed, usedBy } from "./links.ts"
 import { fault, faultRule, replacement, them } from "./rule.ts"
 
@@ -33,7 +34,7 @@ export const ambiguousHost = faultRule(
         yield fault(
           key,
           `the host name in ${where} of ${them} is ambiguous`,
-          `it resolves to ${listed(link.services, "and")}`,
+          `it resolves to ${joined(link.services, "and")}`,
         )
       else if (shared && target && target !== service && link.resolves && !stackName && commonName.test(host)) {
         const text = `the host name ${host} is ambiguous for ${them}`
@@ -94,7 +95,7 @@ export const waitsForName = faultRule(
     const detail =
       isAlone || (first.key === "healthcheck" && first.target === service)
         ? `${first.where} uses the service's own name`
-        : `${listed(peers, "and")} wait for each other`
+        : `${joined(peers, "and")} wait for each other`
     const edits = [replacement(service, "healthcheck", first.host, "127.0.0.1")]
     yield fault("healthcheck", text, detail, {
       condition: isSure ? undefined : "unless the health check passes without the other members",

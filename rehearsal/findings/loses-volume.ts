@@ -1,5 +1,5 @@
+import { joined } from "../../core/counted.ts"
 import { mountName } from "../stack/storage.ts"
-import { listed } from "../words.ts"
 import { stayWithData } from "./binding.ts"
 import { isBoundToGroup, mayMove } from "./conditions.ts"
 import { hasNoVolume } from "./has-no-volume.ts"
@@ -45,7 +45,7 @@ export const losesVolume: Rule<string> = {
   groupBy: (volume) => String(volume.startsWith("/")),
   words({ facts, isDoubtful }, group) {
     const sources = [...new Set(group.map((one) => one.facts))]
-    const names = listed(sources, "and")
+    const names = joined(sources, "and")
     return {
       text: `${namesOf(group)} ${verb(group, "loses its data when its", "lose their data when their")} node is lost or drained${isDoubtful ? ", if a second node meets the constraints" : ""}`,
       detail: facts.startsWith("/")

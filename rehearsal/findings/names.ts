@@ -1,6 +1,7 @@
 // Findings about host names. The simulation has resolved each from inside its service: see ../wiring.ts.
 
 import { descope } from "../../compose/index.ts"
+import { joined } from "../../core/counted.ts"
 import { closestMatch } from "../../core/edit-distance.ts"
 import { repositoryOf } from "../../core/image-name.ts"
 import { remedies } from "../../sim/assumptions/remedies.ts"
@@ -8,7 +9,6 @@ import { outcomeOf } from "../outcome.ts"
 import { browserVariable, isLoopback, withoutTasks } from "../stack/addresses.ts"
 import { networksOf, shareNetwork } from "../stack/calls.ts"
 import { isPrivate, type ServiceProfile, sharesNetwork } from "../stack/profile.ts"
-import { listed } from "../words.ts"
 import { type Followed, followed, isWritten, pointTo, usedBy } from "./links.ts"
 import { edit, fault, faultRule, type Subject, them } from "./rule.ts"
 
@@ -50,7 +50,7 @@ export const noCommonNetwork = faultRule(
       const isRunning = outcomes[0] && outcomeOf(outcomes[0], target.name)?.running
       if (modes.length > 0 ? !isRunning : shareNetwork(service.spec, target.spec)) continue
       const [network] = networkNames(target)
-      const places = [service, target].map((one) => `${one.name} is on ${listed(networkNames(one), "and")}`)
+      const places = [service, target].map((one) => `${one.name} is on ${joined(networkNames(one), "and")}`)
       const commonVariables = ({ container }: ServiceProfile): number =>
         (container.Env ?? []).filter((pair) => service.container.Env?.includes(pair)).length
       // Services often share one set of variables, so this address may be meant for another service.

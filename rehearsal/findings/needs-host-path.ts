@@ -1,5 +1,5 @@
+import { joined } from "../../core/counted.ts"
 import { hostPathsOf, shownPath } from "../stack/storage.ts"
-import { listed } from "../words.ts"
 import { fitsSeveralNodes } from "./conditions.ts"
 import type { Rule } from "./rule.ts"
 
@@ -26,7 +26,7 @@ export const needsHostPath: Rule<ReadonlyArray<string>> = {
   },
   groupBy: () => "",
   words: (_, group) => ({
-    text: `a node rejects the task if it lacks a bind-mounted path of ${listed(
+    text: `a node rejects the task if it lacks a bind-mounted path of ${joined(
       group.map(({ service, facts }) => `${service} (${facts[0]}${facts.length > 1 ? ", ..." : ""})`),
       "and",
     )}`,

@@ -1,4 +1,5 @@
 import { descope } from "../../compose/index.ts"
+import { joined } from "../../core/counted.ts"
 import { networksOf } from "../stack/calls.ts"
 import { isPrivate, type ServiceProfile } from "../stack/profile.ts"
 import {
@@ -11,7 +12,6 @@ import {
   routedBy,
   routeLabel,
 } from "../stack/traefik.ts"
-import { listed } from "../words.ts"
 import { linksOf } from "./links.ts"
 import { edit, namesOf, type Rule, type Subject, type Symptom } from "./rule.ts"
 
@@ -125,7 +125,7 @@ function networkError(subject: Subject, proxies: ReadonlyArray<ServiceProfile>, 
   const [first = ""] = reachable
   const lacksPrefix = reachable.some((network) => descope(file.specs.namespace, network) === named)
   const isConfigured = proxies.length === 0 || proxies.some(({ container }) => hasSettingsFile(container))
-  const names = listed(
+  const names = joined(
     own.map((network) => descope(file.specs.namespace, network)),
     "and",
   )

@@ -1,8 +1,8 @@
+import { joined } from "../../core/counted.ts"
 import { repositoryOf } from "../../core/image-name.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
 import { startsFirst } from "../stack/profile.ts"
 import { mostFragile, mountName } from "../stack/storage.ts"
-import { listed } from "../words.ts"
 import { fitsSeveralNodes, hasHome, hasLabelledHome } from "./conditions.ts"
 import { namesOf, type Rule } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
@@ -52,7 +52,7 @@ export const overlappingWriters: Rule<string> = {
   spoilsUpdates: true,
   groupBy: () => "",
   words: (_, group) => ({
-    text: `in an update, the old and the new task of ${namesOf(group)} write to ${listed(
+    text: `in an update, the old and the new task of ${namesOf(group)} write to ${joined(
       group.map(({ facts }) => mountName(facts)),
       "and",
     )} at the same time`,

@@ -1,3 +1,4 @@
+import { joined } from "../../core/counted.ts"
 import { type Millis, minutes } from "../../core/instant.ts"
 import { isWhole, outcomeOf, type ScenarioOutcome, type ServiceOutcome } from "../outcome.ts"
 import type { Scenario } from "../scenario.ts"
@@ -5,7 +6,7 @@ import type { RehearsedNode } from "../shape.ts"
 import type { StackEdit } from "../stack/edit.ts"
 import type { DescribedStack, RehearsedStack, ServiceProfile } from "../stack/profile.ts"
 import type { Target } from "../stack/target.ts"
-import { duration, listed } from "../words.ts"
+import { duration } from "../words.ts"
 
 /** The severities, worst first. `--fail-on` takes one of these. */
 export const severities = ["cannot-work", "loses-data", "stays-down", "short-outage", "hardening"] as const
@@ -259,14 +260,14 @@ export const verb = (group: ReadonlyArray<unknown>, one: string, several: string
 
 /** The names of a group's services: "vote and result". */
 export const namesOf = (group: ReadonlyArray<Told<unknown>>): string =>
-  listed(
+  joined(
     group.map(({ service }) => service),
     "and",
   )
 
 /** The names of a group's services with their times: "vote (3.3 s) and result (2 s)". */
 export const namesWithTimes = (group: ReadonlyArray<Told<{ readonly time_ms: Millis }>>): string =>
-  listed(
+  joined(
     group.map(({ service, facts }) => `${service} (${duration(facts.time_ms)})`),
     "and",
   )

@@ -1,8 +1,8 @@
+import { joined } from "../../core/counted.ts"
 import { commandOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { isStore } from "../stack/roles.ts"
 import { boundData, hasOwnSettings, mountName } from "../stack/storage.ts"
-import { listed } from "../words.ts"
 import { ifLocal, namesOf, type Rule } from "./rule.ts"
 
 export const spreadData: Rule<string> = {
@@ -43,7 +43,7 @@ export const spreadData: Rule<string> = {
     detail:
       facts === ""
         ? "run one replica, or set up replication: such servers cannot share a data folder"
-        : `each node has its own ${listed(
+        : `each node has its own ${joined(
             group.map((one) => mountName(one.facts)),
             "and",
           )}: move the data to shared storage`,

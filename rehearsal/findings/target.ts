@@ -1,5 +1,6 @@
 // Findings about what the target does differently from what the file says, or from what its author is likely to expect.
 
+import { joined } from "../../core/counted.ts"
 import { jobSizeOf, modeOf } from "../../core/model/index.ts"
 import { rotateLogsLabel } from "../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -7,7 +8,6 @@ import { noQuorum } from "../outcome.ts"
 import { settingsOf } from "../stack/known-images.ts"
 import { bindingOf, startsFirst } from "../stack/profile.ts"
 import { hasOwnSettings } from "../stack/storage.ts"
-import { listed } from "../words.ts"
 import { hasHome } from "./conditions.ts"
 import { fault, faultRule, them } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
@@ -229,7 +229,7 @@ export const unboundedLogs = faultRule(
     if (names.length > 0)
       yield fault(
         "services",
-        `logs can fill the disk, unless daemon.json sets max-size (${listed(names, "and")})`,
+        `logs can fill the disk, unless daemon.json sets max-size (${joined(names, "and")})`,
         undefined,
         { level: "note" },
       )

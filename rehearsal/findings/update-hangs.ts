@@ -1,6 +1,6 @@
+import { joined } from "../../core/counted.ts"
 import { isWhole } from "../outcome.ts"
 import { type ServiceProfile, startsFirst } from "../stack/profile.ts"
-import { listed } from "../words.ts"
 import { namesOf, type Rule, seenIn, verb } from "./rule.ts"
 import { stopFirst } from "./updates.ts"
 
@@ -63,7 +63,7 @@ export const updateHangs: Rule<Facts> = {
     const condition = level === "note" ? ", unless nodes are larger than assumed" : ""
     const cause =
       ports.length > 0
-        ? `the new task needs host ${verb(ports, "port", "ports")} ${listed(ports, "and")}, which the old task still holds`
+        ? `the new task needs host ${verb(ports, "port", "ports")} ${joined(ports, "and")}, which the old task still holds`
         : "no node has room for the new task beside the old one"
     return {
       text: `${isOnce ? "this" : "every"} update of ${namesOf(group)} waits forever${where}${condition}: with start-first, ${cause}`,

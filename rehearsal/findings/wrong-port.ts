@@ -1,11 +1,11 @@
 // Finds ports on which nothing listens. The simulation has connected to each from inside its caller: see ../wiring.ts.
 
+import { joined } from "../../core/counted.ts"
 import { remedies } from "../../sim/assumptions/remedies.ts"
 import { madeUpPorts } from "../../sim/assumptions/variables.ts"
 import { checkOf, settingsOf, variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { type UsedPort, usedPortsOf } from "../stack/used-ports.ts"
-import { listed } from "../words.ts"
 import { linksOf, usedBy } from "./links.ts"
 import { namesOf, pathOf, type Rule, replacement, type Subject, type Symptom } from "./rule.ts"
 
@@ -133,5 +133,5 @@ function whyClosed(
   if (target && !mappings.some(({ TargetPort }) => TargetPort === port))
     return { why: `${port} is the published port, and the container's port is ${target}`, instead: [target] }
   const instead = ports ?? likely
-  return instead && { why: `it listens on ${listed(instead.map(String), "and")}`, instead }
+  return instead && { why: `it listens on ${joined(instead.map(String), "and")}`, instead }
 }

@@ -3,10 +3,10 @@ import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { type ImageReference, parseImage } from "../../compose/convert/image.ts"
+import { joined } from "../../core/counted.ts"
 import { repositoryOf } from "../../core/image-name.ts"
 import type { AuthConfig } from "../../core/registry-auth.ts"
 import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
-import { listed } from "../words.ts"
 import { RegistryError } from "./error.ts"
 import { type ImageConfig, Registry } from "./registry.ts"
 
@@ -68,7 +68,7 @@ export async function lookUpImages(
 }
 
 const named = (unknown: ReadonlyArray<string>, all: number): string =>
-  unknown.length === all ? "all images exist" : `${listed(unknown, "and")} exist${unknown.length === 1 ? "s" : ""}`
+  unknown.length === all ? "all images exist" : `${joined(unknown, "and")} exist${unknown.length === 1 ? "s" : ""}`
 
 async function inspected(
   { familiar }: ImageReference,

@@ -1,7 +1,7 @@
 import { withoutNulls } from "../../client/without-nulls.ts"
+import { joined } from "../../core/counted.ts"
 import { withoutRoutes } from "../../core/model/host-addresses.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { listed } from "../words.ts"
 import type { Snapshot, SwarmLists } from "./snapshot.ts"
 
 /** Describes what a snapshot leaves out, for the user who shares it. */
@@ -23,7 +23,7 @@ export function leftOut({ services, nodes, networks }: SwarmLists, snapshot: Sna
       const own = shown.get(Spec.Name)
       return own && differ(at(Spec), at(own)) ? [Spec.Name] : []
     })
-    return names.length === 0 ? [] : [`${place} ${listed(names, "and")}`]
+    return names.length === 0 ? [] : [`${place} ${joined(names, "and")}`]
   })
   const hosts = nodes.filter(({ Spec, Description }, i) => {
     const own = snapshot.nodes[i]
@@ -41,7 +41,7 @@ export function leftOut({ services, nodes, networks }: SwarmLists, snapshot: Sna
     ...(hosts.length === 0
       ? []
       : [
-          `labels of ${listed(
+          `labels of ${joined(
             hosts.map((one) => one.Description.Hostname),
             "and",
           )}`,
@@ -49,7 +49,7 @@ export function leftOut({ services, nodes, networks }: SwarmLists, snapshot: Sna
     ...(nets.length === 0
       ? []
       : [
-          `labels of ${listed(
+          `labels of ${joined(
             nets.map((one) => one.Name),
             "and",
           )}`,

@@ -135,7 +135,7 @@ const isDeaf = (command: string): boolean =>
   !/\b(trap|exec|tini|dumb-init)\b/.test(command) && /(^|[\s;&])(tail -f|sleep inf\w*)\b|\bdone["'\s]*$/.test(command)
 
 /** Whether a service seems to run on a JVM, which exits with 143 when it is stopped. */
-export const isJvm = (name: string, container: ContainerSpec): boolean =>
+const isJvm = (name: string, container: ContainerSpec): boolean =>
   (jvm.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
   /^(\S*\/)?java /.test(commandOf(container)) ||
   /\/actuator\//.test(container.Healthcheck?.Test?.join(" ") ?? "") ||

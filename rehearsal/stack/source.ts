@@ -170,7 +170,7 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
   )
 }
 
-export const isFileObject = ({ config }: LoadedStack, path: string): boolean =>
+const isFileObject = ({ config }: LoadedStack, path: string): boolean =>
   [...config.secrets.values(), ...config.configs.values()].some(({ file }) => file === path)
 
 /**

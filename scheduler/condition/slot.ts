@@ -43,7 +43,7 @@ export function hasCompleted(spec: ServiceSpec, { Status }: SeenTask): boolean {
 }
 
 /** Whether a task has worked for a while and then exited with 0, as a worker does that relies on being restarted. */
-export function hasFinishedRound(spec: ServiceSpec, task: SeenTask): boolean {
+function hasFinishedRound(spec: ServiceSpec, task: SeenTask): boolean {
   const { State, Failure, NeverHealthy } = task.Status
   const life_ms_min = Math.max(period_ms_min, nanosToMillis(spec.UpdateConfig?.Monitor ?? 0))
   return State === "complete" && !Failure && !NeverHealthy && !wasInterrupted(task) && lifeOf(task) >= life_ms_min

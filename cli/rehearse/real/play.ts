@@ -4,9 +4,9 @@ import * as api from "../../../client/api/index.ts"
 import { CliError, ifAnswered } from "../../../client/errors.ts"
 import { mountSources } from "../../../compose/engine/project.ts"
 import type { Project, Service } from "../../../compose/spec/types.ts"
+import { joined } from "../../../core/counted.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { isRunnableCheck } from "../../../nodes/manager/stacks/check-runs.ts"
-import { listed } from "../../../rehearsal/words.ts"
 import { writesData } from "../../../scheduler/data/holdings.ts"
 import { NotStarted } from "../../compose/deployed/lifecycle.ts"
 import { gatherEvidence } from "./evidence.ts"
@@ -138,7 +138,7 @@ async function playAll(
     const affected = scenario.service ? [scenario.service] : running
     const needed = neededBy(scenario, affected, stage)
     if (needed.length > 0 || scenario.applies?.(running) === false) {
-      const reason = needed.length > 0 ? `${listed(needed, "and")} did not work again` : noTask
+      const reason = needed.length > 0 ? `${joined(needed, "and")} did not work again` : noTask
       progress.say(`not run, because ${reason}`)
       outcomes.push(skip(scenario, reason))
       continue
@@ -193,7 +193,7 @@ async function withRepair(stage: Playing, outcome: RealOutcome): Promise<RealOut
   await stage.cli.sleep(0)
   progress.say(repairedBy ? "the project works again" : "that did not help")
   const stuck = repairedBy ? undefined : await setAsideStuck(stage)
-  if (stuck?.length) progress.say(`Going on without ${listed(stuck, "and")}`)
+  if (stuck?.length) progress.say(`Going on without ${joined(stuck, "and")}`)
 
   const data = await recallAll(stage, outcome.data, repairedBy || stuck ? undefined : () => true)
   if (data) progress.sayCause(data.reason)

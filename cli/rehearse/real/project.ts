@@ -5,8 +5,8 @@ import { builtImageOf } from "../../../client/container-nodes/owner.ts"
 import type { DeployableProject } from "../../../client/deploy/load.ts"
 import { imageOf, mapServices } from "../../../compose/engine/project.ts"
 import type { Project, Service } from "../../../compose/spec/types.ts"
+import { joined } from "../../../core/counted.ts"
 import { taggedImage } from "../../../core/image-name.ts"
-import { listed } from "../../../rehearsal/words.ts"
 import { isCheckService } from "./refusals.ts"
 
 export const nodeNames = ["manager1", "manager2", "manager3"] as const
@@ -99,7 +99,7 @@ export function assumptionsOf(project: Project): ReadonlyArray<string> {
     .filter(([, { deploy }]) => deploy?.placement?.constraints?.length)
     .map(([key, service]) => `the constraints of ${key} select ${pinnedNode(project, service) ?? "all nodes"}`)
   const external = [...project.networks].flatMap(([key, network]) => (network.external ? key : []))
-  return [...placed, ...(external.length > 0 ? [`nothing else runs on ${listed(external, "and")}`] : [])]
+  return [...placed, ...(external.length > 0 ? [`nothing else runs on ${joined(external, "and")}`] : [])]
 }
 
 /**

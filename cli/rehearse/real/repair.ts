@@ -1,10 +1,10 @@
 // Gets a project working after a failure, as an operator would, so that the next scenario is not blamed for this one.
 
 import { ifAnswered } from "../../../client/errors.ts"
+import { joined } from "../../../core/counted.ts"
 import { type Millis, seconds } from "../../../core/instant.ts"
 import { rulesOf } from "../../../core/model/service-kind.ts"
 import { descope } from "../../../core/model/stack.ts"
-import { listed } from "../../../rehearsal/words.ts"
 import { awaitRecovery, timeoutOf } from "./recovery.ts"
 import { restart, runningOn, type Stage, servicesOf } from "./scenarios.ts"
 
@@ -64,7 +64,7 @@ export async function restartUntilWell(project: Repairable, blamed: string | und
       break
     }
     if (await recovers(key === services.at(-1) ? undefined : guess_ms))
-      return listed([...new Set([blamed ?? [], services.slice(0, index + 1)].flat())], "and")
+      return joined([...new Set([blamed ?? [], services.slice(0, index + 1)].flat())], "and")
   }
   if (jobs.length === 0) return undefined
 

@@ -1,3 +1,4 @@
+import { counted, joined } from "../../../core/counted.ts"
 import { humanSize } from "../../../core/go/units.ts"
 import type { Millis } from "../../../core/instant.ts"
 import { checkTimeoutLabel } from "../../../core/model/check.ts"
@@ -5,7 +6,7 @@ import { quotedShellWord } from "../../../core/shell-word.ts"
 import { shapeOf } from "../../../nodes/diagnosis/line-shapes.ts"
 import { type Severity, severities } from "../../../rehearsal/findings/rule.ts"
 import { asText, type Item, type Played, type ReportDocument } from "../../../rehearsal/report/document.ts"
-import { counted, duration, listed } from "../../../rehearsal/words.ts"
+import { duration } from "../../../rehearsal/words.ts"
 import type { Evidence } from "./evidence.ts"
 import type { Unsaved } from "./file-survey.ts"
 import type { Recall } from "./memory.ts"
@@ -70,11 +71,11 @@ function gistOf({ failure, data, repairedBy, stuck = [], without = [] }: RealOut
   const cause = failure.cause ?? failure.diagnosis[0] ?? failure.reason.replace(/\n.*/s, "")
   const lines = [cause]
   if (repairedBy) lines.push(`It worked again after a restart of ${repairedBy}`)
-  if (stuck.length > 0) lines.push(`No restart repaired ${listed(stuck, "and")}, but the rest of the project worked`)
+  if (stuck.length > 0) lines.push(`No restart repaired ${joined(stuck, "and")}, but the rest of the project worked`)
   if (data?.state === "lost" && !failure.hasRecovered) lines.push(`By then, data was lost: ${data.reason}`)
   // A failure that a restart has repaired was not caused by the stuck services.
   const suspects = data?.state === "lost" ? [...without, ...stuck] : repairedBy ? [] : without
-  if (suspects.length > 0) lines.push(`A possible cause is that ${listed(suspects, "and")} did not work at the time`)
+  if (suspects.length > 0) lines.push(`A possible cause is that ${joined(suspects, "and")} did not work at the time`)
   return lines
 }
 
@@ -102,7 +103,7 @@ function severityOf({ title, failure, data }: RealOutcome): Severity {
 
 function itemOf(outcome: RealOutcome, verdict: Item["verdict"]): Item {
   const { title, services } = outcome
-  const where = services.length > 0 ? ` (with ${listed(services, "and")})` : ""
+  const where = services.length > 0 ? ` (with ${joined(services, "and")})` : ""
   return {
     verdict,
     severity: severityOf(outcome),
@@ -182,9 +183,9 @@ export function reportOf(outcomes: ReadonlyArray<RealOutcome>, rehearsed: Rehear
     ...listByReason(
       outcomes,
       "Run with a part of the project",
-      ({ without }) => without && `${listed(without, "and")} did not work again`,
+      ({ without }) => without && `${joined(without, "and")} did not work again`,
     ),
-    ...(unread.length > 0 ? [`The files of ${listed(unread, "and")} could not be read.`] : []),
+    ...(unread.length > 0 ? [`The files of ${joined(unread, "and")} could not be read.`] : []),
   ]
   const sections = [...gaps]
   const first = failed.find(isDown)

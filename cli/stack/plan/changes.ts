@@ -25,7 +25,7 @@ export const shownImage = (image: string): string =>
 /** The name of a secret or config without its version suffix. */
 export const withoutVersion = (name: string): string => name.replace(/\.[0-9a-f]{12}$/, "")
 
-export const overwritesNote = "(overwrites a manual change)"
+const overwritesNote = "(overwrites a manual change)"
 
 export const isManual = ({ Manual = [] }: ShownStep, { path }: Change): boolean =>
   Manual.some((manual) => `${path}.`.startsWith(`${manual}.`) || manual.startsWith(`${path}.`))

@@ -2,7 +2,7 @@
 export const statusViews = ["cluster", "raft", "services", "events", "time"] as const
 
 /** Lists that are read from a manager while they are shown. */
-export const resourceViews = ["secrets", "configs", "networks", "volumes"] as const
+const resourceViews = ["secrets", "configs", "networks", "volumes"] as const
 export type ResourceView = (typeof resourceViews)[number]
 
 /** Views of the screen, in the order of their keys. */

@@ -8,7 +8,7 @@ import { templateLimits } from "./limits.ts"
  * and map[string]string. The rows of the command line are not typed that well, so its functions accept more.
  */
 
-export function typeName(value: unknown): string {
+function typeName(value: unknown): string {
   if (typeof value === "number") return Number.isInteger(value) ? "int" : "float64"
   if (typeof value === "boolean") return "bool"
   if (typeof value === "string") return "string"

@@ -57,7 +57,7 @@ export function withHostOffer(
 }
 
 /** The devices in a folder and below, and the links to them, such as /dev/serial/by-id/NAME. */
-export function devicesIn(folder: string, depth = 1): ReadonlyArray<string> {
+function devicesIn(folder: string, depth = 1): ReadonlyArray<string> {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name)
     if (noDevices.test(path)) return []

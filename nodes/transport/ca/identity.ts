@@ -28,7 +28,7 @@ export interface Subject {
   readonly OU?: unknown
 }
 
-export function identityFrom(
+function identityFrom(
   { CN, O, OU }: Subject,
   names: string | undefined,
   validFrom: string,

@@ -38,7 +38,7 @@ export const Lines = (length_max: number, count_max: number) =>
 /** A time as toRfc3339() writes it. */
 export const Time = Schema.String.check(Schema.makeFilter((text: string) => isTime(text)))
 
-export const Integer = Schema.Number.check(Schema.isInt())
+const Integer = Schema.Number.check(Schema.isInt())
 export const Count = Integer.check(Schema.isGreaterThanOrEqualTo(0))
 
 /** Milliseconds since 1970, up to the year 9999. */

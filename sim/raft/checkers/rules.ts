@@ -30,7 +30,7 @@ interface LogEnd {
 const logEnd = (log: LogView): LogEnd => ({ index: log.lastIndex, term: termAt(log, log.lastIndex) ?? 0 })
 
 /** A member keeps its vote in a restart, votes only for a log as new as its own, and wins only with a quorum (§5.2, §5.4.1). */
-export class VotingRules implements Checker {
+class VotingRules implements Checker {
   readonly name = "voting rules"
   /** The campaigns, by term and candidate. */
   readonly #campaigns = new Map<string, LogEnd & { readonly voters: Array<MemberId> }>()
@@ -73,7 +73,7 @@ export class VotingRules implements Checker {
  * A follower acknowledges only the leader's entries, and keeps them. A leader counts only those acknowledgements, and
  * commits by count only entries of its term (§5.3, §5.4.2).
  */
-export class ReplicationRules implements Checker {
+class ReplicationRules implements Checker {
   readonly name = "replication rules"
   /** The highest index that each member has acknowledged in each term. */
   readonly #acknowledged = new Map<Term, Map<MemberId, Index>>()
@@ -129,7 +129,7 @@ function checkLeader(
 }
 
 /** What a member considers durable is on its disk, and is not an entry that it has replaced since. */
-export class DurableIsSaved implements Checker {
+class DurableIsSaved implements Checker {
   readonly name = "durable is saved"
 
   observe(event: Observation): string | undefined {
@@ -139,7 +139,7 @@ export class DurableIsSaved implements Checker {
 }
 
 /** A read is answered only after a quorum has exchanged heartbeats since it was requested (§8). */
-export class ReadsAreConfirmed implements Checker {
+class ReadsAreConfirmed implements Checker {
   readonly name = "reads are confirmed"
   readonly #askedAt = new Map<ReadContext, number>()
   readonly #beatAt = new Map<MemberId, number>()
@@ -179,7 +179,7 @@ export class ReadsAreConfirmed implements Checker {
  * The configuration changes one step at a time, with quorums that overlap, and each member uses the configuration in
  * its log or snapshot (§6).
  */
-export class ChangeRules implements Checker {
+class ChangeRules implements Checker {
   readonly name = "rules of membership changes"
   readonly #before = new Map<MemberId, RaftStatus>()
 

@@ -188,7 +188,7 @@ const withContainers = (engine: UnixAddress, network: unknown): Effect.Effect<un
 export const isLocal = (network: Json): boolean => network.Scope !== "swarm" && swarmNetworkOf(network) === undefined
 
 /** ID of the swarm network that an engine's network belongs to; undefined for local networks. */
-export function swarmNetworkOf(network: Json): string | undefined {
+function swarmNetworkOf(network: Json): string | undefined {
   const label = objectAt(network, "Labels")[swarmNetworkLabel]
   return typeof label === "string" ? label : undefined
 }

@@ -45,7 +45,7 @@ export interface SqlLogin {
   readonly database: string
 }
 
-export const catalogPath = ({ env }: SqlHost, dialect: Dialect): string =>
+const catalogPath = ({ env }: SqlHost, dialect: Dialect): string =>
   `${dialect === "mysql" ? "/var/lib/mysql" : env.get("PGDATA") || "/var/lib/postgresql/data"}/catalog.json`
 
 /** A variable of the image's entrypoint, or the content of the file that its twin names. */
