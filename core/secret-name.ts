@@ -10,8 +10,12 @@ export const isSecretName = (name: string): boolean => !/[-_](file|path|dir)$/i.
 const settingName =
   /[-_.](ttl|timeout|lifetime|expiry|expiration|expires([-_]in)?|max[-_]?age|seconds|minutes|hours|days|length|domain|host|hostname|port|algorithm|issuer|audience|same[-_]?site)$/i
 
+/** Matches a node's label, as a constraint or a report names it. */
+const nodeLabel = /^(node\.|engine\.)?labels\./
+
 /**
  * Whether a value with this name is hidden in quoted output. A secret's settings, such as `COOKIE_DOMAIN`, are not,
  * because an error is of little use without them.
  */
-export const isHiddenName = (name: string): boolean => isSecretName(name) && !settingName.test(name)
+export const isHiddenName = (name: string): boolean =>
+  isSecretName(name) && !settingName.test(name) && !nodeLabel.test(name)

@@ -12,7 +12,11 @@ export interface KnownSecrets {
   readonly variables?: ReadonlyMap<string, string>
 }
 
-const setting = /(?<![\w.-])([\w.-]{1,100})=([^\s"'\\,&]+)/g
+/** Matches `name=value`. The value ends before a closing tag of HTML or XML. */
+const setting = /(?<![\w.-])([\w.-]{1,100})=((?:(?!<\/[a-z-]+>)[^\s"'\\,&])+)/g
+
+/** Matches a value that is a switch, empty or already hidden, and the punctuation after it. */
+const nothingToHide = /^(\*{3}|true|false|yes|no)?[\]}):;.`]*$/
 
 /** Whether a text is a variable, which only says where a secret is. With a default value, it may be one. */
 const isVariable = (text: string): boolean => /^\$?\$\{\w+(\}$|:?\?)|^\$?\$[A-Z][A-Z_]+$/.test(text)
@@ -29,6 +33,6 @@ export function hideSecrets(text: string, { values = [], variables = new Map() }
   const rest = new Redactor(values).redact(named)
   const credentials = [...credentialsInLog(rest)].filter(({ start, end }) => !isVariable(rest.slice(start, end)))
   return masked(rest, credentials).replace(setting, (whole, name: string, value: string) =>
-    isHiddenName(name) && !isVariable(value) ? `${name}=***` : whole,
+    isHiddenName(name) && !isVariable(value) && !nothingToHide.test(value) ? `${name}=***` : whole,
   )
 }

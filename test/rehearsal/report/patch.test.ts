@@ -16,7 +16,7 @@ it.each([
   'healthcheck:\n  test: ["CMD", "redis-cli", "-a", "tulip-42", "ping"]',
 ])("a patch hides the password in %j", (lines) => {
   expect(patchOf(lines)).toContain("***")
-  expect(patchOf(lines).replace("***", "tulip-42")).toContain(lines.split("\n").at(-1))
+  expect(patchOf(lines).replace(/(?<=[:-] )"\*{3}"$|\*{3}/m, "tulip-42")).toContain(lines.split("\n").at(-1))
 })
 
 it.each([
@@ -31,5 +31,5 @@ it.each([
 it("a patch shows an image whose name is also a password", () => {
   const patch = patchOf("image: postgres\nenvironment: { POSTGRES_PASSWORD: postgres }")
   expect(patch).toContain("image: postgres")
-  expect(patch).toContain("POSTGRES_PASSWORD: ***")
+  expect(patch).toContain('POSTGRES_PASSWORD: "***"')
 })
