@@ -86,7 +86,8 @@ function wrapMonotonicClocks(): void {
     ({ zone, original }, name: string, start?: string | MeasureOptions | null, end?: string) => {
       const options: MeasureOptions = typeof start === "object" && start !== null ? start : { start: start ?? 0 }
       if ((end ?? options.end ?? options.duration) !== undefined) return original()
-      return outside(() => performance.measure(name, { ...options, end: elapsed_ms(zone) }))
+      const span = { detail: options.detail, start: options.start ?? 0, end: elapsed_ms(zone) }
+      return outside(() => performance.measure(name, span))
     },
   )
   refuseCalls("clock", "performance", performance, ["timerify"])
