@@ -2,7 +2,6 @@
 // its data. A test that only waits for convergence would miss that.
 
 import { joined } from "../../core/counted.ts"
-import { cleanPath } from "../../core/go/path.ts"
 import { chosenFolder, isWithin, rowOfImage } from "../../core/model/data/databases.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
@@ -123,13 +122,12 @@ function unmountedFolderOf({ Argv, Defaults, Request }: SimulatedContainer): str
   if (folder === undefined) return undefined
 
   // The image's own volume at the folder hides a mount above it.
-  const mounts = (spec.Mounts ?? []).map((mount) => ({ ...mount, Target: cleanPath(mount.Target ?? "") }))
-  const [deepest] = mounts
-    .filter(({ Target }) => isWithin(folder, Target))
-    .sort((a, b) => b.Target.length - a.Target.length)
+  const uses = (spec.Mounts ?? []).map((mount) => useOf(mount))
+  const [deepest] = uses
+    .filter(({ target }) => isWithin(folder, target))
+    .sort((a, b) => b.target.length - a.target.length)
   const isKept =
-    deepest?.Source ||
-    deepest?.Type === "tmpfs" ||
-    mounts.some(({ Source, Target }) => Source && isWithin(Target, folder))
+    deepest?.kind === "tmpfs" ||
+    uses.some((use) => use.mount.Source && (use === deepest || isWithin(use.target, folder)))
   return isKept ? undefined : folder
 }
