@@ -48,8 +48,9 @@ it("another addon is named once, with the line that calls it", () => {
 })
 
 it("a long search prints the seed that repeats it", () => {
-  const head = "let isSlow = true"
-  const start = "if (isSlow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100); isSlow = false"
+  // The function is taken before the search refuses it.
+  const head = "let isSlow = true; const { wait } = Atomics"
+  const start = "if (isSlow) wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100); isSlow = false"
   const first = run(process.execPath, { head, start, options: "{ numRuns: 10 }" })
   const [seed] = /seed: \d+/.exec(first.stderr) ?? []
   expect(run(process.execPath, { head, start, options: `{ numRuns: 10, ${seed} }` })).toEqual({
