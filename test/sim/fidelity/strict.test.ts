@@ -287,3 +287,11 @@ it("the names of links and container_name do not resolve although they have a do
     cluster.exec(cluster.running("strict_db")[0], ["getent", "hosts", name]).exitCode === 0
   expect(["api.internal", "api.example.com", "db.internal", "api"].filter(resolves)).toEqual(["db.internal", "api"])
 })
+
+it.each([[[]], [["data:/var/lib/postgresql"]]])("a project's Postgres 18 runs with the volumes %j", async (volumes) => {
+  const shop = new ProjectCluster({})
+  const db = { image: "postgres:18", restart: "always", environment: ["POSTGRES_PASSWORD=example"], volumes }
+  shop.write("compose.yaml", JSON.stringify({ services: { db }, volumes: { data: {} } }))
+  const { code, text } = await shop.run("deploy", "-p", "shop")
+  expect(code, text).toBe(0)
+})

@@ -1,6 +1,7 @@
 import { cleanPath } from "../../../../core/go/path.ts"
 import { repositoryOf } from "../../../../core/image-name.ts"
 import type { Millis } from "../../../../core/instant.ts"
+import { namedAnonymousLabel } from "../../../../core/model/data/kept-volumes.ts"
 import { contentsOf } from "../../images/contents.ts"
 import { durationOf } from "../duration.ts"
 import { baseOf, type SimulatedContainer, wordsOf } from "./container.ts"
@@ -76,11 +77,12 @@ const unusedDataMount =
 
 /** Whether Postgres 18 or later has a mount at the data folder of earlier versions, and no data in its own. */
 function hasUnusedDataMount(container: SimulatedContainer): boolean {
-  const { Request, Settings, MayHaveData } = container
-  // A standalone container's unnamed volume there is that of the catalogue's image.
+  const { Request, MayHaveData } = container
+  // The catalogue's image declares that folder for every version, so an unnamed volume there is none of the user's.
   const isAt = (folder: string): boolean =>
     (Request.spec.ContainerSpec?.Mounts ?? []).some(
-      ({ Source, Target = "" }) => cleanPath(Target) === folder && Boolean(Source || !Settings),
+      ({ Source, Target = "", VolumeOptions }) =>
+        cleanPath(Target) === folder && Boolean(Source) && VolumeOptions?.Labels?.[namedAnonymousLabel] === undefined,
     )
   if (!hasVersionedData(baseOf(container)) || !isAt("/var/lib/postgresql/data")) return false
   return !(MayHaveData && isAt("/var/lib/postgresql"))
