@@ -1,5 +1,6 @@
 // Lets nodes create the missing source of a bind mount, as docker compose does. A swarm would reject the task.
 
+import { createsHostPath } from "../../compose/engine/mounts.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { pathKey } from "../../core/model/data/project-files.ts"
 import { modeOf } from "../../core/model/defaults.ts"
@@ -40,7 +41,7 @@ export function withHostFolders(
   for (const { mount, kind, hostPath, isWritable, policy } of usesOf(spec)) {
     const { Source = "", Target = "" } = mount
     const users = binds.filter(({ source, isOfProject }) => source === hostPath && !isOfProject)
-    const mayCreate = users.some(({ mount }) => mount.target === Target && mount.bind?.create_host_path)
+    const mayCreate = users.some(({ mount }) => mount.target === Target && createsHostPath(mount))
     const target = anchorTarget(Source)
     // A system path is never created, because a folder in its place would break the host. The exception is one that is
     // already deployed with an anchor, since dropping that would restart the tasks.

@@ -52,6 +52,10 @@ export function mountsOf(project: Project, service: Service): object {
   return { ...(Binds.length > 0 && { Binds }), ...(Mounts.length > 0 && { Mounts }) }
 }
 
+/** Whether a missing source is created. As in Compose 5, that is the default of every mount with a `bind` key. */
+export const createsHostPath = ({ bind }: Pick<Mount, "bind">): boolean =>
+  bind !== undefined && bind.create_host_path !== false
+
 function fitsBinds({ type, source, target, bind, volume }: Mount): boolean {
   if (source === undefined || `${source}${target}`.includes(":")) return false
   if (type === "volume") return !volume?.labels && !volume?.subpath && !volume?.nocopy
@@ -89,7 +93,7 @@ const mountBody = ({
   ...(type === "bind" &&
     bind && {
       BindOptions: {
-        CreateMountpoint: bind.create_host_path,
+        CreateMountpoint: createsHostPath({ bind }),
         Propagation: bind.propagation,
         ...recursion[bind.recursive ?? ""],
       },

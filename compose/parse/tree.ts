@@ -138,8 +138,6 @@ const buildMap = (state: State, node: YamlMapping): Node => {
     const keyNode = build(state, key)
     if (keyNode.kind !== "scalar") stop(state, key, `yaml: invalid map key: ${goSyntax(keyNode)}`)
     const built = build(state, value)
-    // A `!reset` counts only where it is written, not where an alias repeats it.
-    if (state.dialect === "spec" && state.aliasDepth > 0 && built.tag === "!reset") continue
     const isEmpty = value.kind === "scalar" && value.plain && value.value === ""
     const keyAt = key.at
     const valueNode = isEmpty ? nullAt(keyAt) : built
@@ -164,7 +162,7 @@ const goSyntax = (node: Node): string => {
 /**
  * Applies `<<`, whose value is an alias, a mapping, or a list of them. Explicit keys win wherever they stand, and in a
  * list the first wins. In a project, `key: !reset` does not win: it removes what earlier files have, and the merged
- * value takes its place.
+ * value takes its place. So does an explicit value, if the merged key has `!reset`.
  */
 const mergeInto = (state: State, fields: Map<string, Field>, source: YamlNode): void => {
   const built = build(state, source)
@@ -176,8 +174,10 @@ const mergeInto = (state: State, fields: Map<string, Field>, source: YamlNode): 
     for (const [key, field] of from.fields) {
       const own = fields.get(key)
       if (own === undefined) fields.set(key, field)
-      else if (state.dialect === "spec" && own.node.tag === "!reset" && field.node.kind !== "opaque") {
-        fields.set(key, { keyAt: own.keyAt, node: { ...field.node, tag: "!override" } })
+      else if (state.dialect === "spec") {
+        const [kept, ...others] = [own.node, field.node].filter(({ tag }) => tag !== "!reset")
+        if (kept && kept.kind !== "opaque" && others.length === 0)
+          fields.set(key, { keyAt: own.keyAt, node: { ...kept, tag: "!override" } })
       }
     }
   }

@@ -10,6 +10,7 @@ import { needsOfHooks } from "../../../core/model/labels/values/needs.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { defined } from "../../decoder.ts"
+import { createsHostPath } from "../../engine/mounts.ts"
 import type { Hook } from "../../spec/types.ts"
 import { imageLabel, namespaceLabel } from "../context.ts"
 import { parseImage } from "../image.ts"
@@ -111,9 +112,7 @@ function noteOwnVolumes(spec: ServiceSpec, keys: ServiceKeys): void {
   const hasHomes = isOfDeploy && modeOf(spec) === "replicated"
   const hasOwnFiles = uses.some(({ mount, kind, isVolume, policy }) => {
     if (!mount.Source || kind === "system") return false
-    const isAnchored = keys.service.volumes?.some(
-      ({ target, bind }) => target === mount.Target && bind?.create_host_path,
-    )
+    const isAnchored = keys.service.volumes?.some((volume) => volume.target === mount.Target && createsHostPath(volume))
     return policy === "per-node" || !(isVolume ? policy || hasHomes : isAnchored && hasHomes)
   })
   if (hasOwnFiles && keys.candidates.all.length > 1)

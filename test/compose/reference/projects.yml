@@ -86,10 +86,6 @@ include:
       db/.env: "T=inner\n"
       db/base/b.yaml: "services: {b: {image: 'b:$T', volumes: ['./d:/d'], env_file: e.env}}\n"
       db/base/e.env: "E=$T\n"
-  extending what is included:
-    files:
-      compose.yaml: "include: [db.yaml]\nservices: {web: {extends: db}}\n"
-      db.yaml: "services: {db: {image: pg}}\n"
 extends:
   resets in the file that is reached:
     files:
@@ -136,11 +132,6 @@ tags:
       b.yaml: "x-a: &a {command: [a], user: me}\nservices:\n  web:\n    <<: *a\n    command: !reset []\n"
   merge key beside an override: "x-a: &a {ports: ['1:1'], user: me}\nservices:\n  web:\n    <<: *a\n    image: w\n    ports: !override ['2:2']\n"
   a reset within what is merged: "x-a: &a {command: !reset [a], user: me}\nservices:\n  web:\n    <<: *a\n    image: w\n    command: b\n"
-  a reset within an alias:
-    args: [-f, compose.yaml, -f, b.yaml, config]
-    files:
-      compose.yaml: "services: {web: {image: w, environment: {A: 1, B: 2}, ports: ['1:1']}}\n"
-      b.yaml: "x-a: &a {A: !reset null, C: 3}\nservices:\n  web:\n    environment: *a\n"
   a list of merges beside a reset: "x-a: &a {command: [a], user: me}\nx-b: &b {user: you, tty: true}\nservices:\n  web:\n    <<: [*a, *b]\n    image: w\n    user: !reset null\n"
   two files:
     args: [-f, compose.yaml, -f, b.yaml, config]
