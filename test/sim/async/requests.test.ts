@@ -82,7 +82,7 @@ describe("a tool's requests", () => {
   })
 
   it.each([
-    ["stop", "ECONNRESET", 1],
+    ["stop", "UND_ERR_SOCKET", 1],
     ["crash", "UND_ERR_BODY_TIMEOUT", 300],
   ] as const)("for a stream end after a host's %s with %s, within %d s", async (fault, code, limit) => {
     const cluster = smallCluster()

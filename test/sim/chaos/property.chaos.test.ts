@@ -71,7 +71,7 @@ describe.each<[string, fc.Arbitrary<Schedule>]>([
   it("measures eventually from the healing, also after another check has let time pass", () => {
     const slow = eventually("later", (run) => run.now > 40_000)
     const { message } = failureOf(() => assertProperty(fc, schedules, [slow, leaderWithin(1)]))
-    expect(message).toMatch(/^a leader after healing: it did not hold within 1 ms.*all faults end/s)
+    expect(message).toMatch(/^a leader after healing: it did not hold within 1 ms after all faults had ended/)
   })
 
   it("fails a property whose runs never reach its case", () => {
