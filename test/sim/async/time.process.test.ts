@@ -121,7 +121,9 @@ describe("what cannot repeat", () => {
   it("is listed in doubts if it is allowed", async () => {
     const cluster = smallCluster({ allow: ["random"] })
     await cluster.call(() => randomFillSync(Buffer.alloc(4)))
-    expect(cluster.doubts).toEqual(["a tool used random bytes that the seed does not decide, as from crypto.randomFill()"])
+    expect(cluster.doubts).toEqual([
+      "a tool used random bytes that the seed does not decide, as from crypto.randomFill()",
+    ])
   })
 })
 
