@@ -17,9 +17,18 @@ export interface Run {
   readonly acts?: ReadonlyArray<Act>
 }
 
+/** A command that has succeeded. */
 export interface Act {
   readonly at: number
   readonly line: string
+  /** What a `stack deploy` has read. Links leave it out. */
+  readonly deployed?: DeployedFiles
+}
+
+/** The compose files of a deploy as they were then, and the variables that they mention. */
+export interface DeployedFiles {
+  readonly texts: ReadonlyArray<string>
+  readonly env: Readonly<Record<string, string>>
 }
 
 /** The run of a recording up to its last checkpoint. Later inputs have no digest to verify them. */

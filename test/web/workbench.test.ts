@@ -254,6 +254,27 @@ describe("a copied session", () => {
     runTest(text)
   })
 
+  it("has the text and variables of each deploy, and none that was only typed", async () => {
+    const page = await visit({})
+    const { workbench, enter } = page
+    const write = (tag: string) => workbench.write({ "docker-stack.yml": `services: { web: { image: "nginx:${tag}" } }` })
+    for (const tag of ["1.27", "$TAG"]) {
+      write(tag)
+      await enter(`TAG=1.28 ${deploy}`)
+      await workbench.step(30_000)
+      await workbench.setClock({ isPaused: false })
+    }
+    write("1.29")
+    await enter(deploy.replace(" shop", " --dry-run shop"))
+    const [test, rehearsal] = [await workbench.copy("passingTest"), await workbench.copy("passingRehearsal")]
+    expect(test).toMatch(/cluster.deploy.*nginx:1.27.*cluster.deploy.*"TAG":"1.28".*"shop_web \w+ nginx:1.28"/s)
+    expect(rehearsal).toMatch(/image: nginx:1.28.*# left out: docker stack deploy/s)
+    expect(test + rehearsal).not.toContain("1.29")
+    runTest(test)
+    expect(() => runTest(test.replace('"TAG":"1.28"', '"TAG":"1.27"'))).toThrow("nginx:1.28")
+    expect(JSON.stringify(await readLink(await workbench.link()))).not.toContain("services:")
+  })
+
   it.each([
     "docker service create -d --name web --replicas 3 nginx; docker service scale -d shop_result=2; docker service rm shop_result; drydock machine crash worker1 worker2",
     "echo 'services: [' > docker-stack.yml; drydock machine create extra; drydock machine crash extra; drydock machine crash manager1; drydock machine cut manager2",

@@ -38,7 +38,8 @@ export function ShareRun({ client, isLesson }: { readonly client: WorkbenchClien
       return {}
     },
   }
-  return <Share what="run" link={link} more={more} />
+  const preview = async (address: string) => (await import("./link-preview.tsx")).previewOf(address)
+  return <Share what="run" link={link} preview={preview} more={more} />
 }
 
 const chosenFile = (): Promise<File | undefined> =>

@@ -7,12 +7,16 @@ export interface Shared {
   readonly notice?: string
   readonly copy?: string
   readonly show?: ComponentChildren
+  /** What is done once the user agrees with what is shown. */
+  readonly next?: { readonly label: string; readonly make: () => Promise<Shared> }
 }
 
 interface ShareProps {
   readonly what: "step" | "run"
   /** The whole address of what is shown. Throws why there is none. */
   readonly link: () => Promise<string>
+  /** What the user has to see of an address before it is given out. */
+  readonly preview?: (address: string) => Promise<ComponentChildren>
   /** Further choices, by their labels. */
   readonly more?: Readonly<Record<string, () => Promise<Shared>>>
 }
@@ -32,19 +36,26 @@ export function frameOf(address: string): string {
 }
 
 /** Gives what is shown to others: as an address, as a code for a hall's phones, as a frame for slides. */
-export function Share({ what, link, more }: ShareProps) {
-  const [{ notice, show }, setShared] = useState<Shared>({})
+export function Share({ what, link, preview, more }: ShareProps) {
+  const [{ notice, show, next }, setShared] = useState<Shared>({})
   useEffect(() => {
     const timer = notice && !notice.endsWith("…") ? setTimeout(() => setShared({}), notice_ms) : undefined
     return () => clearTimeout(timer)
   }, [notice])
+  const withLink = (label: string, give: (address: string) => Promise<Shared>) => async (): Promise<Shared> => {
+    const address = await link()
+    return preview ? { show: await preview(address), next: { label, make: () => give(address) } } : give(address)
+  }
   const choices: NonNullable<ShareProps["more"]> = {
-    [`Copy ${what} as link`]: async () => ({
-      copy: await link(),
-      notice: `Copied${what === "run" ? ", without secrets and files" : ""}: whoever opens it sees this ${what}`,
-    }),
-    "Show QR code": async () => sharedCode(await link()),
-    "Copy for slides": async () => ({ copy: frameOf(await link()), notice: "Copied: a frame with only the diagram" }),
+    [`Copy ${what} as link`]: withLink("Copy", async (address) => ({
+      copy: address,
+      notice: `Copied: whoever opens it sees this ${what}`,
+    })),
+    "Show QR code": withLink("Show", sharedCode),
+    "Copy for slides": withLink("Copy", async (address) => ({
+      copy: frameOf(address),
+      notice: "Copied: a frame with only the diagram",
+    })),
     ...more,
   }
   const choose = async (make: () => Promise<Shared>) => {
@@ -82,6 +93,11 @@ export function Share({ what, link, more }: ShareProps) {
       {show && (
         <dialog class="panel" aria-label="Share" ref={showModal} onClose={() => setShared({})}>
           {show}
+          {next && (
+            <button type="button" class="main" onClick={() => choose(next.make)}>
+              {next.label}
+            </button>
+          )}{" "}
           <button type="button" onClick={({ currentTarget }) => currentTarget.closest("dialog")?.close()}>
             Close
           </button>

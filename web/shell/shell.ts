@@ -16,6 +16,7 @@ import { type AsyncCommand, asyncProgram } from "./async-program.ts"
 import { completions } from "./completion.ts"
 import type { Keyboard } from "./console.ts"
 import { curl, wget } from "./curl.ts"
+import { deployedFiles } from "./deployed-files.ts"
 import { type CommandedCluster, docker } from "./docker.ts"
 import { quoted } from "./quoted.ts"
 
@@ -181,10 +182,14 @@ export class Shell {
         const args = [...first, ...rest]
         const at = this.#cluster.now
         const offer = (found: ReadonlyArray<Playable>) => this.#listener.onFound?.(found)
+        const deployed = deployedFiles(args, streams)
+        // The findings of an earlier rehearsal are not those of this one, even if it fails.
+        if (args[0] === "rehearse") offer([])
         const exitCode = await docker(this.#cluster, args, { ...streams, offer }, name)
         // A login changes nothing in the cluster, and its line may have a password.
         const isLogin = /^(-\S+( \S+)? )*login\b/.test(args.join(" "))
-        if (exitCode === 0 && !isLogin) this.#listener.onAct?.({ at, line: [name, ...args.map(quoted)].join(" ") })
+        const line = [name, ...args.map(quoted)].join(" ")
+        if (exitCode === 0 && !isLogin) this.#listener.onAct?.({ at, line, ...(deployed && { deployed }) })
         return exitCode
       }
     const printing =

@@ -1,7 +1,7 @@
 import { drydockVersion } from "../../core/version.ts"
 import type { Cluster } from "../../sim/cluster/cluster.ts"
 import type { Act, Run } from "../../sim/session/run.ts"
-import type { Files } from "../platform/files.ts"
+import { assertionsOf, type Outcome } from "./outcome.ts"
 import type { Scene } from "./scene.ts"
 
 /** The run's cluster, what was done to it, and what was so in the end. */
@@ -12,8 +12,6 @@ export interface Played {
   readonly workers: number
   readonly acts: ReadonlyArray<Act>
   readonly end: Scene
-  /** Stack files that are found here are written into the test. */
-  readonly files?: Files
 }
 
 /** A call of a method of drydock/sim's cluster. */
@@ -42,7 +40,7 @@ const onMachine = (verb: string, method: Call[0], name = ""): Saying => ({
   rehearsal: `${verb}: ${scalar(name)}`,
 })
 
-const deploys = /^docker stack deploy .*?(?:-c|--compose-file)[ =](\S+) (?:.* )?(\S+)$/
+const deploys = /^docker stack (?:deploy|up) .* ([^\s-]\S*)$/
 
 const sayings: ReadonlyArray<readonly [form: RegExp, say: (...words: ReadonlyArray<string>) => Saying]> = [
   [/^docker machine (crash|stop|start) (\S+)$/, (verb = "", name) => onMachine(verb, verb as Call[0], name)],
@@ -69,12 +67,16 @@ const sayings: ReadonlyArray<readonly [form: RegExp, say: (...words: ReadonlyArr
 /** In the page, both names are one program. */
 const normal = (line: string): string => line.trim().replace(/^drydock /, "docker ")
 
-function sayingOf(line: string, files: Files = {}): Saying {
-  const [, path, stack] = deploys.exec(normal(line)) ?? []
-  if (path) {
-    const file = Object.hasOwn(files, path) ? { text: files[path] } : { path }
-    const options = line.includes(" --prune ") ? [{ prune: true }] : []
-    return { call: ["deploy", file, stack, ...options], rehearsal: "" }
+function sayingOf({ line, deployed }: Act): Saying {
+  const stack = deploys.exec(normal(line))?.[1]
+  if (stack && deployed) {
+    const files = deployed.texts.map((text) => ({ text }))
+    const options = {
+      ...(line.includes(" --prune ") && { prune: true }),
+      ...(line.includes(" --rotate ") && { rotate: true }),
+      ...(Object.keys(deployed.env).length > 0 && { env: deployed.env }),
+    }
+    return { call: ["deploy", files.length === 1 ? files[0] : files, stack, options] }
   }
   for (const [form, say] of sayings) {
     const [found, ...words] = form.exec(normal(line)) ?? []
@@ -83,35 +85,30 @@ function sayingOf(line: string, files: Files = {}): Saying {
   return {}
 }
 
-/** The stack file that was deployed last. */
-export const deployedFile = (acts: ReadonlyArray<Act>): string | undefined =>
-  acts.map(({ line }) => deploys.exec(normal(line))?.[1]).findLast(Boolean)
+/** The last deploy of a stack. */
+export const lastDeploy = (acts: ReadonlyArray<Act>): Act | undefined =>
+  acts.findLast(({ line }) => deploys.test(normal(line)) && !asks.test(line))
 
 /** What only asks is no part of a test. */
 const asks =
-  /^(docker|drydock)( -H \S+)?( \w+)? (ls|ps|inspect|logs|info|version|explain|why|history|rehearse|services|stats|top|images|--help)\b|^(ls|cat|help|clear|export)\b/
+  /^(docker|drydock)( -H \S+)?( \w+)? (ls|ps|inspect|logs|info|version|explain|why|history|rehearse|services|stats|top|images|--help)\b|^(ls|cat|help|clear|export)\b|^(docker|drydock) (stack|node) .* --dry-run( |$)/
 
 /** What was done, and the waits between. */
-export function* sayingsOf({ acts, end, files }: Played): Generator<Saying & { readonly line: string }> {
+export function* sayingsOf({ acts, end }: Played): Generator<Saying & { readonly line: string }> {
   const wait = (span_s: number) => ({ call: ["run", span_s * 1_000] as const, rehearsal: `wait: ${span_s}s`, line: "" })
   let last = acts[0]?.at ?? end.now
-  for (const { at, line } of acts.filter(({ line }) => !asks.test(line))) {
+  // A rehearsal starts with one version of the stack.
+  const rehearsed = lastDeploy(acts)
+  for (const act of acts.filter(({ line }) => !asks.test(line))) {
+    const { at, line } = act
     if (at - last >= 500) yield wait(Math.round((at - last) / 1_000))
-    yield { ...sayingOf(line, files), line }
+    yield { ...sayingOf(act), ...(act === rehearsed && { rehearsal: "" }), line }
     last = at
   }
   yield wait(Math.max(1, Math.round((end.now - last) / 1_000)))
 }
 
-const downHosts = ({ hosts }: Scene): ReadonlyArray<string> =>
-  hosts.flatMap(({ name, isDown }) => (isDown ? name : [])).sort()
-
-function testFile(options: object, lines: ReadonlyArray<string>, end: Scene): string {
-  const ends = end.services.map(
-    ({ name, running }) => `assert.equal(cluster.running(${quoted(name)}).length, ${Number(running)})`,
-  )
-  const down = () =>
-    `assert.deepEqual(cluster.world.hosts.filter((host) => !host.running).map((host) => host.name).sort(), ${JSON.stringify(downHosts(end))})`
+function testFile(options: object, lines: ReadonlyArray<string>, outcome: Outcome): string {
   const imports = [
     ["assert", "node:assert/strict"],
     ["test", "node:test"],
@@ -121,22 +118,22 @@ function testFile(options: object, lines: ReadonlyArray<string>, end: Scene): st
 ${imports.map(([name, from]) => `import ${name} from "${from}"\n`).join("")}
 test("the run of the page", () => {
   const cluster = new Cluster(${JSON.stringify(options)})
-${[...lines, ...(ends.length > 0 ? ends : [down()])].map((line) => `  ${line}`).join("\n")}
+${[...lines, ...assertionsOf(outcome)].map((line) => `  ${line}`).join("\n")}
 })
 `
 }
 
 /** A test for `node --test`, with a call for each command. */
-export function asTest(played: Played): string {
-  const { seed, managers, workers, strict, end } = played
+export function asTest(played: Played, outcome: Outcome): string {
+  const { seed, managers, workers, strict } = played
   const code = ([method, ...args]: Call) =>
     `cluster.${method}(${args.map((argument) => JSON.stringify(argument)).join(", ")})`
   const lines = Array.from(sayingsOf(played), ({ call, line }) => (call ? code(call) : `// ${comment(line)}`))
-  return testFile({ seed, managers, workers, ...(strict === false && { strict }) }, lines, end)
+  return testFile({ seed, managers, workers, ...(strict === false && { strict }) }, lines, outcome)
 }
 
 /** The same for any run: it repeats each input after the same event. */
-export function asReplayingTest({ options, entries, acts = [], end: last }: Run, end: Scene): string {
+export function asReplayingTest({ options, entries, acts = [], end: last }: Run, outcome: Outcome): string {
   const reach = ({ event, at }: { readonly event: number; readonly at: number }) =>
     `reach(${event}, ${at - options.start})`
   // A run from a link says only whose token or key it was.
@@ -163,12 +160,12 @@ export function asReplayingTest({ options, entries, acts = [], end: last }: Run,
     ...timed.map(({ text }) => text),
     ...(last ? [reach(last)] : []),
   ]
-  return testFile({ ...options, cold: true }, lines, end)
+  return testFile({ ...options, cold: true }, lines, outcome)
 }
 
-/** A file for `drydock rehearse`. */
+/** The settings for `drydock rehearse`, without the stack. */
 export function asRehearsal(played: Played): string {
-  const { managers, workers, acts, end } = played
+  const { managers, workers, end } = played
   const steps = [...sayingsOf(played)].flatMap(({ rehearsal, line }) =>
     rehearsal === undefined ? `# left out: ${comment(line)}` : rehearsal === "" ? [] : `- ${rehearsal}`,
   )
@@ -176,7 +173,6 @@ export function asRehearsal(played: Played): string {
     ({ name, running, wanted }) => `${scalar(bare(name))}: ${Number(running)}/${Number(wanted)}`,
   )
   return `# Written by drydock ${drydockVersion}.
-stack: ${scalar(deployedFile(acts) ?? "docker-stack.yml")}
 cluster: { managers: ${Number(managers)}, workers: ${Number(workers)} }
 tests:
   the run of the page:

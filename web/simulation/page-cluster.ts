@@ -8,7 +8,7 @@ import { messageOf } from "../../core/thrown.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import { containerRuns } from "../../sim/cluster/convergence/tasks.ts"
+import type { Simulation } from "../../sim/cluster/simulation.ts"
 import type { LocalEngine } from "../../sim/docker/api/local-engine.ts"
 import type { AppRequest } from "../../sim/docker/http/request.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
@@ -143,13 +143,9 @@ export class PageCluster {
     return this.#apis.status()
   }
 
-  /** What `running(service).length` of `drydock/sim` gives at this moment. */
-  runningContainers(service: string): number {
-    const { cluster } = this.#session
-    return cluster.running(service).filter((task) => {
-      const host = cluster.world.host(task.NodeID ?? "")
-      return host !== undefined && containerRuns(host, task)
-    }).length
+  /** For reading only: a change that does not go through the API would be missing from the run. */
+  get simulation(): Simulation {
+    return this.#session.cluster
   }
 
   scene(): Scene {

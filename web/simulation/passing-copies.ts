@@ -1,22 +1,23 @@
 import { parseDocument } from "yaml"
 import { Cluster } from "../../sim/cluster/cluster.ts"
-import type { Run } from "../../sim/session/run.ts"
-import { ownFiles, writeOwnFile } from "../platform/files.ts"
+import type { Simulation } from "../../sim/cluster/simulation.ts"
+import type { DeployedFiles, Run } from "../../sim/session/run.ts"
+import { writeOwnFile } from "../platform/files.ts"
 import { docker, unattended } from "../shell/docker.ts"
-import { asRehearsal, asReplayingTest, asTest, bare, deployedFile, type Played, sayingsOf } from "./as-test.ts"
+import { asRehearsal, asReplayingTest, asTest, bare, lastDeploy, type Played, sayingsOf } from "./as-test.ts"
+import { outcomeOf, runningTasks } from "./outcome.ts"
 import type { PageCluster } from "./page-cluster.ts"
 
 // What is copied must pass as it is, in an empty folder. So it is tried before it is handed out.
 
 /** A test with a call for each command, if that comes to the same end as the page did; otherwise one that repeats each input. */
 export function passingTest(run: Run, cluster: PageCluster): string {
-  const scene = cluster.scene()
-  const services = scene.services.map((service) => ({ ...service, running: cluster.runningContainers(service.name) }))
-  const played = { ...run.options, acts: run.acts ?? [], end: { ...scene, services }, files: ownFiles() }
-  return endsAlike(played) ? asTest(played) : asReplayingTest(run, played.end)
+  const played = { ...run.options, acts: run.acts ?? [], end: cluster.scene() }
+  const outcome = outcomeOf(cluster.simulation)
+  return endsAlike(played, cluster.simulation) ? asTest(played, outcome) : asReplayingTest(run, outcome)
 }
 
-function endsAlike(played: Played): boolean {
+function endsAlike(played: Played, shown: Simulation): boolean {
   const { seed, managers, workers, strict, end } = played
   const readFile = (): never => {
     throw new Error("the test will not have this file")
@@ -26,15 +27,22 @@ function endsAlike(played: Played): boolean {
     for (const { call } of sayingsOf(played)) {
       if (call === undefined) return false
       const [method, ...args] = call
-      if (method === "deploy" && "path" in Object(args[0])) return false
-      Reflect.apply(cluster[method] as () => void, cluster, method === "deploy" ? [...args, { readFile }] : args)
+      const tried = method === "deploy" ? args.with(-1, { ...Object(args.at(-1)), readFile }) : args
+      Reflect.apply(cluster[method] as () => void, cluster, tried)
     }
-    return (
-      end.services.length > 0 && end.services.every(({ name, running }) => cluster.running(name).length === running)
-    )
+    return end.services.length > 0 && stateOf(cluster) === stateOf(shown)
   } catch {
     return false
   }
+}
+
+/** A cluster's outcome and what its tasks were started with. A command that was interrupted may have changed that, and is no act. */
+function stateOf(cluster: Simulation): string {
+  const starts = runningTasks(cluster).map(({ Spec }) => {
+    const { Command = [], Args = [], Env = [] } = Spec.ContainerSpec ?? {}
+    return JSON.stringify([Command, Args, Env])
+  })
+  return JSON.stringify([outcomeOf(cluster), starts.sort()])
 }
 
 /** Apart from the user's files, which the copy will not have beside it. */
@@ -54,7 +62,7 @@ export async function passingRehearsal({ options, acts = [] }: Run, cluster: Pag
       ? []
       : end.hosts.map(({ name }, i) => [name, i < managers ? `manager${i + 1}` : `worker${i + 1 - managers}`]),
   )
-  const renamed = acts.map(({ at, line }) => ({ at, line: line.replace(/\S+$/, (word) => names.get(word) ?? word) }))
+  const renamed = acts.map((act) => ({ ...act, line: act.line.replace(/\S+$/, (word) => names.get(word) ?? word) }))
   const services = [...new Map(end.services.map((service) => [bare(service.name), service])).values()]
   const settings = asRehearsal({
     seed: options.seed,
@@ -62,9 +70,9 @@ export async function passingRehearsal({ options, acts = [] }: Run, cluster: Pag
     workers,
     acts: renamed,
     end: { ...end, services },
-  }).replace(/^stack: .*\n/m, "")
-  // The deployed file may have been edited since, or need others. Then images and replicas have to do.
-  for (const text of new Set([ownFiles()[deployedFile(acts) ?? ""] ?? "", ""])) {
+  })
+  // The deployed file may need others, and a link has none. Then images and replicas have to do.
+  for (const text of new Set([await asOneFile(lastDeploy(acts)?.deployed, cluster), ""])) {
     const stack = stackWith(text, services)
     const passing = stack && (await corrected(`${stack}\nx-rehearsal:\n${settings.replace(/^(?=.)/gm, "  ")}`, cluster))
     if (passing) return passing
@@ -72,13 +80,34 @@ export async function passingRehearsal({ options, acts = [] }: Run, cluster: Pag
   throw new Error("A rehearsal cannot repeat this run: copy it as a test")
 }
 
-/** A stack file, with those services added that were made in other ways. Undefined: the text is none. */
+/** The text of a deploy. Several files are merged, and variables replaced. Empty if it is not known. */
+async function asOneFile(deployed: DeployedFiles | undefined, cluster: PageCluster): Promise<string> {
+  const { texts = [], env = {} } = deployed ?? {}
+  if (texts.length <= 1 && Object.keys(env).length === 0) return texts[0] ?? ""
+
+  const flags = texts.flatMap((text, at) => {
+    writeOwnFile(`${trialFile}.${at}`, text)
+    return ["-c", `${trialFile}.${at}`]
+  })
+  let merged = ""
+  const streams = unattended((text) => {
+    merged += text
+  })
+  const exitCode = await docker(cluster, ["stack", "config", ...flags], { ...streams, env, err: () => {} })
+  return exitCode === 0 ? merged : ""
+}
+
+/** A stack file with the images that run, and with the services that were made in other ways. Undefined: the text is none. */
 function stackWith(text: string, services: Played["end"]["services"]): string | undefined {
+  const untagged = (image: unknown): string => String(image).replace(/(:latest)?(@.*)?$/, "")
   try {
-    const stack = parseDocument(text)
-    for (const { name, image, wanted } of services)
-      if (!stack.hasIn(["services", bare(name)]))
-        stack.setIn(["services", bare(name)], { image, deploy: { replicas: wanted } })
+    const stack = parseDocument(text, { merge: true })
+    const written = Object(stack.toJS()?.services)
+    for (const { name, image, wanted } of services) {
+      const path = ["services", bare(name)]
+      if (!stack.hasIn(path)) stack.setIn(path, { image, deploy: { replicas: wanted } })
+      else if (untagged(written[bare(name)]?.image) !== untagged(image)) stack.setIn([...path, "image"], image)
+    }
     stack.delete("x-rehearsal")
     return stack.toString()
   } catch {

@@ -5,6 +5,7 @@ import type { Act, Run } from "../../sim/session/run.ts"
 import type { Question } from "../dashboard/guard.ts"
 import { type Files, ownFiles, writeOwnFile } from "../platform/files.ts"
 import { loadRest } from "../platform/later.ts"
+import { deployedFiles } from "../shell/deployed-files.ts"
 import type { Shell } from "../shell/shell.ts"
 import { type ClockSettings, tick_ms } from "./clock.ts"
 import { type Fidelity, PageCluster } from "./page-cluster.ts"
@@ -129,13 +130,12 @@ export class Workbench {
   /** The same for the line that deploys the page's example, which needs neither a shell nor what containers run. */
   async deploy(line: string): Promise<number> {
     const { cluster, acts } = this.#seat
-    acts.push({ at: cluster.now, line })
     const { docker, unattended } = await import("../shell/docker.ts")
-    return docker(
-      cluster,
-      line.split(" ").slice(1),
-      unattended((text) => this.#notify("output", text)),
-    )
+    const args = line.split(" ").slice(1)
+    const streams = unattended((text) => this.#notify("output", text))
+    const deployed = deployedFiles(args, streams)
+    acts.push({ at: cluster.now, line, ...(deployed && { deployed }) })
+    return docker(cluster, args, streams)
   }
 
   /** Loads what the first typed line would have to wait for. */

@@ -1,4 +1,7 @@
+import * as Result from "effect/Result"
+import { splitWords } from "../../../core/go/words.ts"
 import { isSecretName } from "../../../core/secret-name.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { sha256 } from "../../docker/engine/images/image.ts"
 import type { Input } from "../../world/input.ts"
 import type { SessionOptions } from "../session.ts"
@@ -28,6 +31,9 @@ export class Cleaner {
 
   /** The contents of secrets and configs, in the order in which they appear. */
   readonly #contents: Array<string> = []
+
+  /** The texts of inputs in which something was hidden, and what they have become. */
+  readonly #changed = new Map<string, string>()
 
   constructor(given: ReadonlyArray<Input>) {
     this.texts.know(given.flatMap((input) => [...secretsIn(input)]))
@@ -67,6 +73,22 @@ export class Cleaner {
     return cleaned as unknown as Input
   }
 
+  /**
+   * Cleans a command that caused some of the inputs. Call it after `input`: a text that is hidden in a request is then
+   * hidden here too, whatever flag it came from. Quotes are removed first, because they change what a text looks like.
+   */
+  commandLine(line: string): string {
+    const words = Result.getOrUndefined(splitWords(line))
+    if (words === undefined) return this.texts.clean(line)
+
+    const changed = [...this.#changed].sort(([a], [b]) => b.length - a.length)
+    const asInRequests = words.map((word) =>
+      changed.reduce((rest, [given, cleaned]) => replacedWhole(rest, given, cleaned), word),
+    )
+    const cleaned = this.texts.cleanWords(asInRequests)
+    return cleaned.every((word, at) => word === words[at]) ? line : cleaned.map(shellWord).join(" ")
+  }
+
   /** Cleans a member of a union by its decisions. Fields without a decision are dropped. */
   #member(value: Json, tag: string, table: Table, own?: OwnSecret): Json {
     const name = String(value[tag])
@@ -89,7 +111,7 @@ export class Cleaner {
       case "text":
         return this.#text(value, "", own)
       case "hidden":
-        return typeof value === "string" ? this.texts.hide(value) : undefined
+        return typeof value === "string" ? this.#noted(value, this.texts.hide(value)) : undefined
       case "unlockKey":
         return own ?? this.texts.hide(String(value))
       case "login":
@@ -126,7 +148,8 @@ export class Cleaner {
     if (name === "token" && own !== undefined) return own
     if (name === "CACert" && /^(-----BEGIN CERTIFICATE-----[\w+/=\s]+-----END CERTIFICATE-----\s*)*$/.test(value))
       return value
-    return isSecretName(name) && !references.has(name) ? this.texts.hide(value) : this.texts.clean(value)
+    const isSecret = isSecretName(name) && !references.has(name)
+    return this.#noted(value, isSecret ? this.texts.hide(value) : this.texts.cleanSetting({ name, value }))
   }
 
   /**
@@ -140,19 +163,14 @@ export class Cleaner {
     return hiddenBytes(base64, fillers[variant % fillers.length])
   }
 
-  /** Cleans the words of a command, or variables, as one text, since a word may make the next one a secret. */
   #words(values: ReadonlyArray<string>): ReadonlyArray<string> {
-    const known = values.map((value) => {
-      const [, name = "", text = ""] = /^(-*[A-Za-z_][\w.-]*=)(.*)$/s.exec(value) ?? []
-      return name !== "" && isSecretName(name.slice(0, -1)) ? name + this.texts.hide(text) : value
-    })
-    const all = this.texts.clean(known.join(" "))
-    let at = 0
-    return known.map((value) => {
-      const cleaned = all.slice(at, at + value.length)
-      at += value.length + 1
-      return cleaned
-    })
+    return this.texts.cleanWords(values).map((cleaned, at) => this.#noted(values[at] ?? "", cleaned))
+  }
+
+  /** Returns the cleaned text, and remembers it for command lines. */
+  #noted(given: string, cleaned: string): string {
+    if (cleaned !== given) this.#changed.set(given, cleaned)
+    return cleaned
   }
 
   /**
@@ -181,6 +199,12 @@ export class Cleaner {
     }
   }
 }
+
+/** Replaces a text wherever it is not a part of a longer word or number. */
+const replacedWhole = (text: string, part: string, replacement: string): string =>
+  text.replaceAll(part, (found, at: number) =>
+    /[A-Za-z0-9]/.test(text.charAt(at - 1) + text.charAt(at + part.length)) ? found : replacement,
+  )
 
 const fillers = "xyzabcdefghijklmnopqrstuvw"
 

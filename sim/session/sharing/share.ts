@@ -24,8 +24,8 @@ export function sharedRun(run: Run): Run {
   const { entries, acts, end, from } = run
   const cleaner = new Cleaner(entries.map(({ input }) => input))
   const options = cleaner.options(run.options)
-  const sharedActs = acts && { acts: acts.map(({ at, line }) => ({ at, line: cleaner.texts.clean(line) })) }
   const cleaned = entries.map((entry) => ({ ...entry, input: cleaner.input(entry.input) }))
+  const sharedActs = acts && { acts: acts.map(({ at, line }) => ({ at, line: cleaner.commandLine(line) })) }
   const isSame = (entry: Entry, at: number) => JSON.stringify(entry.input) === JSON.stringify(cleaned[at]?.input)
   if (JSON.stringify(options) === JSON.stringify(run.options) && entries.every(isSame)) return { ...run, ...sharedActs }
   const facts = factsOf(run)

@@ -1,3 +1,6 @@
+import { secretsInWords } from "../../../core/redaction/commands.ts"
+import { type Setting, settingOf } from "../../../core/redaction/settings.ts"
+import { loginsIn, valuesOfSetting } from "../../../core/redaction/values.ts"
 import { isSecretName } from "../../../core/secret-name.ts"
 import { isDate, isHarmless } from "./words.ts"
 
@@ -19,8 +22,10 @@ const places: ReadonlyArray<RegExp> = [
   // docker login -u me -p ..., mysql -p..., redis-cli -a ..., curl -u me:...
   /(\b(?:login|mysql\w*|mariadb[\w-]*|redis-cli|sshpass)\b[^|;&\n]{0,200}?\s-[pa]\s?)([^\s-]\S*)/g,
   /(\bcurl\b[^|;&\n]{0,200}?\s(?:-u|--user)\s?[^\s:]+:)(\S+)/g,
-  // CREATE USER me PASSWORD '...', IDENTIFIED BY '...', redis-cli AUTH ...
-  /(\b(?:password|identified\s(?:with\s\w{1,40}\s)?by)\s{1,9}')([^'\n]+)/gi,
+  // CREATE USER me PASSWORD '...', IDENTIFIED BY "...", also where a shell's script has escaped the quotes.
+  /(\b(?:password|identified\s(?:with\s\w{1,40}\s)?by)\s{1,9}E?[\\"']{0,20}')([^'\n]+)/gi,
+  /(\b(?:password|identified\s(?:with\s\w{1,40}\s)?by)\s{1,9}\\{0,7}")([^"\n]+)/gi,
+  // redis-cli AUTH ...
   /(\bredis-cli\b[^|;&\n]{0,200}?\sauth\s)([^|;&\n]+)/gi,
   // Many keys are UUIDs, whose parts are too short to look random.
   /()(\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b)/gi,
@@ -95,6 +100,38 @@ export class Texts {
     for (const [from, to] of [...assigned(cleaned)])
       cleaned = cleaned.slice(0, from) + this.hide(cleaned.slice(from, to)) + cleaned.slice(to)
     return cleaned.replace(word, (one) => this.#renamed.get(one) ?? (isHarmless(one) ? one : this.#mask(one)))
+  }
+
+  /** Cleans the words of a command, or variables, as one text, since a word may make the next one a secret. */
+  cleanWords(words: ReadonlyArray<string>): ReadonlyArray<string> {
+    const named = words.map((value) => {
+      const [, name = "", text = ""] = /^(-*[A-Za-z_][\w.-]*=)(.*)$/s.exec(value) ?? []
+      return name !== "" && isSecretName(name.slice(0, -1)) ? name + this.hide(text) : value
+    })
+    const all = this.clean(named.join(" "))
+    let at = 0
+    const cleaned = named.map((value) => {
+      const part = all.slice(at, at + value.length)
+      at += value.length + 1
+      return part
+    })
+
+    // What no output may show, a link must not have either.
+    const settings = cleaned.flatMap((value) => [value, ...value.split(/\s+/)]).map(settingOf)
+    const secrets = [...secretsInWords(cleaned), ...settings.flatMap((setting) => [...valuesOfSetting(setting)])]
+    return cleaned.map((value) => this.#without(secrets, value))
+  }
+
+  /** Cleans the value of a field or a label. */
+  cleanSetting({ name, value }: Setting): string {
+    const cleaned = this.clean(value)
+    return this.#without([...loginsIn({ name, value: cleaned }), ...secretsInWords([cleaned])], cleaned)
+  }
+
+  #without(secrets: ReadonlyArray<string>, text: string): string {
+    return secrets
+      .toSorted((a, b) => b.length - a.length)
+      .reduce((rest, secret) => rest.replaceAll(secret, (found) => this.hide(found)), text)
   }
 
   #mask(one: string): string {

@@ -170,6 +170,42 @@ describe("a shared run", () => {
   })
 })
 
+describe("a shared command", () => {
+  const sql = "CREATE USER app WITH PASSWORD 'letmein'"
+  const quoted = (word: string) => `'${word.replaceAll("'", "'\\''")}'`
+
+  it.each<[words: ReadonlyArray<string>, spec: object]>([
+    [["psql", "-c", sql], { Args: ["psql", "-c", sql] }],
+    [["sh", "-c", `psql -c ${quoted(sql)}`], { Args: ["sh", "-c", `psql -c ${quoted(sql)}`] }],
+    [["mysql", "-e", 'ALTER USER a IDENTIFIED BY "letmein"'], { Args: ['ALTER USER a IDENTIFIED BY "letmein"'] }],
+    [["mongosh", "-u", "me", "-p", "letmein"], { Args: ["mongosh", "-u", "me", "-p", "letmein"] }],
+    [["-e", "SFTP_USERS=foo:letmein:1001"], { Env: ["SFTP_USERS=foo:letmein:1001"] }],
+    [["--env=SFTP_USERS=a:b c:letmein"], { Env: ["SFTP_USERS=a:b c:letmein"] }],
+    [["--env=DB_PASSWORD=it's letmein"], { Env: ["DB_PASSWORD=it's letmein"] }],
+    [["-e", "DB=me:letmein@tcp(db)/shop"], { Env: ["DB=me:letmein@tcp(db)/shop"] }],
+    [["--label=token=a,b letmein"], { Labels: { token: "a,b letmein" } }],
+    [["--label", "ftp.users=me:letmein"], { Labels: { "ftp.users": "me:letmein" } }],
+  ])("has no password, and neither has its request: %j", (words, given) => {
+    const spec = { Name: "app", TaskTemplate: { ContainerSpec: { Image: "app", ...given } } }
+    const input: Input = { type: "request", host: "manager1", request: { op: "service.create", spec } }
+    const cleaner = new Cleaner([input])
+    expect(JSON.stringify(cleaner.input(input))).not.toContain("letmein")
+    const line = cleaner.commandLine(`docker service create ${words.map(quoted).join(" ")}`)
+    expect(line).toMatch(/^docker service create (?!.*letmein)/)
+  })
+
+  it("keeps an image or user whose name is the password too", () => {
+    const Env = ["POSTGRES_PASSWORD=postgres", "URL=postgres://postgres:postgres@db"]
+    const spec = { Name: "db", TaskTemplate: { ContainerSpec: { Image: "postgres", Env } } }
+    const input: Input = { type: "request", host: "manager1", request: { op: "service.create", spec } }
+    const cleaner = new Cleaner([input])
+    cleaner.input(input)
+    expect(cleaner.commandLine(`docker service create -e ${Env.join(" -e ")} postgres`)).toBe(
+      "docker service create -e POSTGRES_PASSWORD=x0xxxxxx -e URL=postgres://postgres:x0xxxxxx@db postgres",
+    )
+  })
+})
+
 /** A run in which secrets matter: a locked manager, a node that joins, a service with a password. */
 function eventfulRun(): Run {
   const options = { seed: "share", managers: 1, workers: 0, start: defaultStart }

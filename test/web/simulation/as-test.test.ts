@@ -1,4 +1,5 @@
 import assert from "node:assert/strict"
+import { readFileSync } from "node:fs"
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { parse } from "yaml"
@@ -6,13 +7,15 @@ import { readSettings } from "../../../rehearsal/file/read.ts"
 import { Cluster } from "../../../sim/index.ts"
 import { asRehearsal, asTest, type Played } from "../../../web/simulation/as-test.ts"
 
+const deployed = { texts: [readFileSync("examples/voting-app.yml", "utf8")], env: {} }
+const outcome = { down: ["worker1"], nodes: [], tasks: [] }
 const services = [{ name: "shop_vote", running: 3, wanted: 3 }]
 const played = {
   seed: "a",
   managers: 3,
   workers: 3,
   acts: [
-    { at: 0, line: "docker stack deploy -c examples/voting-app.yml shop" },
+    { at: 0, line: "docker stack deploy -c examples/voting-app.yml shop", deployed },
     { at: 9_000, line: "docker node ls" },
     { at: 20_000, line: "drydock machine crash worker1" },
     { at: 30_000, line: "docker service scale --detach shop_vote=3" },
@@ -21,7 +24,7 @@ const played = {
 } as unknown as Played
 
 it("a session in the page is exported as a test that passes", () => {
-  const text = asTest(played)
+  const text = asTest(played, outcome)
   expect(text).toContain('cluster.crash("worker1")')
   expect(text).not.toContain("node ls")
   const body = text.replace(/^import .*$/gm, "")
@@ -31,7 +34,7 @@ it("a session in the page is exported as a test that passes", () => {
 
 it("a session in the page is exported as a file for drydock rehearse", () => {
   const text = asRehearsal(played)
-  expect(readSettings(text, "rehearsal.yml")).toMatchObject({ _tag: "Success" })
+  expect(readSettings(`stack: stack.yml\n${text}`, "rehearsal.yml")).toMatchObject({ _tag: "Success" })
   expect(text).toContain("- crash: worker1")
   expect(text).toContain("- expect: { vote: 3/3 }")
 })
@@ -57,16 +60,17 @@ it("an untrusted run cannot inject code into the exported test or steps into the
   })
   fc.assert(
     fc.property(given, ({ seed, managers, name, lines }) => {
-      const acts = lines.map((line, i) => ({ at: i, line }))
+      const acts = lines.map((line, i) => ({ at: i, line, deployed: { texts: [name], env: { [seed]: name } } }))
       const end = { now: 60_000, services: [{ name, running: 1, wanted: 1 }] }
       const run = { seed, managers, workers: 3, acts, end } as unknown as Played
-      const body = asTest(run).replace(/^import .*$/gm, "")
+      const body = asTest(run, { down: [name], nodes: [name], tasks: [name] }).replace(/^import .*$/gm, "")
       const nothing: unknown = new Proxy(() => nothing, {
         get: () => nothing,
         construct: () => ({}) as never,
         apply: () => nothing,
       })
-      const quiet = () => new Proxy({}, { get: () => () => [] })
+      const world = { hosts: [], bestStore: () => ({ all: () => [] }) }
+      const quiet = () => new Proxy({}, { get: (_, key) => (key === "world" ? world : () => []) })
       new Function("assert", "test", "Cluster", body)(
         nothing,
         (_: string, act: () => void) => act(),
@@ -76,7 +80,7 @@ it("an untrusted run cannot inject code into the exported test or steps into the
       )
       expect(globalThis).not.toHaveProperty("reached")
       const plan: unknown = parse(asRehearsal(run))
-      expect(Object.keys(plan as object)).toEqual(["stack", "cluster", "tests"])
+      expect(Object.keys(plan as object)).toEqual(["cluster", "tests"])
       const steps = (plan as { tests: Record<string, ReadonlyArray<object>> }).tests["the run of the page"]
       const known = ["wait", "crash", "scale", "expect"]
       expect(steps?.flatMap((step) => Object.keys(step)).filter((key) => !known.includes(key))).toEqual([])
