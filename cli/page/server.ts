@@ -22,6 +22,9 @@ export interface ClusterSource {
   status(): Promise<unknown>
 }
 
+const wrongToken =
+  "the token in this address is wrong or outdated. Open the address that drydock watch --web has printed"
+
 /**
  * Serves the page on loopback, and the engine's API under /api/. The API needs the token, which other pages in this
  * machine's browser do not have.
@@ -36,7 +39,7 @@ export async function serveCluster(
   const server = createServer((request, response) => {
     if (serveFile(folder, request, response)) return
     if (!request.url?.startsWith("/api/")) response.writeHead(404).end()
-    else if (!isSame(String(request.headers["x-drydock-token"] ?? ""), token)) response.writeHead(403).end()
+    else if (!isSame(String(request.headers["x-drydock-token"] ?? ""), token)) fail(response, wrongToken, 403)
     else if (!("status" in cluster)) passOn(cluster, request, response)
     else answer(cluster, request, response).catch((error: unknown) => fail(response, error))
   })
@@ -55,10 +58,12 @@ async function answer(cluster: ClusterSource, request: IncomingMessage, response
   response.writeHead(200, { "Content-Type": "application/json" }).end(body)
 }
 
-function fail(response: ServerResponse, error: unknown): void {
+function fail(response: ServerResponse, error: unknown, status = 502): void {
   if (response.headersSent) response.destroy()
   else
-    response.writeHead(502, { "Content-Type": "application/json" }).end(JSON.stringify({ message: messageOf(error) }))
+    response
+      .writeHead(status, { "Content-Type": "application/json" })
+      .end(JSON.stringify({ message: messageOf(error) }))
 }
 
 async function listen(server: Server, port: number): Promise<number> {

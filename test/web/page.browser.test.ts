@@ -96,6 +96,16 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
   const click = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click()
   const clipboard = (page: Page) => page.evaluate<string>("navigator.clipboard.readText()")
 
+  const editorOf = (page: Page, name = "docker-stack.yml") => page.getByLabel(name, { exact: true })
+  const idle = (page: Page) => page.locator(".console[data-busy=false]").waitFor()
+  const done = (page: Page) => page.locator(".desk:has([data-busy=false]) .until.done").waitFor()
+  const atStep = (page: Page, place: string) => page.getByRole("heading", { name: place }).waitFor()
+
+  async function deploy(page: Page, text: string): Promise<void> {
+    await editorOf(page).fill(text)
+    await click(page, "Deploy")
+  }
+
   async function type(page: Page, line: string): Promise<void> {
     await field(page).fill(line)
     await page.keyboard.press("Enter")
@@ -110,6 +120,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
   async function copied(page: Page, choice: string): Promise<string> {
     await page.evaluate("navigator.clipboard.writeText('')")
     await share(page, choice)
+    if (choice === "Copy run as link") await click(page, "Copy")
     await until(async () => (await clipboard(page)) !== "")
     return clipboard(page)
   }
@@ -133,6 +144,110 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, "Deploy")
     await printed(page, "Removing service shop_vote")
     await printed(page, "Creating service shop_own")
+  })
+
+  it.each([
+    [
+      "an internal network",
+      "services: { own: { image: nginx, networks: [backend] } }\nnetworks: { backend: { internal: true } }",
+      "shop_own 1/1",
+    ],
+    ["a global db", "services: { db: { image: nginx, ports: ['5000:80'], deploy: { mode: global } } }", "shop_db 6/6"],
+  ])("replaces the demo with a file that cannot update it: %s", async (_, text, service) => {
+    const page = await open()
+    await page.getByLabel("Speed").selectOption("5")
+    await deploy(page, text)
+    await page.getByText(service).waitFor()
+    expect(await page.locator(".services li").count()).toBe(1)
+  })
+
+  it("shows what a link holds before it is copied, and gives its recipient no file that would remove the services", async () => {
+    const page = await open()
+    await deploy(
+      page,
+      "services: { own: { image: nginx, environment: { SFTP_USERS: 'foo:tomato:1001', MODE: quiet } } }",
+    )
+    await type(page, `docker run --rm busybox echo "CREATE USER app WITH PASSWORD 'tomato'"`)
+    await printed(page, "CREATE USER")
+    await idle(page)
+    await page.evaluate("navigator.clipboard.writeText('')")
+    await share(page, "Copy run as link")
+    const preview = page.getByRole("dialog")
+    await preview.getByRole("region", { name: "Commands" }).getByText("CREATE USER app").waitFor()
+    await preview.getByRole("region", { name: "Values" }).getByText("Env: MODE=quiet").waitFor()
+    expect(await preview.innerText()).not.toContain("tomato")
+    expect(await clipboard(page)).toBe("")
+    await click(page, "Copy")
+    await until(async () => (await clipboard(page)) !== "")
+
+    const again = await open(new URL(await clipboard(page)).hash)
+    await again.getByText("shop_own 1/1").waitFor()
+    expect(await editorOf(again).inputValue()).toMatch(/^# A link has no files/)
+    expect(await again.getByRole("button", { name: "Deploy" }).isDisabled()).toBe(true)
+  })
+
+  it("keeps the shell's variables over a reload, and steps through the past second by second", async () => {
+    const page = await open()
+    await type(page, "export COUNT=3; echo exported")
+    await printed(page, "exported")
+    await idle(page)
+    await page.reload()
+    await deploy(page, "services:\n  own:\n    image: nginx\n    deploy:\n      replicas: $COUNT\n")
+    await page.getByText("shop_own 3/3").waitFor()
+
+    for (let seconds = 0; seconds < 3; seconds++) await click(page, "+1 s")
+    await page.getByRole("slider", { name: "Moment" }).press("Home")
+    await page.locator(".timeline output").getByText("0.00 s", { exact: true }).waitFor()
+    await click(page, "+1 s")
+    await page.locator(".timeline output").getByText("1.00 s", { exact: true }).waitFor()
+    await page.getByText("As it was:").waitFor()
+  })
+
+  it("sends what is typed after a click to the prompt, and keeps a finished step done", async () => {
+    const page = await open("#lesson=lost-leader", ".lesson")
+    await page.getByLabel("Speed").selectOption("5")
+    await page.locator(".sentence").click()
+    await page.keyboard.type("docker node ls\n")
+    await done(page)
+    await click(page, "Next")
+    await page.keyboard.type("for one in $leader; do drydock machine crash $one; done\n")
+    await done(page)
+    await atStep(page, "2 of 6")
+    await page.getByRole("button", { name: "Pause" }).waitFor()
+    for (const [button, place] of [
+      ["Back", "1 of 6"],
+      ["Next", "2 of 6"],
+      ["Next", "3 of 6"],
+    ] as const) {
+      await click(page, button)
+      await atStep(page, place)
+      await done(page)
+    }
+  })
+
+  it("keeps a learner's edits when a link names another step, and gives an earlier step its own cluster", async () => {
+    const page = await open("#lesson=images", ".lesson")
+    const editor = editorOf(page, "site/Dockerfile")
+    const edited = `${await editor.inputValue()}# mine\n`
+    await editor.fill(edited)
+    for (const step of [3, 2]) {
+      await page.goto(`${address}#lesson=images&step=${step}`)
+      await atStep(page, `${step} of 5`)
+      await until(async () => (await editor.inputValue()) === edited)
+    }
+    for (const command of await page.locator(".lesson .command").all()) await command.click()
+    await done(page)
+    expect(await page.getByRole("log").innerText()).not.toContain("already in use")
+  })
+
+  it("shows the election on a phone, when a lesson's command crashes the leader", async () => {
+    const phone = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true }
+    const page = await open("#lesson=lost-leader&step=2", ".lesson", phone)
+    await atStep(page, "2 of 6")
+    await page.locator(".lesson .command").tap()
+    await done(page)
+    const { y = -1, height = 0 } = (await page.locator(".board").boundingBox()) ?? {}
+    expect([y >= -1, y + height <= phone.viewport.height + 1]).toEqual([true, true])
   })
 
   it("has no letters that are small, faint, cut off or covered in any step of a story", async () => {
@@ -189,7 +304,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       return page.locator(".leader .entry:not(.sure), .timeline output").allTextContents()
     }
     const before = await state()
-    expect(before).toContain("1network left")
+    expect(before).toContain("1network solo")
     await page.reload()
     expect(await state()).toEqual(before)
     await click(page, "Next")
@@ -230,7 +345,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     const bytes = asked.reduce((sum, url) => sum + statSync(`dist/web${url}.br`).size, 0)
     console.log(`${bytes} bytes in ${asked.length} files`)
     expect(bytes).toBeLessThan(firstBytes_max)
-    await page.locator(".console[data-busy=false]").waitFor()
+    await idle(page)
     expect(await page.locator(".console").innerText()).not.toMatch(/error|not loaded/i)
   })
 
@@ -246,7 +361,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     const page = await open()
     await type(page, "docker service create --name web --detach nginx; echo kept > note; ls")
     await printed(page, "note")
-    await page.locator(".console[data-busy=false]").waitFor()
+    await idle(page)
     await page.getByText("web 1/1").waitFor()
     await click(page, "Pause")
     await page.getByRole("button", { name: "Go on" }).waitFor()
@@ -261,6 +376,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     expect(await page.getByText("web 1/1").count()).toBe(0)
     const again = await open(new URL(await copied(page, "Copy run as link")).hash)
     await again.getByText("web 1/1").waitFor()
+    expect(await editorOf(again).inputValue()).toContain("Cats or dogs?")
   })
 
   it("a lesson sees when its steps are done", async () => {
@@ -314,7 +430,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await page.keyboard.type("docker run -it --rm busybox\necho $((6*7)) is the answer\n")
     await printed(page, "42 is the answer")
     await page.keyboard.type("exit\n")
-    await page.locator(".console[data-busy=false]").waitFor()
+    await idle(page)
   })
 
   it("runs JavaScript and Python in containers, and fetches each interpreter only then", async () => {
@@ -328,18 +444,18 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     )
     await printed(page, "RangeError 42")
     expect([fetched("quickjs"), fetched("micropython")]).toEqual([true, false])
-    await page.locator(".console[data-busy=false]").waitFor()
+    await idle(page)
     await type(
       page,
       `docker run --rm python python -c 'f = lambda n: n and 1 + f(n - 1); print("Python says", f(900) - 858)'`,
     )
     await printed(page, "Python says 42")
     expect(fetched("/sqlite-")).toBe(false)
-    await page.locator(".console[data-busy=false]").waitFor()
+    await idle(page)
     const query = `print("SQLite says", sqlite3.connect("a").execute("select 6 * 7").fetchone())`
     await type(page, `docker run --rm python python -c 'import sqlite3; ${query}'`)
     await printed(page, "SQLite says (42,)")
-    await page.locator(".console[data-busy=false]").waitFor()
+    await idle(page)
     const script = `db.c.insertOne({ a: [{ n: 6 }] }); print("MongoDB says", db.c.count({ "a.n": 6 }) * 42)`
     await type(page, `docker run -d --name db mongo; sleep 1; docker exec db mongosh --eval '${script}'`)
     await printed(page, "MongoDB says 42")
@@ -385,6 +501,18 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, "Back to your cluster")
     await page.locator(".host.down").waitFor({ state: "detached" })
     expect(await copied(page, "Copy as rehearsal")).toContain("the run of the page")
+
+    await findings.first().click()
+    await page.locator(".played").waitFor()
+    await page.locator(".editor summary").click()
+    await click(page, "Deploy")
+    await printed(page, "service shop_vote")
+    await page.getByText("shop_vote 2/2").waitFor()
+    await editorOf(page).fill("services:\n  web: [\n")
+    expect(await page.locator(".editor .numbers").getAttribute("data-lines")).toBe("1\n2\n3")
+    await click(page, "Rehearse")
+    await page.getByRole("region", { name: "Findings" }).waitFor({ state: "detached" })
+    expect(await page.getByRole("log").innerText()).not.toContain("already in use")
   })
 
   it("welcomes a visitor with a plain sentence and two buttons, and has room for Docker's tables", async () => {
@@ -417,9 +545,10 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       await drydock("service", "create", "-d", "--name", "stuck", "--constraint", "node.labels.gpu==yes", "nginx")
       const page = await browser.newPage({ serviceWorkers: "block" })
       await prepare(page)
+      await page.goto(`${served.url}0`)
+      await page.getByRole("alert").getByText("the token in this address is wrong").waitFor()
       await page.goto(served.url)
       const health = (text: string | RegExp) => page.locator(".health").getByText(text).waitFor()
-      const idle = () => page.locator(".console[data-busy=false]").waitFor()
       await health(/1 service degraded$/)
       const services = () => page.getByRole("region", { name: "Services" }).innerText()
       await until(async () => /stuck\s+0\/1\s+degraded.*web\s+3\/3/s.test(await services()))
@@ -428,17 +557,31 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       expect(await page.locator(".editor").count()).toBe(0)
       expect(await page.getByRole("button", { name: "Deploy", includeHidden: true }).count()).toBe(0)
 
+      await drydock("service", "create", "--name", "one", "--replicas", "3", "redis")
+      await type(page, "drydock node drain manager2")
+      await page.getByRole("dialog", { name: "Drain node manager2?" }).getByText("pull the images").waitFor()
+      await click(page, "Cancel")
+      await idle(page)
+      expect(await page.getByRole("log").innerText()).not.toContain("can pull")
+      await type(page, "clear; docker node demote manager2")
+      await page.getByRole("dialog", { name: "Demote node manager2?" }).waitFor()
+      await click(page, "Cancel")
+      await idle(page)
+      await type(page, "clear")
+      await drydock("service", "rm", "one")
+      await until(async () => (await drydock("node", "ps", "-q", "--filter", "name=one", "manager3")) === "")
+
       await page.getByRole("row", { name: "manager3" }).getByRole("button", { name: "Drain" }).click()
       await page.getByRole("dialog", { name: "Drain node manager3?" }).getByText("and 1 would stop").waitFor()
       expect(await availability()).toBe("active\n")
       await click(page, "Apply")
       await page.getByRole("row", { name: "manager3" }).getByText("drained").waitFor()
-      await idle()
+      await idle(page)
       await type(page, "docker service rm web")
       await page.getByRole("dialog", { name: "Remove service web?" }).waitFor()
       await page.keyboard.press("Escape")
       await printed(page, "cancelled: this request was not sent")
-      await idle()
+      await idle(page)
       await type(page, "docker swarm leave --force")
       await page.getByRole("dialog").getByText("there is no dry run").waitFor()
       await click(page, "Cancel")

@@ -4,10 +4,19 @@ import { afterAll, describe, expect, it, onTestFailed } from "vitest"
 import { Cluster } from "../../sim/index.ts"
 import { readLink } from "../../sim/session/read-link.ts"
 import { pictureOf } from "../../web/cluster/cluster-picture.ts"
-import { checkOf } from "../../web/lessons/checks.ts"
-import { afterCommand, beginStep, clusterOf, goesOnAt, isDone, readLesson } from "../../web/lessons/lesson.ts"
+import {
+  afterCommand,
+  beginStep,
+  clusterOf,
+  goalOf,
+  goesOnAt,
+  isDone,
+  leaveStep,
+  readLesson,
+} from "../../web/lessons/lesson.ts"
 import { contents } from "../../web/page/contents.ts"
 import { until } from "../support/eventually.ts"
+import { misses } from "./lessons/misses.ts"
 import { buildWorkbench, type Visit } from "./workbench.ts"
 
 const { visit, remove } = await buildWorkbench()
@@ -15,13 +24,16 @@ afterAll(remove)
 
 const example = { "docker-stack.yml": readFileSync("examples/voting-app.yml", "utf8") }
 const deploy = "docker stack deploy -d -c docker-stack.yml shop"
-const holds = (sentence: string, { scene }: Visit): boolean =>
-  checkOf(sentence)({ ...scene(), formerLeader: undefined, output: "" })
+
+async function holds(until: string, { workbench, scene }: Visit): Promise<boolean> {
+  await workbench.setGoal({ at: -1, until })
+  return scene().reached === -1
+}
 
 async function shop(): Promise<Visit> {
   const page = await visit({}, example)
   await page.workbench.deploy(deploy)
-  await until(() => page.scene().services.length === 5 && holds("all services run", page))
+  await until(() => holds("the stack shop runs", page))
   return page
 }
 
@@ -44,7 +56,7 @@ describe("a lesson", () => {
   })
 
   it.each(lessons)(
-    "is done by its commands and not before, and its run is a test that passes: $name",
+    "is done by its commands, not by a failed one or a near miss, and its run is a test that passes: $name",
     async ({ name, title }) => {
       const lesson = readLesson(name, readFileSync(`web/lessons/texts/${name}.md`, "utf8"))
       expect(lesson.title).toBe(title)
@@ -53,15 +65,30 @@ describe("a lesson", () => {
         : shop())
       let progress = beginStep(0, scene())
       onTestFailed(() => console.log(name, progress, printed()))
+      const run = async (line: string) => {
+        await enter(line.replace("sleep 1", "sleep 0.1"))
+        progress = afterCommand(progress, line)
+      }
       for (const [at, step] of lesson.steps.entries()) {
         expect(step.text.join("")).not.toBe("")
-        progress = beginStep(at, scene())
+        progress = beginStep(at, scene(), leaveStep(lesson, scene(), progress))
+        await workbench.setGoal(goalOf(lesson, progress))
         await workbench.setClock({ isHeld: step.holdsTime })
-        if (step.commands.length > 0)
-          expect(isDone(step, scene(), afterCommand(progress, "docker version", "")), step.title).toBe(false)
-        for (const line of step.commands)
-          progress = afterCommand(progress, line, await enter(line.replace("sleep 1", "sleep 0.1")))
-        await until(() => isDone(step, scene(), progress))
+
+        const [failed, near, undo] = misses[name]?.[at] ?? []
+        expect(failed === undefined, step.title).toBe(step.commands.length === 0)
+        for (const line of failed && near ? [failed, near] : []) {
+          await run(line)
+          if (line === failed) expect(await enter("echo $?"), line).not.toBe("0\n")
+          const settled = scene().now + (step.holdsTime ? 0 : 3_000)
+          await until(() => scene().now >= settled)
+          expect(isDone(lesson, scene(), progress), line).toBe(false)
+        }
+        if (undo) await run(undo)
+
+        for (const line of step.commands) await run(line)
+        await until(() => isDone(lesson, scene(), progress))
+        if (step.commands.length === 0) expect(isDone(lesson, scene(), { at }), "after a skipped step").toBe(false)
       }
       runTest(await workbench.copy("passingTest"))
     },
@@ -71,39 +98,41 @@ describe("a lesson", () => {
     const page = await visit({})
     const { workbench, enter, scene } = page
     await workbench.setClock({ isHeld: true })
-    await enter("drydock machine cut $leader; docker -H $leader network create -d overlay left &")
+    await enter("drydock machine cut $leader; docker -H $leader network create -d overlay solo &")
     const tops = () => pictureOf(scene().managers).members.map(({ log }) => log.at(-1)?.text)
-    await until(() => tops().includes("network left"))
-    expect(tops().filter((text) => text === "network left" || !text)).toHaveLength(1)
+    await until(() => tops().includes("network solo"))
+    expect(tops().filter((text) => text === "network solo" || !text)).toHaveLength(1)
     await workbench.setClock({ isHeld: false })
     await until(() => holds("the winning side has a leader", page))
-    expect(holds("the losing side has a hollow entry", page)).toBe(true)
+    expect(await holds("the losing side has a hollow entry", page)).toBe(true)
   })
 
-  it("that asks for what cannot be checked says so", () => {
-    expect(() => readLesson("a", "# A\n\n## B\n\nUntil: pigs fly\n")).toThrow("this cannot be checked: pigs fly")
+  it("that asks for what cannot be checked says so", async () => {
+    await expect(holds("pigs fly", await visit({}))).rejects.toThrow("this cannot be checked: pigs fly")
   })
 
   it("counts no task on a host that is down, also before the swarm has noticed", async () => {
     const page = await shop()
     await page.workbench.setClock({ isPaused: true })
     await page.enter("drydock machine crash worker1 worker2 worker3")
-    expect(holds("all services run", page)).toBe(false)
-    expect(holds("there are 3 nodes", page)).toBe(true)
-    expect(holds("worker1 is empty", page)).toBe(false)
+    expect(await holds("all services run", page)).toBe(false)
+    expect(await holds("there are 0 workers", page)).toBe(true)
+    expect(await holds("worker1 is empty", page)).toBe(false)
   })
 
   it("completes a step only by its command, not by an earlier state or an echo of it", async () => {
     const { scene } = await visit({})
-    const { steps } = readLesson("a", "# A\n\n## B\n\n    docker node ls\n\nUntil: a manager leads\n")
-    const after = (line: string) => steps.every((step) => isDone(step, scene(), afterCommand({ at: 0 }, line, "")))
+    const lesson = readLesson("a", "# A\n\n## B\n\n    docker node ls\n\nUntil: a manager leads\n")
+    const after = (line: string) => isDone(lesson, { ...scene(), reached: 0 }, afterCommand({ at: 0 }, line))
     expect(["", "echo docker node ls", "docker node ls"].map(after)).toEqual([false, false, true])
   })
 })
 
 it("a link goes on with a lesson's visit only where no command has to be done on top of it", () => {
-  expect([undefined, 1, 2, 3].map((at) => goesOnAt(at, { at: 2, goal: 2 }))).toEqual([true, true, true, false])
-  expect([1, 2].map((at) => goesOnAt(at, { at: 2 }, true))).toEqual([false, true])
+  const finished = { isFinished: true }
+  expect([undefined, 1, 2, 3].map((at) => goesOnAt(at, { at: 2, goal: 2 }))).toEqual([true, false, true, false])
+  expect([3, 4].map((at) => goesOnAt(at, { at: 2, attempts: { 2: finished } }))).toEqual([true, false])
+  expect(goesOnAt(3, { at: 2, attempts: { 2: finished, 3: finished } })).toBe(false)
   expect([undefined, 4].map((at) => goesOnAt(at, { at: 2, goal: 4 }))).toEqual([false, false])
 })
 
@@ -123,6 +152,15 @@ describe("the shell", () => {
     expect(await enter("docker run --help")).toContain("Usage:")
     await enter("exit 3")
     expect(await enter("echo $? $PWD")).toBe("3 /project/a\n")
+  })
+
+  it("gives its variables, functions and directory to the shell after a reload", async () => {
+    const first = await visit({})
+    await first.enter(`export A="it's ü"; B=2; C=(x "y z"); declare -A D=([k]=v); f() { echo "f$1"; }; mkdir e; cd e`)
+    const { enter } = await visit({}, {}, first.profile())
+    expect(await enter(`sh -c 'echo $A$B'; echo $B \${C[1]} \${D[k]} $PWD; f 1; history | wc -l`)).toBe(
+      "it's ü\n2 y z v /project/e\nf1\n1\n",
+    )
   })
 
   it("has the docker commands and options that a course begins with", async () => {
@@ -257,7 +295,8 @@ describe("a copied session", () => {
   it("has the text and variables of each deploy, and none that was only typed", async () => {
     const page = await visit({})
     const { workbench, enter } = page
-    const write = (tag: string) => workbench.write({ "docker-stack.yml": `services: { web: { image: "nginx:${tag}" } }` })
+    const write = (tag: string) =>
+      workbench.write({ "docker-stack.yml": `services: { web: { image: "nginx:${tag}" } }` })
     for (const tag of ["1.27", "$TAG"]) {
       write(tag)
       await enter(`TAG=1.28 ${deploy}`)
@@ -287,10 +326,4 @@ describe("a copied session", () => {
     const elsewhere = await visit({}, { "copy.yml": text })
     expect(await elsewhere.enter("drydock rehearse copy.yml")).toContain("✓ the run of the page")
   })
-})
-
-it("a count of 0 does not satisfy the check 'more than 0'", async () => {
-  const { scene } = await visit({}, example)
-  const sees = (output: string) => checkOf("you see more than 0 Dogs")({ ...scene(), formerLeader: undefined, output })
-  expect(["Cats 1 : 0 Dogs", "Cats 1 : 1 Dogs", "Cats 1 : 10 Dogs"].map(sees)).toEqual([false, true, true])
 })

@@ -31,6 +31,8 @@ export interface Visit {
   readonly isReading: () => boolean
   /** What the last line has printed so far. */
   readonly printed: () => string
+  /** What a reload would keep of the shell. */
+  readonly profile: () => string
   /** Runs a line to its end; what it has printed. */
   readonly enter: (line: string) => Promise<string>
 }
@@ -55,16 +57,19 @@ export async function buildWorkbench() {
   })
   const built: { Workbench: typeof Workbench } = await import(pathToFileURL(join(outDir, "workbench.mjs")).href)
   let last: Workbench | undefined
-  async function visit(options: Partial<SessionOptions>, files: Files = {}): Promise<Visit> {
+  async function visit(options: Partial<SessionOptions>, files: Files = {}, profile = ""): Promise<Visit> {
     last?.stop()
+    const isNew = profile === ""
     let scene: Scene | undefined
     let [screen, isReading] = [new Screen(), false]
     const workbench = new built.Workbench((kind, notice) => {
       if (kind === "scene") scene = changedScene(scene, notice as SceneChange)
       if (kind === "output") screen.write(String(notice))
+      if (kind === "profile") profile = String(notice)
       if (kind === "reading") isReading = notice === true
     })
     last = workbench
+    workbench.setProfile(profile)
     const printed = () => screen.lines.map(textOf).join("\n")
     const enter = async (line: string) => {
       screen = new Screen()
@@ -76,9 +81,16 @@ export async function buildWorkbench() {
       entries: [],
     })
     await workbench.setClock({ speed: 30 })
-    await enter("rm -rf ./*")
+    if (isNew) await enter("rm -rf ./*")
     workbench.write(files)
-    return { workbench, scene: () => scene as Scene, isReading: () => isReading, printed, enter }
+    return {
+      workbench,
+      scene: () => scene as Scene,
+      isReading: () => isReading,
+      printed,
+      profile: () => profile,
+      enter,
+    }
   }
   const remove = () => {
     last?.stop()

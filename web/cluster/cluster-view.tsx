@@ -1,6 +1,7 @@
 import type { VNode } from "preact"
 import { useEffect, useMemo, useState } from "preact/hooks"
 import { drydockVersion } from "../../core/version.ts"
+import votingApp from "../../examples/voting-app.yml?raw"
 import { releaseNames } from "../../sim/session/run.ts"
 import type { DashboardProps } from "../dashboard/dashboard.tsx"
 import { LessonPanel } from "../lessons/lesson-panel.tsx"
@@ -9,6 +10,7 @@ import { Frame, Refusal } from "../page/frame.tsx"
 import type { Scene } from "../simulation/scene.ts"
 import { Terminal } from "../terminal/terminal.tsx"
 import { Editor } from "./editor.tsx"
+import { deployLine, stackFile, stackName } from "./example.ts"
 import { Findings, Played } from "./findings.tsx"
 import { Headline } from "./headline.tsx"
 import { HostActions } from "./host-actions.tsx"
@@ -99,7 +101,17 @@ export function ClusterView(source: ClusterSource) {
     )
   const play = (finding?: number) => {
     setPast(undefined)
-    void client.call("play", finding)
+    return client.call("play", finding)
+  }
+  // The editor belongs to the user's cluster, and not to one on which a finding is played.
+  const deploy = async () => {
+    if (present.played) await play()
+    const replaces = await client.call("isExampleInTheWay", votingApp)
+    enter(replaces ? `docker stack rm ${stackName} && ${deployLine}` : deployLine)
+  }
+  const rehearse = async () => {
+    if (present.played) await play()
+    enter(`drydock rehearse ${stackFile}`)
   }
   return (
     <Frame title={title} tools={tools}>
@@ -131,6 +143,7 @@ export function ClusterView(source: ClusterSource) {
               onGo={setProgress}
               onCommand={enter}
               commandLine={commandLine}
+              onGoal={(goal) => client.call("setGoal", goal).catch(setOpened)}
               onClock={(settings) => client.call("setClock", settings)}
             />
           )}
@@ -139,9 +152,9 @@ export function ClusterView(source: ClusterSource) {
           <Editor
             files={files}
             isOpen={lesson ? lesson.steps[progress.at]?.showsFiles === true : found.length === 0 && run !== undefined}
-            offersDeploy={run !== undefined}
             onEdit={edit}
-            onCommand={enter}
+            onDeploy={run && deploy}
+            onRehearse={rehearse}
           />
           {!lesson && <Events scene={scene} />}
         </section>

@@ -1,34 +1,46 @@
-import { useState } from "preact/hooks"
+import { useRef, useState } from "preact/hooks"
 import type { Files } from "../platform/files.ts"
-
-export const stackFile = "docker-stack.yml"
-/** The editor shows the whole stack, so services that are no longer in the file are removed. */
-export const deployLine = `docker stack deploy -d --prune -c ${stackFile} shop`
+import { stackFile } from "./example.ts"
 
 interface EditorProps {
   readonly files: Files
   readonly isOpen: boolean
-  /** Only the cluster in the page takes a deployment with one click. */
-  readonly offersDeploy: boolean
   readonly onEdit: (changed: Files) => void
-  readonly onCommand: (line: string) => void
+  /** Undefined for a cluster elsewhere: only the one in the page takes a deployment with one click. */
+  readonly onDeploy: (() => void) | undefined
+  readonly onRehearse: () => void
 }
 
 /** The files that the terminal sees. Each key saves. */
-export function Editor({ files, isOpen, offersDeploy, onEdit, onCommand }: EditorProps) {
+export function Editor({ files, isOpen, onEdit, onDeploy, onRehearse }: EditorProps) {
   const names = Object.keys(files)
   const [chosen, choose] = useState("")
+  const numbers = useRef<HTMLDivElement>(null)
   const name = names.includes(chosen) ? chosen : (names.find((one) => !one.startsWith(".")) ?? stackFile)
+  const text = files[name] ?? ""
+  const hasOnlyComments = !/^\s*[^#\s]/m.test(text)
   return (
     <details class="panel editor" open={isOpen}>
       <summary>{names.length > 1 ? "Files" : name}</summary>
-      <textarea
-        aria-label={name}
-        spellcheck={false}
-        autocapitalize="off"
-        value={files[name] ?? ""}
-        onInput={({ currentTarget }) => onEdit({ [name]: currentTarget.value })}
-      />
+      <div class="numbered">
+        <div
+          class="numbers"
+          ref={numbers}
+          aria-hidden="true"
+          data-lines={text
+            .split("\n")
+            .map((_, i) => i + 1)
+            .join("\n")}
+        />
+        <textarea
+          aria-label={name}
+          spellcheck={false}
+          autocapitalize="off"
+          value={text}
+          onInput={({ currentTarget }) => onEdit({ [name]: currentTarget.value })}
+          onScroll={({ currentTarget }) => numbers.current?.scrollTo(0, currentTarget.scrollTop)}
+        />
+      </div>
       <div class="buttons">
         {names.length > 1 && (
           <select aria-label="File" value={name} onChange={({ currentTarget }) => choose(currentTarget.value)}>
@@ -39,15 +51,16 @@ export function Editor({ files, isOpen, offersDeploy, onEdit, onCommand }: Edito
         )}
         {name === stackFile && (
           <>
-            {offersDeploy && (
-              <button type="button" class="main" onClick={() => onCommand(deployLine)}>
+            {onDeploy && (
+              <button type="button" class="main" disabled={hasOnlyComments} onClick={onDeploy}>
                 Deploy
               </button>
             )}
             <button
               type="button"
               title="Tests the stack against failures, and reports what goes wrong"
-              onClick={() => onCommand(`drydock rehearse ${stackFile}`)}
+              disabled={hasOnlyComments}
+              onClick={onRehearse}
             >
               Rehearse
             </button>

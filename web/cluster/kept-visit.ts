@@ -11,6 +11,10 @@ export interface Visit {
   readonly isRedone?: boolean
   readonly isPaused?: boolean
   readonly files: Files
+  /** The learner's changes to a lesson's files, from before it started again. They return once a link's step is reached. */
+  readonly edits?: Files | undefined
+  /** Restores the shell's variables, functions and directory. */
+  readonly profile?: string
   readonly history?: ReadonlyArray<string>
   readonly exchanges?: ReadonlyArray<KeptExchange>
   readonly progress?: Progress

@@ -74,17 +74,22 @@ export function Timeline({ present, past, client, onPast }: TimelineProps) {
     seeking.isBusy = false
   }
   const toggle = () => void client.call("setClock", { isPaused: !isPaused, isHeld: false })
-  const step = (by: number | "message") => goTo().then(() => client.call("step", by))
+  const skip = (span_ms: number) => (past ? goTo((seeking.at ?? past.now) + span_ms) : client.call("step", span_ms))
   useKeys({ Space: toggle })
   return (
     <section class="timeline" aria-label="Time">
       <button type="button" class={past || isPaused ? "main" : ""} onClick={past ? () => goTo() : toggle}>
         {past ? "Back to now" : isPaused ? "Go on" : "Pause"}
       </button>
-      <button type="button" onClick={() => step("message")} title="To the next vote or entry that arrives">
+      <button
+        type="button"
+        disabled={past !== undefined}
+        onClick={() => client.call("step", "message")}
+        title="To the next vote or entry that arrives"
+      >
         Step
       </button>
-      <button type="button" onClick={() => step(1_000)}>
+      <button type="button" onClick={() => skip(1_000)}>
         +1 s
       </button>
       <select

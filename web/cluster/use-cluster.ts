@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import type { Found } from "../../cli/cli.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { Run } from "../../sim/session/run.ts"
-import { afterCommand, type Lesson, type Progress } from "../lessons/lesson.ts"
+import { afterCommand, type Lesson, leaveStep, type Progress } from "../lessons/lesson.ts"
 import { keepOffline } from "../page/offline.ts"
 import type { Files } from "../platform/files.ts"
 import { WorkbenchClient } from "../simulation/client.ts"
@@ -10,7 +10,7 @@ import type { Fidelity } from "../simulation/page-cluster.ts"
 import type { Scene } from "../simulation/scene.ts"
 import { changedScene } from "../simulation/scene-changes.ts"
 import { CommandLine } from "../terminal/command-line.ts"
-import { deployLine } from "./editor.tsx"
+import { deployLine } from "./example.ts"
 import { keepVisit, type Visit } from "./kept-visit.ts"
 
 export interface ClusterSource {
@@ -42,12 +42,14 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
     now: 0,
     entries: [] as Run["entries"],
     acts: visit.run?.acts ?? [],
+    profile: visit.profile ?? "",
+    edits: visit.edits,
   }).current
   if (scene && !scene.played) kept.now = scene.now
 
   const keep = useRef((): boolean => true)
   keep.current = () => {
-    const { isWanted, now, entries, acts } = kept
+    const { isWanted, now, entries, acts, profile, edits } = kept
     const isRedone = opened === "redone"
     if (!visit.run || !isWanted || !(isRedone || opened === "same")) return true
     const { options, program = "" } = visit.run
@@ -64,7 +66,9 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
       isRedone,
       isPaused: scene?.speed === 0 && !isHeld,
       files,
-      progress,
+      edits,
+      profile,
+      progress: lesson && scene ? leaveStep(lesson, scene, progress) : progress,
       history: commandLine.history,
       exchanges: commandLine.kept,
     })
@@ -74,9 +78,11 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
     client.on("scene", (change) => setScene((before) => changedScene(before, change)))
     client.on("files", setFiles)
     client.on("found", setFound)
+    client.on("profile", (profile) => Object.assign(kept, { profile }))
     client.on("done", ({ entries, acts }) => Object.assign(kept, { entries: [...kept.entries, ...entries], acts }))
     const open = async () => {
       void client.call("write", visit.files)
+      void client.call("setProfile", kept.profile)
       if (!visit.run) return client.call("connect", token).then(() => setOpened("same"))
       const fidelity = await client.call("start", visit.run, {
         slowsDown: true,
@@ -85,7 +91,7 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
       })
       setOpened(fidelity === "same" && visit.isRedone ? "redone" : fidelity)
       if (deploys) await commandLine.deploy(deployLine)
-      commandLine.onEnd = (line, output) => setProgress((before) => afterCommand(before, line, output))
+      commandLine.onEnd = (line) => setProgress((before) => afterCommand(before, line))
     }
     open().catch(setOpened)
     window.onpagehide = window.onhashchange = () => keep.current()
@@ -110,6 +116,13 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
     setFiles({ ...files, ...changed })
     void client.call("write", changed)
   }
+  // The steps that the page runs by itself need the lesson's own files.
+  const isBehind = progress.at < (progress.goal ?? 0)
+  useEffect(() => {
+    if (isBehind || kept.edits === undefined) return
+    edit(kept.edits)
+    kept.edits = undefined
+  }, [isBehind])
   const startAnew = () => {
     kept.isWanted = false
     keepVisit(hash, undefined)

@@ -17,38 +17,77 @@ const harmless = /^\/(drydock\/plan|containers\/[^/]+\/(wait|resize)|exec\/[^/]+
 
 const releasePath = /^\/drydock\/stacks\/([^/]+)\/(releases|rollback)$/
 
+const cancelled = "cancelled: this request was not sent"
+
+/** A request, as POST /drydock/plan takes it. */
+interface Change {
+  readonly Method: string
+  readonly Path: string
+  readonly Query: Query
+  readonly Body: unknown
+}
+
 /**
- * Holds back every request that changes something until the user has seen its dry run and agreed. It works on requests,
- * not on commands, so that no button, command or script in the page gets around it.
+ * Holds back every request of one command that changes something, until the user has seen its dry run and agreed. It works on
+ * requests, so that no button, command or script in the page gets around it.
+ *
+ * A drain plans its change, pulls images on other nodes, and only then makes the change. The first pull asks about the
+ * planned change, and that answer holds for all of it.
  */
-export const guarded =
-  (handler: Handler, confirm: (question: Question) => Promise<boolean>): Handler =>
-  async (request) => {
-    const url = new URL(request.url)
-    const path = url.pathname.replace(/^\/v[\d.]+(?=\/)/, "")
-    const isRelease = releasePath.test(path)
-    const isDryRun = isRelease
-      ? url.searchParams.has("preview")
-      : path === "/drydock/rebalance" && /^(1|true)$/.test(url.searchParams.get("dryRun") ?? "")
-    if (request.method === "GET" || request.method === "HEAD" || harmless.test(path) || isDryRun)
-      return handler(request)
-    const isJson = request.headers.get("Content-Type") === "application/json"
-    const body: unknown = isJson ? await request.clone().json() : undefined
-    const change = { Method: request.method, Path: path, Query: Object.fromEntries(url.searchParams), Body: body }
-    const warning = (text: string): ReadonlyArray<DryRunLine> => [{ warning: text }, `${request.method} ${path}`]
-    let lines = warning("there is no dry run for this kind of request.")
-    try {
-      if (isRelease) lines = await releaseLines(handler, path, change.Query, body)
-      else if (plannable(request.method, path))
-        lines = planLines(await api.planChanges(engineOf(handler), { body: { Changes: [change] } }))
-    } catch (error) {
-      lines = warning(`the dry run failed: ${messageOf(error).replace(/^Error response from daemon: /, "")}`)
-    }
-    const isConfirmed = await confirm({ title: await titleOf(handler, request.method, path, body), lines })
-    return isConfirmed
-      ? handler(request)
-      : Response.json({ message: "cancelled: this request was not sent" }, { status: 409 })
+export function guarded(handler: Handler, confirm: (question: Question) => Promise<boolean>): Handler {
+  let planned: Change | undefined
+  let mayPull: Promise<boolean> | undefined
+  const ask = async (change: Change, ...notes: ReadonlyArray<string>): Promise<boolean> => {
+    const lines = [...(await dryRunOf(handler, change)), ...notes]
+    return confirm({ title: await titleOf(handler, change), lines })
   }
+
+  return async (request) => {
+    if (request.method === "GET" || request.method === "HEAD") return handler(request)
+    const change = await changeOf(request)
+    if (change.Path === "/drydock/plan" && mayPull === undefined) planned = Object(change.Body).Changes?.[0]
+    if (harmless.test(change.Path) || isDryRun(change)) return handler(request)
+
+    if (change.Path.startsWith("/drydock/pulls/")) {
+      mayPull ??= planned ? ask(planned, "First, the other nodes pull the images.") : ask(change)
+      // An error response would count as a failed pull, after which the command goes on.
+      if (!(await mayPull)) throw new Error(cancelled)
+      return handler(request)
+    }
+    const isAgreed = planned !== undefined && isSame(change, planned) && (await mayPull)
+    return isAgreed || (await ask(change)) ? handler(request) : Response.json({ message: cancelled }, { status: 409 })
+  }
+}
+
+async function changeOf(request: Request): Promise<Change> {
+  const { pathname, searchParams } = new URL(request.url)
+  const isJson = request.headers.get("Content-Type") === "application/json"
+  return {
+    Method: request.method,
+    Path: pathname.replace(/^\/v[\d.]+(?=\/)/, ""),
+    Query: Object.fromEntries(searchParams),
+    Body: isJson ? await request.clone().json() : undefined,
+  }
+}
+
+const isDryRun = ({ Path, Query }: Change): boolean =>
+  releasePath.test(Path) ? "preview" in Query : Path === "/drydock/rebalance" && /^(1|true)$/.test(String(Query.dryRun))
+
+/** The queries may differ: they have the object's version. */
+const isSame = (a: Change, b: Change): boolean =>
+  a.Method === b.Method && a.Path === b.Path && JSON.stringify(a.Body) === JSON.stringify(b.Body)
+
+async function dryRunOf(handler: Handler, change: Change): Promise<ReadonlyArray<DryRunLine>> {
+  const { Method, Path, Query, Body } = change
+  const warning = (text: string): ReadonlyArray<DryRunLine> => [{ warning: text }, `${Method} ${Path}`]
+  try {
+    if (releasePath.test(Path)) return await releaseLines(handler, Path, Query, Body)
+    if (!plannable(Method, Path)) return warning("there is no dry run for this kind of request.")
+    return planLines(await api.planChanges(engineOf(handler), { body: { Changes: [change] } }))
+  } catch (error) {
+    return warning(`the dry run failed: ${messageOf(error).replace(/^Error response from daemon: /, "")}`)
+  }
+}
 
 async function releaseLines(
   handler: Handler,
@@ -63,26 +102,48 @@ async function releaseLines(
   return Effects ? planLines(Effects) : Refusals.map(({ Message }) => ({ warning: Message }))
 }
 
-const availabilityVerbs = new Map([
+/** The verbs for a node's new role or availability. */
+const nodeVerbs = new Map([
+  ["manager", "Promote"],
+  ["worker", "Demote"],
   ["drain", "Drain"],
   ["pause", "Pause"],
   ["active", "Activate"],
 ])
 
+/** The questions for requests that do not create, update or remove an object, by their method and path. */
+const titles: ReadonlyArray<readonly [form: RegExp, title: string]> = [
+  [/^POST \/drydock\/stacks\/([^/]+)\/releases$/, "Deploy stack $1?"],
+  [/^POST \/drydock\/(stack|service)s\/([^/]+)\/rollback$/, "Roll back $1 $2?"],
+  [/^POST \/drydock\/pulls\/([^/]+)$/, "Pull the image of $1 on other nodes?"],
+  [/^POST \/drydock\/rebalance$/, "Rebalance the tasks?"],
+  [/^POST \/drydock\/tasks\/([^/]+)\/exec$/, "Run a command in task $1?"],
+  [/^POST \/drydock\/volume-default$/, "Change the default for volumes?"],
+  [/^POST \/drydock\/volumes\/([^/]+)\/move$/, "Move volume $1?"],
+  [/^POST \/drydock\/volumes\/([^/]+)\/cancel$/, "Cancel the move of volume $1?"],
+  [/^POST \/drydock\/volumes\/([^/]+)\/use$/, "Choose the copy of volume $1?"],
+  [/^POST \/drydock\/volumes\/([^/]+)\/forget$/, "Forget volume $1?"],
+  [/^POST \/drydock\/folders\/use$/, "Choose the copy of a host folder?"],
+  [/^DELETE \/drydock\/nodes\/[^/]+\/volumes\/([^/]+)$/, "Remove a node's volume $1?"],
+  [/^POST \/swarm\/leave$/, "Leave the swarm?"],
+  [/^POST \/swarm\/update$/, "Update the swarm?"],
+]
+
 /** "Drain node worker1?" */
-async function titleOf(handler: Handler, method: string, path: string, body: unknown): Promise<string> {
-  const [, stack, action] = releasePath.exec(path) ?? []
-  if (stack !== undefined) return `${action === "rollback" ? "Roll back" : "Deploy"} stack ${stack}?`
-  const planned = plannable(method, path)
-  if (planned?.op === "service.restore") return `Roll back service ${planned.name}?`
-  const [, kind = "", id = "", verb = ""] = path.split("/")
+async function titleOf(handler: Handler, { Method, Path, Body }: Change): Promise<string> {
+  const line = `${Method} ${Path}`
+  const known = titles.find(([form]) => form.test(line))
+  if (known) return line.replace(...known)
+
+  const [, kind = "", id = "", verb = ""] = Path.split("/")
   const noun = kind.replace(/s$/, "")
-  if (id === "create") return `Create ${noun} ${nameIn({ Spec: body })}`.trimEnd().concat("?")
-  if (method !== "DELETE" && (verb !== "update" || id === "")) return `Send ${method} ${path}?`
+  if (id === "create") return `Create ${noun} ${nameIn({ Spec: Body })}`.trimEnd().concat("?")
+  if (Method !== "DELETE" && (verb !== "update" || id === "")) return `Send ${line}?`
   const object = await api.getUnknown(engineOf(handler), `/${kind}/${id}`).catch(() => undefined)
-  const { Availability } = Object(body)
-  const change = Availability === Object(object).Spec?.Availability ? undefined : availabilityVerbs.get(Availability)
-  return `${method === "DELETE" ? "Remove" : (change ?? "Update")} ${noun} ${nameIn(object) || id}?`
+  const [before, after] = [Object(Object(object).Spec), Object(Body)]
+  const changed = ["Role", "Availability"].find((field) => after[field] !== before[field])
+  const change = (changed && nodeVerbs.get(after[changed])) ?? "Update"
+  return `${Method === "DELETE" ? "Remove" : change} ${noun} ${nameIn(object) || id}?`
 }
 
 function nameIn(object: unknown): string {

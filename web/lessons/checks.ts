@@ -1,15 +1,10 @@
+import { stackNameOf } from "../../core/model/stack.ts"
 import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ManagerView } from "../../nodes/protocol/status.ts"
 import { leaderOf } from "../cluster/narration.ts"
 import type { HostView, Scene, ServiceView } from "../simulation/scene.ts"
-
-/** What a step is judged by. */
-export interface Evidence extends Scene {
-  /** Who led, or believed so, when the step began. */
-  readonly formerLeader: string | undefined
-  /** Of the commands that were typed in the step. */
-  readonly output: string
-}
+import { engineSentences } from "./engine-checks.ts"
+import type { Evidence, Sentence } from "./evidence.ts"
 
 export type Check = (evidence: Evidence) => boolean
 
@@ -18,10 +13,6 @@ const leader = ({ managers }: Scene): string | undefined => quorumOf({ managers 
 
 const hostsUp = ({ hosts }: Scene): ReadonlyArray<HostView> => hosts.filter(({ isDown }) => !isDown)
 const hostNamed = (scene: Scene, name = ""): HostView | undefined => hostsUp(scene).find((host) => host.name === name)
-const stateOf = (scene: Scene, name = ""): string | undefined =>
-  hostsUp(scene)
-    .flatMap(({ tasks }) => tasks)
-    .find((task) => task.name === name)?.state
 const isComplete = ({ running, wanted }: ServiceView): boolean => running === wanted && wanted > 0
 
 /** But for an entry that is on its way. */
@@ -41,10 +32,16 @@ function hasLostEntry(manager: ManagerView, managers: ReadonlyArray<ManagerView>
   return running && !quorumOf({ managers }).able.includes(manager) && lastIndex > commit && !managers.some(isCopy)
 }
 
-/** What "Until:" in a lesson may say. */
-const sentences: ReadonlyArray<
-  readonly [form: RegExp, holds: (now: Evidence, ...words: ReadonlyArray<string>) => boolean]
-> = [
+const specsOf = ({ world }: Evidence) => Array.from(world.bestStore()?.all("services") ?? [], ({ Spec }) => Spec)
+
+/** Whether a stack has services, and all of them are complete. */
+function stackRuns(now: Evidence, stack = ""): boolean {
+  const own = specsOf(now).filter((spec) => stackNameOf(spec) === stack)
+  return own.length > 0 && own.every(({ Name }) => now.services.some((one) => one.name === Name && isComplete(one)))
+}
+
+/** The sentences about a swarm and its hosts. */
+const swarmSentences: ReadonlyArray<Sentence> = [
   [/^(?:a manager leads|the winning side has a leader)$/, (now) => leader(now) !== undefined],
   [/^another manager leads$/, (now) => leader(now) !== undefined && leader(now) !== now.formerLeader],
   [/^nobody leads$/, ({ managers }) => leaderOf(managers) === undefined],
@@ -56,8 +53,8 @@ const sentences: ReadonlyArray<
     ({ managers }, count) => managers.filter(({ running, commit }) => running && commit > 0).length === Number(count),
   ],
   [
-    /^there are (\d+) nodes$/,
-    (now, count) => hostsUp(now).filter(({ kind }) => kind !== "outside").length === Number(count),
+    /^there are (\d+) workers$/,
+    (now, count) => hostsUp(now).filter(({ kind }) => kind === "worker").length === Number(count),
   ],
   [
     /^(\d+) managers? (?:is|are) down$/,
@@ -79,12 +76,30 @@ const sentences: ReadonlyArray<
     /^all services but (\S+) run$/,
     ({ services }, name) => services.every((one) => one.name === name || isComplete(one)),
   ],
-  [/^(\S+) runs$/, (now, name) => stateOf(now, name) === "running"],
-  [/^(\S+) has ended$/, (now, name) => stateOf(now, name) === "exited"],
-  [/^no container is left$/, ({ hosts }) => hosts.every(({ isDown, tasks }) => !isDown && tasks.length === 0)],
-  [/^you see "(.+)"$/, ({ output }, text = "") => output.includes(text)],
-  [/^you see more than 0 (\w+)$/, ({ output }, word) => new RegExp(`\\b[1-9]\\d* ${word}`).test(output)],
+  [/^the stack (\S+) runs$/, stackRuns],
+  [
+    /^the service (\S+) publishes port (\d+)$/,
+    (now, name, port) =>
+      specsOf(now).some(
+        ({ Name, EndpointSpec }) =>
+          Name === name && EndpointSpec?.Ports?.some((one) => one.PublishedPort === Number(port)),
+      ),
+  ],
+  [
+    /^the swarm has a network (\S+)$/,
+    ({ world }, name) => [...(world.bestStore()?.all("networks") ?? [])].some(({ Spec }) => Spec.Name === name),
+  ],
+  [
+    /^you have listed the nodes$/,
+    ({ activity }) => activity.calls.some(({ line, status }) => status === 200 && /^GET \/nodes(\?|$)/.test(line)),
+  ],
+  [
+    /^the swarm has refused to change a service$/,
+    ({ activity }) => activity.calls.some(({ line, status }) => status >= 500 && /^\w+ \/services\//.test(line)),
+  ],
 ]
+
+const sentences = [...swarmSentences, ...engineSentences]
 
 /** The check of sentences that are joined by ", and ". Throws if nobody knows how to check one of them. */
 export function checkOf(text: string): Check {

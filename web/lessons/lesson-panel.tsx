@@ -4,7 +4,8 @@ import { following } from "../page/contents.ts"
 import type { ClockSettings } from "../simulation/clock.ts"
 import type { Scene } from "../simulation/scene.ts"
 import type { CommandLine } from "../terminal/command-line.ts"
-import { beginStep, isDone, type Lesson, type Progress } from "./lesson.ts"
+import { focusPrompt } from "../terminal/terminal.tsx"
+import { beginStep, type Goal, goalOf, isDone, type Lesson, leaveStep, type Progress } from "./lesson.ts"
 
 interface LessonPanelProps {
   readonly lesson: Lesson
@@ -13,20 +14,23 @@ interface LessonPanelProps {
   readonly onGo: (progress: Progress) => void
   readonly onCommand: (line: string) => void
   readonly commandLine: CommandLine
+  readonly onGoal: (goal: Goal) => void
   readonly onClock: (settings: ClockSettings) => void
 }
 
 /** The pace of the steps that the page does by itself. */
 const catchingUpSpeed = 10
 
-/** A step of a lesson. It says "done" for as long as what it asks for is so. */
+/** A step of a lesson. It says "done" for as long as what it asks for is so, and for good once it is left like that. */
 export function LessonPanel(props: LessonPanelProps) {
-  const { lesson, scene, progress, commandLine, onGo, onCommand, onClock } = props
+  const { lesson, scene, progress, commandLine, onGo, onCommand, onGoal, onClock } = props
   const { name, steps } = lesson
   const { at, goal = at } = progress
   const step = steps[at]
-  const done = step !== undefined && isDone(step, scene, progress)
+  const done = isDone(lesson, scene, progress)
   const isBehind = at < goal
+  const progressAt = (next: number): Progress => beginStep(next, scene, leaveStep(lesson, scene, progress))
+  useLayoutEffect(() => void onGoal(goalOf(lesson, progress)), [step])
   useLayoutEffect(() => void onClock({ isHeld: step?.holdsTime === true }), [step])
   useLayoutEffect(() => history.replaceState(null, "", lessonAddress(name, goal + 1)), [goal])
   useLayoutEffect(() => {
@@ -37,10 +41,14 @@ export function LessonPanel(props: LessonPanelProps) {
     if (isBehind && !done) for (const line of step?.commands ?? []) commandLine.enter(line)
   }, [step])
   useEffect(() => {
-    if (isBehind && done && !commandLine.isBusy) onGo({ ...beginStep(at + 1, scene), goal })
+    if (isBehind && done && !commandLine.isBusy) onGo({ ...progressAt(at + 1), goal })
   })
   if (step === undefined) return null
   const next = following(name)
+  const go = (to: number) => {
+    onGo(progressAt(to))
+    focusPrompt()
+  }
   return (
     <section class="panel lesson" aria-label="Lesson">
       <div class="lesson-text" aria-live="polite">
@@ -61,8 +69,11 @@ export function LessonPanel(props: LessonPanelProps) {
             title="Type it into the terminal"
             onClick={() => {
               onCommand(line)
-              // On a phone, the terminal is below the screen.
-              document.querySelector(".console")?.scrollIntoView({ block: "nearest" })
+              focusPrompt()
+              // On a phone, the stage and the terminal are below the screen.
+              document
+                .querySelector(step.showsStage ? ".board, .workers" : ".console")
+                ?.scrollIntoView({ block: "nearest" })
             }}
           >
             {line}
@@ -73,11 +84,11 @@ export function LessonPanel(props: LessonPanelProps) {
         <span class={done && !isBehind ? "until done" : "until"} role="status">
           {isBehind ? `Running the steps before step ${goal + 1} …` : `${done ? "Done:" : "Until"} ${step.until}`}
         </span>
-        <button type="button" disabled={at === 0} onClick={() => onGo(beginStep(at - 1, scene, true))}>
+        <button type="button" disabled={at === 0} onClick={() => go(at - 1)}>
           Back
         </button>
         {at + 1 < steps.length ? (
-          <button type="button" class={done ? "main" : ""} onClick={() => onGo(beginStep(at + 1, scene, !done))}>
+          <button type="button" class={done ? "main" : ""} onClick={() => go(at + 1)}>
             Next
           </button>
         ) : (

@@ -1,7 +1,6 @@
 import { leaderOf } from "../cluster/narration.ts"
 import type { Files } from "../platform/files.ts"
 import type { Scene } from "../simulation/scene.ts"
-import { type Check, checkOf } from "./checks.ts"
 
 /** A lesson on simulated hosts, as a file of `texts/` has it. */
 export interface Lesson {
@@ -21,30 +20,42 @@ export interface LessonStep {
   readonly text: ReadonlyArray<string>
   /** For the terminal. */
   readonly commands: ReadonlyArray<string>
-  /** When the step is done, in words. */
+  /** When the step is done, in sentences that `checks.ts` knows. */
   readonly until: string
-  readonly check: Check
   /** For what is over before anybody could type it. */
   readonly holdsTime: boolean
   readonly showsFiles: boolean
+  /** What its commands cause is seen on the stage, and not in the terminal. */
+  readonly showsStage: boolean
 }
 
 /** Where a learner is in a lesson. */
 export interface Progress {
   readonly at: number
-  readonly formerLeader?: string | undefined
-  /** Of the commands of this step. Undefined: there were none yet. */
-  readonly output?: string
-  /** The step before was left undone. */
-  readonly hasSkipped?: boolean
+  /** By the index of each step that was begun. */
+  readonly attempts?: Readonly<Record<number, Attempt>>
   /** A link has asked for this later step. The page does those before it by itself. */
-  readonly goal?: number
+  readonly goal?: number | undefined
+}
+
+interface Attempt {
+  /** Who led, or believed so, when the step first began. */
+  readonly formerLeader?: string | undefined
+  /** A command has gone to the cluster. */
+  readonly hasActed?: boolean
+  /** The step was done when the learner left it. It stays so, whatever later steps do to the cluster. */
+  readonly isFinished?: boolean
+}
+
+/** What the cluster is judged by in a step. */
+export interface Goal extends Pick<Attempt, "formerLeader">, Pick<LessonStep, "until"> {
+  readonly at: number
 }
 
 export const clusterOf = (lesson?: Lesson): { readonly managers: number; readonly workers: number } =>
   lesson?.machines ? { managers: 0, workers: lesson.machines } : { managers: 3, workers: 3 }
 
-/** Reads a lesson, as README.md describes it. Throws with the line that it does not understand. */
+/** Reads a lesson, as README.md describes it. Throws if a step has no goal. */
 export function readLesson(name: string, file: string): Lesson {
   const [head = "", ...parts] = file.replace(/^\uFEFF|\r/g, "").split(/^## /m)
   const machines = /^Machines: (\d+)$/m.exec(head)?.[1]
@@ -62,7 +73,7 @@ function readStep(part: string): LessonStep {
   const until = /^Until: (.*)$/m.exec(part)?.[1]
   if (until === undefined) throw new Error(`"${title}" does not say when it is done`)
   const text = lines
-    .filter((line) => !/^(Until: |Headline: |Time: |Files: | {4})/.test(line))
+    .filter((line) => !/^(Until: |Headline: |Time: |Files: |Stage: | {4})/.test(line))
     .join("\n")
     .split(/\n{2,}/)
     .map((paragraph) => paragraph.replaceAll("\n", " ").trim())
@@ -74,43 +85,56 @@ function readStep(part: string): LessonStep {
     text,
     commands,
     until,
-    check: checkOf(until),
     holdsTime: lines.includes("Time: held"),
     showsFiles: lines.includes("Files: shown"),
+    showsStage: lines.includes("Stage: shown"),
   }
 }
 
-export const beginStep = (at: number, { managers }: Scene, hasSkipped = false): Progress => ({
-  at,
-  formerLeader: leaderOf(managers)?.name,
-  hasSkipped,
+const withAttempt = (progress: Progress, change: Attempt): Progress => ({
+  ...progress,
+  attempts: { ...progress.attempts, [progress.at]: { ...progress.attempts?.[progress.at], ...change } },
 })
 
-/** Where a learner is whose link names a step. */
+/** Notes whether the current step is done, before the learner leaves it or the page. */
+export const leaveStep = (lesson: Lesson, scene: Scene, progress: Progress): Progress =>
+  withAttempt(progress, { isFinished: isDone(lesson, scene, progress) })
+
+/** Goes to a step. One that was begun before goes on where it was left. */
+export const beginStep = (at: number, { managers }: Scene, { attempts }: Progress = { at }): Progress => ({
+  at,
+  attempts: { [at]: { formerLeader: leaderOf(managers)?.name }, ...attempts },
+})
+
+export const goalOf = ({ steps }: Lesson, { at, attempts }: Progress): Goal => ({
+  at,
+  until: steps[at]?.until ?? "",
+  formerLeader: attempts?.[at]?.formerLeader,
+})
+
+/** Where a learner is whose link names this step or a later one. */
 export const progressTo = (at: number, before: Progress = { at: 0 }): Progress =>
-  at > before.at ? { ...before, goal: at } : at === before.at ? before : { at, hasSkipped: true }
+  at > before.at ? { ...before, goal: at } : before
 
 /**
- * Whether a visit goes on at the step that a link names. Commands need the cluster that the lesson has made for them, so the page does
- * steps only from the beginning. A learner may look back at an earlier step, but a slide shows that step's cluster.
+ * Whether a visit goes on at the step that a link names. Commands need the cluster that the lesson has made for them, so for any
+ * step but the current one, or the next after a finished one, the page starts again.
  */
-export const goesOnAt = (at: number | undefined, before: Progress = { at: 0 }, isSlide = false): boolean =>
-  (before.goal ?? 0) <= before.at && (at === undefined || at === before.at || (at < before.at && !isSlide))
-
-const output_max = 50_000
+export function goesOnAt(at: number | undefined, before: Progress = { at: 0 }): boolean {
+  const { attempts = {}, goal = 0 } = before
+  const isNext = at === before.at + 1 && attempts[before.at]?.isFinished === true && attempts[at] === undefined
+  return goal <= before.at && (at === undefined || at === before.at || isNext)
+}
 
 /** Only what goes to the cluster counts: `echo` proves nothing. */
-export const afterCommand = (progress: Progress, line: string, output: string): Progress =>
+export const afterCommand = (progress: Progress, line: string): Progress =>
   /(^|[;&|(]|\bdo|\buntil)\s*(sudo +|\w+=\S* +)*(docker|docker-compose|drydock|curl|wget) /m.test(line)
-    ? { ...progress, output: `${progress.output ?? ""}${output}`.slice(-output_max) }
+    ? withAttempt(progress, { hasActed: true })
     : progress
 
 /** Whether what a step asks for is so now, after the learner has done something. A step without commands watches what the one before has caused. */
-export function isDone(
-  { commands, check }: LessonStep,
-  scene: Scene,
-  { formerLeader, output, hasSkipped }: Progress,
-): boolean {
-  const hasActed = output !== undefined || (commands.length === 0 && !hasSkipped)
-  return hasActed && !scene.played && check({ ...scene, formerLeader, output: output ?? "" })
+export function isDone({ steps }: Lesson, { reached }: Scene, { at, attempts = {} }: Progress): boolean {
+  const { hasActed, isFinished } = attempts[at] ?? {}
+  const isCaused = steps[at]?.commands.length === 0 && attempts[at - 1]?.isFinished
+  return Boolean(isFinished || ((hasActed || isCaused) && reached === at))
 }

@@ -11,7 +11,10 @@ import type { Streams } from "./async-program.ts"
 import { commandsOf } from "./commands.ts"
 
 /** What commands need of a cluster, simulated or not. */
-export type CommandedCluster = Pick<PageCluster, "now" | "leader" | "engine" | "scene" | "handler" | "hijack" | "visit">
+export type CommandedCluster = Pick<
+  PageCluster,
+  "now" | "leader" | "engine" | "scene" | "handler" | "guarded" | "hijack" | "visit"
+>
 
 /** For a command that nobody types at. */
 export function unattended(write: (text: string) => void): Streams {
@@ -48,7 +51,7 @@ export async function docker(
         throw new CliError(`cannot connect: ${message}`)
       })
     }
-    const engine = engineOf(send, (path, options) => cluster.hijack(name, path, options))
+    const engine = engineOf(cluster.guarded(send), (path, options) => cluster.hijack(name, path, options))
     const sleep = (span_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, span_ms))
     return {
       ...streams,

@@ -18,6 +18,7 @@ import type { Keyboard } from "./console.ts"
 import { curl, wget } from "./curl.ts"
 import { deployedFiles } from "./deployed-files.ts"
 import { type CommandedCluster, docker } from "./docker.ts"
+import { profileOf } from "./profile.ts"
 import { quoted } from "./quoted.ts"
 
 const help = `This is a shell with pipes, variables, loops, files and busybox's tools. Try:
@@ -131,6 +132,22 @@ export class Shell {
       process.begin(interpreter.main(bytesOf(line)))
       this.#schedule()
     })
+  }
+
+  /** A script for `restore`. */
+  get profile(): string {
+    return this.#last ? profileOf(this.#last) : ""
+  }
+
+  /** The variables that commands get. */
+  get environment(): Readonly<Record<string, string>> {
+    return Object.fromEntries(Array.from(this.#last?.variables.environment() ?? [], (pair) => pair.map(textOf)))
+  }
+
+  /** Takes over the profile of an earlier shell. */
+  async restore(profile: string): Promise<void> {
+    await this.enter(profile, 80, () => {})
+    this.#history.length = 0
   }
 
   /** Keys for what runs. */

@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
+import * as Result from "effect/Result"
 import type { Handler } from "../../client/connection/request.ts"
 import type { RequestOptions } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
@@ -10,7 +11,7 @@ import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Simulation } from "../../sim/cluster/simulation.ts"
 import type { LocalEngine } from "../../sim/docker/api/local-engine.ts"
-import type { AppRequest } from "../../sim/docker/http/request.ts"
+import type { AppRequest, AppResponse } from "../../sim/docker/http/request.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { resolvePort } from "../../sim/ports/entry.ts"
@@ -28,6 +29,13 @@ import { isMark, type Scene, sceneOf, type TaskView } from "./scene.ts"
 
 /** How a run from elsewhere went here: as where it was made, done again as another release's users did it, or another way. */
 export type Fidelity = "same" | "redone" | "other"
+
+/** Is told what the terminal asks of a cluster. */
+export interface Observer {
+  /** Called before a host's API gets a request. The returned function is called with its response. */
+  onRequest(host: Host, request: Request): (response: Response) => void
+  onVisit(port: number, request: AppRequest, response: AppResponse): void
+}
 
 /** More would not be told apart on the time line. */
 const marks_max = 100
@@ -58,6 +66,7 @@ export class PageCluster {
   readonly clock: Clock
   readonly #lastSeen = new LastSeen()
   #pump: Fiber.Fiber<never>
+  observer: Observer | undefined
 
   /** The same for a run from elsewhere: what was done in another release is done again. */
   static async open(run: Run, clock: ClockSettings = {}): Promise<PageCluster> {
@@ -136,7 +145,9 @@ export class PageCluster {
   async visit(name: string, port: number, request: AppRequest): Promise<HttpResult | "no such host"> {
     const to = resolvePort(this.#session.cluster.world, name, port)
     if (to === undefined) return "no such host"
-    return (await import("../../sim/interactive/paced-ports.ts")).fetchPaced(this.#paced, to, request)
+    const result = await (await import("../../sim/interactive/paced-ports.ts")).fetchPaced(this.#paced, to, request)
+    if (Result.isSuccess(result)) this.observer?.onVisit(port, request, result.success)
+    return result
   }
 
   status(): ClusterStatus {
@@ -180,6 +191,11 @@ export class PageCluster {
     return answer
   }
 
+  /** A simulated cluster takes every request without asking. */
+  guarded(handler: Handler): Handler {
+    return handler
+  }
+
   /** By its name; the first manager that is up, and if possible not cut off, when the name is empty. */
   #host(name: string): Host | undefined {
     const { world } = this.#session.cluster
@@ -193,9 +209,13 @@ export class PageCluster {
     // Not needed for the first picture.
     const { handlerOf } = await import("./host-api.ts")
     const answer = await handlerOf(this.#apis, host)
-    return (request) => {
+    return async (request) => {
       const isOwn = new URL(request.url).pathname.startsWith("/drydock/")
-      return host.running || isOwn ? answer(request) : Promise.reject(new Error(`${host.name} is down`))
+      if (!host.running && !isOwn) throw new Error(`${host.name} is down`)
+      const onResponse = this.observer?.onRequest(host, request)
+      const response = await answer(request)
+      onResponse?.(response)
+      return response
     }
   }
 }

@@ -63,8 +63,11 @@ export class RemoteCluster {
 
   /** Only the host that was asked for is reached. */
   async handler(name: string): Promise<Handler | undefined> {
-    if (name !== "") return undefined
-    const handler = handlerOf(this.#token)
+    return name === "" ? handlerOf(this.#token) : undefined
+  }
+
+  /** The handler for the requests of one command. */
+  guarded(handler: Handler): Handler {
     return this.#real?.guard(handler) ?? handler
   }
 

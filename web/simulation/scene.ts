@@ -16,6 +16,8 @@ export interface Scene {
   readonly isSlow?: boolean
   /** What a rehearsal has found, and is played now. */
   readonly played?: Found
+  /** The index of the lesson's step, while its goal is reached. */
+  readonly reached?: number
   /** Why a cluster elsewhere does not answer. */
   readonly trouble?: string
   /** Of a real cluster, for its dashboard. */

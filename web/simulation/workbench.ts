@@ -3,6 +3,8 @@ import { requestOf } from "../../client/connection/request.ts"
 import type { SimulatedPast } from "../../nodes/api/backend.ts"
 import type { Act, Run } from "../../sim/session/run.ts"
 import type { Question } from "../dashboard/guard.ts"
+import type { Judge } from "../lessons/judge.ts"
+import type { Goal } from "../lessons/lesson.ts"
 import { type Files, ownFiles, writeOwnFile } from "../platform/files.ts"
 import { loadRest } from "../platform/later.ts"
 import { deployedFiles } from "../shell/deployed-files.ts"
@@ -23,6 +25,8 @@ export interface Notices {
   /** By a rehearsal. */
   readonly found: ReadonlyArray<Found>
   readonly files: Files
+  /** A script that gives a new shell the variables, functions and directory of the user's. */
+  readonly profile: string
   /** A request waits until `answer` is called with this ID. */
   readonly question: Question & { readonly id: number }
   /** What was done to the user's own cluster since the last such notice, and all commands so far. */
@@ -61,6 +65,9 @@ export class Workbench {
   readonly #questions = new Map<number, (isYes: boolean) => void>()
   #questionCount = 0
   #isBusy = false
+  #judge: Promise<Judge> | undefined
+  #reached: ((scene: Scene) => number | undefined) | undefined
+  #profile = ""
   #toldDone = { entries: 0, acts: 0 }
   #timer: ReturnType<typeof setInterval> | undefined
 
@@ -119,12 +126,36 @@ export class Workbench {
     for (const [name, text] of Object.entries(files)) writeOwnFile(name, text)
   }
 
+  /** Sets the script that each new shell runs first. */
+  setProfile(profile: string): void {
+    this.#profile = profile
+  }
+
+  /** From now on, scenes say whether this goal of a lesson is reached. */
+  async setGoal(goal: Goal): Promise<void> {
+    const { cluster } = this.#seats[0] ?? {}
+    if (!(cluster instanceof PageCluster)) return
+    this.#judge ??= import("../lessons/judge.ts").then(({ Judge }) => new Judge(cluster))
+    this.#reached = (await this.#judge).begin(goal)
+    this.#show()
+  }
+
   /** Runs a line of the terminal; its exit code. */
   async enter(line: string, columns: number): Promise<number> {
-    const exitCode = await (await this.#shell()).enter(line, columns, (text) => this.#notify("output", text))
+    const [shell] = await Promise.all([this.#shell(), this.#judge])
+    const exitCode = await shell.enter(line, columns, (text) => this.#notify("output", text))
+    this.#profile = shell.profile
+    this.#notify("profile", this.#profile)
     this.#notify("files", ownFiles())
     this.#show()
     return exitCode
+  }
+
+  /** Whether the example still runs, and has to be removed before the editor's file can take its place. */
+  async isExampleInTheWay(example: string): Promise<boolean> {
+    const { environment } = await this.#shell()
+    const { isExampleInTheWay } = await import("./example-in-the-way.ts")
+    return isExampleInTheWay(this.#seat.acts, example, environment)
   }
 
   /** The same for the line that deploys the page's example, which needs neither a shell nor what containers run. */
@@ -227,7 +258,11 @@ export class Workbench {
     }
     seat.shell ??= loadRest()
       .then(() => import("../shell/shell.ts"))
-      .then(({ Shell }) => new Shell(seat.cluster, { onReading, onFound, onAct: (act) => seat.acts.push(act) }))
+      .then(async ({ Shell }) => {
+        const shell = new Shell(seat.cluster, { onReading, onFound, onAct: (act) => seat.acts.push(act) })
+        await shell.restore(this.#profile)
+        return shell
+      })
     return seat.shell
   }
 
@@ -235,7 +270,8 @@ export class Workbench {
     const { cluster, played, acts } = this.#seat
     const trouble = cluster instanceof PageCluster ? cluster.trouble : failure
     const scene = cluster.scene()
-    const change = this.#changes.next({ ...scene, speed: scene.speed, played, trouble })
+    const reached = played ? undefined : this.#reached?.(scene)
+    const change = this.#changes.next({ ...scene, speed: scene.speed, played, trouble, reached })
     if (change) this.#notify("scene", change)
     this.#isBusy = (change?.hosts?.filter((host) => typeof host !== "string").length ?? 0) > busyHosts_min
     if (played || !(cluster instanceof PageCluster)) return

@@ -34,7 +34,7 @@ export class CommandLine {
   isReading = false
   columns = 80
   onChange: () => void = () => {}
-  onEnd: (line: string, output: string) => void = () => {}
+  onEnd: (line: string) => void = () => {}
 
   constructor(
     client: Pick<WorkbenchClient, "call" | "on">,
@@ -134,7 +134,7 @@ export class CommandLine {
     this.isBusy = true
     await call().catch(({ message }: Error) => screen.write(`${message}\n`))
     this.isBusy = this.isReading = false
-    this.onEnd(line, screen.lines.map(textOf).join("\n"))
+    this.onEnd(line)
     this.#next()
   }
 

@@ -1,5 +1,5 @@
 import { memo } from "preact/compat"
-import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import type { CommandLine } from "./command-line.ts"
 import { isUnfinished } from "./continuation.ts"
 import { type Line, textOf } from "./screen.ts"
@@ -9,6 +9,18 @@ interface TerminalProps {
   /** Of the cluster's clock. */
   readonly isPaused: boolean
 }
+
+/** Makes the next keys go to the prompt. Not on a touch screen, whose keyboard would cover the page. */
+export function focusPrompt(): void {
+  if (matchMedia("(pointer: coarse)").matches) return
+  document.querySelector<HTMLElement>(".prompt textarea")?.focus({ preventScroll: true })
+}
+
+/** Whether a key begins a command, although the focus is elsewhere. Space and F are the page's own keys. */
+const beginsCommand = ({ key, target, ctrlKey, metaKey, altKey }: KeyboardEvent): boolean =>
+  /^[^ fF]$/.test(key) &&
+  !(ctrlKey || metaKey || altKey) &&
+  !(target instanceof Element && target.closest("textarea, select, dialog"))
 
 /** A terminal of ordinary text and an ordinary text field: wrapping, selecting, pasting, input methods and screen readers are the browser's. */
 export const Terminal = memo(({ commandLine, isPaused }: TerminalProps) => {
@@ -25,6 +37,11 @@ export const Terminal = memo(({ commandLine, isPaused }: TerminalProps) => {
     if (commandLine.isBusy === isBusy) view.frame = requestAnimationFrame(redraw)
     else redraw()
   }
+  useEffect(() => {
+    const listener = (event: KeyboardEvent) => beginsCommand(event) && field.current?.focus()
+    addEventListener("keydown", listener)
+    return () => removeEventListener("keydown", listener)
+  }, [])
   useLayoutEffect(() => {
     const box = element.current
     if (!box) return

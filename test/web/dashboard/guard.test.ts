@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import type { Handler } from "../../../client/connection/request.ts"
 import { guarded, type Question } from "../../../web/dashboard/guard.ts"
 import { ProjectCluster } from "../../cli/stack/project.ts"
 
@@ -14,6 +15,27 @@ it("the dashboard asks once before a release, with its dry run, and not before a
     { title: "Deploy stack shop?", lines: expect.arrayContaining([expect.stringContaining("2 tasks")]) },
   ])
   expect(project.cluster.services()).toEqual([])
+})
+
+it.each([true, false])("the dashboard asks once before a drain and its pulls, and the answer is %s", async (answer) => {
+  const project = new ProjectCluster()
+  await project.deploy("services: { web: { image: nginx, deploy: { replicas: 8 } } }")
+  const titles: Array<string> = []
+  const sent: Array<string> = []
+  let guard: Handler | undefined
+  project.intercept = (request, send) => {
+    const noted: Handler = (one) => {
+      if (/pulls|update/.test(one.url) && one.method === "POST") sent.push(one.url)
+      return send(one)
+    }
+    guard ??= guarded(noted, async ({ title }) => titles.push(title) > 0 && answer)
+    return guard(request)
+  }
+  await project.run("node", "drain", "worker1").catch(() => {})
+  expect(titles).toEqual(["Drain node worker1?"])
+  expect(sent.length > 1).toBe(answer)
+  expect(sent.length === 0).toBe(!answer)
+  expect(project.cluster.node("worker1").Spec.Availability).toBe(answer ? "drain" : "active")
 })
 
 it.each([
