@@ -167,6 +167,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       page,
       "services: { own: { image: nginx, environment: { SFTP_USERS: 'foo:tomato:1001', MODE: quiet } } }",
     )
+    await page.getByText("shop_own 1/1").waitFor()
     await type(page, `docker run --rm busybox echo "CREATE USER app WITH PASSWORD 'tomato'"`)
     await printed(page, "CREATE USER")
     await idle(page)

@@ -3,19 +3,21 @@ import type { Run } from "../../sim/session/run.ts"
 /** The fields that say what kind of request it is, or have only filler in a link. */
 const unlisted = /^(type|op|Data|archive|RegistryAuth|auth|CACert)$/
 
-/** Matches the IDs of objects, and archives in base64. */
-const unreadable = /^([0-9a-z]{25}|(sha256:)?[0-9a-f]{64}|[A-Za-z0-9+/]{500,}=*|\s*)$/
+/** Matches an object's ID in a field for IDs, an archive in base64, and a blank text. */
+const unreadable = /^(\w*ID|id|name|Target): ([0-9a-z]{25}|[0-9a-f]{64})$|^[^:]*: ([A-Za-z0-9+/]{500,}=*|\s*)$/
 
 /** The fields whose words make up one command. */
 const commands = /^(Command|Args|Cmd|Entrypoint|Test|argv)$/
 
-/** Each text in the requests of a run, once, as "field: value". */
-export const valuesIn = ({ entries }: Run): ReadonlyArray<string> =>
-  [...new Set(entries.flatMap(({ input }) => [...textsIn(input, "")]))].sort()
+/** Each text in the options and requests of a run, once, as "field: value". */
+export function valuesIn({ options, entries }: Run): ReadonlyArray<string> {
+  const texts = new Set(textsIn([options, ...entries.map(({ input }) => input)], ""))
+  return [...texts].filter((text) => !unreadable.test(text)).sort()
+}
 
 function* textsIn(value: unknown, field: string): Generator<string> {
   if (unlisted.test(field)) return
-  if (typeof value === "string" && !unreadable.test(value)) yield `${field}: ${value}`
+  if (typeof value === "string") yield `${field}: ${value}`
   else if (Array.isArray(value) && commands.test(field)) yield* textsIn(value.join(" "), field)
   else if (Array.isArray(value)) for (const one of value) yield* textsIn(one, field)
   else if (typeof value === "object" && value !== null)

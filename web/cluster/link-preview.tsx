@@ -9,7 +9,9 @@ export async function previewOf(address: string) {
   return (
     <div class="preview">
       <h2>Check what this link holds</h2>
-      <p>It has no files, and masks what looks like a secret. Do not share it if you find one here.</p>
+      <p>
+        The contents of files, and whatever looks like a secret, are masked. Do not share it if you find a secret here.
+      </p>
       {Object.entries(lists).map(([title, lines]) => (
         <section key={title} aria-label={title}>
           <h3>{title}</h3>
