@@ -177,6 +177,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await preview.getByRole("region", { name: "Commands" }).getByText("CREATE USER app").waitFor()
     await preview.getByRole("region", { name: "Values" }).getByText("Env: MODE=quiet").waitFor()
     expect(await preview.innerText()).not.toContain("tomato")
+    expect(await preview.getByRole("region", { name: "Values" }).innerText()).toMatch(/Env: MODE.*Aliases: own/s)
     expect(await clipboard(page)).toBe("")
     await click(page, "Copy")
     await until(async () => (await clipboard(page)) !== "")

@@ -106,7 +106,8 @@ export function ClusterView(source: ClusterSource) {
   // The editor belongs to the user's cluster, and not to one on which a finding is played.
   const deploy = async () => {
     if (present.played) await play()
-    const replaces = await client.call("isExampleInTheWay", votingApp)
+    // If the shell cannot be loaded, the command says so.
+    const replaces = await client.call("isExampleInTheWay", votingApp).catch(() => false)
     enter(replaces ? `docker stack rm ${stackName} && ${deployLine}` : deployLine)
   }
   const rehearse = async () => {

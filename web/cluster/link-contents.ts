@@ -9,10 +9,11 @@ const unreadable = /^(\w*ID|id|name|Target): ([0-9a-z]{25}|[0-9a-f]{64})$|^[^:]*
 /** The fields whose words make up one command. */
 const commands = /^(Command|Args|Cmd|Entrypoint|Test|argv)$/
 
-/** Each text in the options and requests of a run, once, as "field: value". */
+/** Each text in the options and requests of a run, once, as "field: value". Variables and commands come first: passwords are most often there. */
 export function valuesIn({ options, entries }: Run): ReadonlyArray<string> {
   const texts = new Set(textsIn([options, ...entries.map(({ input }) => input)], ""))
-  return [...texts].filter((text) => !unreadable.test(text)).sort()
+  const rank = (text: string): number => (/^env:/i.test(text) || commands.test(text.split(":", 1)[0] ?? "") ? 0 : 1)
+  return [...texts].filter((text) => !unreadable.test(text)).sort((a, b) => rank(a) - rank(b) || a.localeCompare(b))
 }
 
 function* textsIn(value: unknown, field: string): Generator<string> {
