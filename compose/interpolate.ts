@@ -1,9 +1,9 @@
 import * as Result from "effect/Result"
 import { quote } from "../core/go/quote.ts"
 import type { Dialect, Document, Field, MappingNode, Node, ScalarNode } from "./document.ts"
-import { locationAt } from "./document.ts"
+import { locationAt, Timestamp } from "./document.ts"
 import type { ComposeError } from "./errors.ts"
-import type { Lookup } from "./interpolate/lookup.ts"
+import { LimitedLookup, type Lookup } from "./interpolate/lookup.ts"
 import { expandNested } from "./interpolate/nested.ts"
 import { substitute } from "./interpolate/template.ts"
 import { file } from "./keys/file.ts"
@@ -17,7 +17,7 @@ const casts = {
 interface State {
   readonly document: Document
   readonly dialect: Dialect
-  readonly lookup: Lookup
+  readonly variables: LimitedLookup
   readonly errors: Array<ComposeError>
   readonly warnings: Array<string>
 }
@@ -34,7 +34,7 @@ export interface Interpolated {
  * number or boolean. All errors are collected; the first is one that Docker could report.
  */
 export const interpolate = (document: Document, lookup: Lookup, dialect: Dialect): Interpolated => {
-  const state: State = { document, dialect, lookup, errors: [], warnings: [] }
+  const state: State = { document, dialect, variables: new LimitedLookup(lookup), errors: [], warnings: [] }
   const root = interpolateMapping(state, document.root, [])
   return { document: { ...document, root }, errors: state.errors, warnings: state.warnings }
 }
@@ -44,7 +44,10 @@ export const interpolate = (document: Document, lookup: Lookup, dialect: Dialect
  * Specification, any string may be cast to a number or a boolean.
  */
 const mayChange = (node: Node, dialect: Dialect): boolean => {
-  if (node.kind === "scalar") return typeof node.value === "string" && (dialect === "spec" || node.value.includes("$"))
+  if (node.kind === "scalar")
+    return dialect === "spec"
+      ? typeof node.value === "string" || node.value instanceof Timestamp
+      : typeof node.value === "string" && node.value.includes("$")
   if (node.kind === "sequence") return node.items.some((item) => mayChange(item, dialect))
   if (node.kind === "opaque") return false
   for (const field of node.fields.values()) if (mayChange(field.node, dialect)) return true
@@ -76,10 +79,29 @@ const interpolateNode = (state: State, node: Node, path: ReadonlyArray<string>):
       return { ...node, items: node.items.map((item) => interpolateNode(state, item, itemPath)) }
     }
     case "scalar":
+      if (node.value instanceof Timestamp) return interpolateDate(state, node, node.value, path)
       return typeof node.value === "string" ? interpolateText(state, node, node.value, path.join(".")) : node
     case "opaque":
       return node
   }
+}
+
+/** Matches the keys of mappings whose values become text, whatever their type. */
+const textsByName = /^(environment|labels|args|annotations|driver_opts)$/
+
+/** Turns an unquoted date into the text that docker compose makes of it, where that accepts one. */
+const interpolateDate = (
+  state: State,
+  node: ScalarNode,
+  { text }: Timestamp,
+  path: ReadonlyArray<string>,
+): ScalarNode => {
+  const isText = textsByName.test(path.at(-2) ?? "") && path.at(-1) !== "[]"
+  if (state.dialect !== "spec" || !isText) return node
+  state.warnings.push(
+    `${path.join(".")} is read as a date, and becomes ${quote(text)}. To keep it as it is, put it in quotes`,
+  )
+  return { ...node, value: text }
 }
 
 const interpolateText = (state: State, node: ScalarNode, text: string, path: string): ScalarNode => {
@@ -87,7 +109,9 @@ const interpolateText = (state: State, node: ScalarNode, text: string, path: str
     state.errors.push({ kind: "interpolation", message, location: locationAt(state.document, node.at) })
     return node
   }
+  if (state.variables.failure) return node
   const result = state.dialect === "swarm" ? swarmText(state, text, path) : specText(state, text, path)
+  if (state.variables.failure) return fail(`error while interpolating ${path}: ${state.variables.failure}`)
   if (Result.isFailure(result)) return fail(result.failure)
   const replaced = result.success
   if (replaced === text && state.dialect === "swarm") return node
@@ -102,13 +126,13 @@ const interpolateText = (state: State, node: ScalarNode, text: string, path: str
 
 const swarmText = (state: State, text: string, path: string): Result.Result<string, string> =>
   Result.mapError(
-    substitute(text, state.lookup),
+    substitute(text, state.variables.lookup),
     (invalid) =>
       `invalid interpolation format for ${path}: ${quote(invalid)}; you may need to escape any $ with another $`,
   )
 
 const specText = (state: State, text: string, path: string): Result.Result<string, string> => {
-  const result = expandNested(text, state.lookup, (variable) => {
+  const result = expandNested(text, state.variables.lookup, (variable) => {
     const warning = `The ${quote(variable)} variable is not set. Defaulting to a blank string.`
     if (!state.warnings.includes(warning)) state.warnings.push(warning)
   })

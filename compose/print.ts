@@ -1,7 +1,7 @@
 import { yamlKeyOrder } from "../core/go/natural-order.ts"
 import type { StackConfig } from "./config.ts"
 import type { Extensions, Plain } from "./decoder.ts"
-import type { Scalar } from "./document.ts"
+import type { Dialect, Scalar } from "./document.ts"
 import { json } from "./print/json.ts"
 import { isList, isScalar, type Printable, printScalar, printText } from "./print/scalar.ts"
 import { printedPort } from "./stack/ports.ts"
@@ -19,28 +19,28 @@ const entriesOf = (value: ReadonlyMap<string, Printable> | { readonly [key: stri
   return extensions === undefined ? own : [...own, ...byName(extensions)]
 }
 
-const printList = (items: ReadonlyArray<Printable>, indent: string): string =>
+const printList = (items: ReadonlyArray<Printable>, indent: string, dialect: Dialect): string =>
   items
     .map((item) => (isScalar(item) || isList(item) ? item : (printedPort(item as object) ?? item)))
     .map((item) => {
-      if (isScalar(item)) return `${indent}- ${printScalar(item, `${indent}  `)}\n`
-      const block = printBlock(item, `${indent}  `)
+      if (isScalar(item)) return `${indent}- ${printScalar(item, `${indent}  `, dialect)}\n`
+      const block = printBlock(item, `${indent}  `, dialect)
       return block.startsWith(" ") ? `${indent}- ${block.slice(indent.length + 2)}` : `${indent}- ${block}`
     })
     .join("")
 
 /** Prints a list or mapping on lines of its own, or `{}` or `[]` with a line break if it is empty. */
-const printBlock = (value: Exclude<Printable, Scalar>, indent: string): string => {
-  if (isList(value)) return value.length === 0 ? "[]\n" : printList(value, indent)
+const printBlock = (value: Exclude<Printable, Scalar>, indent: string, dialect: Dialect): string => {
+  if (isList(value)) return value.length === 0 ? "[]\n" : printList(value, indent, dialect)
   const entries = entriesOf(value)
   if (entries.length === 0) return "{}\n"
-  return entries.map(([key, inner]) => printEntry(key, inner, indent)).join("")
+  return entries.map(([key, inner]) => printEntry(key, inner, indent, dialect)).join("")
 }
 
-export const printEntry = (key: string, value: Printable, indent: string): string => {
-  const head = `${indent}${printText(key, indent, true)}:`
-  if (isScalar(value)) return `${head} ${printScalar(value, `${indent}  `)}\n`
-  const block = printBlock(value, `${indent}  `)
+export const printEntry = (key: string, value: Printable, indent: string, dialect: Dialect = "swarm"): string => {
+  const head = `${indent}${printText(key, indent, dialect, true)}:`
+  if (isScalar(value)) return `${head} ${printScalar(value, `${indent}  `, dialect)}\n`
+  const block = printBlock(value, `${indent}  `, dialect)
   return block.startsWith("{}") || block.startsWith("[]") ? `${head} ${block}` : `${head}\n${block}`
 }
 

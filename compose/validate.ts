@@ -14,6 +14,7 @@ import { type Problem, specText, swarmText } from "./validate/messages.ts"
 interface Unusable {
   readonly message: string
   readonly at: Position
+  readonly hint?: string
 }
 
 /** The path of a node in a tree. This searches the whole tree, so it is used only for rare values and errors. */
@@ -54,14 +55,17 @@ const toJson = (node: Node, unusable: Array<Unusable>, root: Node, format: Forma
         const path = format === "spec" ? (pathTo(root, node) ?? []) : []
         // Values under `x-` keys are not checked.
         if (format === "spec" && !path.some((key) => key.startsWith("x-"))) {
-          unusable.push({ message: `${path.join(".")} invalid jsonType time.Time`, at: node.at })
+          unusable.push({
+            message: `${path.join(".")} invalid jsonType time.Time`,
+            at: node.at,
+            hint: "YAML reads this as a date: put it in quotes",
+          })
         }
         return value.rfc3339
       }
       if (typeof value === "bigint") return Number(value)
       if (!(value instanceof Float)) return value
       if (Number.isFinite(value.value)) return value.value
-      if (format === "spec") return 0
       const text = Number.isNaN(value.value) ? "NaN" : value.value > 0 ? "+Inf" : "-Inf"
       unusable.push({ message: `json: unsupported value: ${text}`, at: node.at })
       return null
@@ -180,7 +184,7 @@ export const validate = (document: Document, format: Format): ReadonlyArray<Comp
   const unusable: Array<Unusable> = []
   const data = toJson(document.root, unusable, document.root, format)
   if (unusable.length > 0) {
-    return unusable.map(({ message, at }) => ({ kind: "schema", message, location: locationAt(document, at) }))
+    return unusable.map(({ at, ...error }) => ({ kind: "schema", ...error, location: locationAt(document, at) }))
   }
   const root = schemaOf(format)
   const check = validatorOf(format)

@@ -11,9 +11,7 @@ import {
 } from "../../client/compose/read-project.ts"
 import { warn } from "../../client/compose/report.ts"
 import { CliError } from "../../client/errors.ts"
-import { mapServices } from "../../compose/engine/project.ts"
 import { loadProject, type ProjectInput } from "../../compose/index.ts"
-import type { Service } from "../../compose/spec/types.ts"
 import type { Cli } from "../cli.ts"
 import { findDeployed } from "./deployed/find.ts"
 import { progressFor } from "./progress.ts"
@@ -48,13 +46,8 @@ export async function openProject(
   const { project, whole, disabled, root, env, variables, input } = loaded.success
   if (usesEngine) await checkFormerName(cli, input, project.name)
   const separator = separatorOf(flags, env)
-  // A container's hash covers the paths of its label files, though that of `config --hash` does not.
-  const withLabelFiles = (service: Service, key: string): Service => {
-    const { label_file } = whole.services.get(key) ?? {}
-    return label_file ? { ...service, label_file } : service
-  }
   return {
-    project: mapServices({ ...project, separator }, withLabelFiles),
+    project: { ...project, separator },
     whole: { ...whole, separator },
     disabled,
     tree: root,

@@ -21,7 +21,7 @@ import { isTrue } from "./environment.ts"
 import { execute } from "./execute.ts"
 import { withPlatform } from "./images/build.ts"
 import { ensureImages } from "./images/ensure.ts"
-import { chosenContainers, hashOf, networkHashOf, type OpenProject, volumeHashOf } from "./open.ts"
+import { chosenContainers, hashesOf, networkHashesOf, type OpenProject, volumeHashOf } from "./open.ts"
 import { warn } from "./report.ts"
 import { readState } from "./state.ts"
 
@@ -101,8 +101,8 @@ export async function createProject(
     return flags["force-recreate"] || renewVolumes || options.forced?.includes(key) ? "always" : "changed"
   }
   const plan = planUp(project, state, {
-    hashOf,
-    networkHashOf,
+    hashesOf,
+    networkHashesOf,
     renewVolumes,
     recreate,
     orphans: orphansToRemove(caller, opened, state, flags["remove-orphans"] ?? false),

@@ -49,9 +49,13 @@ export async function chosenContainers(
 const digest = (text: string): string => createHash("sha256").update(text).digest("hex")
 
 /** The digest by which docker compose tells whether a container is still what the file says. */
-export const hashOf = (service: Service): string => digest(hashedService(service))
-export const networkHashOf = (network: Network): string => digest(hashedNetwork(network))
+export const hashOf = (service: Service): string => digest(hashedService(service)[0])
+export const networkHashOf = (network: Network): string => digest(hashedNetwork(network)[0])
 export const volumeHashOf = (volume: Volume): string => digest(hashedVolume(volume))
+
+/** The digests that a container of an unchanged service may have. `networkHashesOf` has those of a network. */
+export const hashesOf = (service: Service): ReadonlyArray<string> => hashedService(service).map(digest)
+export const networkHashesOf = (network: Network): ReadonlyArray<string> => hashedNetwork(network).map(digest)
 
 /** Reconstructs a project from its containers, networks and volumes. */
 export async function existingProject(caller: WithEngine, name: string): Promise<Project> {

@@ -3,8 +3,6 @@ import { labels } from "../../compose/engine/labels.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
 import type { Startable } from "../../compose/engine/plan.ts"
 import type { ProjectContainer, ProjectState } from "../../compose/engine/state.ts"
-import { goText } from "../../compose/scalar-text.ts"
-import { child, fieldsOf } from "../../compose/spec/nodes.ts"
 import type { Hook } from "../../compose/spec/types.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { Caller } from "../caller.ts"
@@ -192,7 +190,7 @@ interface Key {
 
 const own = (name: string) => ({ [labels.project]: name, [labels.version]: drydockVersion })
 
-function networkBody({ project: { name: projectName, networks }, tree }: OpenProject, { key, name }: Key): object {
+function networkBody({ project: { name: projectName, networks } }: OpenProject, { key, name }: Key): object {
   const network = networks.get(key) ?? {}
   const { driver, driver_opts, internal, attachable, enable_ipv4, enable_ipv6, ipam } = network
   const Config = ipam?.config?.map(({ subnet, gateway, ip_range, aux_addresses }) => ({
@@ -201,10 +199,6 @@ function networkBody({ project: { name: projectName, networks }, tree }: OpenPro
     IPRange: ip_range,
     AuxiliaryAddresses: aux_addresses && Object.fromEntries(aux_addresses),
   }))
-  const options = [...fieldsOf(["networks", key, "ipam", "options"].reduce(child, tree))].map(([option, { node }]) => [
-    option,
-    goText(node),
-  ])
   return {
     Name: name,
     Driver: driver,
@@ -213,12 +207,8 @@ function networkBody({ project: { name: projectName, networks }, tree }: OpenPro
     EnableIPv4: enable_ipv4,
     EnableIPv6: enable_ipv6,
     Options: driver_opts && Object.fromEntries(driver_opts),
-    ...((ipam || options.length > 0) && {
-      IPAM: {
-        Driver: ipam?.driver ?? "default",
-        Config,
-        ...(options.length > 0 && { Options: Object.fromEntries(options) }),
-      },
+    ...(ipam && {
+      IPAM: { Driver: ipam.driver ?? "default", Config, Options: ipam.options && Object.fromEntries(ipam.options) },
     }),
     Labels: {
       ...Object.fromEntries(network.labels ?? []),

@@ -59,10 +59,7 @@ export const createsHostPath = ({ bind }: Pick<Mount, "bind">): boolean =>
 function fitsBinds({ type, source, target, bind, volume }: Mount): boolean {
   if (source === undefined || `${source}${target}`.includes(":")) return false
   if (type === "volume") return !volume?.labels && !volume?.subpath && !volume?.nocopy
-  return (
-    type === "bind" &&
-    (bind === undefined || ((bind.create_host_path === true || bind.selinux !== undefined) && !bind.recursive))
-  )
+  return type === "bind" && (bind === undefined || (createsHostPath({ bind }) && !bind.recursive))
 }
 
 const bindText = ({ source, target, read_only, bind }: Mount): string =>

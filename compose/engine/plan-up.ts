@@ -33,8 +33,8 @@ export interface UpOptions {
   readonly replacedVolumes?: ReadonlyArray<string>
   /** The orphaned containers to remove. */
   readonly orphans?: ReadonlyArray<ProjectContainer>
-  readonly hashOf: (service: Service) => string
-  readonly networkHashOf: (network: Network) => string
+  readonly hashesOf: (service: Service) => ReadonlyArray<string>
+  readonly networkHashesOf: (network: Network) => ReadonlyArray<string>
 }
 
 /** Why `up` cannot succeed, as far as that is known before anything is changed. Undefined if nothing is wrong. */
@@ -146,14 +146,14 @@ function replicasFor(
       .get(other)
       ?.map(({ name, existing, isKept }) => ({ name, id: isKept && existing ? existing.id : "" }))
       .sort((a, b) => (a.name < b.name ? -1 : 1)) ?? containersOf(state.containers, other)
-  const hash = options.hashOf(asHashed(service, future))
+  const hashes = options.hashesOf(asHashed(service, future))
   const policy = options.recreate(key)
   const present = containersOf(state.containers, key)
     .map((existing): Replica => {
       const { number } = existing
       const isKept =
         policy === "never" ||
-        (policy === "changed" && existing.configHash === hash && isCurrent(scope, service, existing))
+        (policy === "changed" && hashes.includes(existing.configHash) && isCurrent(scope, service, existing))
       return { existing, number, isKept, name: isKept ? existing.name : containerName(project, key, number) }
     })
     .sort((a, b) => Number(b.isKept) - Number(a.isKept) || a.number - b.number)
@@ -194,7 +194,7 @@ const changedNetworks = ({ project, state, options }: Scope): ReadonlyArray<stri
   [...project.networks].flatMap(([key, network]) => {
     const { name = key, external } = network
     const { [labels.project]: owner, [labels.configHash]: hash } = state.networks.get(name)?.labels ?? {}
-    return !external && owner === project.name && hash && hash !== options.networkHashOf(network) ? [name] : []
+    return !external && owner === project.name && hash && !options.networkHashesOf(network).includes(hash) ? [name] : []
   })
 
 const addNetworks = (

@@ -35,14 +35,22 @@ function variablesIn(template: string, depth = 0): ReadonlyArray<Variable> {
   return [...groups, ...held.reverse()].flat()
 }
 
-/** All variables of a tree by name. The last occurrence wins. */
+/** All variables of a tree by name. A variable has the last default and alternate that any of its uses gives. */
 export const variablesOf = (node: Node): ReadonlyMap<string, Variable> => {
   const found = new Map<string, Variable>()
   const visit = (at: Node): void => {
     if (at.kind === "sequence") for (const item of at.items) visit(item)
     if (at.kind === "mapping") for (const field of at.fields.values()) visit(field.node)
     if (at.kind !== "scalar" || typeof at.value !== "string") return
-    for (const variable of variablesIn(at.value)) found.set(variable.name, variable)
+    for (const variable of variablesIn(at.value)) {
+      const before = found.get(variable.name) ?? variable
+      found.set(variable.name, {
+        name: variable.name,
+        default: variable.default || before.default,
+        alternate: variable.alternate || before.alternate,
+        required: variable.required || before.required,
+      })
+    }
   }
   visit(node)
   return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)))

@@ -19,6 +19,7 @@ import {
   castBoolean,
   driverOptions,
   fileMode,
+  givenBoolean,
   integer,
   nameSet,
   oneOf,
@@ -133,7 +134,7 @@ export const mount = object({
   bind: options({
     selinux: oneOf("z", "Z").composeOnly(),
     propagation: text,
-    create_host_path: boolean.specOnly(),
+    create_host_path: givenBoolean.specOnly(),
     recursive: oneOf("enabled", "disabled", "writable", "readonly").specOnly(),
   }).converted(orNone),
   volume: options({

@@ -53,7 +53,7 @@ const ipam = object(
   {
     driver: text.to(Ipam, "Driver"),
     config: listOf(pool).spec({ merge: merge.pools }).to(Ipam, "Config"),
-    options: textsByName.spec({ decode: undefined }).composeOnly(),
+    options: textsByName.composeOnly(),
   },
   { omitEmpty: "both" },
 )

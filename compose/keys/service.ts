@@ -211,7 +211,7 @@ const keys = {
   ports: ports.to(EndpointSpec, "Ports"),
   privileged: castBoolean.carried(),
   pull_policy: matching(
-    "always|never|build|if_not_present|missing|refresh|daily|weekly|every_([0-9]+[wdhms])+",
+    "^(always|never|build|if_not_present|missing|refresh|daily|weekly|every_([0-9]+[wdhms])+)$",
   ).composeOnly(),
   pull_refresh_after: text.spec({ decode: undefined }).specOnly().noEffectInCompose(),
   read_only: castBoolean.to(ContainerSpec, "ReadOnly"),

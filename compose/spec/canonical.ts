@@ -110,16 +110,6 @@ export const ssh: Expand = (node, notes) => {
 
 export const toText: Expand = (node) => (textOf(node) === undefined ? scalarNode(node.at, goText(node)) : node)
 
-/** Words a port's error as Compose does. Unlike `docker stack`, Compose requires brackets around an IPv6 address. */
-const portError = (text: string, error: string | undefined): string | undefined => {
-  const ip = /^(.*):[^:]*:[^:]*$/.exec(text)?.[1] ?? ""
-  if (ip.includes(":") && !/^\[.*\]$/.test(ip))
-    return `Invalid ip address ${ip}: address ${ip}:: too many colons in address`
-  return error === undefined
-    ? undefined
-    : `${error.charAt(0).toUpperCase()}${error.slice(1)}`.replace("IP address", "ip address")
-}
-
 /**
  * Expands a port's short syntax. Several host ports for one container port stay one entry, because the engine picks one
  * when the container starts.
@@ -127,10 +117,14 @@ const portError = (text: string, error: string | undefined): string | undefined 
 const shortPorts = (node: Node, notes: Notes, path: string): ReadonlyArray<Node> => {
   const text = goText(node)
   const parsed = parsePorts(text)
+  // Unlike `docker stack`, Compose refuses an address with a zone.
+  const zoned = Result.getOrUndefined(parsed)?.find(({ ip }) => ip.includes("%"))
   const wrong =
     node.kind === "scalar" && node.value instanceof Float
       ? `${path}: invalid type float64 for port`
-      : portError(text, Result.isFailure(parsed) ? parsed.failure : undefined)
+      : zoned
+        ? `invalid IP address: ${zoned.ip}`
+        : Result.getOrUndefined(Result.flip(parsed))
   if (wrong !== undefined || Result.isFailure(parsed)) {
     notes.errors.push({ message: wrong ?? "", node })
     return []

@@ -8,7 +8,7 @@ import { json } from "../print/json.ts"
 import type { Printable } from "../print/scalar.ts"
 import { asPrintable, byName } from "../print.ts"
 import { jobsIn, servicesIn } from "./jobs.ts"
-import { escapeDollars, mapValues, withPaths } from "./print.ts"
+import { escapeDollars, mapValues, withImpliedHostPaths, withPaths } from "./print.ts"
 import type { Network, Project, Service, Ulimits, Volume } from "./types.ts"
 
 const withoutZeros = (limit: object | Whole | null): object | Whole | null =>
@@ -50,6 +50,8 @@ const completeService = (service: Service): object => {
   return inOrder(serviceKey, { command: null, entrypoint: null, ...withPaths(service), ...defined<object>(changed) })
 }
 
+const printedService = (service: Service): object => completeService(withImpliedHostPaths(service, true))
+
 const completeNetwork = (network: Network): object => inOrder(networkKey, { ipam: {}, ...network })
 
 const printed = (object: object): string => {
@@ -57,12 +59,22 @@ const printed = (object: object): string => {
   return json(printable)
 }
 
-/** The JSON text that docker compose hashes for a network. `hashedVolume` does the same for a volume. */
-export const hashedNetwork = (network: Network): string => printed(completeNetwork(network))
+/**
+ * The JSON texts whose digest shows that a container or network is up to date. The first is the one that docker compose
+ * 5 hashes. The second is that of docker compose 2 and earlier releases of Drydock, which may have created it.
+ */
+export type HashedTexts = readonly [current: string, former: string]
+
+export const hashedNetwork = (network: Network): HashedTexts => {
+  const { options: _, ...ipam } = network.ipam ?? {}
+  return [printed(completeNetwork(network)), printed(completeNetwork({ ...network, ipam }))]
+}
+
+/** The JSON text that docker compose hashes for a volume. */
 export const hashedVolume = ({ name, driver = "local", ...rest }: Volume): string =>
   printed(defined<object>({ name, driver, ...rest }))
 
-/** The JSON text that docker compose hashes to detect a change of a service. It leaves out the keys below. */
+/** The texts of a service. They leave out the keys below. */
 export const hashedService = ({
   build: _build,
   pull_policy: _policy,
@@ -71,16 +83,17 @@ export const hashedService = ({
   profiles: _profiles,
   deploy,
   ...service
-}: Service): string => {
+}: Service): HashedTexts => {
   const { replicas: _replicas, ...rest } = deploy ?? {}
-  return printed(completeService(deploy === undefined ? service : { ...service, deploy: rest }))
+  const hashed = deploy === undefined ? service : { ...service, deploy: rest }
+  return [printed(printedService(hashed)), printed(completeService(withImpliedHostPaths(hashed, false)))]
 }
 
 /** Output of `docker compose config --format json`. */
 export const projectJson = (project: Project): string => {
   const same = (value: object) => value
   const sections: ReadonlyArray<readonly [string, ReadonlyMap<string, object>]> = [
-    ["jobs", mapValues(jobsIn(project), completeService)],
+    ["jobs", mapValues(jobsIn(project), printedService)],
     ["networks", mapValues(project.networks, completeNetwork)],
     ["volumes", mapValues(project.volumes, same)],
     ["secrets", mapValues(project.secrets, same)],
@@ -89,7 +102,7 @@ export const projectJson = (project: Project): string => {
   ]
   const root = new Map<string, Printable>([
     ["name", project.name],
-    ["services", asPrintable(mapValues(servicesIn(project), completeService))],
+    ["services", asPrintable(mapValues(servicesIn(project), printedService))],
     ...sections.flatMap(([name, map]) => (map.size === 0 ? [] : [[name, asPrintable(map)] as const])),
     ...byName(project.extensions),
   ])

@@ -231,7 +231,7 @@ const withFilesRead = (
         labels: resolveLabels(step, own, files),
       })
     }
-    const { env_file, environment, label_file: _labelFile, ...rest } = service
+    const { env_file, environment, ...rest } = service
     const variables =
       input.resolveEnvironment === false
         ? { env_file, environment }

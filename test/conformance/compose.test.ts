@@ -19,7 +19,7 @@ import { startSimulated } from "./simulated.ts"
 /**
  * Projects as people play with them. DRYDOCK_RECORD=1 plays them with `docker compose` on a real engine and keeps what it
  * answers; otherwise ours must answer the same, on a simulated engine and on a real one. DRYDOCK_ENGINE is the address of a
- * real one that is there already.
+ * real one that is there already. The answers are those of 2.40, whose progress lines ours keeps.
  */
 const recording = process.env.DRYDOCK_RECORD === "1"
 const recorded = fileURLToPath(new URL("./compose/recorded.json", import.meta.url))

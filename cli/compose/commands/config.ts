@@ -1,12 +1,12 @@
 import * as Result from "effect/Result"
 import * as api from "../../../client/api/index.ts"
+import { hashOf } from "../../../client/compose/open.ts"
 import { readProject } from "../../../client/compose/read-project.ts"
 import { CliError } from "../../../client/errors.ts"
 import { writePrivately } from "../../../client/files/private.ts"
 import { registryAuth } from "../../../client/registry/registry-auth.ts"
 import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
 import {
-  hashedService,
   type LoadedModel,
   type LoadedProject,
   loadModel,
@@ -21,7 +21,6 @@ import {
 import { servicesIn } from "../../../compose/spec/jobs.ts"
 import { child, fieldsOf } from "../../../compose/spec/nodes.ts"
 import type { Project, Service } from "../../../compose/spec/types.ts"
-import { createHash } from "../../../core/platform/crypto.ts"
 import { writeFileSync } from "../../../core/platform/files.ts"
 import { resolve } from "../../../core/platform/path.ts"
 import { secretsInWords } from "../../../core/redaction/commands.ts"
@@ -65,8 +64,8 @@ const sortedKeys = (map: ReadonlyMap<string, unknown>): ReadonlyArray<string> =>
 const hashes: Listing = ({ project }, { hash }) =>
   (hash === "*" ? sortedKeys(project.services) : hash.split(",").sort()).map((name) => {
     const service = project.services.get(name)
-    if (service === undefined) throw new CliError(`no such service: ${name}: not found`)
-    return `${name} ${createHash("sha256").update(hashedService(service)).digest("hex")}`
+    if (service === undefined) throw new CliError(`no such service: ${name}`)
+    return `${name} ${hashOf(service)}`
   })
 
 /**
@@ -117,8 +116,8 @@ export const config = composeCommand({
     const choices = {
       interpolate: !flags["no-interpolate"] && !flags.variables,
       allResources: flags["all-resources"],
-      // Listings do not resolve env_files, because a service's hash covers those by path.
-      resolveEnvironment: !flags["no-env-resolution"] && listing === undefined,
+      // Of the listings, only the hashes depend on env_files.
+      resolveEnvironment: !flags["no-env-resolution"] && (listing === undefined || listing[0] === "hash"),
       normalise: !flags["no-normalize"] && !flags.compatibility,
       resolvePaths: !flags["no-path-resolution"],
       consistency: !flags["no-consistency"],
@@ -207,8 +206,8 @@ const variablesText = (root: LoadedModel["root"], format: string): string => {
       [
         `${one.name}:`,
         `    name: ${one.name}`,
-        `    defaultvalue: ${printScalar(one.default, "")}`,
-        `    presencevalue: ${printScalar(one.alternate, "")}`,
+        `    defaultvalue: ${printScalar(one.default, "", "spec")}`,
+        `    presencevalue: ${printScalar(one.alternate, "", "spec")}`,
         `    required: ${one.required}\n`,
       ].join("\n"),
     )

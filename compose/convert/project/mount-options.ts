@@ -6,6 +6,11 @@ import type { ServiceKeys } from "./service-keys.ts"
 export function withMountOptions(spec: ServiceSpec, keys: ServiceKeys): ServiceSpec {
   const { ContainerSpec } = spec.TaskTemplate
   const Mounts = ContainerSpec?.Mounts?.map((mount): Mount => {
+    if (mount.Type === "image")
+      keys.refuse(
+        "volumes.type",
+        "a service cannot mount an image. Add its files to the service's own, with COPY --from",
+      )
     const { tmpfs, bind } = keys.service.volumes?.find(({ target }) => target === mount.Target) ?? {}
     if (tmpfs?.mode) return { ...mount, TmpfsOptions: { ...mount.TmpfsOptions, Mode: Number(tmpfs.mode) } }
     if (bind?.recursive === "disabled")

@@ -19,7 +19,7 @@ volumes: { data: }
 `)
 
 const empty: ProjectState = { containers: [], networks: new Map(), volumes: new Map(), images: new Map() }
-const options: UpOptions = { recreate: () => "changed", hashOf: () => "same", networkHashOf: () => "same" }
+const options: UpOptions = { recreate: () => "changed", hashesOf: () => ["same"], networkHashesOf: () => ["same"] }
 const image = { id: "image", platform: "linux/amd64", age_ms: 25 * 3_600_000, volumes: [] }
 const network = (hash: string) =>
   new Map([["shop_default", { labels: { [labels.project]: "shop", [labels.configHash]: hash } }]])
@@ -145,14 +145,14 @@ services:
     const chain = projectOf(
       "services: { a: { image: x, pid: 'service:b' }, b: { image: x, pid: 'service:c' }, c: { image: x } }",
     )
-    const hashOf = ({ pid = "same" }: Service) => pid
+    const hashesOf = ({ pid = "same" }: Service) => [pid]
     const sharing = [container("a", { configHash: "container:id-b" }), container("b", { configHash: "container:id-c" })]
     const created = (configHash: string) =>
       order(
         planUp(
           chain,
           { ...everything, containers: [...sharing, container("c", { configHash })] },
-          { ...options, hashOf },
+          { ...options, hashesOf },
         ),
       ).filter((key) => key.startsWith("create"))
     expect(created("same")).toEqual([])

@@ -8,7 +8,7 @@ import { parse } from "yaml"
 import { drydock } from "../../cli/helper.ts"
 
 /*
- * What docker compose 2.40.3 answers to the projects of services.yml and projects.yml is in fixtures/answers.json. To ask it again:
+ * What docker compose 5.5.1 answers to the projects of services.yml and projects.yml is in fixtures/answers.json. To ask it again:
  *   RECORD_COMPOSE=/path/to/docker-compose npx vitest run test/compose/reference
  */
 
@@ -140,6 +140,15 @@ describe.runIf(recorder !== undefined)("docker compose", () => {
   })
 })
 
+/** An error without the position that Go's YAML library puts in front. Ours has the file and line in another form. */
+const causeIn = (error: string): string => error.replace(/.*(construct errors: line \d+| at L\d+\.C\d+): /, "")
+
+/** An answer without the one break that docker compose puts into a long line. We fold no text. */
+const unfolded = (answer: Exclude<Answer, { error: string }>): Answer => ({
+  ...answer,
+  config: answer.config.replace(/(columns at)\n +/, "$1 "),
+})
+
 describe.runIf(recorder === undefined)("compose config answers as docker compose does", () => {
   const answers: Readonly<Record<string, Answer>> =
     recorder === undefined ? JSON.parse(read("fixtures/answers.json")) : {}
@@ -149,8 +158,12 @@ describe.runIf(recorder === undefined)("compose config answers as docker compose
       const theirs = answers[`${topic}: ${name}`]
       const answer = await answerOf(ours, one)
       if (theirs === undefined) expect.soft(theirs, name).toBeDefined()
-      else if ("error" in theirs) expect.soft("error" in answer ? answer.error : answer, name).toContain(theirs.error)
-      else expect.soft("hash" in theirs || "error" in answer ? answer : { config: answer.config }, name).toEqual(theirs)
+      else if ("error" in theirs)
+        expect.soft("error" in answer ? answer.error : answer, name).toContain(causeIn(theirs.error))
+      else
+        expect
+          .soft("hash" in theirs || "error" in answer ? answer : { config: answer.config }, name)
+          .toEqual(unfolded(theirs))
     }
   })
 })
