@@ -1,5 +1,6 @@
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import type { Engine } from "./engine-client.ts"
+import type { CliError } from "./errors.ts"
 
 /** The user of a long operation, who sees its progress and answers its questions. */
 export interface User {
@@ -34,6 +35,8 @@ export interface Caller extends User, Clock {
    * Whether a path is kept out of build contexts, whatever their .dockerignore says. Builds with buildx ignore this.
    */
   readonly isPrivate?: (path: string) => boolean
+  /** The image that takes the place of a service's failed build. Builds with buildx ignore this. */
+  readonly standInFor?: (service: string, error: CliError) => string
 }
 
 /** An object with some parts replaced or added. Lazy parts, such as the engine's client, stay lazy. */

@@ -40,7 +40,7 @@ export const command = define({
 async function listProblems(cli: Cli, asJson: boolean): Promise<void> {
   const { Problems, Statements } = await surveyCluster(cli)
   const problems = Problems.length > 0 ? Problems.flatMap(problemLines) : ["no problems found"]
-  const text = linesOf([...problems, ...Statements.map(({ What }) => `Note: ${What}`)])
+  const text = linesOf([...problems, ...Statements.map(({ What, IsAssumed }) => (IsAssumed ? What : `Note: ${What}`))])
   cli.out(asJson ? jsonText({ Statements, Problems }) : withShortImagesIf(cli.isTerminal, text))
   if (Problems.length > 0) throw new CliError("")
 }

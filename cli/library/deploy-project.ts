@@ -5,7 +5,7 @@ import { resolve } from "../../core/platform/path.ts"
 import { shownText } from "../../core/shown-text.ts"
 import { checkAssume, supplyCluster, withAssumeHint } from "../../sim/assumptions/supply.ts"
 import { assumptionLines } from "../../sim/assumptions/words.ts"
-import { checkOptionNames } from "../../sim/cluster/arguments.ts"
+import { checkOptionNames, refuseMore } from "../../sim/cluster/arguments.ts"
 import type { Cluster } from "../../sim/cluster/cluster.ts"
 import { command } from "../deploy/command.ts"
 import { isGroup } from "../table.ts"
@@ -46,7 +46,8 @@ export class DeployError extends Error {
  *
  * @throws DeployError
  */
-export async function deployProject(cluster: Cluster, options: ProjectOptions): Promise<string> {
+export async function deployProject(cluster: Cluster, options: ProjectOptions, ...more: []): Promise<string> {
+  refuseMore("deployProject takes a cluster and one object of options", more)
   if (typeof options?.path !== "string") throw new TypeError("deployProject takes a cluster and { path }")
   checkOptionNames("deployProject", options, ["path", "name", "env", "args", "assume"])
   const { name, env, args = [], assume = false } = options
@@ -77,7 +78,9 @@ export async function deployProject(cluster: Cluster, options: ProjectOptions): 
       return output
     }
 
-    const { project, answers, specs, assumed } = await run.readAssuming()
+    const { project, answers, specs, assumed } = await run.readAssuming(
+      cluster.request({ op: "node.list", filters: {} }),
+    )
     const supplied = supplyCluster(specs, project.project, (request) => cluster.request(request))
     output += linesOf(assumptionLines([...supplied, ...assumed]))
     await run.deploy(cluster, project, answers)

@@ -14,15 +14,19 @@ import { answersIn } from "../../client/deploy/plan-paths.ts"
 import { loadWith } from "../../client/deploy/selection.ts"
 import { CliError } from "../../client/errors.ts"
 import type { CheckoutBoundary } from "../../client/files/checkout-boundary.ts"
+import { mapServices } from "../../compose/engine/project.ts"
 import { renderErrors, type StackSpecs } from "../../compose/index.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import { basename, join } from "../../core/platform/path.ts"
 import { makeApp } from "../../nodes/api/app.ts"
 import { builtImage } from "../../rehearsal/snapshot/without-shipments.ts"
+import type { NodeAttributes } from "../../scheduler/placement/constraint.ts"
 import { AssumedCheckout } from "../../sim/assumptions/checkout.ts"
+import { knowableConstraints } from "../../sim/assumptions/knowable.ts"
 import { assumeMounts } from "../../sim/assumptions/mounts.ts"
 import type { Assumptions } from "../../sim/assumptions/words.ts"
 import type { Simulation } from "../../sim/cluster/simulation.ts"
-import { BlockingRequests } from "../../sim/interactive/blocking-requests.ts"
+import { BlockingRequests, type BuildWatcher } from "../../sim/interactive/blocking-requests.ts"
 import { HostGateways } from "../../sim/interactive/host-gateways.ts"
 import { logicalDirectory } from "../compose/command.ts"
 import { choiceOf } from "../compose/project.ts"
@@ -48,8 +52,13 @@ export interface DeployRequest {
   readonly boundary?: CheckoutBoundary
   /** The variables that the project does not get, and that have made-up values instead. */
   readonly withheld?: ReadonlyArray<string>
+}
+
+/** The ways in which a caller follows the builds of a deploy, and ends them. */
+export interface BuildHooks extends Pick<DeployContext, "standInFor" | "onInterrupt"> {
   /** Also gets every event of the deploy. */
   readonly onEvent?: (event: DeployEvent) => void
+  readonly mayBuild?: BuildWatcher
 }
 
 /** A project with stand-ins for what its checkout lacks. */
@@ -106,8 +115,8 @@ export class SimulatedDeploy {
     return readForDeploy(reader, choice, options, load)
   }
 
-  /** Reads the project with stand-ins for its variables and files. */
-  async readAssuming(): Promise<AssumedProject> {
+  /** Reads the project with stand-ins for its variables and files. `nodes` are those of its cluster, if that exists. */
+  async readAssuming(nodes: ReadonlyArray<NodeAttributes> = []): Promise<AssumedProject> {
     const { boundary, withheld } = this.#request
     let checkout: AssumedCheckout | undefined
     const read = await this.read((services, input) => {
@@ -118,31 +127,41 @@ export class SimulatedDeploy {
     const { readFile, madeUp, variables } = checkout
 
     // Absolute paths and the devices of volumes can be the project's too, and the boundary must see them.
-    const loaded = boundary ? withProjectPaths(read, [], []) : read
+    const { loaded, fitting } = withKnowablePlacement(boundary ? withProjectPaths(read, [], []) : read, nodes)
     const given = answersIn(deployOptionsOf(this.flags, []), loaded.directory)
     const { project, answers, assumed } = assumeMounts(loaded, given, (path) => boundary?.excludes(path) ?? false)
     const draft = draftDeploy(project, { namespace: project.project.name, readFile, standInFor: builtImage })
-    const { specs } = Result.getOrThrowWith(draft, (errors) => new ProjectRefused(renderErrors(errors, "deploy")))
+    const { specs, shippedPaths } = Result.getOrThrowWith(
+      draft,
+      (errors) => new ProjectRefused(renderErrors(errors, "deploy")),
+    )
     return {
       project: { ...project, readFile },
       answers,
-      specs,
+      specs: withoutMountsOf(shippedPaths, specs),
       madeUp,
       variables,
-      assumed: [...checkout.assumed, assumed],
+      assumed: [fitting, ...checkout.assumed, assumed],
     }
   }
 
   /** Deploys the project. Virtual time passes while the command waits. */
-  async deploy(cluster: Simulation, project: ProjectToDeploy, answers: Answers = new Map()): Promise<void> {
+  async deploy(
+    cluster: Simulation,
+    project: ProjectToDeploy,
+    answers: Answers = new Map(),
+    hooks: BuildHooks = {},
+  ): Promise<void> {
+    const { onEvent: follow, mayBuild, ...ofBuilds } = hooks
     const host = cluster.world.mostUpToDateManager()
     if (host === undefined) throw new Error("no manager is up to deploy to")
-    const requests = new BlockingRequests(cluster)
+    const requests = new BlockingRequests(cluster, mayBuild)
     const gateway = new HostGateways(cluster.world, requests).gateway(host)
     const app = Effect.runSync(makeApp({ gateway, simulation: undefined, hosts: [] }))
     const { boundary } = this.#request
     const context: DeployContext = {
       ...this.#caller,
+      ...ofBuilds,
       isAnonymous: boundary !== undefined,
       // A build context follows no links, so `.git` is the only part of it that can be outside the boundary.
       ...(boundary && { isPrivate: (path) => /^\.git$/i.test(basename(path)) && boundary.excludes(path) }),
@@ -154,9 +173,37 @@ export class SimulatedDeploy {
     const options = deployOptionsOf(this.flags, this.#parsed.args)
     const { listener } = this.#printer
     const onEvent = (event: DeployEvent): void => {
-      this.#request.onEvent?.(event)
+      follow?.(event)
       listener.onEvent?.(event)
     }
     await deploy(context, project, { ...options, paths: [...answers, ...(options.paths ?? [])], ...listener, onEvent })
   }
 }
+
+/** A project whose constraints simulated nodes can meet. `fitting` is what that assumes. */
+function withKnowablePlacement<A extends Pick<ProjectToDeploy, "project">>(
+  given: A,
+  nodes: ReadonlyArray<NodeAttributes>,
+): { readonly loaded: A; readonly fitting: ReadonlyArray<string> } {
+  const fitting = new Set<string>()
+  const project = mapServices(given.project, (service) => {
+    const { placement } = service.deploy ?? {}
+    if (placement?.constraints === undefined) return service
+    const { constraints, assumed } = knowableConstraints(placement.constraints, nodes)
+    for (const one of assumed) fitting.add(one)
+    return { ...service, deploy: { ...service.deploy, placement: { ...placement, constraints } } }
+  })
+  return { loaded: { ...given, project }, fitting: [...fitting] }
+}
+
+/** A draft without the mounts of these paths. The deploy ships them, so no node needs to have them. */
+const withoutMountsOf = (paths: ReadonlyArray<string>, specs: StackSpecs): StackSpecs => ({
+  ...specs,
+  services: specs.services.map((spec) => {
+    const Mounts = mountsOf(spec).filter(({ Source = "" }) => !paths.includes(Source))
+    return {
+      ...spec,
+      TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...spec.TaskTemplate.ContainerSpec, Mounts } },
+    }
+  }),
+})

@@ -6,22 +6,23 @@ import { defaultFiles, readText } from "../../client/compose/read-project.ts"
 import { withoutGit } from "../../client/deploy/checkout.ts"
 import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
-import { CheckoutBoundary, realPathOf } from "../../client/files/checkout-boundary.ts"
-import { ignoredText, renderErrors, type SourceFile, type StackSpecs } from "../../compose/index.ts"
+import { CheckoutBoundary, isOfGit, realPathOf } from "../../client/files/checkout-boundary.ts"
+import { renderErrors, type SourceFile } from "../../compose/index.ts"
+import type { Runner } from "../../compose/keys/key.ts"
 import { parse } from "../../compose/parse.ts"
 import { homeVariable } from "../../core/client-path.ts"
 import { existsSync, statSync } from "../../core/platform/files.ts"
 import { basename, dirname, join, relative, resolve } from "../../core/platform/path.ts"
 import { looksSecret } from "../../core/redaction/looks-secret.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { chooseTarget, withCause } from "../../rehearsal/stack/target.ts"
 import { AssumedCheckout } from "../../sim/assumptions/checkout.ts"
-import { withKnowableConstraints } from "../../sim/assumptions/constraints.ts"
 import { shownPath } from "../../sim/assumptions/files.ts"
-import { supplyCluster } from "../../sim/assumptions/supply.ts"
+import { withKnowableConstraints } from "../../sim/assumptions/knowable.ts"
 import { statement } from "../../sim/assumptions/words.ts"
-import { convertFor } from "../../sim/cluster/deploy-file.ts"
+import { deployLoaded } from "../../sim/cluster/deploy-file.ts"
 import { noteIgnoredNames } from "../../sim/cluster/ignored-names.ts"
-import { type ClusterRequest, convertLoaded, deploySpecs, StackError } from "../../sim/cluster/stack.ts"
+import { convertLoaded, StackError } from "../../sim/cluster/stack.ts"
 import type { Cli } from "../cli.ts"
 import { ProjectRefused } from "../library/simulated-deploy.ts"
 import { type Deployable, type FileSource, openProject } from "./own-project.ts"
@@ -40,6 +41,8 @@ export interface OwnFileOptions {
 export interface OwnFile extends Deployable {
   /** A line that says how the file is read, and why. */
   readonly title: string
+  /** A line with the command that rehearses the file. */
+  readonly nextStep: string
   /** Lines that say which variables of the shell it got, and which variables and files it did not. Only complete after the deploy. */
   boundaryNotes(): ReadonlyArray<string>
 }
@@ -47,7 +50,7 @@ export interface OwnFile extends Deployable {
 /** Loads the file with stand-ins for what it lacks. Throws CliError if it is invalid. */
 export async function openOwnFile(cli: Cli, options: OwnFileOptions): Promise<OwnFile> {
   const file = await withoutGit(() => open(cli, options))
-  return { ...file, deploy: (cluster) => withoutGit(() => file.deploy(cluster)) }
+  return { ...file, deploy: (cluster, signal) => withoutGit(() => file.deploy(cluster, signal)) }
 }
 
 async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions): Promise<OwnFile> {
@@ -76,17 +79,18 @@ async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions):
   let firstError: Error | undefined
   for (const runner of runners) {
     try {
-      const opened = runner === "stack" ? openStack(cli, source) : await openProject(cli, source)
+      const opened = runner === "stack" ? openStack(source) : await openProject(cli, source)
       const reason = firstError ? `${runner === "stack" ? "docker compose" : "docker stack deploy"} refuses it` : why
       const kind = runner === "stack" ? "stack" : "compose project"
       return {
         ...opened,
-        deploy(cluster) {
+        deploy(cluster, signal) {
           confinePackages(boundary)
-          return opened.deploy(cluster)
+          return opened.deploy(cluster, signal)
         },
         boundaryNotes: () => [...variableLines(opened.variables, Object.keys(taken), withheld), ...unread()],
         title: `${files[0]?.path} runs as the ${kind} ${opened.specs.namespace}, because ${reason}`,
+        nextStep: `To see what updates and failed nodes do to it: ${rehearsalOf(files, runner, stackOption)}`,
       }
     } catch (error) {
       if (!(error instanceof CliError || error instanceof StackError)) throw error
@@ -95,6 +99,13 @@ async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions):
     }
   }
   throw new CliError([withCause(firstError?.message ?? "", files), ...unread()].join("\n"))
+}
+
+/** The command that rehearses the files as they are read here. */
+function rehearsalOf(files: ReadonlyArray<SourceFile>, runner: Runner, option: OwnFileOptions["stackOption"]): string {
+  const paths = files.map(({ path }) => (files.length > 1 ? `-f ${shellWord(path)}` : shellWord(path)))
+  const target = runner !== "stack" ? "deploy" : option === "--as swarm" ? "swarm" : "drydock"
+  return ["drydock rehearse --as", target, ...paths].join(" ")
 }
 
 /**
@@ -109,15 +120,21 @@ function confinePackages({ root, isHome }: CheckoutBoundary): void {
 
 /** The line that names the files outside the boundary, if the file has asked for any. */
 function unreadLines({ outside, root, isHome }: CheckoutBoundary, directory: string): ReadonlyArray<string> {
-  const names = [...outside].map((path) => shownPath(directory, path))
+  const shown = (paths: ReadonlyArray<string>) => paths.map((path) => shownPath(directory, path))
+  const ofGit = isHome ? [] : [...outside].filter((path) => isOfGit(relative(root, realPathOf(path))))
+  const names = shown([...outside].filter((path) => !ofGit.includes(path)))
   const atHome = `not read, because ${root} holds your private files. Move the file to a folder of its own`
+  const forToken = "not read, because git's settings can hold a token"
   return isHome
     ? statement(names, `was ${atHome}`, `were ${atHome}`)
-    : statement(
-        names,
-        `was not read, because it is not part of ${root}`,
-        `were not read, because they are not part of ${root}`,
-      )
+    : [
+        ...statement(
+          names,
+          `was not read, because it is not part of ${root}`,
+          `were not read, because they are not part of ${root}`,
+        ),
+        ...statement(shown(ofGit), `was ${forToken}`, `were ${forToken}`),
+      ]
 }
 
 /** The lines that say which of the used variables come from the shell, and which of the shell's were withheld. */
@@ -147,24 +164,17 @@ function filesAt(cli: Cli, path: string, shown: string): ReadonlyArray<string> {
   return found
 }
 
-function openStack(cli: Cli, source: FileSource): Deployable {
+function openStack(source: FileSource): Deployable {
   const checkout = new AssumedCheckout({ ...source, readFile: source.boundary.readFile })
   const loaded = Result.getOrThrowWith(checkout.loadStack(), (errors) => new CliError(renderErrors(errors, "deploy")))
   const namespace = source.name ?? stackNameFor(source)
-  const { specs, assumed } = withKnowableConstraints(convertLoaded(loaded, namespace, checkout))
   return {
-    specs,
+    specs: withKnowableConstraints(convertLoaded(loaded, namespace, checkout)).specs,
     madeUp: checkout.madeUp,
     variables: checkout.variables,
-    deploy(cluster) {
-      const ask: ClusterRequest = (request) => cluster.request(request)
-      cli.err(ignoredText(loaded.ignored))
+    async deploy(cluster) {
       noteIgnoredNames(cluster, loaded)
-      const supplied = supplyCluster(specs, loaded.config, ask)
-      const converted: StackSpecs = withKnowableConstraints(convertFor(ask, loaded, namespace, checkout)).specs
-      for (const note of converted.notes ?? []) cli.err(`Note: ${note}\n`)
-      deploySpecs(converted, ask)
-      return Promise.resolve([...supplied, assumed, ...checkout.assumed])
+      return deployLoaded({ loaded, checkout }, namespace, (request) => cluster.request(request))
     },
   }
 }

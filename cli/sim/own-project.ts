@@ -2,7 +2,6 @@
 
 import * as Result from "effect/Result"
 import { buildKitFeature, isRemote } from "../../client/compose/images/bake.ts"
-import { BuildFailure } from "../../client/deploy/images/build.ts"
 import type { ProjectToDeploy } from "../../client/deploy/options.ts"
 import type { CheckoutBoundary } from "../../client/files/checkout-boundary.ts"
 import { imageOf, mapServices } from "../../compose/engine/project.ts"
@@ -11,10 +10,11 @@ import type { Build, Service } from "../../compose/spec/types.ts"
 import { join, resolve } from "../../core/platform/path.ts"
 import { builtImage } from "../../rehearsal/snapshot/without-shipments.ts"
 import { supplyCluster } from "../../sim/assumptions/supply.ts"
-import type { Assumptions } from "../../sim/assumptions/words.ts"
+import type { DeployNotes } from "../../sim/cluster/deploy-file.ts"
 import type { Simulation } from "../../sim/cluster/simulation.ts"
 import type { Cli } from "../cli.ts"
 import { ProjectRefused, SimulatedDeploy } from "../library/simulated-deploy.ts"
+import { watchBuilds } from "./own-builds.ts"
 
 /** The compose files that the user has named, and their surroundings. */
 export interface FileSource {
@@ -37,13 +37,12 @@ export interface Deployable {
   readonly madeUp: Readonly<Record<string, string>>
   /** The names of the variables that its files use. */
   readonly variables: ReadonlyArray<string>
-  /** Deploys it without waiting for its tasks, and returns what was assumed. */
-  deploy(cluster: Simulation): Promise<Assumptions>
+  /** Deploys it without waiting for its tasks, until `signal` aborts. */
+  deploy(cluster: Simulation, signal: AbortSignal): Promise<DeployNotes>
 }
 
 export async function openProject(cli: Cli, source: FileSource): Promise<Deployable> {
   const { directory, paths, env, withheld, name, boundary } = source
-  let building: string | undefined
   let output = ""
   const run = new SimulatedDeploy({
     directory,
@@ -57,9 +56,6 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
     print: (text) => {
       output += Buffer.from(text).toString()
     },
-    onEvent: (event) => {
-      if (event.type === "build-turn") building = event.service
-    },
   })
   const { project, answers, specs, madeUp, variables, assumed } = await run.readAssuming()
 
@@ -68,7 +64,7 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
       `no service selected${project.profiles.length > 0 ? `. Set COMPOSE_PROFILES to some of: ${project.profiles.join(", ")}` : ""}`,
     )
 
-  async function deploy(cluster: Simulation): Promise<Assumptions> {
+  async function deploy(cluster: Simulation, signal: AbortSignal): Promise<DeployNotes> {
     const supplied = supplyCluster(specs, project.project, (request) => cluster.request(request))
     // For each service whose image cannot be built, the reason.
     const unbuilt = new Map<string, string>()
@@ -77,22 +73,17 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
       if (obstacle) unbuilt.set(key, obstacle)
     }
 
-    for (;;) {
-      building = undefined
-      output = ""
-      try {
-        await run.deploy(cluster, withPlaceholders(project, [...unbuilt.keys()]), answers)
-        break
-      } catch (error) {
-        if (!(error instanceof BuildFailure) || building === undefined || unbuilt.has(building)) throw error
-        unbuilt.set(building, error.cause.message.split("\n")[0] ?? "")
-      }
-    }
-    cli.err(warningsIn(output))
+    const buildable = withPlaceholders(project, [...unbuilt.keys()])
+    await run.deploy(
+      cluster,
+      buildable,
+      answers,
+      watchBuilds(cli, signal, (key, why) => unbuilt.set(key, why)),
+    )
     const builds = [...unbuilt].flatMap(([key, why]) =>
       project.project.services.has(key) ? `${key} can be built (here: ${why})` : [],
     )
-    return [...supplied, ...assumed, builds]
+    return { assumed: [...supplied, ...assumed, builds], warnings: warningsIn(output) }
   }
   return { specs, madeUp, variables, deploy }
 }
@@ -122,4 +113,4 @@ function withPlaceholders(loaded: ProjectToDeploy, keys: ReadonlyArray<string>):
 }
 
 /** The warnings among what a deploy has printed. The screen shows the rest. */
-const warningsIn = (output: string): string => output.match(/^Warning: .*\n/gm)?.join("") ?? ""
+const warningsIn = (output: string): ReadonlyArray<string> => output.match(/^Warning: .*/gm) ?? []

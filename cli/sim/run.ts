@@ -33,7 +33,7 @@ import type { Cli } from "../cli.ts"
 import { withDatabaseOnWorker } from "./demo.ts"
 import type { NodeSetup } from "./node-setup.ts"
 import type { OwnFile } from "./own-file.ts"
-import { completePlaceholderJobs, notePlaceholders } from "./placeholders.ts"
+import { completePlaceholderJobs, notePlaceholders, replaceGaps } from "./placeholders.ts"
 import { recordingFile } from "./recording-file.ts"
 import { show } from "./show.ts"
 
@@ -141,15 +141,22 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   }
   if (own) {
     // The deploy moves the clock itself, so no other request may do that meanwhile.
-    const assumed = yield* paced.exclusively(
-      Effect.promise(() => own.deploy(session).catch(refusalOf(own.specs.namespace))),
+    const { assumed, warnings } = yield* paced.exclusively(
+      Effect.promise((signal) => own.deploy(session, signal).catch(refusalOf(own.specs.namespace))),
     )
     const ofCluster = [...(options.assumedNodes?.assumed ?? []), ...pulled]
-    notes.push(own.title, ...assumptionLines([ofCluster, ...assumed]), ...own.boundaryNotes())
+    const lasting = [...assumptionLines([ofCluster, ...assumed]), ...warnings, ...own.boundaryNotes()]
+    notes.push(own.title, own.nextStep, ...lasting)
+    cluster.world.assumed.set(own.specs.namespace, lasting)
     // The notes also go to stderr, so that they stay in the terminal after the screen has closed.
     cli.err(linesOf(notes))
     yield* Effect.forkScoped(notePlaceholders(session, note))
-    yield* Effect.forkScoped(completePlaceholderJobs(session, own.specs.namespace, note))
+    const assume = (text: string): void => {
+      lasting.push(text)
+      note(text)
+    }
+    yield* Effect.forkScoped(completePlaceholderJobs(session, own.specs.namespace, assume))
+    yield* Effect.forkScoped(replaceGaps(session, own.specs.namespace, assume))
   }
   const withNotes = (status: ClusterStatus): ClusterStatus =>
     status.simulation && notes.length > 0

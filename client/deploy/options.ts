@@ -7,7 +7,7 @@ import type { Answer, Question } from "./path-error.ts"
 
 /** The manager to deploy to, and the machine that deploys. */
 export interface DeployContext
-  extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep" | "isPrivate"> {
+  extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep" | "isPrivate" | "standInFor"> {
   /** The addresses of the other managers. None of them is taken for a local builder. */
   readonly others?: ReadonlyArray<string>
   /** Whether the release's commit and user come only from `env`, so that neither git nor the user's account is asked. */

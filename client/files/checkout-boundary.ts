@@ -27,6 +27,9 @@ export function realPathOf(path: string): string {
   }
 }
 
+/** Whether a relative path leads into a folder `.git`. */
+export const isOfGit = (path: string): boolean => /(^|\/)\.git(\/|$)/i.test(withSlashes(path))
+
 const isWithin = (folder: string, path: string): boolean => path === folder || path.startsWith(join(folder, "/"))
 
 /**
@@ -64,7 +67,7 @@ export class CheckoutBoundary {
   has(path: string): boolean {
     const real = realPathOf(path)
     if (this.#only) return this.#only.includes(real) && existsSync(real) && statSync(real).isFile()
-    return isWithin(this.root, real) && !/(^|\/)\.git(\/|$)/i.test(withSlashes(relative(this.root, real)))
+    return isWithin(this.root, real) && !isOfGit(relative(this.root, real))
   }
 
   /** Whether a path exists and is outside the boundary. It is then remembered in `outside`. */

@@ -18,7 +18,7 @@ export async function readPlaceholders(
 ): Promise<ReadonlyArray<WhyStatement>> {
   if (names.length === 0 || !(await isSimulated(caller))) return []
   const answers = await Promise.all([...new Set(names)].map((name) => api.explainState(caller.engine, name)))
-  return answers.flatMap(({ Statements }) => Statements.filter(isNote))
+  return answers.flatMap(({ Statements }) => Statements.filter((one) => isNote(one) || one.IsAssumed))
 }
 
 /** Says which parts of a stack a simulated cluster could not judge, and which ports it could not open. */

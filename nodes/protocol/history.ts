@@ -64,6 +64,8 @@ export interface WhyStatement extends Statement {
   readonly Problem?: string
   /** Whether the statement names something that a simulated cluster cannot judge. */
   readonly IsPlaceholder?: boolean
+  /** Whether the statement is an assumption or a warning of `drydock sim FILE`. */
+  readonly IsAssumed?: boolean
   /** A published port that a simulation has opened under another number on the user's machine. */
   readonly MovedPort?: { readonly Published: number; readonly Local: number }
 }

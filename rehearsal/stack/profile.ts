@@ -5,7 +5,7 @@ import { minutes, nanosToMillis } from "../../core/instant.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
-import { isOnManagers } from "../../sim/assumptions/constraints.ts"
+import { isOnlyOn } from "../../sim/assumptions/constraints.ts"
 import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
 import type { KnownImage } from "../../sim/docker/images/facts.ts"
 import { type Calls, guessCalls, networksOf } from "./calls.ts"
@@ -237,7 +237,7 @@ export function profilesOf(
       hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),
       hasHostNetwork: source.networkMode === "host" || Networks.some(({ Target }) => Target === "host"),
       hasReservations: Object.values(Resources?.Reservations ?? {}).some(Boolean),
-      isOnManagers: isOnManagers(spec),
+      isOnManagers: isOnlyOn("manager", spec),
       listener: listenerOf(container, source, told.find((image) => image.ports)?.ports),
     }
   })

@@ -1,21 +1,19 @@
-import type { StackSpecs } from "../../compose/index.ts"
-import { modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
-import type { AssumedNodes } from "./constraints.ts"
+import { descope, type StackSpecs } from "../../compose/index.ts"
+import type { ServiceSpec } from "../../core/model/index.ts"
+import { constraintsOf } from "../../scheduler/placement/constraint.ts"
+import { type AssumedNodes, constraintsOn, isOnlyOn } from "./constraints.ts"
 import { nodesOf } from "./nodes.ts"
+import { type Room, reserved, resources, tasksOf, tasksPerNode, tasksThatFit } from "./room.ts"
+import { statement } from "./words.ts"
 
 const managers = 3
 /** The numbers of workers to try. A stack that needs more than the last probably has a typo. */
 const workerCounts = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
 const sizes = [1, 2, 4, 8, 16].map((factor) => ({ NanoCPUs: factor * 4e9, MemoryBytes: factor * 8 * 2 ** 30 }))
-const resources = ["NanoCPUs", "MemoryBytes"] as const
 
-type Size = (typeof sizes)[number]
-
-const reserved = ({ TaskTemplate }: ServiceSpec, resource: keyof Size): number =>
-  TaskTemplate.Resources?.Reservations?.[resource] ?? 0
-
-const constraintsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> =>
-  (TaskTemplate.Placement?.Constraints ?? []).map((text) => text.replaceAll(" ", ""))
+/** The constraints of a service that ask for a value of one of these keys, as texts that can be compared. */
+const demands = (spec: ServiceSpec, ...keys: ReadonlyArray<string>): ReadonlyArray<string> =>
+  constraintsOn(spec, ...keys).flatMap(({ key, equal, value }) => (equal ? `${key}=${value}` : []))
 
 /**
  * The nodes for a stack: three managers and three workers, or more and larger ones if it needs them to start. It was
@@ -36,44 +34,50 @@ export function guessedNodes({ services }: StackSpecs): AssumedNodes {
   return { nodes: nodesOf(managers, 3), assumed: [] }
 }
 
-function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Size): boolean {
+function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Room): boolean {
   const all = managers + workers
-  const tasksOf = (spec: ServiceSpec): number => (modeOf(spec) === "global" ? 1 : replicasOf(spec))
+  const placeOf = new Map(services.map((spec) => [spec, JSON.stringify(constraintsOf(spec.TaskTemplate))]))
+  const unconstrained = services.filter((spec) => placeOf.get(spec) === "[]")
   const hasRoom = (sharing: ReadonlyArray<ServiceSpec>, nodes: number): boolean =>
     resources.every(
       (one) => sharing.reduce((sum, spec) => sum + tasksOf(spec) * reserved(spec, one), 0) <= nodes * size[one],
     )
   const hasPlaces = (spec: ServiceSpec): boolean => {
-    const own = constraintsOf(spec)
-    // More workers do not help a service that is constrained to managers or to one host.
-    const isBound = own.some((text) => /^node\.(role==manager|role!=worker|hostname==|id==)/.test(text))
-    const hasHostPort = spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort)
-    const each = Math.min(
-      hasHostPort ? 1 : spec.TaskTemplate.Placement?.MaxReplicas || Number.POSITIVE_INFINITY,
-      ...resources.map((one) => Math.floor(size[one] / reserved(spec, one))),
-    )
-    const alike = services.filter((other) => constraintsOf(other).join() === own.join())
-    const isPinned = own.some((text) => /^node\.(hostname|id|labels\.[^!]*)==/.test(text))
-    const nodes = own.length === 0 ? all : workers
+    const isOnOneHost = demands(spec, "node.hostname", "node.id").length > 0
+    const isPinned = isOnOneHost || demands(spec, "node.labels").length > 0
+    const each = tasksThatFit(spec, size)
+    const alike = services.filter((other) => placeOf.get(other) === placeOf.get(spec))
+    const nodes = placeOf.get(spec) === "[]" ? all : workers
     // The engine refuses a limit of more CPUs than it has.
     if ((spec.TaskTemplate.Resources?.Limits?.NanoCPUs ?? 0) > size.NanoCPUs) return false
     // An unconstrained task may be placed on the pinned node first, so both must fit.
-    const guests = own.some((text) => /^node\.(hostname|id)==/.test(text))
-      ? services.filter((other) => constraintsOf(other).length === 0)
-      : []
+    const guests = isOnOneHost ? unconstrained : []
     if (guests.some((guest) => resources.some((one) => reserved(spec, one) + reserved(guest, one) > size[one])))
       return false
-    return isBound
+    // More workers do not help a service that is constrained to managers or to one host.
+    return isOnOneHost || isOnlyOn("manager", spec)
       ? each > 0 && hasRoom(alike, isPinned ? 1 : managers)
       : tasksOf(spec) <= each * nodes && hasRoom(alike, isPinned ? Math.max(1, ...alike.map(tasksOf)) : nodes)
   }
   // A node has one name, and one value of each label, so each different value needs another node.
-  const wanted = [...new Set(services.flatMap(constraintsOf))].flatMap(
-    (text) => /^(node\.(?:hostname|labels\.[^!=]+))==/.exec(text)?.[1] ?? [],
+  const wanted = [...new Set(services.flatMap((spec) => demands(spec, "node.hostname", "node.labels")))].map(
+    (text) => text.split("=")[0],
   )
   return (
     wanted.every((key) => wanted.filter((other) => other === key).length <= all) &&
     services.every(hasPlaces) &&
     hasRoom(services, all)
   )
+}
+
+/** What a stack needs of a cluster's shape: a worker, and several nodes for tasks that cannot share one. */
+export function assumeShape({ services, namespace }: StackSpecs): ReadonlyArray<string> {
+  const onWorkers = services.filter((spec) => isOnlyOn("worker", spec)).map(({ Name }) => descope(namespace, Name))
+  return [
+    ...statement(onWorkers, "has a worker to run on", "have a worker to run on"),
+    ...services.flatMap((spec) => {
+      const nodes = Math.ceil(tasksOf(spec) / tasksPerNode(spec))
+      return nodes > 1 ? `${descope(namespace, spec.Name)} has ${nodes} nodes to run on` : []
+    }),
+  ]
 }

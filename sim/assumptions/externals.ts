@@ -1,10 +1,10 @@
 // Stand-ins for the networks, secrets and configs that a file calls external.
 
 import type { StackConfig, StackSpecs } from "../../compose/index.ts"
-import { joined } from "../../core/counted.ts"
 import { type External, externalsOf } from "../../core/model/externals.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
 import { standInConfig } from "./files.ts"
+import { inWords } from "./words.ts"
 
 /**
  * Creates the external objects that a cluster lacks, and returns them. A secret or config holds its own name, unless
@@ -45,6 +45,6 @@ export function describeExternals(
   ]
   return [...new Set(all.map(({ kind }) => kind))].map((kind) => {
     const names = all.flatMap((one) => (one.kind === kind ? one.name : []))
-    return names.length > 1 ? `${kind}s ${joined(names, "and")} exist` : `${kind} ${names[0]} exists`
+    return names.length > 1 ? `${kind}s ${inWords(names)} exist` : `${kind} ${names[0]} exists`
   })
 }

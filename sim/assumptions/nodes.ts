@@ -1,8 +1,9 @@
 // The nodes of a simulated cluster, described before it exists.
 
 import type { Availability, Role } from "../../core/model/node.ts"
+import type { NodeAttributes } from "../../scheduler/placement/constraint.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
-import type { HostSize } from "../docker/engine/description.ts"
+import { describeHost, type HostSize } from "../docker/engine/description.ts"
 
 /** A node that a simulated cluster is to have. */
 export interface PlannedNode extends HostSize {
@@ -11,6 +12,21 @@ export interface PlannedNode extends HostSize {
   /** Labels of the node, as `docker node update --label-add` sets them; `labels` are its engine's. */
   readonly nodeLabels?: Readonly<Record<string, string>>
   readonly availability?: Availability
+}
+
+const attributes = new WeakMap<PlannedNode, NodeAttributes>()
+
+/** What the scheduler will see of a node. Its ID and address are not known yet. */
+export function attributesOf(node: PlannedNode): NodeAttributes {
+  const { name, role, nodeLabels = {} } = node
+  const known = attributes.get(node) ?? {
+    ID: "",
+    Description: describeHost(name, node),
+    Spec: { Role: role, Labels: nodeLabels },
+    Status: {},
+  }
+  attributes.set(node, known)
+  return known
 }
 
 /** Nodes named manager1, worker1, ... */

@@ -5,6 +5,7 @@ import { nodeName } from "../../core/model/node.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
 import { satisfyConstraints } from "./constraints.ts"
 import { createExternals, describeExternals } from "./externals.ts"
+import { assumeHosts } from "./hosts.ts"
 import { type PlannedNode, prepareNodes } from "./nodes.ts"
 import type { Assumptions } from "./words.ts"
 
@@ -22,6 +23,7 @@ export function supplyCluster(
       nodeLabels: node.Spec.Labels ?? {},
       labels: node.Description.Engine.Labels ?? {},
       availability: node.Spec.Availability,
+      ...node.Description.Resources,
     }),
   )
   const { nodes, assumed } = satisfyConstraints(present, specs, { hosts: true })
@@ -29,7 +31,11 @@ export function supplyCluster(
     nodes.filter((node) => !present.includes(node)),
     ask,
   )
-  return [describeExternals(createExternals(specs, ask, { hasValidConfigs: true }), config), assumed]
+  return [
+    describeExternals(createExternals(specs, ask, { hasValidConfigs: true }), config),
+    assumed,
+    ...assumeHosts(specs),
+  ]
 }
 
 /** Docker's words for something that a file expects, and that is missing. */

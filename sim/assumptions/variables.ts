@@ -150,6 +150,18 @@ export function unsetVariables(
   return { all: [...new Set(uses.map(({ name }) => name))], empty: [...new Set(bare.map(({ name }) => name))] }
 }
 
+/** The services in whose keys one of these variables is used. */
+export const servicesUsing = (
+  documents: ReadonlyArray<Document>,
+  names: ReadonlyArray<string>,
+): ReadonlyArray<string> => [
+  ...new Set(
+    documents
+      .flatMap(({ root }) => [...mappingOf(nodeAt(root, ["services"]))])
+      .flatMap(([key, { node }]) => ([...variablesOf(node).keys()].some((name) => names.includes(name)) ? key : [])),
+  ),
+]
+
 /**
  * Made-up values for the variables that a stack cannot do without, and that a bare checkout does not have. `paths` are
  * the keys that get such a value.

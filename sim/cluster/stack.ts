@@ -17,6 +17,7 @@ import { loadForDeploy } from "../../compose/load-for-deploy.ts"
 import { withProjectHint } from "../../compose/project-hint.ts"
 import { readFileSync } from "../../core/platform/files.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
+import { shownText } from "../../core/shown-text.ts"
 import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { Deployed, PlanOptions, ReleaseOptions } from "../../nodes/protocol/release.ts"
@@ -104,7 +105,7 @@ export function deploySpecs(
   const deployed = ask({ op: "stack.deploy", stack: wantedStack(specs), keepImages: true, ...options })
   const [first] = deployed.Refusals
   if (first === undefined) return deployed
-  const message = deployed.Refusals.map(({ Message }) => Message).join("\n")
+  const message = shownText(deployed.Refusals.map(({ Message }) => Message).join("\n"))
   // Callers catch a StackError for a service that cannot be created, and a RequestError for the other requests.
   const isNewService = first.Step?.Kind === "service" && first.Step.Action === "create"
   throw first.Error && !isNewService ? new RequestError({ ...first.Error, message }) : new StackError(message)

@@ -8,19 +8,24 @@ import type { Host } from "../world/host.ts"
 import { ClusterRequests, type RequestSession } from "./cluster-requests.ts"
 
 /** The longest time that a step of a build may take before it is killed. */
-const buildStep_ms_max = seconds(600)
+export const buildStep_ms_max = seconds(600)
 const answer_ms_max = seconds(600)
 /** How long the nodes are given to send their next log lines. */
 const logs_ms = 100
+
+/** Called while a step of a build runs, with the virtual time that it has taken. If it returns false, the step is killed. */
+export type BuildWatcher = (waited: Millis) => Promise<boolean>
 
 /** Lets virtual time pass for each request until it is answered, so that the speed of the client changes nothing. */
 export class BlockingRequests extends ClusterRequests {
   readonly session: RequestSession
   readonly catchUp: Effect.Effect<void> = Effect.void
   readonly #cluster: Simulation
+  readonly #mayBuild: BuildWatcher
 
-  constructor(cluster: Simulation) {
+  constructor(cluster: Simulation, mayBuild: BuildWatcher = async () => true) {
     super()
+    this.#mayBuild = mayBuild
     this.#cluster = cluster
     let readers = 0
     this.session = {
@@ -55,11 +60,16 @@ export class BlockingRequests extends ClusterRequests {
       const container = host.engine.container(containerId)
       return container?.Settings?.IsBuildStep === true && isUp(container.State)
     }
+    const kill = () => super.engineRequest(host, { op: "kill", containerId, signal: "KILL" })
     return Effect.tap(answer, () =>
-      Effect.suspend(() => {
-        const end = this.#cluster.now + buildStep_ms_max
-        while (isBuilding() && this.#cluster.now < end) this.wait(logs_ms)
-        return isBuilding() ? super.engineRequest(host, { op: "kill", containerId, signal: "KILL" }) : Effect.void
+      Effect.gen({ self: this }, function* () {
+        const begun = this.#cluster.now
+        const waited = (): Millis => this.#cluster.now - begun
+        while (isBuilding() && (yield* Effect.promise(() => this.#mayBuild(waited()))) && waited() < buildStep_ms_max)
+          this.wait(logs_ms)
+        if (!isBuilding()) return
+        yield* kill()
+        this.#cluster.runUntil(() => !isBuilding(), { within: answer_ms_max, what: "the end of a build step" })
       }),
     )
   }

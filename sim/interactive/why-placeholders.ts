@@ -1,4 +1,5 @@
-import { stackNameOf } from "../../core/model/stack.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { descope, stackNameOf } from "../../core/model/stack.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import { describePlaceholder, describePlaceholders, placeholdersOf, serviceNameOf } from "../cluster/placeholders.ts"
 import type { World } from "../world/world.ts"
@@ -19,5 +20,18 @@ export function withPlaceholders(world: World, name: string, why: Why): Why {
 
   const named = [...ofStack, ...services.filter(({ ID, Spec }) => ID === name || Spec.Name === name)]
   const ports = named.flatMap(({ Endpoint }) => Endpoint?.Ports ?? []).map(({ PublishedPort }) => PublishedPort)
-  return { ...why, Statements: [...why.Statements, ...added, ...movedPortStatements(world.movedPorts, ports)] }
+  const lines =
+    ofStack.length > 0 ? (world.assumed.get(name) ?? []) : named.flatMap(({ Spec }) => assumedOf(world, Spec))
+  const assumed = lines.map((What): WhyStatement => ({ What, Level: "info", Depth: 0, IsAssumed: true }))
+  return {
+    ...why,
+    Statements: [...why.Statements, ...assumed, ...added, ...movedPortStatements(world.movedPorts, ports)],
+  }
+}
+
+/** Those assumptions about a stack that name one of its services. */
+function assumedOf(world: World, spec: ServiceSpec): ReadonlyArray<string> {
+  const stack = stackNameOf(spec) ?? ""
+  const names = [spec.Name, descope(stack, spec.Name)]
+  return world.assumed.get(stack)?.filter((line) => line.split(/[\s,;:]+/).some((word) => names.includes(word))) ?? []
 }

@@ -86,6 +86,8 @@ export class World {
   readonly closedPorts = new Map<number, string>()
   /** The published ports that need root on the user's machine, each with the port that is open in its place. */
   readonly movedPorts = new Map<number, number>()
+  /** By stack, the lines with the assumptions and warnings of `drydock sim FILE`. They have no effect on the run. */
+  readonly assumed = new Map<string, ReadonlyArray<string>>()
   /** The aliases of `links` and the values of `container_name` in the deployed files, which no task can resolve. */
   readonly ignoredNames = new Set<string>()
   /** The databases that have started empty, each with a sentence about that. */

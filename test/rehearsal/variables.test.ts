@@ -36,7 +36,7 @@ describe("a variable that only .env sets", () => {
   it("is reported as not read for a stack, unless the environment has it too", () => {
     expect(open({ as: "swarm" }).assumed).toEqual([
       "$KEY and $OTHER are not set, and therefore empty",
-      ".env has $KEY and $MODE, but docker stack deploy does not read variables from it",
+      ".env has $KEY and $MODE, which drydock sim reads, but docker stack deploy does not",
     ])
     expect(open({ as: "swarm", env: { KEY: "1", MODE: "y", OTHER: "" } }).assumed).toEqual([])
   })

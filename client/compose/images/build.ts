@@ -8,10 +8,11 @@ import { existsSync } from "../../../core/platform/files.ts"
 import { relative, resolve } from "../../../core/platform/path.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { Caller } from "../../caller.ts"
-import { BuildKitOffError, CliError } from "../../errors.ts"
+import { BuildKitOffError, CliError, interrupted } from "../../errors.ts"
 import { packContext } from "../../files/archive.ts"
 import { readFile } from "../../files/read.ts"
 import { interruptible } from "../../interruptible.ts"
+import { pullImage } from "../../registry/pull.ts"
 import { tagImage } from "../../registry/push.ts"
 import { registryConfig } from "../../registry/registry-auth.ts"
 import { progressOf } from "../../stream.ts"
@@ -221,13 +222,21 @@ async function buildClassically(
     options.onBuild?.(target.key)
     progress.tellAmong({ id: target.key, text: "Building" })
     progress.leave()
-    await buildOnEngine(caller, target, options)
+    await buildOnEngine(caller, target, options).catch((error: unknown) => standIn(caller, target, error))
   }
   await pushImages(
     caller,
     opened,
     targets.flatMap(({ key, isPushed }) => (isPushed ? [key] : [])),
   )
+}
+
+/** Gives the names of a failed build to the caller's stand-in. If it has none, the error is thrown. */
+async function standIn(caller: Caller, { key, image, build }: BuildTarget, error: unknown): Promise<void> {
+  if (!caller.standInFor || !(error instanceof CliError) || error.exitCode === interrupted) throw error
+  const other = caller.standInFor(key, error)
+  await pullImage(caller, other)
+  for (const tag of [image, ...(build.tags ?? [])]) await tagImage(caller, other, tag)
 }
 
 /** Builds with the engine's classic builder, through POST /build. */

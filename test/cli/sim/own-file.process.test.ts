@@ -1,5 +1,6 @@
 import { execFileSync, spawn } from "node:child_process"
 import { createHash } from "node:crypto"
+import { once } from "node:events"
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
@@ -24,7 +25,7 @@ function checkout(files: Readonly<Record<string, string | object>>): string {
   return join(root, "shop")
 }
 
-async function simulate(cwd: string, args: ReadonlyArray<string>, variables = {}) {
+async function simulate(cwd: string, args: ReadonlyArray<string>, variables = {}, ready = "It behaves like") {
   const own = { PATH: process.env.PATH, ...variables }
   const child = spawn(process.execPath, [main, "sim", "--port", "0", "--speed", "20", ...args], { cwd, env: own })
   onTestFinished(() => void child.kill())
@@ -32,7 +33,7 @@ async function simulate(cwd: string, args: ReadonlyArray<string>, variables = {}
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (output += data))
   let exitCode: number | null | undefined
   child.on("close", (code) => (exitCode = code))
-  await until(() => output.includes("It behaves like") || exitCode !== undefined)
+  await until(() => output.includes(ready) || exitCode !== undefined)
 
   const env = { ...process.env, DOCKER_HOST: /DOCKER_HOST=(\S+)/.exec(output)?.[1] ?? "tcp://127.0.0.1:1" }
   async function drydock(...words: ReadonlyArray<string>): Promise<string> {
@@ -41,7 +42,7 @@ async function simulate(cwd: string, args: ReadonlyArray<string>, variables = {}
   }
   const eventually = (...words: ReadonlyArray<string>) => expect.poll(() => drydock(...words), { timeout: hang_ms })
   const runs = (replicas: string) => eventually("service", "ls", "--format", "{{.Name}} {{.Replicas}}").toBe(replicas)
-  return { output: () => output, exitCode, drydock, eventually, runs }
+  return { output: () => output, child, exitCode, drydock, eventually, runs }
 }
 
 const constrained = (...constraints: ReadonlyArray<string>) => ({ placement: { constraints } })
@@ -84,6 +85,74 @@ it("a file that cannot load gets its message and the exit code 1", async () => {
     "stack.yml",
   ])
   expect([sim.exitCode, sim.output()]).toEqual([1, expect.stringMatching(/^stack.yml:5:\d+: .*port/)])
+})
+
+it("a stack that the manager refuses gets its message and the exit code 1", async () => {
+  const web = { image: "nginx", ports: ["26080:80"] }
+  const sim = await simulate(checkout({ "stack.yml": { services: { web, admin: web } } }), ["stack.yml"])
+  expect([sim.exitCode, sim.output()]).toEqual([1, expect.stringMatching(/^cannot deploy shop: .*already in use.*\n$/)])
+})
+
+it("a mistake in extends is named, whatever the file is called", async () => {
+  const files = { "prod.yml": { services: { base: { image: "nginx" }, web: { extends: "bsae" } } } }
+  expect((await simulate(checkout(files), ["prod.yml"])).output()).toMatch(/^prod.yml:.*bsae/)
+})
+
+it("why has the assumptions and the deploy's warnings, and the rehearsal that is named agrees about .env", async () => {
+  const site = { image: "nginx:$TAG", restart: "always", environment: ["URL=$SITE_URL"], volumes: ["./a.conf:/a.conf"] }
+  const folder = checkout({
+    "stack.yml": { services: { site, other: { image: "nginx" } } },
+    ".env": "TAG=1.27",
+    "a.conf": "a",
+  })
+  const sim = await simulate(folder, ["stack.yml"])
+  const all = await sim.drydock("why")
+  for (const text of [
+    "$TAG is exported from .env, which stack deploy does not read",
+    "a.conf exists on the nodes of site",
+    "does not copy",
+  ])
+    expect(all).toContain(text)
+  expect(await sim.drydock("why", "shop_site")).toContain("$SITE_URL may be empty in site")
+  expect(await sim.drydock("why", "shop_other")).not.toContain("Assumed")
+
+  const command = /do to it: drydock (.*)/.exec(sim.output())?.[1]?.split(" ") ?? []
+  const { stdout } = await runDrydock([...command, "--offline"], { cwd: folder })
+  expect(stdout.replace(/\s+/g, " ")).toContain(
+    ".env has $TAG, which drydock sim reads, but docker stack deploy does not",
+  )
+})
+
+const endless = {
+  "compose.yaml": { services: { reports: { build: "." } } },
+  Dockerfile: "FROM alpine\nRUN until false; do sleep 60; done",
+}
+
+it("a build step that never ends is named, and its service gets a placeholder", async () => {
+  const sim = await simulate(checkout(endless), [".", "--managers", "1", "--workers", "0"])
+  await sim.runs("shop_reports 1/1")
+  expect(sim.output().match(/Building reports: waiting for RUN until false.*/g)).toHaveLength(1)
+  expect(sim.output()).toContain("reports can be built (here: RUN until false; do sleep 60; done does not end)")
+})
+
+it("Ctrl-C ends the command during a build", async () => {
+  const { child, output } = await simulate(checkout(endless), [".", "--workers", "50"], {}, "Building reports")
+  child.kill("SIGINT")
+  await once(child, "close")
+  expect(output()).toMatch(/^Building reports.*\n$/)
+})
+
+it("a program that needs a package which the simulation lacks gets a placeholder, and a broken one does not", async () => {
+  const dockerfile = (code: string) => `FROM python:3.12-slim\nRUN pip install django\nCMD ["python", "-c", "${code}"]`
+  const folder = checkout({
+    "compose.yaml": { services: { web: { build: "web" }, broken: { build: "broken", restart: "always" } } },
+    "web/Dockerfile": dockerfile("import django"),
+    "broken/Dockerfile": dockerfile("1 / 0"),
+  })
+  const sim = await simulate(folder, ["."])
+  await sim.runs("shop_broken 0/1\nshop_web 1/1")
+  await sim.eventually("why").toMatch(/shop_broken keeps failing.*Assumed: shop_web works.*could not install django/s)
+  expect(await sim.drydock("why")).not.toContain("shop_web keeps failing")
 })
 
 it("with --demo, as in npm start, the file replaces the demo, and its path starts where the user stands", async () => {
@@ -206,7 +275,7 @@ it("a build does not get the folder .git", async () => {
   const sim = await simulate(folder, ["compose.yaml"])
   await sim.eventually("exec", "shop_web", "ls", "-A", "/site").toContain("Dockerfile")
   expect(await sim.drydock("exec", "shop_web", "ls", "-A", "/site")).not.toContain(".git")
-  expect(sim.output()).toContain("./.git was not read")
+  expect(sim.output()).toContain("./.git was not read, because git's settings can hold a token")
 })
 
 it("a build gets the packages that are installed in its checkout, and none from npm's cache", async () => {

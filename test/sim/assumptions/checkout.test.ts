@@ -41,7 +41,7 @@ describe("an unset variable", () => {
 
   it("in a stack comes from .env, which is named", () => {
     const { Image, assumed } = load({ web: { image: "nginx:$TAG" } }, { files: { "/shop/.env": "TAG=1.27" } })
-    expect([Image, assumed]).toEqual(["nginx:1.27", ["$TAG is exported from .env"]])
+    expect([Image, assumed]).toEqual(["nginx:1.27", ["$TAG is exported from .env, which stack deploy does not read"]])
   })
 
   it("in an included file gets a value, unless that project's .env has one", () => {

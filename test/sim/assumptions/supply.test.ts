@@ -70,6 +70,101 @@ it("assume renames no host, and gives it no engine label or plugin", () => {
   expect(cluster.nodes().map(({ Description, Spec }) => [Description, Spec])).toEqual(before)
 })
 
+const placed = (constraints: ReadonlyArray<string>, replicas = 1, more = {}) => ({
+  image: "nginx",
+  deploy: { replicas, placement: { constraints, max_replicas_per_node: 1 }, ...more },
+})
+const reserving = (memory: string) => placed(["node.labels.big == yes"], 1, { resources: { reservations: { memory } } })
+
+it.each([
+  ["a label for one task, then for three", placed(["node.labels.web == true"]), placed(["node.labels.web == true"], 3)],
+  [
+    "a label on a manager, then on a worker",
+    placed(["node.role == manager", "node.labels.zone == eu"]),
+    placed(["node.role == worker", "node.labels.zone == eu"]),
+  ],
+  [
+    "a label with another, then without it",
+    placed(["node.labels.zone == eu", "node.labels.gpu == yes"]),
+    placed(["node.labels.zone == eu", "node.labels.gpu != yes"]),
+  ],
+  [
+    "a label without another, then with it",
+    placed(["node.labels.zone == eu", "node.labels.gpu != yes"]),
+    placed(["node.labels.zone == eu", "node.labels.gpu == yes"]),
+  ],
+  ["a label for two reservations that fill a node each", reserving("5G"), reserving("5G")],
+  ["a label on more nodes than there are workers", placed(["node.labels.a==1"], 4), placed(["NODE.LABELS.a == 1"])],
+  ["another platform, and a node's ID", placed(["node.platform.arch == aarch64"]), placed(["node.id == x7"])],
+  ["an address, and Windows", placed(["node.ip == 192.0.2.7"]), placed(["node.platform.os != linux"])],
+])("all tasks of a stack or a project run with %s", async (_, a, b) => {
+  const file = JSON.stringify({ services: { a, b } })
+  const options = { seed: 1, managers: 1, workers: 3, strict: true }
+  const [ofStack, ofProject] = [new Cluster(options), new Cluster(options)]
+  ofStack.deploy({ text: file }, "shop", { assume: true })
+  await deployProject(ofProject, { path: folderWith({ "compose.yaml": file }), name: "shop", assume: true })
+  for (const cluster of [ofStack, ofProject]) {
+    cluster.converge({ within: "60s" })
+    expect(["shop_a", "shop_b"].map((name) => cluster.running(name).length)).toEqual(
+      [a, b].map(({ deploy }) => deploy.replicas),
+    )
+  }
+})
+
+it("a constraint on the ID of one of the cluster's nodes stays", () => {
+  const cluster = newCluster()
+  const { ID } = cluster.node("worker1")
+  const services = { a: placed([`node.id == ${ID}`]), b: placed([`node.id != ${ID}`, "node.role == worker"]) }
+  expect(cluster.deploy({ text: JSON.stringify({ services }) }, "shop", { assume: true })).toEqual([])
+  cluster.converge()
+  expect(["shop_a", "shop_b"].flatMap((name) => cluster.containers(name))).toMatchObject([
+    { host: "worker1" },
+    { host: "worker2" },
+  ])
+})
+
+it("the assumptions name every secret, path, share and local image that a real cluster needs", () => {
+  const keys = Array.from({ length: 12 }, (_, i) => `key${i + 10}`)
+  const volumes = [
+    "/srv/wiki:/pages",
+    "/var/log/wiki:/log",
+    "/var/run/docker.sock:/docker.sock",
+    "media:/media",
+    "disk:/disk",
+  ]
+  const file = {
+    services: { wiki: { image: "own-wiki", secrets: keys, volumes }, typo: { image: "ngnix" } },
+    secrets: Object.fromEntries(keys.map((key) => [key, { external: true }])),
+    volumes: {
+      media: { driver_opts: { type: "cifs", o: "password=hunter2", device: "//nas/media" } },
+      disk: { driver_opts: { type: "none", o: "bind", device: "/mnt/disk" } },
+    },
+  }
+  const lines = newCluster().deploy({ text: JSON.stringify(file) }, "shop", { assume: true })
+  expect(lines.filter((line) => line.startsWith("Assumed"))).toEqual([
+    `Assumed: secrets ${keys.slice(0, -1).join(", ")} and key21 exist`,
+    "Assumed: /srv/wiki, /var/log/wiki and /mnt/disk exist on the nodes of wiki",
+    "Assumed: the cifs volume shop_media can be mounted on the nodes of wiki",
+    "Assumed: image own-wiki:latest is in no registry, and was built on the nodes of wiki",
+  ])
+})
+
+it("an error has no escape sequence of the file", () => {
+  const file = {
+    services: { web: { image: "nginx", secrets: ["key"] } },
+    secrets: { key: { external: true, name: "a\u001b[2J" } },
+  }
+  expect(() => newCluster().deploy({ text: JSON.stringify(file) }, "shop")).toThrow("secret not found: a\\u001b[2J")
+})
+
+it("deployProject refuses options in a third argument, and says what to do about a mounted image", async () => {
+  const web = { image: "nginx", volumes: [{ type: "image", source: "alpine", target: "/a" }] }
+  const path = folderWith({ "compose.yaml": JSON.stringify({ services: { web } }) })
+  // @ts-expect-error: JavaScript does not check it
+  await expect(deployProject(newCluster(), { path }, { assume: true })).rejects.toThrow("one object of options")
+  await expect(deployProject(newCluster(), { path })).rejects.toThrow("COPY --from")
+})
+
 it("without assume, a missing secret fails the deploy, and the error names the option", async () => {
   const file = "services: { web: { image: nginx, secrets: [key] } }\nsecrets: { key: { external: true } }"
   const message = /service web: secret not found: key\n.*assume: true/s
