@@ -45,6 +45,7 @@ export class ManagerState {
       encode: options.encode,
       observe: options.observeRaft,
       prepares: options.prepares,
+      commitDelay_ms: options.commitDelay_ms,
     })
   }
 

@@ -37,6 +37,8 @@ export interface ManagerOptions {
   readonly timing?: Partial<Timing> | undefined
   /** Whether the member asks for pre-votes before it starts an election. Default: true. */
   readonly preVote?: boolean | undefined
+  /** How long a leader lets the commit index wait for the next append. See Raft's `Behaviour`. Default: 0. */
+  readonly commitDelay_ms?: Millis | undefined
   /** The shortest election timeout, in place of the swarm's setting, which only a leader can change. */
   readonly electionTimeout_ms?: Millis | undefined
   /** Reads an entry of the log, by its index. Default: `decodeChangeSet`. */

@@ -38,6 +38,7 @@ export function startManager(
     limits: platform.raftLimits,
     timing: platform.raftTiming,
     preVote: platform.policy?.usesPreVote,
+    commitDelay_ms: platform.commitDelay_ms,
     electionTimeout_ms: platform.electionTimeout_ms,
     logAssertion: platform.logAssertion,
     observeRaft: member.observeRaft,

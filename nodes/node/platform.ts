@@ -58,6 +58,7 @@ export interface Platform {
   readonly authority: Authority
   readonly raftLimits?: Partial<Limits>
   readonly raftTiming?: Partial<Timing>
+  readonly commitDelay_ms?: ManagerOptions["commitDelay_ms"]
   readonly electionTimeout_ms?: ManagerOptions["electionTimeout_ms"]
   readonly logAssertion?: ManagerOptions["logAssertion"]
   /** Whose behaviour the node follows. The default is Drydock's, and only a simulation sets another. */

@@ -141,6 +141,8 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       volumes: volumes && ((command, emit) => volumes(command, (event) => guarded(() => emit(event)))),
       // These windows are small, because all that they let through to a follower is encoded and compressed in one step.
       raftLimits: { inflight_max: 4, snapshotInflight_max: 8 },
+      // Saving messages matters only from a hundred writes a second, so followers need not lag longer than this.
+      commitDelay_ms: 10,
       electionTimeout_ms: options.electionTimeout_ms,
       logAssertion: process.env.DRYDOCK_ASSERTIONS === "fatal" ? undefined : logAssertion,
       shipping: options.shipping,
