@@ -35,8 +35,8 @@ interface Batch {
 const rowsPerBatch = 250
 
 /**
- * A manager's SQLite database: Raft's state, log and snapshot, and the cluster's objects as tables. Changes of applied
- * entries are written in the transaction of the next save, so they need no flush of their own. After a crash the tables
+ * A manager's SQLite database: Raft's state, log and snapshot, and the cluster's objects as tables. Changes that are
+ * noted are written in the transaction of the next save, so they need no flush of their own. After a crash the tables
  * may be behind the log, never ahead of it, and are updated from it. After another manager's snapshot, renew() replaces
  * them in portions. A save throws StorageError when the disk fails. The constructor and mend() may also throw SQLite's
  * own error.
