@@ -92,7 +92,7 @@ export interface LocalView {
   readonly images: number
   readonly networks: ReadonlyArray<LocalNetwork>
   /** The swarm networks that this host is on. GET /networks lists them when the cluster cannot be queried. */
-  readonly joinedNetworks: ReadonlyArray<Network>
+  readonly joinedNetworks: () => ReadonlyArray<Network>
   /** The swarm networks that the engine still lists for its tasks, even if the swarm has removed them. */
   readonly engineNetworks?: ReadonlyArray<Network>
   /** This node's view of the swarm networks that it is on, built from their records. */

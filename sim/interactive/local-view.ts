@@ -26,7 +26,7 @@ export function localViewOf(world: World, host: Host): LocalView {
     images: host.engine.images().length,
     networks: host.engine.networks(),
     ...(host.node?.agent?.view && { networkView: host.node.agent.view }),
-    joinedNetworks: host.node?.agent?.networks() ?? [],
+    joinedNetworks: () => host.node?.agent?.networks() ?? [],
     engineNetworks: host.node?.agent?.engineNetworks() ?? [],
     now: world.now,
   }

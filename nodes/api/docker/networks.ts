@@ -28,7 +28,7 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   // A host that cannot query the cluster lists the swarm networks that it is on.
   const { networks, joinedNetworks, engineNetworks = [] } = gateway.local()
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
-    Effect.succeed(swarmNetworks(joinedNetworks, filters)),
+    Effect.succeed(swarmNetworks(joinedNetworks(), filters)),
   )
   const local = networks.filter((network) => networkMatches(network, filters))
   const listed = Array.isArray(swarm) ? swarm : []

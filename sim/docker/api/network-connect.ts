@@ -60,7 +60,12 @@ const disconnect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalE
     call,
     body,
   )
-  const isKnown = local || gateway.local().joinedNetworks.some(({ ID, Spec }) => [ID, Spec.Name].includes(network.Name))
+  const isKnown =
+    local ||
+    gateway
+      .local()
+      .joinedNetworks()
+      .some(({ ID, Spec }) => [ID, Spec.Name].includes(network.Name))
   if (!isConnected && !isKnown) return yield* Effect.fail(notFound("network", network.Name))
   if (!isConnected)
     return yield* Effect.fail(apiError(500, `container ${container.Id} is not connected to network ${network.Name}`))

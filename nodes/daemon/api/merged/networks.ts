@@ -42,7 +42,7 @@ const list = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm, c
   const own = yield* filters.label || filters.scope?.includes("swarm") ? unlessAway(asked) : asked
   // A host that cannot ask the cluster lists the networks that it has joined.
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
-    Effect.succeed(swarmNetworks(gateway.local().joinedNetworks, filters)),
+    Effect.succeed(swarmNetworks(gateway.local().joinedNetworks(), filters)),
   )
   return listResponse([...objects(swarm), ...objects(own).filter(isLocal)])
 })

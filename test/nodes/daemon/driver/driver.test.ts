@@ -1,3 +1,4 @@
+import fc from "fast-check"
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { StateMachineDriver } from "../../../../core/driver.ts"
 import { Alarm } from "../../../../nodes/daemon/driver/alarm.ts"
@@ -176,6 +177,26 @@ describe("a host's clock", () => {
 })
 
 describe("an alarm", () => {
+  it("fires once, at the time that was set last, however often it is moved or cancelled", () => {
+    const step = fc.record({
+      in_ms: fc.option(fc.integer({ min: 1, max: 30 }), { nil: undefined }),
+      wait_ms: fc.nat(30),
+    })
+    fc.assert(
+      fc.property(fc.array(step), (steps) => {
+        const [rang, expected]: [Array<number>, Array<number>] = [[], []]
+        const alarm = new Alarm(Date.now, () => rang.push(Date.now()))
+        for (const { in_ms, wait_ms } of steps) {
+          alarm.set(in_ms && Date.now() + in_ms)
+          if (in_ms && in_ms <= wait_ms) expected.push(Date.now() + in_ms)
+          vi.advanceTimersByTime(wait_ms)
+        }
+        alarm.set(undefined)
+        expect([rang, vi.getTimerCount()]).toEqual([expected, 0])
+      }),
+    )
+  })
+
   it("beyond the maximum delay of a timer still fires on time", async () => {
     const clock = new HostClock()
     let rang = 0
