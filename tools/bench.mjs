@@ -50,6 +50,11 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
     about: "the data plane on real engines",
     requires: [...engines, program("iperf3"), program("wrk")],
   },
+  peers: {
+    file: "bench/peers.js",
+    about: "writes, reads and failover of three managers, beside Nomad and etcd",
+    through: inRounds,
+  },
   planted: { file: "bench/planted/main.js", about: "how many planted bugs the properties find" },
   quiet: { file: "bench/quiet-hour.js", about: "simulating an hour in which nothing happens", through: inRounds },
   raft: { file: "bench/raft.js", about: "Raft's throughput" },

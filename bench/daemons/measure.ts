@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs"
-import { Agent, request } from "node:http"
+import { Agent, type RequestOptions, request } from "node:http"
 
 export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((a, b) => a + b, 0)
 
@@ -83,15 +83,23 @@ export interface Sent {
   readonly discard?: boolean
 }
 
+interface Received {
+  readonly bytes: number
+  readonly body: Buffer
+}
+
+/** A request to the Engine API on a unix socket. */
+export const send = (socketPath: string, path: string, sent?: Sent): Promise<Received> =>
+  exchange({ socketPath, path: `/v1.44${path}` }, sent)
+
 /** A request on a connection that is kept open, as clients' libraries do. Rejects unless it succeeds. */
-export function send(
-  socketPath: string,
-  path: string,
+export function exchange(
+  target: RequestOptions,
   { body, method = body === undefined ? "GET" : "POST", discard = false }: Sent = {},
-): Promise<{ readonly bytes: number; readonly body: Buffer }> {
+): Promise<Received> {
   return new Promise((resolve, reject) => {
     const headers = { "Content-Type": Buffer.isBuffer(body) ? "application/x-tar" : "application/json" }
-    const asked = request({ socketPath, method, path: `/v1.44${path}`, agent, headers }, (response) => {
+    const asked = request({ ...target, method, agent, headers }, (response) => {
       const hasFailed = (response.statusCode ?? 0) >= 300
       const chunks: Array<Buffer> = []
       let bytes = 0
@@ -102,7 +110,7 @@ export function send(
       })
       response.on("end", () => {
         const whole = Buffer.concat(chunks)
-        if (hasFailed) reject(new Error(`${method} ${path}: ${response.statusCode} ${whole}`))
+        if (hasFailed) reject(new Error(`${method} ${target.path}: ${response.statusCode} ${whole}`))
         else resolve({ bytes, body: whole })
       })
     })
