@@ -1,5 +1,5 @@
 // Three managers beside three servers of Nomad and of etcd, if those are on the PATH, and of another build:
-// npm run bench -- peers [--warm 4000 --count 400 --before OTHER/dist/cli/main.js]. See docs/internals/performance.md.
+// npm run bench -- peers [--warm 4000 --count 240 --before OTHER/dist/cli/main.js]. See docs/internals/performance.md.
 import { setTimeout as pause } from "node:timers/promises"
 import { eventually, hang_ms } from "../testbed/eventually.ts"
 import { concurrently, cpuDuring, row, sum } from "./daemons/measure.ts"
@@ -7,7 +7,7 @@ import { exitWhenInterrupted } from "./live/interrupted.ts"
 import { readOptions } from "./live/options.ts"
 import { clients_max, drydock, etcd, isInstalled, nomad, type Server, type System } from "./peers/systems.ts"
 
-const options = readOptions(process.argv.slice(2), { warm: 4_000, count: 400, before: "" })
+const options = readOptions(process.argv.slice(2), { warm: 4_000, count: 240, before: "" })
 
 /** The requests of each figure are sent in this many turns, because the machine's speed varies within seconds. */
 const turns = 8
