@@ -32,6 +32,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   deploy: { file: "bench/live/deploy.js", about: "submitting a stack, beside Docker's swarm", requires: engines },
   disk: { file: "bench/disk.js", about: "the disks after 10 and 100 deploys", requires: engines },
   elections: { file: "bench/elections/main.js", about: "how many planted bugs assertElection finds" },
+  growth: { file: "bench/growth.js", about: "the README's commands and the library's calls, at two sizes" },
   idle: {
     file: "bench/live/idle.js",
     about: "the CPU time and memory of an idle node, beside Docker's swarm",
