@@ -108,6 +108,7 @@ export function stateOf(container: ContainerSummary): ProjectContainer {
     service: serviceOf(container),
     number: numberOf(container),
     configHash: Labels?.[labels.configHash] ?? "",
+    version: Labels?.[labels.version],
     imageId: Labels?.[labels.image] ?? "",
     mountedImages: Labels?.[labels.mountedImages],
     mountedDigests: Labels?.[labels.mountedDigests],

@@ -153,7 +153,9 @@ function replicasFor(
       const { number } = existing
       const isKept =
         policy === "never" ||
-        (policy === "changed" && hashes.includes(existing.configHash) && isCurrent(scope, service, existing))
+        (policy === "changed" &&
+          isHashOf(hashes, existing.configHash, existing.version) &&
+          isCurrent(scope, service, existing))
       return { existing, number, isKept, name: isKept ? existing.name : containerName(project, key, number) }
     })
     .sort((a, b) => Number(b.isKept) - Number(a.isKept) || a.number - b.number)
@@ -165,6 +167,13 @@ function replicasFor(
     return present[index] ?? { name: containerName(project, key, number), number, isKept: false }
   })
 }
+
+/** Matches the versions that may have written a former hash: Drydock before 0.14, and docker compose before 5.5. */
+const formerVersion = /^v?(0\.(\d|1[0-3])\.|[12]\.|5\.[0-4]\.)/
+
+/** Whether an object has the current hash, or the former one. In a newer object, that one would hide a change. */
+const isHashOf = ([current, former]: ReadonlyArray<string>, hash: string, version = ""): boolean =>
+  hash === current || (hash === former && formerVersion.test(version))
 
 /**
  * Whether a container is up to date in what the config hash does not cover: the images, volumes and networks that the
@@ -193,8 +202,14 @@ function isCurrent({ project, state }: Scope, service: Service, container: Proje
 const changedNetworks = ({ project, state, options }: Scope): ReadonlyArray<string> =>
   [...project.networks].flatMap(([key, network]) => {
     const { name = key, external } = network
-    const { [labels.project]: owner, [labels.configHash]: hash } = state.networks.get(name)?.labels ?? {}
-    return !external && owner === project.name && hash && !options.networkHashesOf(network).includes(hash) ? [name] : []
+    const {
+      [labels.project]: owner,
+      [labels.configHash]: hash,
+      [labels.version]: version,
+    } = state.networks.get(name)?.labels ?? {}
+    return !external && owner === project.name && hash && !isHashOf(options.networkHashesOf(network), hash, version)
+      ? [name]
+      : []
   })
 
 const addNetworks = (

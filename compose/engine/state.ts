@@ -10,6 +10,8 @@ export interface ProjectContainer {
   readonly service: string
   readonly number: number
   readonly configHash: string
+  /** The version of the docker compose or Drydock that created the container. */
+  readonly version?: string | undefined
   /** The ID of the image that the container was made from, or the digest of its manifest. */
   readonly imageId: string
   /** The IDs of the images that the container mounts. Drydock records them, and docker compose does not. */

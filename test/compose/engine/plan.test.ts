@@ -19,7 +19,11 @@ volumes: { data: }
 `)
 
 const empty: ProjectState = { containers: [], networks: new Map(), volumes: new Map(), images: new Map() }
-const options: UpOptions = { recreate: () => "changed", hashesOf: () => ["same"], networkHashesOf: () => ["same"] }
+const options: UpOptions = {
+  recreate: () => "changed",
+  hashesOf: () => ["same", "former"],
+  networkHashesOf: () => ["same"],
+}
 const image = { id: "image", platform: "linux/amd64", age_ms: 25 * 3_600_000, volumes: [] }
 const network = (hash: string) =>
   new Map([["shop_default", { labels: { [labels.project]: "shop", [labels.configHash]: hash } }]])
@@ -115,6 +119,14 @@ services:
   it.each<[string, Partial<ProjectContainer>, Partial<UpOptions> & { scale?: number }, ReadonlyArray<string>]>([
     ["a changed configuration", { configHash: "old" }, {}, ["create shop-web-1", "start shop-web-1"]],
     ["another image", { imageId: "old" }, {}, ["create shop-web-1", "start shop-web-1"]],
+    ["the former hash from docker compose 2", { configHash: "former", version: "2.40.3" }, {}, []],
+    ["the former hash from Drydock 0.13", { configHash: "former", version: "0.13.0" }, {}, []],
+    [
+      "the former hash from a later release",
+      { configHash: "former", version: "0.14.0" },
+      {},
+      ["create shop-web-1", "start shop-web-1"],
+    ],
     ["a changed one that is to stay", { configHash: "old" }, { recreate: () => "never" }, []],
     ["one that has left its network", { networks: [] }, {}, ["create shop-web-1", "start shop-web-1"]],
     [
