@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../core/instant.ts"
-import type { Service } from "../core/model/index.ts"
+import type { Node, Service, Task } from "../core/model/index.ts"
 import type { ClusterStore } from "../core/store/store.ts"
 import { complete } from "../core/work.ts"
 import { serviceIdLabel, taskIdLabel } from "../nodes/agent/container-request.ts"
@@ -71,6 +71,9 @@ export class Monitor {
   #store: ClusterStore | undefined
   #storeIndex = 0
   #replicas: ReadonlyArray<Replicas> = []
+  /** The number of tasks that each service should run. It is valid while its tasks and `#nodes` stay the same. */
+  #desired = new WeakMap<Service, { readonly tasks: ReadonlyArray<Task>; readonly count: number }>()
+  #nodes: ReadonlyArray<Node> = []
   #containerEvents = 0
   #seen = -1
   #lookedAt = 0
@@ -129,7 +132,7 @@ export class Monitor {
     const isKnown = !isOtherWork && store === this.#store && store.index === this.#storeIndex
     this.#store = store
     this.#storeIndex = store.index
-    if (!isKnown) this.#replicas = replicasIn(store, this.#working)
+    if (!isKnown) this.#replicas = this.#replicasIn(store)
     for (const { service, desired, running } of this.#replicas) {
       const known = this.#answers.get(service.ID)
       if (known && isKnown) continue
@@ -137,6 +140,29 @@ export class Monitor {
       this.#answers.set(service.ID, answers)
       this.#add(service.Spec.Name, { at: world.now, desired, running, ...answers })
     }
+  }
+
+  /** The replica counts of all services except jobs. */
+  #replicasIn(store: ClusterStore): ReadonlyArray<Replicas> {
+    const counts = new Map<string, number>()
+    for (const [task, service] of this.#working)
+      if (store.get("tasks", task) !== undefined) counts.set(service, (counts.get(service) ?? 0) + 1)
+    const nodes = [...store.all("nodes")]
+    if (!areSame(nodes, this.#nodes)) this.#desired = new WeakMap()
+    this.#nodes = nodes
+    return [...store.all("services")]
+      .filter(({ Spec }) => !isJob(Spec))
+      .map((service) => ({ service, desired: this.#desiredOf(store, service), running: counts.get(service.ID) ?? 0 }))
+  }
+
+  #desiredOf(store: ClusterStore, service: Service): number {
+    const tasks = [...store.find("tasks", "service", service.ID)]
+    const known = this.#desired.get(service)
+    if (known && areSame(known.tasks, tasks)) return known.count
+    const { desired, completed } = complete(conditionIn(store, service, Number.POSITIVE_INFINITY))
+    const count = Math.max(0, desired - completed)
+    this.#desired.set(service, { tasks, count })
+    return count
   }
 
   #workOf(host: Host): Work {
@@ -240,19 +266,6 @@ export class Monitor {
 
 const areSame = <A>(a: ReadonlyArray<A>, b: ReadonlyArray<A>): boolean =>
   a.length === b.length && a.every((item, i) => item === b[i])
-
-/** The replica counts of all services except jobs. `working` maps the ID of each working task to its service's ID. */
-function replicasIn(store: ClusterStore, working: ReadonlyMap<string, string>): ReadonlyArray<Replicas> {
-  const counts = new Map<string, number>()
-  for (const [task, service] of working)
-    if (store.get("tasks", task) !== undefined) counts.set(service, (counts.get(service) ?? 0) + 1)
-  return [...store.all("services")]
-    .filter(({ Spec }) => !isJob(Spec))
-    .map((service) => {
-      const { desired, completed } = complete(conditionIn(store, service, Number.POSITIVE_INFINITY))
-      return { service, desired: Math.max(0, desired - completed), running: counts.get(service.ID) ?? 0 }
-    })
-}
 
 /**
  * The endpoints among which requests to each service are balanced: those on the ingress network if it publishes ports

@@ -1,8 +1,8 @@
 import type { StackSpecs } from "../../compose/index.ts"
-import { assumeShape } from "../../sim/assumptions/capacity.ts"
 import { type AssumedNodes, satisfyConstraints } from "../../sim/assumptions/constraints.ts"
 import { assumeHostAccess } from "../../sim/assumptions/host-access.ts"
 import { nodesOf, type PlannedNode } from "../../sim/assumptions/nodes.ts"
+import { assumeShape } from "../../sim/assumptions/shape.ts"
 import type { NodeSetup } from "./node-setup.ts"
 
 /** The nodes that the user's options describe. */
@@ -23,5 +23,5 @@ export function nodesForFile(specs: StackSpecs, guessed: AssumedNodes, given: Gi
     return { ...node, ...size, ...own, labels, nodeLabels: given.labels[node.name] ?? {} }
   })
   const { nodes, assumed } = satisfyConstraints(described, specs, { names: given.named })
-  return { nodes, assumed: [...guessed.assumed, ...assumeShape(specs), ...assumed, ...access.assumed] }
+  return { nodes, assumed: [...new Set([...guessed.assumed, ...assumeShape(specs), ...assumed, ...access.assumed])] }
 }

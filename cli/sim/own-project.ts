@@ -83,7 +83,9 @@ export async function openProject(cli: Cli, source: FileSource): Promise<Deploya
     const builds = [...unbuilt].flatMap(([key, why]) =>
       project.project.services.has(key) ? `${key} can be built (here: ${why})` : [],
     )
-    return { assumed: [...supplied, ...assumed, builds], warnings: warningsIn(output) }
+    // The assumptions already name the variables that are not set.
+    const ofFiles = project.warnings.flatMap((warning) => (/ not set\b/.test(warning) ? [] : `Warning: ${warning}`))
+    return { assumed: [...supplied, ...assumed, builds], warnings: [...ofFiles, ...warningsIn(output)] }
   }
   return { specs, madeUp, variables, deploy }
 }

@@ -1,10 +1,9 @@
-import { descope, type StackSpecs } from "../../compose/index.ts"
+import type { StackSpecs } from "../../compose/index.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { type AssumedNodes, constraintsOn, isOnlyOn } from "./constraints.ts"
 import { nodesOf } from "./nodes.ts"
-import { type Room, reserved, resources, tasksOf, tasksPerNode, tasksThatFit } from "./room.ts"
-import { statement } from "./words.ts"
+import { type Room, reserved, resources, tasksOf, tasksThatFit } from "./room.ts"
 
 const managers = 3
 /** The numbers of workers to try. A stack that needs more than the last probably has a typo. */
@@ -68,16 +67,4 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Room)
     services.every(hasPlaces) &&
     hasRoom(services, all)
   )
-}
-
-/** What a stack needs of a cluster's shape: a worker, and several nodes for tasks that cannot share one. */
-export function assumeShape({ services, namespace }: StackSpecs): ReadonlyArray<string> {
-  const onWorkers = services.filter((spec) => isOnlyOn("worker", spec)).map(({ Name }) => descope(namespace, Name))
-  return [
-    ...statement(onWorkers, "has a worker to run on", "have a worker to run on"),
-    ...services.flatMap((spec) => {
-      const nodes = Math.ceil(tasksOf(spec) / tasksPerNode(spec))
-      return nodes > 1 ? `${descope(namespace, spec.Name)} has ${nodes} nodes to run on` : []
-    }),
-  ]
 }

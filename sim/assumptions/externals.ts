@@ -2,6 +2,7 @@
 
 import type { StackConfig, StackSpecs } from "../../compose/index.ts"
 import { type External, externalsOf } from "../../core/model/externals.ts"
+import { shownText } from "../../core/shown-text.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
 import { standInConfig } from "./files.ts"
 import { inWords } from "./words.ts"
@@ -22,14 +23,21 @@ export function createExternals(
   )
   const missing = externalsOf(specs).filter(({ kind, name }) => !present.includes(`${kind} ${name}`))
   const mounted = specs.services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Configs ?? [])
-  for (const { kind, name } of missing) {
-    if (kind === "network") {
-      ask({ op: "network.create", spec: { Name: name, Driver: "overlay", Attachable: true } })
-      continue
-    }
+  const create = ({ kind, name }: External): unknown => {
+    if (kind === "network")
+      return ask({ op: "network.create", spec: { Name: name, Driver: "overlay", Attachable: true } })
     const target = mounted.find(({ ConfigName }) => ConfigName === name)?.File?.Name
     const content = kind === "config" && hasValidConfigs ? standInConfig(target) : name
-    ask({ op: `${kind}.create`, spec: { Name: name, Data: Buffer.from(content).toString("base64") } })
+    return ask({ op: `${kind}.create`, spec: { Name: name, Data: Buffer.from(content).toString("base64") } })
+  }
+  for (const external of missing) {
+    try {
+      create(external)
+    } catch (error) {
+      if (error instanceof Error)
+        error.message = shownText(`external ${external.kind} ${external.name}: ${error.message}`)
+      throw error
+    }
   }
   return missing
 }

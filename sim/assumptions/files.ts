@@ -43,6 +43,9 @@ export class StandInFiles {
   readonly readSource: ReadFile = (path) => (isYaml(path) ? this.#read(path) : this.readFile(path))
 }
 
+/** Whether a path in a container ends in "file", or in an extension other than the ".d" of a folder of settings. */
+export const looksLikeFile = (target = ""): boolean => /(\.(?!d$)\w+|file)$/.test(target)
+
 export const isYaml = (path: string): boolean => /\.ya?ml$/.test(path)
 
 /** A path as its compose file would write it: "./conf/app.env" if it is below that file's folder. */

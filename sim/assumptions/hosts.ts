@@ -7,6 +7,8 @@ import { createPathLabel } from "../../core/model/labels/project-labels.ts"
 import { type MountUse, usesOf } from "../../core/model/mounts.ts"
 import { ImageCatalogue } from "../docker/engine/images/catalogue.ts"
 import { isLocalName } from "../docker/images/official.ts"
+import { looksLikeFile } from "./files.ts"
+import { isMadeUp } from "./variables.ts"
 import { type Assumptions, inWords, statement } from "./words.ts"
 
 /** The folders and files, network shares and unpublished images that a stack's nodes must have. */
@@ -33,11 +35,12 @@ export function assumeHosts({ services, namespace }: StackSpecs): Assumptions {
 const usualPath =
   /^\/((var\/)?run(\/docker\.sock)?|dev|(proc|sys)(\/.*)?|tmp|etc(\/(localtime|hostname|hosts|passwd|group))?|var\/log|var\/lib\/docker(\/(containers|volumes))?)?\/?$/
 
-/** The paths of a service's mounts that no node creates. */
+/** The paths of a service's mounts that no node creates, or for which an empty folder would not do. */
 const neededPaths = (spec: ServiceSpec): ReadonlyArray<string> =>
-  usesOf(spec).flatMap(({ mount, hostPath, folder }) => {
+  usesOf(spec).flatMap(({ target, hostPath, folder, isWritable, mount }) => {
     const path = hostPath ?? folder
-    return path === undefined || usualPath.test(path) || spec.Labels?.[createPathLabel + mount.Target] ? [] : path
+    const isCreated = spec.Labels?.[createPathLabel + mount.Target] && isWritable && !looksLikeFile(target)
+    return path === undefined || usualPath.test(path) || isCreated ? [] : path
   })
 
 /** The volume of a mount that is on another machine, with its type. Its options stay out: they can have a password. */
@@ -48,6 +51,6 @@ function shareOf({ mount, folder }: MountUse): ReadonlyArray<string> {
 
 function localImageOf({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> {
   const image = TaskTemplate.ContainerSpec?.Image
-  if (!image || !isLocalName(image) || ImageCatalogue.of().isMisspelt(repositoryOf(image))) return []
+  if (!image || !isLocalName(image) || isMadeUp(image) || ImageCatalogue.of().isMisspelt(repositoryOf(image))) return []
   return [`image ${familiarName(image)}`]
 }

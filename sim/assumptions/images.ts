@@ -1,6 +1,7 @@
 import type { StackSpecs } from "../../compose/index.ts"
 import { familiarName, registryHost, repositoryOf } from "../../core/image-name.ts"
 import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
+import { isMadeUp } from "./variables.ts"
 import { statement } from "./words.ts"
 
 /**
@@ -19,7 +20,7 @@ export function assumeImages(
   const names = [...new Set(services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? []))]
   const own = names.filter((image) => isPrivate(registryHost(image)))
   const invented = names.filter((image) =>
-    Object.values(madeUp).some((value) => /^unset-/.test(value) && image.includes(value)),
+    Object.values(madeUp).some((value) => isMadeUp(value) && image.includes(value)),
   )
   const images = [...own, ...invented].flatMap((image) => [
     { repository: repositoryOf(image), exists: true },

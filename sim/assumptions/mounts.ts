@@ -7,6 +7,7 @@ import { type Answer, type PathRefusal, pathFlag } from "../../client/deploy/pat
 import { type Answers, decidePaths, mapPaths, pathName } from "../../client/deploy/paths.ts"
 import { umasksOf } from "../../client/deploy/umask.ts"
 import { mapServices } from "../../compose/engine/project.ts"
+import { looksLikeFile } from "./files.ts"
 import { statement } from "./words.ts"
 
 /** A project whose mounted paths can all be deployed. */
@@ -45,9 +46,6 @@ export function assumeMounts(
   const assumed = [...statement(names, "need not be mounted"), ...(flags ? [`you deploy with ${flags}`] : [])]
   return { project, answers, assumed }
 }
-
-/** Whether a path in a container ends in "file", or in an extension other than the ".d" of a folder of settings. */
-const looksLikeFile = (target = ""): boolean => /(\.(?!d$)\w+|file)$/.test(target)
 
 function withoutBinds(loaded: DeployableProject, absent: ReadonlyArray<Bind>): DeployableProject {
   const absentBefore = (key: string, end: number): number =>

@@ -95,6 +95,9 @@ const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index
 
 export const madeUpWord = (name: string): string => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")
 
+/** Whether a text begins with a word of `madeUpWord`. */
+export const isMadeUp = (text: string): boolean => text.startsWith("unset-")
+
 /** The scalar items of the lists in which a variable is used. */
 function listedWith(name: string, node: Node): ReadonlyArray<unknown> {
   if (node.kind === "mapping") return [...node.fields.values()].flatMap((field) => listedWith(name, field.node))

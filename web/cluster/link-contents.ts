@@ -4,7 +4,7 @@ import type { Run } from "../../sim/session/run.ts"
 const unlisted = /^(type|op|Data|archive|RegistryAuth|auth|CACert)$/
 
 /** Matches an object's ID in a field for IDs, an archive in base64, and a blank text. */
-const unreadable = /^(\w*ID|id|name|Target): ([0-9a-z]{25}|[0-9a-f]{64})$|^[^:]*: ([A-Za-z0-9+/]{500,}=*|\s*)$/
+const unreadable = /^(\w*I[Dd]|id|name|Target): ([0-9a-z]{25}|[0-9a-f]{64})$|^[^:]*: ([A-Za-z0-9+/]{500,}=*|\s*)$/
 
 /** The fields whose words make up one command. */
 const commands = /^(Command|Args|Cmd|Entrypoint|Test|argv)$/

@@ -1,5 +1,6 @@
 import type { Entry } from "../../core/files/entry.ts"
 import { familiarName } from "../../core/image-name.ts"
+import type { Mount } from "../../core/model/container-spec.ts"
 import { type SimulatedContainer, wordsOf } from "../../sim/docker/engine/containers/container.ts"
 import { FileTree } from "../../sim/docker/files/file-tree.ts"
 import type { Host } from "../../sim/world/host.ts"
@@ -19,7 +20,20 @@ const contains = (entry: Entry | undefined, text = ""): boolean => entry?.type =
 
 const exitCodeOf = ({ host, container }: Started): number | undefined => host.engine.exitCode(container.Id)
 const hasFile = ({ files }: Started, path = ""): boolean => contains(files.find(path))
-const isAbout = ({ container }: Started, path = ""): boolean => wordsOf(container).includes(path)
+
+/** Whether a container's command, or one in its script, gives this path to a program that shows files. */
+const isAbout = ({ container }: Started, path = ""): boolean =>
+  wordsOf(container)
+    .join(" ")
+    .replace(/^\S*sh -c /, "")
+    .split(/[;&|\n]/)
+    .map((command) => command.trim().split(/["'\s<]+/))
+    .some(([program = "", ...args]) => /(^|\/)(cat|head|tail|more|less|grep)$/.test(program) && args.includes(path))
+
+/** The mount in which a container has this path. */
+const mountAround = ({ container }: Started, path = ""): Mount | undefined =>
+  container.Request.spec.ContainerSpec?.Mounts?.find(({ Target }) => path.startsWith(`${Target}/`))
+
 const hasRead = (one: Started, path = ""): boolean => isAbout(one, path) && hasFile(one, path) && exitCodeOf(one) === 0
 const hasMissed = (one: Started, path = ""): boolean =>
   isAbout(one, path) && !hasFile(one, path) && exitCodeOf(one) === 1
@@ -85,17 +99,14 @@ export const engineSentences: ReadonlyArray<Sentence> = [
   [/^a container has read (\S+)$/, ({ activity }, path) => activity.started.some((one) => hasRead(one, path))],
   [
     /^a container has read (\S+) from your folder$/,
-    ({ activity }, path = "") =>
-      activity.started.some((one) => {
-        const { Mounts = [] } = one.container.Request.spec.ContainerSpec ?? {}
-        return hasRead(one, path) && Mounts.some(({ Type, Target }) => Type === "bind" && path.startsWith(`${Target}/`))
-      }),
+    ({ activity }, path) =>
+      activity.started.some((one) => hasRead(one, path) && mountAround(one, path)?.Type === "bind"),
   ],
   [
     /^(\S+) is missing from the volume (\S+) on (\S+)$/,
     ({ activity }, path, volume = "", name) =>
       activity.started.some(
-        (one) => one.host.name === name && one.container.Volumes.includes(volume) && hasMissed(one, path),
+        (one) => one.host.name === name && mountAround(one, path)?.Source === volume && hasMissed(one, path),
       ),
   ],
   [

@@ -42,6 +42,9 @@ const onMachine = (verb: string, method: Call[0], name = ""): Saying => ({
 
 const deploys = /^docker stack (?:deploy|up) .* ([^\s-]\S*)$/
 
+/** Matches the options of a deploy that a call can express, or that do not change what is deployed. */
+const saidFlags = /^(-[cdq]|--(compose-file|detach|quiet|prune|rotate))$/
+
 const sayings: ReadonlyArray<readonly [form: RegExp, say: (...words: ReadonlyArray<string>) => Saying]> = [
   [/^docker machine (crash|stop|start) (\S+)$/, (verb = "", name) => onMachine(verb, verb as Call[0], name)],
   [/^docker machine cut (\S+)$/, (name) => ({ call: ["isolate", name], rehearsal: `isolate: [${scalar(name)}]` })],
@@ -70,6 +73,8 @@ const normal = (line: string): string => line.trim().replace(/^drydock /, "docke
 function sayingOf({ line, deployed }: Act): Saying {
   const stack = deploys.exec(normal(line))?.[1]
   if (stack && deployed) {
+    const flags = line.match(/(?<= )-[\w-]+/g) ?? []
+    if (!flags.every((flag) => saidFlags.test(flag))) return {}
     const files = deployed.texts.map((text) => ({ text }))
     const options = {
       ...(line.includes(" --prune ") && { prune: true }),

@@ -16,10 +16,12 @@ import { SealedSecrets, withoutSecrets } from "./sealed-secrets.ts"
 type Lists = ReadonlyArray<ReadonlyArray<unknown>>
 
 /**
- * The size from which the file is not written after every step, which would delay the daemon's heartbeats. Saving then
- * pauses for a second per `large_bytes` of the file.
+ * The size from which the file is not written after every step. Each write has all containers, so the cost would grow
+ * with the square of their number, and delay the daemon's heartbeats.
  */
-const large_bytes = 8 * 1024 * 1024
+const large_bytes = 128 * 1024
+/** The most bytes that are written in a second, for a large file. */
+const rate_bytes = 4 * 1024 * 1024
 
 const listsOf = ({ images, containers, volumes, networks, plugins = [] }: DurableEngine): Lists => [
   images,
@@ -135,7 +137,7 @@ export class EngineFile {
       this.#layers.keep(layers)
       this.#written = lists
       this.#writtenRoots = rootsOf(durable)
-      if (text.length >= large_bytes && !always) this.#saveLater(engine, (1_000 * text.length) / large_bytes)
+      if (text.length >= large_bytes && !always) this.#saveLater(engine, (1_000 * text.length) / rate_bytes)
     } catch (error) {
       this.#refused(error)
     }

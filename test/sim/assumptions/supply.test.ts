@@ -216,3 +216,25 @@ it("a step of a build that takes time ends, and one that fails still fails the t
   expect(await deploy("sleep 3")).toContain("converged")
   await expect(deploy("false")).rejects.toThrow("returned a non-zero code: 1")
 })
+
+it("an external object that cannot be created is named", () => {
+  const file = {
+    services: { web: { image: "nginx", secrets: ["key"] } },
+    secrets: { key: { external: true, name: "bad name!" } },
+  }
+  expect(() => newCluster().deploy({ text: JSON.stringify(file) }, "shop", { assume: true })).toThrow(
+    "external secret bad name!: ",
+  )
+})
+
+it("a project's host file is named although a node would create its path, and an empty folder for data is not", async () => {
+  const web = {
+    image: "$IMAGE",
+    volumes: ["/etc/app.conf:/etc/app.conf", "/srv/site:/site:ro", "/srv/uploads:/uploads"],
+  }
+  const path = folderWith({ "compose.yaml": JSON.stringify({ services: { web } }) })
+  expect((await deployProject(newCluster(), { path, assume: true })).match(/^Assumed.*/gm)).toEqual([
+    "Assumed: /etc/app.conf and /srv/site exist on the nodes of web",
+    "Assumed: $IMAGE has a made-up value",
+  ])
+})

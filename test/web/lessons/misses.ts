@@ -66,10 +66,12 @@ export const misses: Readonly<Record<string, ReadonlyArray<Misses | undefined>>>
     [
       "docker run --rm -v notes:/data busybox 'echo buy milk > /data/list'",
       "docker run --rm -v other:/data busybox sh -c 'echo buy milk > /data/list'; docker run --rm -v other:/data busybox cat /data/list",
+      "docker run --rm -v notes:/data busybox sh -c 'echo buy milk > /data/list'; docker run --rm -v notes:/data busybox echo cat /data/list",
     ],
     [
       "docker -H node2 run --rm -v notes:/data busybox 'cat /data/list: No such file'",
       "docker -H node2 run --rm busybox cat /data/list",
+      "docker -H node2 run --rm -v notes:/date busybox cat /data/list",
     ],
     ["docker run --rm busybox '<h1>'", "docker run --rm busybox echo '<h1>' /site/index.html"],
   ],

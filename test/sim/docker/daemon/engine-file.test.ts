@@ -58,7 +58,7 @@ it("keeps the files of images, each layer in a file that is written once and goe
 it("saves a large state only after a pause, or when the daemon stops", () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const archive = pack([["note", file("a".repeat(9e6))]]).toString("base64")
+  const archive = pack([["note", file("a".repeat(2e5))]]).toString("base64")
   const engine = engineWith({ op: "create-volume", volume: plainVolume("data", 0), archive })
   const kept = new EngineFile(join(folder, "engine.json"), refused)
   const isSaved = (name: string) => readFileSync(join(folder, "engine.json")).includes(`${name}:latest`)
