@@ -7,7 +7,7 @@ import { withoutGit } from "../../client/deploy/checkout.ts"
 import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
 import { CheckoutBoundary, isOfGit, realPathOf } from "../../client/files/checkout-boundary.ts"
-import { renderErrors, type SourceFile } from "../../compose/index.ts"
+import { droppedText, renderErrors, type SourceFile } from "../../compose/index.ts"
 import type { Runner } from "../../compose/keys/key.ts"
 import { parse } from "../../compose/parse.ts"
 import { homeVariable } from "../../core/client-path.ts"
@@ -25,6 +25,7 @@ import { noteIgnoredNames } from "../../sim/cluster/ignored-names.ts"
 import { convertLoaded, StackError } from "../../sim/cluster/stack.ts"
 import type { Cli } from "../cli.ts"
 import { ProjectRefused } from "../library/simulated-deploy.ts"
+import { silentlyIgnored } from "../stack/ignored-keys.ts"
 import { type Deployable, type FileSource, openProject } from "./own-project.ts"
 
 export interface OwnFileOptions {
@@ -174,7 +175,9 @@ function openStack(source: FileSource): Deployable {
     variables: checkout.variables,
     async deploy(cluster) {
       noteIgnoredNames(cluster, loaded)
-      return deployLoaded({ loaded, checkout }, namespace, (request) => cluster.request(request))
+      const { assumed, warnings } = deployLoaded({ loaded, checkout }, namespace, (request) => cluster.request(request))
+      const silent = droppedText(silentlyIgnored(loaded)).match(/.+/g) ?? []
+      return { assumed, warnings: [...warnings, ...silent] }
     },
   }
 }

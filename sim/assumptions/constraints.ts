@@ -69,7 +69,16 @@ export function satisfyConstraints(
     }
   })
   const usable = places.filter(({ node: { availability = "active" } }) => !fixed.hosts || availability === "active")
-  const given = stack.services.flatMap((spec) => provideFor(spec, usable, { ...fixed, taken: places }))
+  const limits = { ...fixed, taken: places }
+  // The services that are hardest to place come first. Replicas spread only over the nodes that are left.
+  const demands = stack.services
+    .map((spec): Demand => ({ spec, constraints: constraintsOf(spec.TaskTemplate), given: [], spread: 0 }))
+    .filter(({ constraints }) => constraints.length > 0)
+  for (const demand of demands.toSorted((a, b) => b.constraints.length - a.constraints.length))
+    provide(demand, usable, limits)
+  let spreading = demands
+  while (spreading.length > 0) spreading = spreading.filter((demand) => spreadFurther(demand, usable, limits))
+  const given = demands.flatMap((demand) => demand.given)
 
   const statements = [...new Set(given.map(wordsFor))].flatMap((words) => {
     if (words.startsWith("a node is called")) return words
@@ -88,30 +97,50 @@ export function satisfyConstraints(
 /** The limits for new values. `taken` has all nodes, because no two get one name. */
 type Limits = FixedParts & { readonly taken: ReadonlyArray<Place> }
 
-/** Gives values to nodes until those that meet a service's constraints have room for it. Returns what it has given. */
-function provideFor(spec: ServiceSpec, places: ReadonlyArray<Place>, limits: Limits): ReadonlyArray<Constraint> {
-  const constraints = constraintsOf(spec.TaskTemplate)
-  if (constraints.length === 0) return []
-  const tasks = modeOf(spec) === "replicated" ? Math.max(1, tasksOf(spec)) : 1
-  const chosen = places.filter(({ node }) => meets(constraints, node))
-  const isFull = (): boolean => chosen.reduce((sum, { room }) => sum + tasksThatFit(spec, room), 0) < tasks
-  // Replicas were probably meant to spread. Labels that some node has already say where this service belongs.
-  const spread = chosen.length === 0 ? tasks : 0
+/** A service with constraints. */
+interface Demand {
+  readonly spec: ServiceSpec
+  readonly constraints: ReadonlyArray<Constraint>
+  /** The constraints for which some node was given a value. */
+  readonly given: Array<Constraint>
+  /** The number of nodes that its replicas were probably meant to spread over. */
+  spread: number
+}
 
-  const given: Array<Constraint> = []
-  for (const place of candidatesFor(constraints, places, limits)) {
-    const isWelcome = chosen.length < spread && place.node.role === (chosen[0] ?? place).node.role
+const placesOf = ({ constraints }: Demand, places: ReadonlyArray<Place>): ReadonlyArray<Place> =>
+  places.filter(({ node }) => meets(constraints, node))
+
+/** Gives values to nodes until those that meet a service's constraints have room for it. */
+function provide(demand: Demand, places: ReadonlyArray<Place>, limits: Limits): void {
+  const { spec, constraints } = demand
+  const tasks = modeOf(spec) === "replicated" ? Math.max(1, tasksOf(spec)) : 1
+  const chosen = [...placesOf(demand, places)]
+  const isFull = (): boolean => chosen.reduce((sum, { room }) => sum + tasksThatFit(spec, room), 0) < tasks
+  for (const place of isFull() ? candidatesFor(constraints, places, limits) : []) {
     const isNeeded = isFull() && (chosen.length === 0 || tasksThatFit(spec, place.room) > 0)
-    const lacking = lackOf(constraints, place.node)
-    const node = isWelcome || isNeeded ? withValues(place, constraints, limits) : undefined
-    if (node === undefined) continue
-    place.node = node
-    place.given.push(...lacking)
-    given.push(...lacking)
+    if (!isNeeded || !give(demand, place, limits)) continue
+    // Values that some node had already say where the service belongs, so it spreads only over new ones.
+    if (chosen.length === 0)
+      demand.spread = Math.min(tasks, places.filter(({ node }) => node.role === place.node.role).length)
     chosen.push(place)
   }
   occupy(spec, tasks, chosen)
-  return given
+}
+
+/** Gives a service one more node, if it was meant to have that. Returns whether it has got one. */
+function spreadFurther(demand: Demand, places: ReadonlyArray<Place>, limits: Limits): boolean {
+  if (demand.spread <= 1 || placesOf(demand, places).length >= demand.spread) return false
+  const [place] = candidatesFor(demand.constraints, places, limits)
+  return place !== undefined && give(demand, place, limits)
+}
+
+/** Gives a node the values that it lacks for a service. Returns whether it could have them. */
+function give({ constraints, given }: Demand, place: Place, limits: Limits): boolean {
+  const node = withValues(place, constraints, limits)
+  if (node === undefined) return false
+  for (const list of [given, place.given]) list.push(...lackOf(constraints, place.node))
+  place.node = node
+  return true
 }
 
 /** The nodes that could be made to meet the constraints, with the best first. */

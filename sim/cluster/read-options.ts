@@ -52,18 +52,11 @@ export function warnOfUnknown(
 const warnOfKeys = (place: string, options: object | undefined, known: ReadonlyArray<string>): void =>
   warnOfUnknown(`in ${place}, the option`, Object.keys(options ?? {}), known)
 
-/**
- * Warns of options that are passed to a method that takes none. They have always been ignored, so an error would fail
- * tests that pass.
- */
-export function warnOfMore(method: string, [extra]: ReadonlyArray<unknown>): void {
-  if (typeof extra === "object" && extra !== null && !Array.isArray(extra)) warnOfKeys(method, extra, [])
-}
-
-/** Returns a method's only option, the manager to ask, and warns of any others. */
+/** Returns a method's only option, the manager to ask, and refuses any others. */
 export function askedAt(method: string, options: { readonly at?: string | undefined }): { readonly at?: string } {
-  if (typeof options !== "object" || options === null || Array.isArray(options)) return {}
-  warnOfKeys(method, options, ["at"])
+  // `forEach` passes an index here.
+  if (typeof options === "number") return {}
+  checkOptionNames(method, options, ["at"])
   return options.at === undefined ? {} : { at: options.at }
 }
 

@@ -46,6 +46,11 @@ export interface ReadOptions {
  */
 export class StackError extends Error {
   override readonly name = "StackError"
+
+  /** The message quotes a file, so its control characters are escaped. */
+  constructor(message: string) {
+    super(shownText(message))
+  }
 }
 
 /** Sends a request to the cluster and returns the answer. Throws if it is refused. */

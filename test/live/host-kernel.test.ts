@@ -5,6 +5,7 @@ import fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
 import { hostPlaces } from "../../nodes/network/driver/wanted-host.ts"
 import { hostKernel } from "../../nodes/network/host/kernel.ts"
+import { withFamily } from "../../nodes/network/host/state.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { Lan, within } from "../../testbed/lan.ts"
@@ -74,6 +75,10 @@ describe.skipIf(missingDockerd() !== undefined)("a host", () => {
       const { firewall, ...state } = await host.state()
       const { firewall: _, ...expected } = await fresh.host.state()
       expect(state, JSON.stringify([before, last])).toEqual(expected)
+      const listed = await sh("nft list tables")
+      expect([...state.tables.keys()].sort()).toEqual(
+        hostPlaces.tables.filter((name) => listed.includes(`table ${withFamily(name)}\n`)).sort(),
+      )
       const isNeeded = state.devices.has("dd-ingress") && firewall.includes("-P FORWARD DROP")
       expect(firewall.filter((rule) => rule.includes("dd-ingress"))).toHaveLength(isNeeded ? 2 : 0)
     }

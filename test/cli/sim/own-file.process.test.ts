@@ -101,7 +101,7 @@ it("a mistake in extends is named, whatever the file is called", async () => {
 it("why has the assumptions and the deploy's warnings, and the rehearsal that is named agrees about .env", async () => {
   const site = { image: "nginx:$TAG", restart: "always", environment: ["URL=$SITE_URL"], volumes: ["./a.conf:/a.conf"] }
   const folder = checkout({
-    "stack.yml": { services: { site, other: { image: "nginx" } } },
+    "stack.yml": { services: { site, other: { image: "nginx" }, last: { image: "nginx", depends_on: ["site"] } } },
     ".env": "TAG=1.27",
     "a.conf": "a",
   })
@@ -111,6 +111,7 @@ it("why has the assumptions and the deploy's warnings, and the rehearsal that is
     "$TAG is exported from .env, which stack deploy does not read",
     "a.conf exists on the nodes of site",
     "does not copy",
+    "Ignoring depends_on of last",
   ])
     expect(all).toContain(text)
   expect(await sim.drydock("why", "shop_site")).toContain("$SITE_URL may be empty in site")

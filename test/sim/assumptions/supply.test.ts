@@ -4,7 +4,11 @@ import { join } from "node:path"
 import fc from "fast-check"
 import { expect, it, onTestFinished } from "vitest"
 import { deployProject } from "../../../cli/library/index.ts"
+import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
+import { satisfyConstraints } from "../../../sim/assumptions/constraints.ts"
+import { attributesOf, nodesOf } from "../../../sim/assumptions/nodes.ts"
 import { assertProperty, clusterSchedules, invariants } from "../../../sim/chaos/index.ts"
+import { readStack } from "../../../sim/cluster/stack.ts"
 import { Cluster } from "../../../sim/index.ts"
 
 const text = `
@@ -111,6 +115,37 @@ it.each([
   }
 })
 
+const free = (constraints: ReadonlyArray<string>, replicas = 1) => ({
+  image: "nginx",
+  deploy: { replicas, placement: { constraints } },
+})
+
+it.each([
+  [
+    {
+      api: free(["node.labels.role == api"], 3),
+      web: free(["node.labels.role == web"], 3),
+      worker: free(["node.labels.role == jobs", "node.role == worker"]),
+    },
+    [3, 2, 1],
+  ],
+  [
+    {
+      a: free(["node.labels.z == a", "node.role == manager"], 3),
+      b: free(["node.labels.z == b", "node.role == manager"]),
+    },
+    [2, 1],
+  ],
+  [{ a: free(["node.hostname == n1"]), b: free(["node.hostname == n1", "node.role == manager"]) }, [1, 1]],
+])("replicas spread only over the nodes that no other service needs: %j", (services, counts) => {
+  const { specs } = readStack({ text: JSON.stringify({ services }) }, "shop")
+  const { nodes } = satisfyConstraints(nodesOf(3, 3), specs)
+  const fitting = specs.services.map(({ TaskTemplate }) =>
+    nodes.filter((node) => nodeMatches(constraintsOf(TaskTemplate), attributesOf(node))),
+  )
+  expect(fitting.map(({ length }) => length)).toEqual(counts)
+})
+
 it("a constraint on the ID of one of the cluster's nodes stays", () => {
   const cluster = newCluster()
   const { ID } = cluster.node("worker1")
@@ -156,6 +191,14 @@ it("an error has no escape sequence of the file", () => {
   }
   expect(() => newCluster().deploy({ text: JSON.stringify(file) }, "shop")).toThrow("secret not found: a\\u001b[2J")
 })
+
+it.each([{ "\u001b[2J": 1 }, { env_file: "\u001b[2J" }, { image: "\u001b[2J" }])(
+  "the error for %j is escaped too",
+  (keys) => {
+    const file = { services: { web: { image: "nginx", ...keys } } }
+    expect(() => newCluster().deploy({ text: JSON.stringify(file) }, "shop")).toThrow(/^\P{Cc}*(\n\P{Cc}*)*$/u)
+  },
+)
 
 it("deployProject refuses options in a third argument, and says what to do about a mounted image", async () => {
   const web = { image: "nginx", volumes: [{ type: "image", source: "alpine", target: "/a" }] }

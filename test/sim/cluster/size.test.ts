@@ -108,11 +108,10 @@ describe("the library", () => {
     expect(cluster.node("worker1").Spec.Labels).toEqual({ zone: "a", empty: "" })
   })
 
-  it("scales through the named manager, and warns of an unknown option", () => {
+  it("scales through the named manager, and refuses an unknown option", () => {
     const cluster = running(1, {})
-    const warnings = vi.spyOn(console, "warn").mockImplementation(() => {})
-    cluster.scale("shop_web", 2, { wait: true } as never)
-    expect(String(warnings.mock.calls)).toContain("in scale, the option wait is unknown")
+    expect(() => cluster.scale("shop_web", 2, { wait: true } as never)).toThrow("unknown option wait of scale")
+    cluster.scale("shop_web", 2, { at: "manager2" })
 
     cluster.isolate("manager2")
     cluster.run("20s")
