@@ -20,6 +20,8 @@ type Lists = ReadonlyArray<ReadonlyArray<unknown>>
  * with the square of their number, and delay the daemon's heartbeats.
  */
 const large_bytes = 128 * 1024
+/** The size from which not even a reply to a client waits for the file. */
+const huge_bytes = 8 * 1024 * 1024
 /** The most bytes that are written in a second, for a large file. */
 const rate_bytes = 4 * 1024 * 1024
 
@@ -50,6 +52,7 @@ export class EngineFile {
   readonly #secrets = new SealedSecrets()
   #written: Lists | undefined
   #writtenRoots: ReadonlyArray<Folder> = []
+  #writtenLength = 0
   #pause: NodeJS.Timeout | undefined
   #filesDue: NodeJS.Timeout | undefined
   /** The IDs of the loaded containers whose secrets could not be read again. */
@@ -136,11 +139,20 @@ export class EngineFile {
       writePrivateFile(this.#path, text, { flush: false })
       this.#layers.keep(layers)
       this.#written = lists
+      this.#writtenLength = text.length
       this.#writtenRoots = rootsOf(durable)
       if (text.length >= large_bytes && !always) this.#saveLater(engine, (1_000 * text.length) / rate_bytes)
     } catch (error) {
       this.#refused(error)
     }
+  }
+
+  /** Like `save`, without the pause of a large file. An agent makes up for lost changes, but a client does not. */
+  saveForClient(engine: SimulatedEngine): void {
+    if (this.#pause === undefined || this.#writtenLength >= huge_bytes) return
+    clearTimeout(this.#pause)
+    this.#pause = undefined
+    this.save(engine)
   }
 
   #saveFilesLater(engine: SimulatedEngine): void {

@@ -65,12 +65,13 @@ export class SimulatedRunner {
     this.#driver = new StateMachineDriver<EngineInput, EngineOutput>(this.engine, {
       now,
       setAlarm: alarm.set,
-      // The state is saved before any listener is notified.
+      // The state is saved before any listener is notified. A large one is at least saved before a client gets a reply.
       observe: () => {
         file.save(this.engine)
         this.engineClients.changed()
       },
       execute: (output) => {
+        if (output.type === "reply") file.saveForClient(this.engine)
         if (output.type === "message") message(output.message)
         else if (output.type === "reply") this.engineClients.reply(output.number, output.outcome)
         else if (output.type === "attachments") setImmediate(() => attachments?.(output.requests))

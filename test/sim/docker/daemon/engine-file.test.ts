@@ -55,7 +55,7 @@ it("keeps the files of images, each layer in a file that is written once and goe
   expect(before).toContain(layers()[0])
 })
 
-it("saves a large state only after a pause, or when the daemon stops", () => {
+it("saves a large state only after a pause, for a client, or when the daemon stops", () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const archive = pack([["note", file("a".repeat(2e5))]]).toString("base64")
@@ -71,6 +71,13 @@ it("saves a large state only after a pause, or when the daemon stops", () => {
   engine.step(0, { type: "request", request: imported("two", "second") })
   kept.save(engine, true)
   expect(isSaved("two")).toBe(true)
+  for (const name of ["three", "four"]) {
+    engine.step(0, { type: "request", request: imported(name, name) })
+    kept.save(engine)
+  }
+  expect(isSaved("four")).toBe(false)
+  kept.saveForClient(engine)
+  expect(isSaved("four")).toBe(true)
 })
 
 it("saves a changed file a moment later, although no container has changed", () => {
