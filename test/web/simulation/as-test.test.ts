@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 import { parse } from "yaml"
 import { readSettings } from "../../../rehearsal/file/read.ts"
 import { Cluster } from "../../../sim/index.ts"
-import { asRehearsal, asTest, type Played } from "../../../web/simulation/as-test.ts"
+import { asRehearsal, asTest, type Played, sayingsOf } from "../../../web/simulation/as-test.ts"
 
 const deployed = { texts: [readFileSync("examples/voting-app.yml", "utf8")], env: {} }
 const outcome = { down: ["worker1"], nodes: [], tasks: [] }
@@ -30,6 +30,14 @@ it("a session in the page is exported as a test that passes", () => {
   const body = text.replace(/^import .*$/gm, "")
   const test = (_title: string, run: () => void) => run()
   new Function("assert", "test", "Cluster", body)(assert, test, Cluster)
+})
+
+it("a deploy with an option that a call would lose has no call", () => {
+  const callOf = (flags: string) => {
+    const acts = [{ at: 0, line: `docker stack deploy ${flags} -c stack.yml shop`, deployed }]
+    return [...sayingsOf({ ...played, acts } as unknown as Played)][0]?.call?.[0]
+  }
+  expect(["-d --prune", "--compat spec", "--compat=spec"].map(callOf)).toEqual(["deploy", undefined, undefined])
 })
 
 it("a session in the page is exported as a file for drydock rehearse", () => {
