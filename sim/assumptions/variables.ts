@@ -224,6 +224,16 @@ export const usedInEnvFile = (text: string): ReadonlyArray<string> =>
 const textOf = (node: Node | undefined): ReadonlyArray<string> =>
   node?.kind === "scalar" && typeof node.value === "string" ? [node.value] : []
 
+/** The environment files that a file's includes name, also through `project_directory`. */
+export function envFilesOfIncludes(root: Node): ReadonlyArray<string> {
+  const itemsOf = (node: Node | undefined): ReadonlyArray<Node | undefined> =>
+    node?.kind === "sequence" ? node.items : [node]
+  return itemsOf(nodeAt(root, ["include"])).flatMap((entry) => [
+    ...itemsOf(entry && nodeAt(entry, ["env_file"])).flatMap(textOf),
+    ...textOf(entry && nodeAt(entry, ["project_directory"])).map((folder) => `${folder}/.env`),
+  ])
+}
+
 /** The variables that secrets and configs take their content from. */
 const contentVariablesIn = (root: Node): ReadonlyArray<string> =>
   ["secrets", "configs"]

@@ -260,6 +260,17 @@ it("a step of a build that takes time ends, and one that fails still fails the t
   await expect(deploy("false")).rejects.toThrow("returned a non-zero code: 1")
 })
 
+it("a variable that an include's environment file sets gets no made-up value", async () => {
+  const path = folderWith({
+    "compose.yaml": "include: [{ path: web.yaml, env_file: web.env }]",
+    "web.yaml": "services: { web: { image: 'nginx:$TAG' } }",
+    "web.env": "TAG=1.27",
+  })
+  const cluster = newCluster()
+  expect(await deployProject(cluster, { path, name: "shop", assume: true })).not.toContain("Assumed")
+  expect(cluster.service("shop_web").Spec.TaskTemplate.ContainerSpec?.Image).toMatch(/^nginx:1.27/)
+})
+
 it("an external object that cannot be created is named", () => {
   const file = {
     services: { web: { image: "nginx", secrets: ["key"] } },
