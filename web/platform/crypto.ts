@@ -1,7 +1,7 @@
 import "./buffer.ts"
+import { p256 } from "@noble/curves/nist.js"
 import { md5, sha1 } from "@noble/hashes/legacy.js"
 import { sha224, sha256, sha384, sha512 } from "@noble/hashes/sha2.js"
-import { publicKeyOf } from "./p256.ts"
 
 const algorithms = { md5, sha1, sha224, sha256, sha384, sha512 }
 type State = ReturnType<typeof sha256.create> | ReturnType<typeof md5.create> | ReturnType<typeof sha512.create>
@@ -29,12 +29,12 @@ export const createHash = (algorithm: keyof typeof algorithms): Hash => new Hash
 
 /** Only P-256 is used. */
 export function createECDH(_curve: "prime256v1") {
-  let secret = 0n
+  let secret: Uint8Array = new Uint8Array()
   return {
     setPrivateKey: (key: Uint8Array) => {
-      secret = BigInt(`0x${Buffer.from(key).toString("hex")}`)
+      secret = key
     },
-    getPublicKey: () => Buffer.from(publicKeyOf(secret), "hex"),
+    getPublicKey: () => Buffer.from(p256.getPublicKey(secret, false)),
   }
 }
 
