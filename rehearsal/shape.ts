@@ -1,8 +1,8 @@
+import { counted } from "../core/counted.ts"
 import type { ServiceSpec } from "../core/model/index.ts"
 import { constraintsOf, nodeMatches } from "../scheduler/placement/constraint.ts"
 import { type PlannedNode, worldOf } from "../sim/assumptions/nodes.ts"
 import { describeHost } from "../sim/docker/engine/description.ts"
-import { counted } from "./words.ts"
 
 /** A node of the cluster that a stack is rehearsed on. */
 export type RehearsedNode = PlannedNode

@@ -7,5 +7,3 @@ export function duration(ms: Millis): string {
   if (whole < 60) return `${whole} s`
   return whole % 60 === 0 ? `${whole / 60} min` : `${Math.floor(whole / 60)} min ${whole % 60} s`
 }
-
-export { counted, joined as listed } from "../core/counted.ts"

@@ -1,5 +1,5 @@
+import { counted } from "../../core/counted.ts"
 import { isWhole, type ServiceOutcome } from "../outcome.ts"
-import { counted } from "../words.ts"
 import { edit, loss, namesOf, type Rule, seenIn } from "./rule.ts"
 import { restartAlways } from "./updates.ts"
 

@@ -1,4 +1,5 @@
 import { descope } from "../../compose/index.ts"
+import { joined } from "../../core/counted.ts"
 import { verdictOf } from "../finding.ts"
 import { losesVolume } from "../findings/loses-volume.ts"
 import { noticed } from "../findings/rule.ts"
@@ -8,7 +9,7 @@ import type { Report } from "../rehearse.ts"
 import { calledBy } from "../requests.ts"
 import { type DescribedStack, profilesOf } from "../stack/profile.ts"
 import { mountName } from "../stack/storage.ts"
-import { duration, listed } from "../words.ts"
+import { duration } from "../words.ts"
 import type { Section } from "./document.ts"
 
 const namesIn = ({ specs }: DescribedStack): ReadonlyArray<string> =>
@@ -35,7 +36,7 @@ export function deploymentSections(
     return [
       isWhole(own) ? uptime : `ends with ${own.running} of ${own.desired} replicas`,
       ...(failed_ms >= noticed && (rate || outage_ms === 0) ? [failures] : []),
-      ...(failed_ms >= noticed && callers.length > 0 ? [`which affects ${listed(callers, "and")}`] : []),
+      ...(failed_ms >= noticed && callers.length > 0 ? [`which affects ${joined(callers, "and")}`] : []),
       ...(update && update !== "completed" ? [`the update's state is ${update}`] : []),
       ...(data && !isMoveReported ? [`and it may move to another node, without ${mountName(data.volume)}`] : []),
     ]

@@ -1,8 +1,8 @@
 import { structuredPatch } from "diff"
 import { isMap, isScalar, type YAMLMap } from "yaml"
+import { joined } from "../../core/counted.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { parseYaml } from "../stack/locate.ts"
-import { listed } from "../words.ts"
 import { withoutPasswords } from "./file-passwords.ts"
 
 /** The services and the other top-level keys of a file, each with its first line. */
@@ -55,7 +55,7 @@ export function shortPatch(before: string, after: string): ReadonlyArray<string>
   let left = 0
   for (const { at, lines } of groups.values()) {
     if (left > 0 || (shown.length > 0 && shown.length + lines.length >= lines_max)) left += at.length
-    else shown.push(`@@ ${listed(at, "and")} @@`, ...lines)
+    else shown.push(`@@ ${joined(at, "and")} @@`, ...lines)
   }
   // The first change is always included, and may exceed the limit by itself.
   const cut = shown.length - lines_max

@@ -1,4 +1,5 @@
 import { stringify } from "yaml"
+import { counted, joined } from "../../core/counted.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { type Finding, grouped, isAdvice, type Statement, statementsOf } from "../finding.ts"
 import { ruleOf } from "../findings/all.ts"
@@ -9,7 +10,7 @@ import type { OpenedRehearsal } from "../open.ts"
 import { outcomeOf, type ServiceOutcome } from "../outcome.ts"
 import type { Report } from "../rehearse.ts"
 import { clusterName } from "../shape.ts"
-import { counted, duration, listed } from "../words.ts"
+import { duration } from "../words.ts"
 import { deploymentSections, timelineSections } from "./deployment.ts"
 import type { Case, Cell, Item, ReportDocument, Section } from "./document.ts"
 import { labelCommand, patchLines, shortPatch } from "./patch.ts"
@@ -90,7 +91,7 @@ function itemOf({ level, text, detail, findings }: Statement): Item {
   const [{ id, service, file, position, accepted, severity }] = findings
   const said = level === "accepted" ? `accepted: ${accepted}` : level === "known" ? inBaseline : detail
   const updated = findings.flatMap((one) => (one.inDeployment ? one.service : []))
-  const trigger = updated.length > 0 ? [`this applies now: the deployment updates ${listed(updated, "and")}`] : []
+  const trigger = updated.length > 0 ? [`this applies now: the deployment updates ${joined(updated, "and")}`] : []
   return {
     verdict: level,
     severity,
@@ -130,7 +131,7 @@ function withAdviceMerged(statements: ReadonlyArray<Statement>): ReadonlyArray<S
 function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
   const partOf = (statement: Statement): string => {
     const names = statement.findings.flatMap(({ service }) => (service === wholeStack ? [] : service))
-    return `${phraseOf(statement)}${names.length > 0 ? ` (${listed(names, "and")})` : ""} [${statement.findings[0].id}]`
+    return `${phraseOf(statement)}${names.length > 0 ? ` (${joined(names, "and")})` : ""} [${statement.findings[0].id}]`
   }
   return statements.flatMap((statement): ReadonlyArray<Item> => {
     if (!isFolded(statement)) return [itemOf(statement)]
@@ -182,10 +183,10 @@ function remedies(
   )
   const order =
     needed.length > 0
-      ? ` Deploy those of ${listed(needed, "and")} first: a caller that crashes meanwhile would be rolled back.`
+      ? ` Deploy those of ${joined(needed, "and")} first: a caller that crashes meanwhile would be rolled back.`
       : ""
   const restart: Section = {
-    text: `Deploying them replaces the containers of ${listed([...replaced], "and")}. Files outside volumes are lost.${stack.project ? "" : order}`,
+    text: `Deploying them replaces the containers of ${joined([...replaced], "and")}. Files outside volumes are lost.${stack.project ? "" : order}`,
   }
   const safe: Section = {
     text: `These changes fix ${share}; ${isFixed ? "they have been written" : "--fix writes them"}:`,
@@ -201,7 +202,7 @@ function remedies(
   const lines = decisions.flatMap((group) => decisionOf(group, written))
   const left = problems.flatMap(({ findings: own }) => {
     const names = own.flatMap(({ service, proposal }) => (proposal ? [] : service))
-    return names.length === 0 ? [] : `${own[0].id} (${listed(names, "and")})`
+    return names.length === 0 ? [] : `${own[0].id} (${joined(names, "and")})`
   })
   return [
     ...(findings.some(isSafe) ? [safe] : []),

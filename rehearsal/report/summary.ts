@@ -1,5 +1,5 @@
+import { counted, joined } from "../../core/counted.ts"
 import { shownLine } from "../../core/shown-text.ts"
-import { counted, listed } from "../words.ts"
 import { asText, type Item, itemLines, type ReportDocument } from "./document.ts"
 
 /** The height of a summary. A terminal of 24 rows also shows the command and the next prompt. */
@@ -49,5 +49,5 @@ export function asSummary(document: ReportDocument, took: string, { columns, com
 function describeRest(left: ReadonlyArray<Item>): string {
   const hasProblems = left.some(({ verdict }) => verdict === "problem")
   const findings = hasProblems ? "the other problems" : counted(left.length, "more note")
-  return listed([...(left.length > 0 ? [findings] : []), "any fixes", "what was not tested"], "and")
+  return joined([...(left.length > 0 ? [findings] : []), "any fixes", "what was not tested"], "and")
 }
