@@ -15,7 +15,7 @@ export interface JobRuns {
   readonly Started?: ReadonlyArray<Span>
   /** A due time that waits for the current run, or for the job's dependencies. */
   readonly Queued?: Instant
-  /** Why the queued run is late. Read it with `waitOfRun`. */
+  /** Why the queued run is late. */
   readonly Waiting?: RunWait
   readonly Current?: JobRun
   readonly Last?: EndedRun
@@ -79,13 +79,6 @@ export function pauseOf({ Spec, Runs }: Job): "retired" | "recovered" | "stopped
   return isStopped(Spec) ? "stopped" : undefined
 }
 
-/**
- * What the queued run waits for, if anything. A leader of 0.9.0 starts that run at once and leaves a stale `Waiting`,
- * which is ignored here.
- */
-export const waitOfRun = ({ Runs: { Queued, Waiting } = {} }: Job): RunWait | undefined =>
-  Waiting?.Due === Queued ? Waiting : undefined
-
 /** The latest failure that no success has followed. */
 export const failedRunOf = ({ Runs: { Last, Failed } = {} }: Job): EndedRun | undefined =>
   Last?.Result === "failed" ? Last : Failed
@@ -97,7 +90,7 @@ export function describeNextRun(job: Job): string {
   const pause = pauseOf(job)
   if (pause === "retired") return "paused, because the project's file no longer has it"
   if (pause !== undefined) return "paused until 'drydock compose start'"
-  const awaited = job.Runs?.Current ? [] : (waitOfRun(job)?.For ?? [])
+  const awaited = job.Runs?.Current ? [] : (job.Runs?.Waiting?.For ?? [])
   if (awaited.length > 0) return `a run waits for ${awaited.join(" and ")} to be ready`
   if (job.Runs?.Queued !== undefined) return "next run when this one has ended"
   if (job.Runs?.Next !== undefined) return `next run at ${minuteText(job.Runs.Next)}`

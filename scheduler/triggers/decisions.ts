@@ -1,7 +1,7 @@
 // The rules for the runs of a job with triggers. Nothing here writes: job-timer.ts and runs.ts carry out the decisions.
 
 import { type Instant, minutes } from "../../core/instant.ts"
-import { type EndedRun, type JobRun, type MissedRun, pauseOf, waitOfRun } from "../../core/model/job-runs.ts"
+import { type EndedRun, type JobRun, type MissedRun, pauseOf } from "../../core/model/job-runs.ts"
 import { triggersOf } from "../../core/model/labels/values/triggers.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -46,7 +46,7 @@ const dependencyWait_ms_max = minutes(10)
  * The steady time at which the queued run stops waiting for its dependencies, or for a current run that started late.
  */
 export function endOfWait(job: Job): Instant | undefined {
-  const wait = waitOfRun(job)
+  const wait = job.Runs?.Waiting
   const current = job.Runs?.Current
   const limit = current ? current.Delay : dependencyWait_ms_max
   return wait && limit !== undefined ? wait.Since + limit : undefined

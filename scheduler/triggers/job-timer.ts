@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { type NextDue, parseSchedule } from "../../core/cron.ts"
 import { earliest, type Instant } from "../../core/instant.ts"
-import { pauseOf, waitOfRun } from "../../core/model/job-runs.ts"
+import { pauseOf } from "../../core/model/job-runs.ts"
 import { hasTriggers, triggersOf } from "../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"
 import { Timers } from "../../core/timers.ts"
@@ -107,7 +107,7 @@ function followQueued(turn: CycleInput, job: Service): Service {
 
   const For = unreadyDependencies(tx, job)
   const now = Math.floor(tx.steadyTime)
-  const Since = waitOfRun(job)?.Since ?? now
+  const Since = job.Runs?.Waiting?.Since ?? now
   const dequeue = (): Service => changeRuns(tx, job, { Queued: undefined, Waiting: undefined })
   switch (stepOfQueued(job, For, tx)) {
     case "none":

@@ -26,6 +26,7 @@ const stopped = { State: "unknown", Message: "the daemon was shut down; its cont
 const Release = { Number: 1, Created: ["a"], Updated: ["b"], Removed: ["c"] }
 const Trial = { Unproven: ["a", "b"] }
 const failed = { ...Release, Failed: true, Outcome: { State: "failed", Reason: "the reason was not recorded" } }
+const Waiting = { Due: 1, Since: 0, For: ["db"] }
 
 it.each([
   ["a stopped node", "nodes", { Status: stopped }, { Status: { ...stopped, IsStopped: true } }],
@@ -37,7 +38,9 @@ it.each([
     { Release: { ...Release, Failed: true, Outcome: { State: "good" } }, Trial },
     { Release: failed, Trial },
   ],
-])("fills in what early releases did not store of %s, and only once", (_, table, old, object) => {
+  ["a job whose waiting run has started", "services", { Runs: { Next: 3, Waiting } }, { Runs: { Next: 3 } }],
+  ["a job that has queued a later run", "services", { Runs: { Queued: 2, Waiting } }, { Runs: { Queued: 2 } }],
+])("brings up to date what early releases stored of %s, and only once", (_, table, old, object) => {
   expect(read(table, old)).toEqual({ op: "put", table, object })
   expect(read(table, object)).toEqual({ op: "put", table, object })
 })
@@ -47,6 +50,9 @@ it.each([
   ["nodes", { Status: { ...stopped, State: "down" } }],
   ["releases", { Release: { ...Release, Outcome: { State: "deploying" } }, Trial: { Unproven: [] } }],
   ["releases", { Release: { ...Release, Failed: true, Outcome: { State: "failed later", Reason: "a: exit" } }, Trial }],
+  ["services", { Spec: { Name: "web" } }],
+  ["services", { Runs: { Queued: 1 } }],
+  ["services", { Runs: { Queued: 1, Waiting } }],
 ])("reads a row of today's %s as it was written: %j", (table, object) => {
   expect(read(table, object)).toEqual({ op: "put", table, object })
 })

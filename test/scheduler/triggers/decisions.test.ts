@@ -63,7 +63,6 @@ describe("a queued due time", () => {
     ["still waits after nine minutes", job(waiting), ["db"], 9, "wait"],
     ["starts after ten minutes anyway", job(waiting), ["db"], 10, "start"],
     ["starts when the next one is due", job({ ...waiting, Next: minutes(5) }), ["db"], 5, "start"],
-    ["ignores a wait that an older leader has left", job({ ...waiting, Queued: 2 }), ["db"], 20, "wait"],
     ["outlasts a run by hand", job({ ...waiting, Current: { Number: 1, StartedAt: 0 } }), [], 20, "none"],
     ["gives a late run the time that it has lost", job({ ...waiting, Current: late }), [], 2, "none"],
     ["is dropped if that run takes longer still", job({ ...waiting, Current: late }), [], 3, "drop"],
