@@ -4,7 +4,7 @@ import { CliError } from "../../client/errors.ts"
 import type { Service, Task } from "../../client/types.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { familiarImage } from "../../core/image-name.ts"
-import { waitOf } from "../../core/model/labels/values/dependencies.ts"
+import { describeHold } from "../../core/model/labels/values/dependencies.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, filters, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -57,9 +57,8 @@ export interface TaskStyle extends ListStyle {
 export async function printTasks(cli: Cli, tasks: ReadonlyArray<Task>, style: TaskStyle): Promise<void> {
   // Collect a note for each service whose update waits for other services, because no task shows that.
   const waits: Array<string> = []
-  const noteWait = (service: Service): void => {
-    const message = waitOf(service)
-    if (message !== undefined && !style.quiet) waits.push(`${service.Spec.Name} is ${message}`)
+  const noteWait = ({ Spec, Hold }: Service): void => {
+    if (Hold && !style.quiet) waits.push(`${Spec.Name} is ${describeHold(Hold)}`)
   }
   const name = style["no-resolve"] ? async (_kind: string, id: string) => id : resolver(cli, noteWait)
   const named: { task: Task; name: string; node: string }[] = []

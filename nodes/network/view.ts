@@ -313,7 +313,9 @@ export class NetworkView {
     })
     // As in Docker, a name that is a service's and also a hostname has the addresses of both.
     const addresses = [...new Set([...ofServices, ...addressesOf(containers)])]
-    return addresses.length > 0 || services.some(keepsNames) ? { addresses } : { addresses, isMissing: true }
+    return addresses.length > 0 || services.some(({ keepsNames }) => keepsNames)
+      ? { addresses }
+      : { addresses, isMissing: true }
   }
 
   #containersNamed(id: string, name: string): ReadonlyArray<Endpoint> {
@@ -392,13 +394,6 @@ export class NetworkView {
 
 const isService = (member: Member): member is ServiceRecord => member.kind === "service"
 const isEndpoint = (member: Member): member is Endpoint => member.kind === "endpoint"
-
-/**
- * Whether a service's names exist even without tasks. A leader of 0.10.0 marks a project's service only with
- * `resolvesToSelf` or `opensNetwork`.
- */
-const keepsNames = (service: ServiceRecord): boolean =>
-  service.keepsNames ?? service.resolvesToSelf ?? service.opensNetwork !== undefined
 
 /**
  * A task's name without its ID. The name is SERVICE.SLOT.ID, with the node in place of the slot if the service is

@@ -1,7 +1,7 @@
 import { type Instant, type Millis, nanosToMillis, seconds } from "../../core/instant.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { failedRunOf } from "../../core/model/job-runs.ts"
-import { waitOf } from "../../core/model/labels/values/dependencies.ts"
+import { describeHold } from "../../core/model/labels/values/dependencies.ts"
 import { hasTriggers, isRetired } from "../../core/model/labels/values/triggers.ts"
 import { isStopped, stoppedReason } from "../../core/model/lifecycle.ts"
 import type { Node } from "../../core/model/node.ts"
@@ -141,7 +141,7 @@ function* reasonsOf<T extends SeenTask>(
 ): Generator<Reason<T>> {
   const { slots, desired, running, completed } = counts
   const mode = modeOf(service.Spec)
-  const wait = isStopped(service.Spec) ? stoppedReason : waitOf(service)
+  const wait = isStopped(service.Spec) ? stoppedReason : service.Hold && describeHold(service.Hold)
   if (wait !== undefined) yield { type: "dependency", message: wait }
   else if (mode.startsWith("global") && desired === 0) yield { type: "no-eligible-node" }
   if (running + completed < desired) {

@@ -153,8 +153,6 @@ test("a task without a health check finds itself before others do, and no longer
 test.each<[Partial<ServiceRecord>, ReadonlyArray<string> | undefined]>([
   [{}, undefined],
   [{ keepsNames: true }, []],
-  [{ resolvesToSelf: true }, []],
-  [{ opensNetwork: false }, []],
 ])("only a project keeps the names of tasks that it does not have: %j", (marks, expected) => {
   const view = viewOf(network("back"), { ...service("back", "db"), ...marks })
   for (const name of ["tasks.db", "TASKS.shop_db.my-back.", "db"])

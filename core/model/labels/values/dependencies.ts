@@ -94,7 +94,6 @@ const goals: Readonly<Record<Wait["Condition"], string>> = {
   earlier_run_stopped: `to finish its earlier run ${stopMigrationHint}`,
 }
 
-const waitingPrefix = "waiting for "
 const named_max = 3
 
 /**
@@ -107,15 +106,5 @@ export function describeHold({ For }: Hold): string {
     .slice(0, named_max)
     .map(({ Service, Condition, Problem }) => `${Service} ${goals[Condition]}${Problem ? `, but ${Problem}` : ""}`)
   if (waits.length > named_max) parts.push(`${waits.length - named_max} more`)
-  return waitingPrefix + parts.join(" and for ")
-}
-
-/** What a service waits for, in words. Managers before 0.5.0 send no `Hold`, but only this sentence. */
-export function waitOf(service: {
-  readonly Hold?: Hold
-  readonly UpdateStatus?: { readonly Message?: string }
-}): string | undefined {
-  if (service.Hold) return describeHold(service.Hold)
-  const message = service.UpdateStatus?.Message
-  return message?.startsWith(waitingPrefix) ? message : undefined
+  return `waiting for ${parts.join(" and for ")}`
 }
