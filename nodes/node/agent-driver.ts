@@ -63,7 +63,7 @@ export function startAgent(
     random: platform.random.fork("agent"),
     now: platform.now(),
     policy: platform.policy,
-    handlesVolumes: platform.volumes !== undefined,
+    handlesVolumes: true,
     confirmsNetworks: platform.networksApplied !== undefined,
   })
   const execute = (output: AgentOutput): void => {
@@ -72,7 +72,7 @@ export function startAgent(
     if (output.type === "send") links.send(output.to, { kind: "agent", message: output.message })
     else if (output.type === "command") commands.execute(output)
     else if (output.type === "volume")
-      platform.volumes?.(output.command, (event) => driver.input({ type: "volume", event }))
+      platform.volumes(output.command, (event) => driver.input({ type: "volume", event }))
     else if (output.type === "know") links.know(output.nodeId, output.addr)
     else onEvent(output)
   }

@@ -49,8 +49,8 @@ export interface Platform {
   /** The host as its engine describes it, without TLSInfo. */
   readonly describe: () => NodeDescription
   readonly engine: (number: number, command: EngineCommand) => void
-  /** Carries out commands for volumes. Without it, the node cannot report which volumes it has, as before 0.4.0. */
-  readonly volumes?: VolumeHost | undefined
+  /** Carries out commands for volumes. */
+  readonly volumes: VolumeHost
   readonly shipping: ShippingHost
   readonly links: Links
   readonly member: MemberStorage

@@ -63,7 +63,7 @@ export interface SimulatedPlatformOptions {
   readonly cloneAddress?: (nodeId: string, endpoint: string, linked: string | undefined) => string | undefined
   readonly describe: () => NodeDescription
   readonly engine: (number: number, command: EngineCommand) => void
-  readonly volumes?: VolumeHost
+  readonly volumes: VolumeHost
   readonly shipping: Platform["shipping"]
   readonly member: MemberStorage
   readonly identity: IdentityStorage
@@ -88,7 +88,7 @@ export class SimulatedPlatform implements Platform {
   readonly random: Random
   readonly describe: () => NodeDescription
   readonly engine: (number: number, command: EngineCommand) => void
-  readonly volumes: VolumeHost | undefined
+  readonly volumes: VolumeHost
   readonly shipping: Platform["shipping"]
   readonly member: MemberStorage
   readonly identity: IdentityStorage

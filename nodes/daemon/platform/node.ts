@@ -44,7 +44,7 @@ export interface LiveNodeOptions {
   readonly address: string
   readonly describe: () => NodeDescription
   readonly engine: (nodeId: string, number: number, command: EngineCommand) => void
-  readonly volumes?: Platform["volumes"]
+  readonly volumes: Platform["volumes"]
   readonly shipping: Platform["shipping"]
   readonly chunks: ChunkFolder
   readonly stream: (from: Peer, header: StreamHeader, stream: Duplex) => void
@@ -138,7 +138,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
         const nodeId = node.identity?.nodeId
         if (nodeId !== undefined) options.engine(nodeId, number, command)
       },
-      volumes: volumes && ((command, emit) => volumes(command, (event) => guarded(() => emit(event)))),
+      volumes: (command, emit) => volumes(command, (event) => guarded(() => emit(event))),
       // These windows are small, because all that they let through to a follower is encoded and compressed in one step.
       raftLimits: { inflight_max: 4, snapshotInflight_max: 8 },
       // Saving messages matters only from a hundred writes a second, so followers need not lag longer than this.
