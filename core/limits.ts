@@ -66,8 +66,7 @@ export const limits = {
   leaderlessTimeout_ms: 10_000,
   /**
    * The size of the cluster's store, as sizeOf() counts it, at which requests that add to it are refused. A manager has
-   * up to five times as much in memory: objects, log, snapshot, and the next snapshot. Managers of 0.2.0 read a
-   * snapshot as one string, which has at most 512 MiB, and must be able to follow during an upgrade.
+   * up to five times as much in memory: objects, log, snapshot, and the next snapshot.
    */
   storeBytes: 480 * 1024 * 1024,
   /** Extra room beyond `storeBytes` for small updates, so that a full cluster can still be operated. */

@@ -71,8 +71,8 @@ export function checkKindOfTask(spec: TaskSpec | undefined): CheckKind | undefin
 }
 
 /**
- * The kind of a check, or undefined for another service. The user's label alone does not count: Docker's client and
- * Drydock 0.7.0 deploy such a service as an ordinary one.
+ * The kind of a check, or undefined for another service. The user's label alone does not count: Docker's client
+ * deploys such a service as an ordinary one.
  */
 export const checkKindOf = (spec: ServiceSpec): CheckKind | undefined =>
   asksForCheck(spec.Labels) ? checkKindOfTask(spec.TaskTemplate) : undefined

@@ -18,7 +18,7 @@ export function nodeAddresses({ Status, ManagerStatus, Description }: Node): Rea
   return [...new Set(all.flatMap((address) => address || []))]
 }
 
-/** The subnets to which a node's host has routes, in CIDR form. Nodes before 0.4.0 report none. */
+/** The subnets to which a node's host has routes, in CIDR form. Empty if the node has reported none. */
 export const nodeRoutes = ({ Description }: Node): ReadonlyArray<string> =>
   Description.Engine.Labels?.[routesLabel]?.split(" ").filter((route) => route !== "") ?? []
 

@@ -9,9 +9,7 @@ import { LogSource } from "./log-source.ts"
 /** A subscription expires if it is not renewed within this time. */
 const lease_ms: Millis = 10_000
 const resend_ms: Millis = 1_000
-/**
- * The longest wait before a batch is resent. Managers before 0.11.0 give up on a node that has sent nothing for 10 s.
- */
+/** The longest wait before a batch is resent. A reader may give up on a node that has sent nothing for 10 s. */
 const resendMax_ms: Millis = 8_000
 
 interface Subscription {
@@ -124,8 +122,8 @@ export class LogPublisher {
       subscription = { ...fresh, batch: undefined, resendAt: undefined, resendAfter_ms: resend_ms }
       this.#subscriptions.set(id, subscription)
     } else if (!options.follow && tasks.length > 0 && this.#around.hasEngine()) {
-      // An empty batch is sent as a sign of life. The engine may search a large log for minutes, and managers before
-      // 0.11.0 would take the silence for an outage.
+      // An empty batch is sent as a sign of life. The engine may search a large log for minutes, and after such a
+      // silence the reader would take one late heartbeat for an outage.
       subscription.owesBatch = true
     }
     subscription.expires = now + lease_ms

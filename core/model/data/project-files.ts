@@ -33,10 +33,7 @@ export function pathKey(name: string): string {
   return [...words, createHash("sha256").update(name).digest("hex").slice(0, 6)].join("-")
 }
 
-/**
- * The prefix of a service label, followed by a path's name, that says what the path became. Release 0.5.0 reads it as
- * an answer to `--path`.
- */
+/** The prefix of a service label, followed by a path's name, that says what the path became. */
 export const treatmentLabel = "drydock.path:"
 
 /** The volumes that a service mounts in place of its project's folders. */
