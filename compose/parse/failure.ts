@@ -48,6 +48,12 @@ const wordings: ReadonlyArray<readonly [ErrorCode, RegExp, string, string]> = [
   ["UNEXPECTED_TOKEN", /at node end/, noKey, misaligned],
   [
     "UNEXPECTED_TOKEN",
+    /^Unexpected flow-\w+-end/,
+    noKey,
+    "this bracket closes nothing: remove it, or quote the string",
+  ],
+  [
+    "UNEXPECTED_TOKEN",
     /^Unexpected block-seq-ind/,
     "block sequence entries are not allowed in this context",
     "start the list on a line of its own, or quote the string",
@@ -60,9 +66,26 @@ export const missingKey = (offset: number): Mistake => ({
   hint: "a colon needs a key before it; a string that starts with one needs quotes",
 })
 
+export const unclosedBracket = (offset: number, bracket: string): Mistake => ({
+  offset,
+  problem: `did not find expected ',' or '${bracket === "[" ? "]" : "}"}'`,
+  hint: "this bracket, or a quote after it, is never closed; a string that starts with a bracket needs quotes",
+})
+
+/** Where a mistake is. For two kinds, the yaml package points to the correct text before it. */
+function offsetOf({ message, pos: [offset] }: YAMLError, text: string): number {
+  const rest = text.slice(offset)
+  if (message.startsWith("Nested mappings")) return offset + Math.max(0, rest.search(/^\?|:(\s|$)/))
+  if (!/^(All |A block sequence|Sequence item)/.test(message)) return offset
+  // The first word that is no comment
+  const found = /^[ \t]*[^\s#]/m.exec(rest)
+  return found ? offset + found.index + found[0].length - 1 : offset
+}
+
 /** Words an error of the yaml package. A rare one keeps the package's message. */
-export function mistakeOf({ code, message, pos: [offset] }: YAMLError): Mistake {
+export function mistakeOf(error: YAMLError, text: string): Mistake {
+  const { code, message } = error
   const [, , problem = message, hint = "check the indentation, and quote a string that has special characters"] =
     wordings.find(([own, start]) => own === code && start.test(message)) ?? []
-  return { offset, problem, hint }
+  return { offset: offsetOf(error, text), problem, hint }
 }

@@ -24,16 +24,20 @@ export const integerScalar = (value: bigint): number | bigint | undefined => {
   return Number.isSafeInteger(small) ? small : value
 }
 
+/** A decimal number. One that is too large for a double, such as the hash `1e40012`, stays a string. */
+const floatOf = (text: string): Float | undefined =>
+  floatForm.test(text) && Number.isFinite(Number(text)) ? new Float(Number(text)) : undefined
+
 const numberOf = (text: string): Scalar | undefined => {
-  const plain = text.replaceAll("_", "")
+  // Docker also takes a sign after the prefixes 0b and 0o.
+  const plain = text.replaceAll("_", "").replace(/^(0[bo])([-+])/, "$2$1")
   const integer = Result.orElse(parseInteger("ParseInt", plain, 0), () => parseInteger("ParseUint", plain, 0))
   const exact = Result.isSuccess(integer) ? integerScalar(integer.success) : undefined
-  if (exact !== undefined) return exact
-  return floatForm.test(plain) ? new Float(Number(plain)) : undefined
+  return exact ?? floatOf(plain)
 }
 
 const timeForm =
-  /^(\d{4})-(\d{1,2})-(\d{1,2})(?:(?:[Tt]|[ ])(\d{1,2}):(\d{1,2}):(\d{1,2})(?:\.(\d{1,9}))?(Z|[-+]\d{2}:\d{2})?)?$/
+  /^(\d{4})-(\d{1,2})-(\d{1,2})(?:(?:[Tt]| +)(\d{1,2}):(\d{1,2}):(\d{1,2})(?:[.,](\d{1,9})\d*)?(Z|[-+]\d{2}:\d{2})?)?$/
 
 const two = (text: string | undefined): string => (text ?? "0").padStart(2, "0")
 
@@ -57,7 +61,7 @@ export const plainScalar = (text: string): Scalar => {
   const word = words.get(text)
   if (word !== undefined) return word
   if (!/^[-+.0-9]/.test(text)) return text
-  if (text.startsWith(".")) return floatForm.test(text) ? new Float(Number(text)) : text
+  if (text.startsWith(".")) return floatOf(text.replace(/(?<=\d)_(?=\d)/g, "")) ?? text
   return timestampOf(text) ?? numberOf(text) ?? text
 }
 

@@ -1,5 +1,5 @@
 import { CST, Lexer, type LineCounter, Parser } from "yaml"
-import type { Mistake } from "./failure.ts"
+import { type Mistake, unclosedBracket } from "./failure.ts"
 
 /** The deepest nesting of a file, so that no later step runs out of stack. */
 export const depthMax = 500
@@ -86,25 +86,66 @@ export function matchesAt(sticky: RegExp, text: string, offset: number): boolean
   return sticky.test(text)
 }
 
+/** The first `? key` that has a value without a colon. The composer would drop that value. */
+function strayValueIn(document: CST.Document): Mistake | undefined {
+  let offset: number | undefined
+  CST.visit(document, ({ start, sep = [], value }) => {
+    const mark = start.find(({ type }) => type === "explicit-key-ind")
+    if (mark === undefined || value === undefined || sep.some(({ type }) => type === "map-value-ind")) return undefined
+    offset = mark.offset
+    return CST.visit.BREAK
+  })
+  const hint = "the value of a key that starts with ? needs a colon before it"
+  return offset === undefined ? undefined : { offset, problem: "did not find expected key", hint }
+}
+
 /**
  * The syntax trees of a text's documents, for a `Composer`. Mistakes that the composer would miss are added to `mistakes`.
  */
 export function* tokensOf(text: string, lines: LineCounter, mistakes: Array<Mistake> = []): Generator<CST.Token> {
   lines.addNewLine(0)
   const parser = new Parser(lines.addNewLine)
+  /** The offsets of the brackets that are open. */
+  const open: Array<number> = []
+  let hasExplicitKey = false
+  /** Passes on the parser's results. The mistakes of a document must be known before the composer gets it. */
+  function* checked(tokens: Iterable<CST.Token>): Generator<CST.Token> {
+    for (const token of tokens) {
+      const stray = hasExplicitKey && token.type === "document" && strayValueIn(token)
+      if (stray) mistakes.push(stray)
+      yield token
+    }
+  }
+  const noteUnclosed = (): void => {
+    const offset = open.splice(0).at(-1)
+    if (offset !== undefined) mistakes.push(unclosedBracket(offset, text.charAt(offset)))
+  }
+
+  let isCut = false
   for (const word of wordsOf(text)) {
     const { offset } = parser
+    const sign = word.isBare ? "" : word.source
+    if (sign === "[" || sign === "{") open.push(offset)
+    else if (sign === "]" || sign === "}") open.pop()
+    else if (sign === CST.FLOW_END) noteUnclosed()
+    else if (sign === "?") hasExplicitKey = true
+    // After an error, the rest matters only for whether it closes the brackets.
+    if (isCut && open.length === 0) break
+    if (isCut) continue
+
     const mistake = mistakeIn(word, text, offset)
     if (mistake !== undefined) mistakes.push(mistake)
     if (word.isBare) yield* parser.next(CST.SCALAR)
     const tokens = [...parser.next(word.source)]
-    yield* tokens
-    if (tokens.some(({ type }) => type === "error")) break
+    if (tokens.length > 0) yield* checked(tokens)
+    isCut = tokens.some(({ type }) => type === "error")
     // Besides the collections, the stack has the document and a scalar.
     if (parser.stack.length > depthMax + 2) {
       mistakes.push({ offset, problem: `exceeded max depth of ${depthMax}`, hint: "the file is nested too deeply" })
+      open.length = 0
       break
     }
   }
-  yield* parser.end()
+  noteUnclosed()
+  yield* checked(parser.end())
 }

@@ -14,6 +14,8 @@ export interface TreeError {
 
 /** The most nodes in a document, whether they are written out or come from aliases. */
 const nodesMax = 2_000_000
+/** The most duplicate keys that an error lists. */
+const duplicatesMax = 20
 
 interface State {
   readonly dialect: Dialect
@@ -107,7 +109,8 @@ const buildScalar = (state: State, node: YamlScalar): Node => {
   return { kind: "scalar", at: node.at, value: node.plain ? plainScalar(node.value) : node.value }
 }
 
-const isMergeKey = (key: YamlNode): boolean => key.kind === "scalar" && key.value === "<<" && key.plain
+const isMergeKey = (key: YamlNode): boolean =>
+  key.kind === "scalar" && key.value === "<<" && (key.plain || key.tag === "tag:yaml.org,2002:merge")
 
 const keyText = (key: YamlNode): string | undefined => (key.kind === "scalar" ? key.value : undefined)
 
@@ -118,7 +121,7 @@ const refuseDuplicates = (state: State, pairs: YamlMapping["pairs"]): void => {
     if (text === undefined) continue
     const first = seen.get(text)
     if (first === undefined) seen.set(text, key.at)
-    else {
+    else if (state.unmarshal.length < duplicatesMax) {
       const message = `mapping key ${quote(text)} already defined at line ${first.line}`
       state.unmarshal.push({ message, at: key.at })
     }
@@ -141,9 +144,9 @@ const buildMap = (state: State, node: YamlMapping): Node => {
     const isEmpty = value.kind === "scalar" && value.plain && value.value === ""
     const keyAt = key.at
     const valueNode = isEmpty ? nullAt(keyAt) : built
-    if (keyNode.kind === "scalar" && typeof keyNode.value === "string") {
-      if (!fields.has(keyNode.value)) fields.set(keyNode.value, { keyAt, node: valueNode })
-    } else opaque ??= goSyntax(keyNode)
+    if (keyNode.kind === "scalar" && typeof keyNode.value === "string")
+      fields.set(keyNode.value, { keyAt, node: valueNode })
+    else opaque ??= goSyntax(keyNode)
   }
   if (merged !== undefined) mergeInto(state, fields, merged)
   return opaque !== undefined
