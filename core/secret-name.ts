@@ -8,7 +8,7 @@ const secretName =
 export const isSecretName = (name: string): boolean => !/[-_](file|path|dir)$/i.test(name) && secretName.test(name)
 
 const settingName =
-  /[-_.](ttl|timeout|lifetime|expiry|expiration|expires([-_]in)?|max[-_]?age|seconds|minutes|hours|days|length|domain|host|hostname|port|algorithm|issuer|audience|same[-_]?site)$/i
+  /[-_.](ttl|timeout|lifetime|expiry|expiration|expires([-_]in)?|max[-_]?age|seconds|minutes|hours|days|length|domain|host|hostname|port|algorithm|issuer|audience|same[-_]?site)$|^credentialspec$/i
 
 /** Matches a node's label, as a constraint or a report names it. */
 const nodeLabel = /^(node\.|engine\.)?labels\./

@@ -48,6 +48,7 @@ it.each<readonly [string, string, string?]>([
   ["DB_PASSWORD_PROD", "swordfish", "***"],
   ["DOMAIN_PASSWORD", "swordfish", "***"],
   ["COOKIE_DOMAIN", "shop.example"],
+  ["credentialspec", "file://spec.json"],
   ["ACCESS_TOKEN_TTL", "5432"],
   ["JAVA_OPTS", "-XX:+HeapDumpOnOutOfMemoryError -Xmx512m"],
   ["DB", "postgres-primary-01.eu-central-1.example"],
