@@ -9,7 +9,7 @@ export function withMountOptions(spec: ServiceSpec, keys: ServiceKeys): ServiceS
     if (mount.Type === "image")
       keys.refuse(
         "volumes.type",
-        "a service cannot mount an image. Add its files to the service's own, with COPY --from",
+        "a service cannot mount an image. Copy its files into the service's image, in the Dockerfile",
       )
     const { tmpfs, bind } = keys.service.volumes?.find(({ target }) => target === mount.Target) ?? {}
     if (tmpfs?.mode) return { ...mount, TmpfsOptions: { ...mount.TmpfsOptions, Mode: Number(tmpfs.mode) } }
