@@ -205,7 +205,7 @@ it("deployProject refuses options in a third argument, and says what to do about
   const path = folderWith({ "compose.yaml": JSON.stringify({ services: { web } }) })
   // @ts-expect-error: JavaScript does not check it
   await expect(deployProject(newCluster(), { path }, { assume: true })).rejects.toThrow("one object of options")
-  await expect(deployProject(newCluster(), { path })).rejects.toThrow("COPY --from")
+  await expect(deployProject(newCluster(), { path })).rejects.toThrow("Copy its files into the service's image")
 })
 
 it("without assume, a missing secret fails the deploy, and the error names the option", async () => {
