@@ -11,7 +11,7 @@ import { keptFile } from "./kept-file.ts"
 const keptFolder = (release: string): string => fileURLToPath(new URL(release, import.meta.url))
 
 /** The releases that have `drydock deploy`. */
-const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"]
+const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0"]
 
 interface Findings {
   readonly findings: ReadonlyArray<{
@@ -50,6 +50,8 @@ it.each([
   ["0.12.0", "voting-app.yml", "baseline.json"],
   ["0.12.0", "compose.yaml", "baseline-project.json"],
   ["0.13.0", "voting-app.yml", "baseline.json"],
+  ["0.14.0", "voting-app.yml", "baseline.json"],
+  ["0.14.0", "compose.yaml", "baseline-project.json"],
 ])("the problems that %s found in %s do not count as new", (release, file, name) => {
   const folder = dirname(keptFile(release, file))
   const baseline: Findings = JSON.parse(readFileSync(keptFile(release, name), "utf8"))
@@ -71,6 +73,11 @@ it.each(withProjects)("a project that passed its rehearsal as a deploy in %s pas
     "compose.yaml",
   ])
   expect(status, stdout + stderr).toBe(0)
+})
+
+it("a stack that 0.14.0 rehearsed as Drydock has no new problem with that baseline, and no warning", () => {
+  const args = ["--as", "drydock", "--baseline", "baseline-drydock.json", "near.yml"]
+  expect(rehearse(keptFolder("0.14.0"), args)).toMatchObject({ status: 0, stderr: "" })
 })
 
 describe.each(["0.3.0", "0.4.0", ...withProjects])("a file that a user of %s has kept", (release) => {

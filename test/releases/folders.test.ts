@@ -28,7 +28,9 @@ async function restored(backup: string): Promise<Checkout> {
 }
 
 async function storeOf(release: string, name: string): Promise<Reader> {
-  const managers = new StoredManagers([join(await unpacked(release, name), name)], Date.parse("2027-01-05"))
+  // Soon after the cluster was stored, so that the tasks of its lost node are not orphaned yet.
+  const now = Date.parse(release === "0.14.0" ? "2027-01-08T15:00:00Z" : "2027-01-05")
+  const managers = new StoredManagers([join(await unpacked(release, name), name)], now)
   onTestFinished(() => managers.close())
   managers.settle(10_000)
   return managers.managers[0]?.store ?? expect.unreachable()
@@ -72,7 +74,7 @@ describe("from 0.11.0,", () => {
 const tasksOf = (store: Reader, name: string) =>
   [...store.find("services", "name", name)].flatMap(({ ID }) => store.find("tasks", "service", ID))
 
-describe.each(["0.12.0", "0.13.0"])("from %s,", (release) => {
+describe.each(["0.12.0", "0.13.0", "0.14.0"])("from %s,", (release) => {
   it("a manager leaves a lost database its traffic, and starts no second server on network storage", async () => {
     const store = await storeOf(release, "lost")
     expect(tasksOf(store, "quay_db").filter(servesOnDownNode)).toHaveLength(1)
@@ -93,15 +95,50 @@ describe.each(["0.12.0", "0.13.0"])("from %s,", (release) => {
   }
 })
 
-describe("from 0.13.0,", () => {
+describe.each(["0.13.0", "0.14.0"])("from %s,", (release) => {
   it("a manager keeps a replaced task on a lost node cut off", async () => {
-    const store = await storeOf("0.13.0", "cut")
+    const store = await storeOf(release, "cut")
     expect(tasksOf(store, "cache").filter(({ CutOff }) => CutOff)).toHaveLength(1)
     expect(tasksOf(store, "cache").filter(servesOnDownNode)).toEqual([])
   })
 
   it("a backup knows that a database has run on its volume", async () => {
-    const store = (await restored("0.13.0/cut.backup")).cluster.world.bestStore() ?? expect.unreachable()
+    const store = (await restored(`${release}/cut.backup`)).cluster.world.bestStore() ?? expect.unreachable()
     expect(JSON.stringify(store.get("volumes", "till_rows"))).toContain('"HasRun":true')
+  })
+})
+
+describe("from 0.14.0,", () => {
+  const waiting = ["plain_db", "plain_files", "plain_unnamed", "plain_folder", "plain_nas", "pair_web"]
+
+  const hostsOf = (store: Reader, name: string) =>
+    new Set(tasksOf(store, name).flatMap(({ NodeID = "" }) => store.get("nodes", NodeID)?.Description.Hostname ?? []))
+
+  it("a manager starts no service without a label away from its data", async () => {
+    const store = await storeOf("0.14.0", "safe")
+    for (const name of waiting) expect(hostsOf(store, name), name).toEqual(new Set(["left"]))
+    expect(hostsOf(store, "cache")).toContain("safe")
+  })
+
+  it("a backup keeps those services waiting too", async () => {
+    const { cluster } = await restored("0.14.0/safe.backup")
+    expect(waiting.flatMap((name) => cluster.running(name))).toEqual([])
+  })
+
+  it("a restored manager still waits for the node that has not reconnected", async () => {
+    const store = await storeOf("0.14.0", "back")
+    for (const name of ["inn_db", "inn_web"])
+      expect(
+        tasksOf(store, name).filter(({ Withdrawn }) => Withdrawn),
+        name,
+      ).toMatchObject([{ DesiredState: "running" }])
+  })
+
+  it("an upgraded manager, and its backup, let two replicas go on side by side, and know an implied home", async () => {
+    const backup = (await restored("0.14.0/risen.backup")).cluster.world.bestStore() ?? expect.unreachable()
+    for (const store of [await storeOf("0.14.0", "risen"), backup]) {
+      expect(store.find("services", "name", "ring_db")).toMatchObject([{ SideBySideOn: expect.any(String) }])
+      expect([...store.all("volumes")].filter(({ WasImplied }) => WasImplied)).toHaveLength(1)
+    }
   })
 })

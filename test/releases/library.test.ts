@@ -24,18 +24,33 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"]
+const releases = [
+  "0.4.0",
+  "0.5.0",
+  "0.6.0",
+  "0.7.0",
+  "0.8.0",
+  "0.9.0",
+  "0.10.0",
+  "0.11.0",
+  "0.12.0",
+  "0.13.0",
+  "0.14.0",
+]
 const schedules = releases.flatMap((release) =>
   ["chaos-raft.json", "chaos-cluster.json"].map((name) => [release, name] as const),
 )
 
-it.each(schedules)("a kept schedule runs all its steps and passes: %s/%s", (release, name) => {
-  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(keptFile(release, name), "utf8"))
-  const checks = [oneLeaderPerTerm(), noLostWrites(), linearizable(), leaderWithin("10s"), invariants()]
-  const { failure, steps } = runSchedule(schedule, checks)
-  expect(failure).toBeUndefined()
-  expect(steps).toHaveLength(outcome.steps.length)
-})
+it.each([...schedules, ["0.14.0", "chaos-wipe.json"] as const])(
+  "a kept schedule runs all its steps and passes: %s/%s",
+  (release, name) => {
+    const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(keptFile(release, name), "utf8"))
+    const checks = [oneLeaderPerTerm(), noLostWrites(), linearizable(), leaderWithin("10s"), invariants()]
+    const { failure, steps } = runSchedule(schedule, checks)
+    expect(failure).toBeUndefined()
+    expect(steps).toHaveLength(outcome.steps.length)
+  },
+)
 
 it.each([
   ["0.7.0", "releases"],
