@@ -1,6 +1,6 @@
-# What the voting app has to survive: drydock rehearse examples/rehearsal.yml
+# What the voting app has to survive on Docker Swarm: drydock rehearse examples/rehearsal.yml
 stack: voting-app.yml
-cluster: { managers: 3, workers: 3 }
+cluster: { as: swarm, managers: 3, workers: 3 }
 load: { vote: 100/s }
 tests:
   votes are counted while a node is drained:

@@ -1,3 +1,4 @@
+import type { Document } from "../compose/document.ts"
 import { descope, namespaceLabel, type ReadFile, renderErrors, type SourceFile, scope } from "../compose/index.ts"
 import type { Runner } from "../compose/keys/key.ts"
 import { type External, externalsOf } from "../core/model/externals.ts"
@@ -22,6 +23,7 @@ import { othersIn, ownServices, placesIn, type Snapshot, type SwarmLists } from 
 import { readSources, type Sources } from "./sources.ts"
 import { guessCalls } from "./stack/calls.ts"
 import { type Checkout, loadCheckout } from "./stack/load.ts"
+import { orchestratorOf } from "./stack/orchestrator.ts"
 import type { RehearsedStack } from "./stack/profile.ts"
 import { type AskedTarget, type Choice, chooseTarget } from "./stack/target.ts"
 
@@ -34,8 +36,8 @@ export interface OpenOptions {
   /** The complete specs of the `like` swarm, if it was queried and not read from a snapshot. */
   readonly lists?: SwarmLists | undefined
   readonly as?: AskedTarget | undefined
-  /** Overrides the runner that the files' content suggests, so that a baseline is read like the new version. */
-  readonly runner?: Runner | undefined
+  /** The rehearsal of the new version, if these files are its baseline. They are then read and run in the same way. */
+  readonly newer?: Pick<OpenedRehearsal, "runner" | "as"> | undefined
   readonly readFile?: ReadFile
 }
 
@@ -50,7 +52,7 @@ export interface OpenedRehearsal
   readonly testFile: string
   /** The assumptions that stand in for what the files leave out. */
   readonly assumed: ReadonlyArray<string>
-  /** Whether neither an option nor a setting says what will run the files. */
+  /** Whether neither an option, a setting nor a copied swarm says what will run the files. */
   readonly isTargetGuessed?: boolean
   /** The images whose names contain variables from the environment, with those variables. */
   readonly named: ReadonlyMap<string, ReadonlyArray<string>>
@@ -117,25 +119,17 @@ export function openRehearsal(from: string | Sources, options: OpenOptions = {})
     throw new StackError(
       `${cluster} describes a cluster, and --as compose rehearses on one host: pass only one of them`,
     )
-  const only = (runner: Runner): Choice => ({ runners: [runner], why: "" })
-  const checkout = loadCheckout(
-    files,
-    env,
-    readFile,
-    (documents) =>
-      options.runner
-        ? only(options.runner)
-        : chooseTarget(
-            files,
-            documents.map(({ root }) => root),
-            asked,
-            cluster,
-          ),
-    asked === "deploy",
-  )
+  const { newer } = options
+  const choose = (documents: ReadonlyArray<Document>): Choice => {
+    if (newer) return sameChoice(newer)
+    const roots = documents.map(({ root }) => root)
+    return chooseTarget(files, roots, asked, cluster, like && orchestratorOf(like))
+  }
+  const checkout = loadCheckout(files, env, readFile, choose, asked === "deploy")
   const { config, written, madeUp, runner, why } = checkout
   const stack = describe(checkout, files, last)
   const { specs, project } = stack
+  const as = project ? "compose" : checkout.orchestrator
   if (specs.services.length === 0) throw new StackError(`${files[0]?.path}: no service selected`)
   const isAsked = managers !== undefined || workers !== undefined
   const isClusterGuessed = !project && !isAsked && last.nodes === undefined && like === undefined
@@ -197,12 +191,12 @@ export function openRehearsal(from: string | Sources, options: OpenOptions = {})
       previous: running && { ...stack, specs: withKnowableConstraints(running).specs },
     }),
     images: all.flatMap(({ images }) => images),
-    as: project ? "compose" : asked === "deploy" ? "drydock" : asked,
-    isTargetGuessed: asked === undefined,
+    as,
+    isTargetGuessed: asked === undefined && like === undefined,
     accept: all.flatMap(({ accept = [] }) => accept),
     read: (changed) =>
       describe(
-        loadCheckout(changed, env, readFile, () => only(runner), asked === "deploy"),
+        loadCheckout(changed, env, readFile, () => sameChoice({ runner, as }), asked === "deploy"),
         changed,
         last,
       ),
@@ -226,6 +220,13 @@ export function openRehearsal(from: string | Sources, options: OpenOptions = {})
     madeUpImages: new Set([...named(madeUp.env).keys(), ...built]),
   }
 }
+
+/** The choice by which other files are read and run like those of an opened rehearsal. */
+const sameChoice = ({ runner, as }: Pick<OpenedRehearsal, "runner" | "as">): Choice => ({
+  runners: [runner],
+  why: "",
+  orchestrator: as === "drydock" ? "drydock" : "swarm",
+})
 
 /** Gives the secrets and configs in a test the names that they have in the cluster. */
 const withFullNames = (test: RehearsalTest, names: ReadonlyMap<string, string>): RehearsalTest => ({
@@ -258,7 +259,7 @@ export function openSnapshot(like: Snapshot, as?: AskedTarget): OpenedRehearsal 
     runner: "stack",
     why: "you passed --like, which describes a cluster",
     nodes: like.nodes,
-    as,
+    as: as ?? orchestratorOf(like),
     read: () => stack,
     tests: [],
     testFile: "",

@@ -14,8 +14,8 @@ import { hostsOf } from "./wiring.ts"
 
 export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "record" | "running" | "as" | "ports"> {
   readonly stack: RehearsedStack
-  /** What will run the stack, if the user or the file says so. */
-  readonly as?: Target | undefined
+  /** What will run the stack. */
+  readonly as: Target
   /** The version that a deployment of the stack replaces. */
   readonly previous?: DescribedStack | undefined
   /** The stack's name on the user's swarm, if `--like` shows it. */

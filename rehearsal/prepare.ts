@@ -5,7 +5,6 @@ import { CliError } from "../client/errors.ts"
 import type { ReadObserver } from "../client/files/read.ts"
 import { credentialsFor } from "../client/registry/registry-auth.ts"
 import { parseImage, type ReadFile } from "../compose/index.ts"
-import type { Runner } from "../compose/keys/key.ts"
 import { type OpenedRehearsal, openRehearsal, openSnapshot } from "./open.ts"
 import { lookUpImages } from "./registry/look-up.ts"
 import { isSnapshotFile, snapshotFrom } from "./snapshot/like.ts"
@@ -28,7 +27,7 @@ export async function prepare(
   flags: PrepareFlags,
   sources: Sources,
   readFile: ReadFile,
-  runner?: Runner,
+  newer?: OpenedRehearsal,
 ): Promise<OpenedRehearsal> {
   const as = targetOf(flags.as)
   const swarm = flags.like || swarmNamedIn(sources)
@@ -38,7 +37,7 @@ export async function prepare(
   const read =
     sources.stack.length === 0 && like
       ? openSnapshot(like, as)
-      : openRehearsal(sources, { ...flags, like, lists, as, runner, env: processEnvironment(caller), readFile })
+      : openRehearsal(sources, { ...flags, like, lists, as, newer, env: processEnvironment(caller), readFile })
   const names = read.stack.specs.services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? [])
   const found = flags.offline
     ? { images: [], assumed: ["all images exist (--offline)"] }

@@ -93,7 +93,7 @@ export class Rehearsal implements Stage {
   readonly #restartDelay: Millis
 
   constructor(options: RehearsalOptions) {
-    const { seed, nodes, stack, running = stack, others, images = [], ports, as, record } = options
+    const { seed, nodes, stack, running = stack, others, images = [], ports, as = "drydock", record } = options
     this.isProjectDeploy = options.isProjectDeploy ?? false
     this.#stack = stack
     this.#ports = ports
@@ -112,7 +112,7 @@ export class Rehearsal implements Stage {
     const delays = lasting.map(({ TaskTemplate }) => TaskTemplate.RestartPolicy?.Delay ?? 5e9)
     this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
     this.#quietTimeout =
-      (policies[as ?? "drydock"].electsQuickly ? drydockTimeout : swarmTimeout) + this.#undecided + this.#restartDelay
+      (policies[as].electsQuickly ? drydockTimeout : swarmTimeout) + this.#undecided + this.#restartDelay
 
     const world = {
       seed: String(seed),
@@ -120,8 +120,7 @@ export class Rehearsal implements Stage {
       images: behaviours,
       strict: true,
       ...worldOf(nodes),
-      // The user's servers may run Docker's swarm, so a rehearsal does not count on Drydock to keep the data.
-      ...(as ? { orchestrator: as } : { unguarded: true as const }),
+      orchestrator: as,
     }
     const write = (line: string) => this.#recorded.push(line) > 0
     this.#session = record === undefined ? undefined : new LiveSession({ ...world, program: record, record: write })

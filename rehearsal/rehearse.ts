@@ -133,6 +133,6 @@ function unexamined(
     "load",
     "backups",
     ...(isClusterGuessed ? ["your own nodes (--like)"] : []),
-    ...(as ? notModelled[as] : ["Docker Swarm's slower failover (--as swarm)"]),
+    ...notModelled[as],
   ]
 }

@@ -7,12 +7,14 @@ import { joined } from "../../core/counted.ts"
 import { replicasOf } from "../../core/model/defaults.ts"
 import { isAbsolute, relative } from "../../core/platform/path.ts"
 import { shellWord } from "../../core/shell-word.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import {
   type Baseline,
   type BaselineOptions,
   baselineOf,
   EarlierScenarios,
   EarlierTests,
+  findingsOnTarget,
 } from "../../rehearsal/baseline.ts"
 import { statementsOf } from "../../rehearsal/finding.ts"
 import { severities } from "../../rehearsal/findings/rule.ts"
@@ -33,6 +35,7 @@ import { explanation } from "../../rehearsal/report/pages.ts"
 import { asSarif } from "../../rehearsal/report/sarif.ts"
 import { scenariosDocument } from "../../rehearsal/report/scenarios.ts"
 import { asSummary } from "../../rehearsal/report/summary.ts"
+import { targetSentence } from "../../rehearsal/report/target.ts"
 import { testSummary, testsDocument } from "../../rehearsal/report/tests.ts"
 import { rewrite, write, writeNew } from "../../rehearsal/report/write.ts"
 import type { TestOutcome } from "../../rehearsal/run-test.ts"
@@ -194,7 +197,7 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
 
 const earlier = async <Earlier>(
   { cli, flags, paths }: Invocation,
-  { runner, stack }: OpenedRehearsal,
+  opened: OpenedRehearsal,
   how: Omit<BaselineOptions<Earlier>, "paths" | "files" | "open">,
 ): Promise<Baseline<Earlier> | undefined> =>
   flags.baseline === ""
@@ -202,8 +205,8 @@ const earlier = async <Earlier>(
     : baselineOf(cli, flags.baseline, {
         ...how,
         paths,
-        files: stack.files,
-        open: (sources, read) => prepare(cli, flags, sources, read, runner),
+        files: opened.stack.files,
+        open: (sources, read) => prepare(cli, flags, sources, read, opened),
       })
 
 async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, player: Player): Promise<Played> {
@@ -213,12 +216,13 @@ async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, pl
   const { report: before, opened: old } =
     (await earlier<typeof EarlierScenarios.Type>(invocation, opened, {
       schema: EarlierScenarios,
-      play: (then) => diagnose({ ...then, previous: undefined, seed, player }),
+      play: async (then) => ({ ...(await diagnose({ ...then, previous: undefined, seed, player })), target: then.as }),
       filesIn: ({ files }) => files,
     })) ?? {}
   const baselineServices = before?.outcomes?.[0]?.services.map(({ service }) => service)
   const previous = old?.stack ?? opened.previous
-  const options = { ...opened, seed, player, baseline: before?.findings, baselineServices, previous }
+  const baseline = before && (await findingsOnTarget(before, old, { ...opened, seed, player }))
+  const options = { ...opened, seed, player, baseline, baselineServices, previous }
   const { report, stack } = withoutOutsideFiles(cli, own, await rehearse(options), opened.stack)
   for (const [i, file] of report.mended.files.entries())
     if (flags.fix && file.text !== stack.files[i]?.text) rewrite(file.path, file.text)
@@ -233,7 +237,7 @@ async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, pl
   const screen = { columns: cli.columns || 80, command: commandForDetails(invocation) }
   return {
     document,
-    json: reportJson(report, stack.files, opened.as ?? "stack"),
+    json: reportJson(report, stack.files, opened.as),
     text: wantsSummary(cli, flags) ? asSummary(document, took, screen) : asText(document, took),
   }
 }
@@ -272,11 +276,12 @@ async function playTests(invocation: Invocation, opened: OpenedRehearsal, player
     (await earlier<typeof EarlierTests.Type>(invocation, opened, { schema: EarlierTests, play: run }))?.report ?? []
   const known = new Set(before.flatMap(({ title, failure }) => (failure ? title : [])))
   const outcomes = await run(opened)
-  const { testFile } = opened
+  const { testFile, isTargetGuessed } = opened
+  const summary = testSummary(outcomes, testFile, known, invocation.paths, invocation.flags.as)
   return {
     document: testsDocument(outcomes, testFile, known),
     json: outcomes,
-    text: testSummary(outcomes, testFile, known, invocation.paths),
+    text: isTargetGuessed ? `${shownLine(targetSentence(opened))}\n${summary}` : summary,
   }
 }
 

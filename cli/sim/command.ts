@@ -1,8 +1,7 @@
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
-import { ignoresLabels, offerLabels } from "../../core/model/labels/values/offer.ts"
-import type { Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
+import { orchestratorOf } from "../../rehearsal/stack/orchestrator.ts"
 import { guessedNodes } from "../../sim/assumptions/capacity.ts"
 import { worldOf } from "../../sim/assumptions/nodes.ts"
 import { bool, float, text, uint } from "../args/flag.ts"
@@ -60,7 +59,7 @@ export const command = declare({
     if (orchestrator !== "drydock" && orchestrator !== "swarm") throw new CliError("--as must be drydock or swarm", 125)
     if (path !== undefined && flags.stack !== "") throw new CliError("pass either FILE or --stack", 125)
     const like = flags.like === "" ? undefined : await snapshotOf(cli, flags.like)
-    if (like && !changed.has("as") && runsDocker(like))
+    if (like && !changed.has("as") && orchestratorOf(like) === "swarm")
       cli.err(
         "Note: this swarm runs Docker Swarm, but its copy behaves like Drydock. To simulate Docker's, pass --as swarm\n",
       )
@@ -128,10 +127,6 @@ export const command = declare({
 /** Reads the snapshot for --like. Its code is loaded only when needed. */
 const snapshotOf = async (cli: Cli, name: string) =>
   (await (await import("../../rehearsal/snapshot/like.ts")).snapshotFrom(cli, name)).like
-
-/** Whether a snapshot is of Docker's own swarm. Drydock's nodes name their features in an engine label. */
-const runsDocker = ({ nodes }: Snapshot): boolean =>
-  nodes.every(({ labels }) => (labels?.[offerLabels.features] ?? ignoresLabels) === ignoresLabels)
 
 /** A new seed from the clock, short enough to be typed again. */
 const newSeed = (now: number): string => (now % 36 ** 5).toString(36)

@@ -15,7 +15,7 @@ import { existsSync, statSync } from "../../core/platform/files.ts"
 import { basename, dirname, join, relative, resolve } from "../../core/platform/path.ts"
 import { looksSecret } from "../../core/redaction/looks-secret.ts"
 import { shellWord } from "../../core/shell-word.ts"
-import { chooseTarget, withCause } from "../../rehearsal/stack/target.ts"
+import { chooseRunners, withCause } from "../../rehearsal/stack/target.ts"
 import { AssumedCheckout } from "../../sim/assumptions/checkout.ts"
 import { shownPath } from "../../sim/assumptions/files.ts"
 import { withKnowableConstraints } from "../../sim/assumptions/knowable.ts"
@@ -76,7 +76,7 @@ async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions):
   const source: FileSource = { files, paths, directory, env, withheld, boundary, name }
 
   const roots = files.flatMap((file) => Result.getOrUndefined(parse(file))?.root ?? [])
-  const { runners, why } = chooseTarget(files, roots, stackOption === "--as swarm" ? "swarm" : undefined, stackOption)
+  const { runners, why } = chooseRunners(files, roots, stackOption === "--as swarm" ? "swarm" : undefined, stackOption)
   let firstError: Error | undefined
   for (const runner of runners) {
     try {

@@ -39,7 +39,7 @@ export const fitsSeveralNodes = ({ service, nodes }: Subject): boolean =>
 export const hasLabelledHome = ({ as }: Subject, { spec }: ServiceProfile): boolean =>
   sidesOf(as).knowsVolumes !== false && boundClaims(spec).length > 0
 
-/** Whether a service stays with its volumes: by a label, or because the target is known to be Drydock. */
+/** Whether a service stays with its volumes: by a label, or because the target is Drydock. */
 export const hasHome = (subject: Subject, service: ServiceProfile): boolean =>
   hasLabelledHome(subject, service) ||
   (sidesOf(subject.as).guardsStackData === true &&

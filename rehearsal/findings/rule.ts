@@ -92,7 +92,7 @@ export interface Subject {
   readonly service: ServiceProfile
   readonly stack: ReadonlyArray<ServiceProfile>
   readonly file: RehearsedStack
-  readonly as: Target | undefined
+  readonly as: Target
   /** The version of the stack that a deployment replaces. `before` is this service in that version. */
   readonly previous: DescribedStack | undefined
   readonly before: ServiceProfile | undefined

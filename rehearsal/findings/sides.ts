@@ -1,7 +1,7 @@
 import { differences } from "../../core/model/differences.ts"
 import type { Subject } from "./rule.ts"
 
-/** For each row of the table of differences, whether a target takes Drydock's side. Empty if that is not known. */
+/** For each row of the table of differences, whether a target takes Drydock's side. Empty for docker compose. */
 type Sides = Readonly<Partial<Record<keyof typeof differences, boolean>>>
 
 const allSides = (isDrydock: boolean): Sides =>
@@ -10,4 +10,4 @@ const allSides = (isDrydock: boolean): Sides =>
 const sides: Readonly<Record<string, Sides>> = { drydock: allSides(true), swarm: allSides(false) }
 
 /** What the target of a rehearsal does where Drydock differs from Docker's swarm. */
-export const sidesOf = (as: Subject["as"]): Sides => sides[as ?? ""] ?? {}
+export const sidesOf = (as: Subject["as"]): Sides => sides[as] ?? {}

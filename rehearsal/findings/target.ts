@@ -6,9 +6,7 @@ import { rotateLogsLabel } from "../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { noQuorum } from "../outcome.ts"
 import { settingsOf } from "../stack/known-images.ts"
-import { bindingOf, startsFirst } from "../stack/profile.ts"
 import { hasOwnSettings } from "../stack/storage.ts"
-import { hasHome } from "./conditions.ts"
 import { fault, faultRule, them } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
 
@@ -152,37 +150,22 @@ export const drydockOnly = faultRule(
     on: "swarm",
     page: {
       title: "A service is safe only on Drydock",
-      scenario: "Without `--as`, a rehearsal simulates Drydock. This note says where Docker Swarm would do worse.",
-      remedy: "Name your target with `--as swarm` or `--as drydock`.",
+      scenario: "The stack is rehearsed as Docker Swarm, which ignores or refuses a setting that Drydock honours.",
+      remedy: "If you run Drydock, pass `--as drydock`. Otherwise do not rely on that setting.",
       example:
         "services: { app: { image: shop/job, deploy: { mode: replicated-job, replicas: 2, restart_policy: { max_attempts: 2 } } } }",
     },
   },
   function* (subject) {
     const { service, as } = subject
-    const { spec, replicas, mode, isCalled } = service
+    const { spec } = service
     if (sidesOf(as).honoursComposeKeys) return
-    const detail = as === undefined ? "pass --as drydock if Drydock is your target" : undefined
-    if (hasHome(subject, service) && bindingOf(service).length === 0)
-      yield fault(
-        "deploy.labels",
-        `Docker Swarm ignores drydock.volume, and would start ${them} without the data on another node`,
-        detail,
-        { level: "note", severity: "loses-data" },
-      )
     const ignored = ignoredRestartLimit(spec, subject.nodes.length)
     if (ignored)
       yield fault(
         "deploy.restart_policy",
         `Docker Swarm ignores ${ignored} of this kind of job, and restarts ${them} forever on failure`,
-        detail,
-        { level: "note" },
-      )
-    if (as === undefined && mode === "replicated" && replicas === 1 && isCalled && startsFirst(service))
-      yield fault(
-        "deploy.update_config.order",
-        `on Docker Swarm, a drain stops the only replica of ${them} before it starts another`,
-        detail,
+        undefined,
         { level: "note" },
       )
     const [template] = /\{\{\s*\.Service\.Labels\.\w+/.exec(JSON.stringify(spec.TaskTemplate)) ?? []
@@ -191,7 +174,7 @@ export const drydockOnly = faultRule(
         "environment",
         `Docker Swarm refuses the template ${template}}} of ${them}`,
         'write {{index .Service.Labels "name"}}',
-        { level: as ? "problem" : "note", severity: "cannot-work" },
+        { level: "problem", severity: "cannot-work" },
       )
   },
 )

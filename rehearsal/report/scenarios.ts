@@ -14,6 +14,7 @@ import { duration } from "../words.ts"
 import { deploymentSections, timelineSections } from "./deployment.ts"
 import type { Case, Cell, Item, ReportDocument, Section } from "./document.ts"
 import { labelCommand, patchLines, shortPatch } from "./patch.ts"
+import { targetSentence } from "./target.ts"
 
 /** Options for rendering a report. */
 export interface Rehearsed
@@ -43,11 +44,9 @@ export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportD
   const covered = new Set(stack.widenedPorts?.map(({ warning }) => warning))
   const warnings = [...new Set(stack.warnings)].filter((warning) => !covered.has(warning))
   const services = outcomes[0]?.services.map(({ service }) => service) ?? []
-  const alternative =
-    stack.project && rehearsed.isTargetGuessed ? ". To rehearse it on a cluster, pass --as deploy" : ""
   return {
     name,
-    headline: `${name}: ${problems} in ${counted(outcomes.length, "scenario")} on ${stack.project ? "one host" : clusterName(nodes)}. The file was rehearsed as ${targetName(rehearsed)}, because ${rehearsed.why}${alternative}`,
+    headline: `${name}: ${problems} in ${counted(outcomes.length, "scenario")} on ${stack.project ? "one host" : clusterName(nodes)}. ${targetSentence(rehearsed)}`,
     items: folded(shown),
     results: findings.flatMap((finding) => statementsOf([finding]).map(itemOf)),
     sections: [
@@ -77,12 +76,6 @@ function withVolumeKeys(statement: Statement, namespace: string): Statement {
   return detail && namespace
     ? { ...statement, detail: detail.replaceAll(`volume ${namespace}_`, "volume ") }
     : statement
-}
-
-function targetName({ as, runner, stack }: Rehearsed): string {
-  if (stack.shippedPaths) return "a project for drydock deploy"
-  const names = { compose: "a docker compose project", swarm: "a Docker Swarm stack", drydock: "a Drydock stack" }
-  return `${as ? names[as] : "a stack"}${runner === "spec" ? " with --compat spec" : ""}`
 }
 
 const inBaseline = "also in the baseline"

@@ -23,17 +23,21 @@ function resultsOf(outcomes: ReadonlyArray<TestOutcome>, known: ReadonlySet<stri
   })
 }
 
-/** The results of tests for a terminal. `file` has the tests, and `paths` are all files that the command line named. */
+/**
+ * The results of tests for a terminal. `file` has the tests, `paths` are all files that the command line named, and `as`
+ * is its target.
+ */
 export function testSummary(
   outcomes: ReadonlyArray<TestOutcome>,
   file: string,
   known: ReadonlySet<string> = new Set(),
   paths: ReadonlyArray<string> = [file],
+  as = "",
 ): string {
   const lines = resultsOf(outcomes, known).flatMap(({ verdict, text, first }) => [
     `${marks[verdict]} ${shownLine(text)}`,
     ...(first?.failure
-      ? [...render(first.failure, file).map(shownLine), `    to watch it: ${replayCommand(first, ...paths)}`]
+      ? [...render(first.failure, file).map(shownLine), `    to watch it: ${replayCommand(first, paths, as)}`]
       : []),
   ])
   return `${lines.join("\n")}\n`
@@ -50,10 +54,11 @@ const render = (
 ]
 
 /** The command that replays a test, to copy into a shell. */
-export function replayCommand({ seed, title }: TestOutcome, ...paths: ReadonlyArray<string>): string {
+export function replayCommand({ seed, title }: TestOutcome, paths: ReadonlyArray<string>, as = ""): string {
   const files = paths.map((path) => `${paths.length > 1 ? "-f " : ""}${shellWord(path)}`).join(" ")
   const chance = seed === 1 ? "" : ` --seed ${quotedShellWord(String(seed))}`
-  return `drydock rehearse --only ${quotedShellWord(title)}${chance} --record run.jsonl ${files} && drydock watch --replay run.jsonl`
+  const target = as && ` --as ${shellWord(as)}`
+  return `drydock rehearse${target} --only ${quotedShellWord(title)}${chance} --record run.jsonl ${files} && drydock watch --replay run.jsonl`
 }
 
 export function testsDocument(

@@ -82,7 +82,7 @@ describe("untrusted text", () => {
   it("stays in the commands that a report proposes", () => {
     const names = odd.filter((one) => !one.includes("\n"))
     for (const name of names) {
-      const commands = [replayCommand(outcome(name), name), labelCommand({ node: name, label: name })]
+      const commands = [replayCommand(outcome(name), [name]), labelCommand({ node: name, label: name })]
       const own = 'drydock() { printf "%s\\0" "$@"; }; docker() { printf "%s\\0" "$@"; }'
       const shell = spawnSync("sh", ["-c", [own, ...commands].join("\n")], { encoding: "utf8", cwd: "/" })
       expect(shell.stdout.split("\0").slice(0, -1)).toEqual([

@@ -105,7 +105,9 @@ describe("drydock rehearse", () => {
     for (const report of ["t.html", "t.sarif", "t.xml"])
       expect(readFileSync(join(folder, report), "utf8")).toContain("within 1 s, but was 0/1")
     expect(status).toBe(1)
-    expect(stdout).toMatch(/^✓ calm\n✗ lost\n {4}tests\.yml:4:36: expected web: 1\/1 within 1 s\n {4} +but was 0\/1/)
+    expect(stdout).toMatch(
+      /^The file was rehearsed as a Docker Swarm stack, .* pass --as drydock\n✓ calm\n✗ lost\n {4}tests\.yml:4:36: expected web: 1\/1 within 1 s\n {4} +but was 0\/1/,
+    )
     expect(stdout).toContain("but was impossible: task web.9 is not running")
     expect((await drydock("rehearse", "--only", "lost", "--record", "lost.jsonl", "tests.yml")).status).toBe(0)
     expect((await drydock("watch", "--replay", "lost.jsonl", "--once")).stdout).toContain("stack_web")

@@ -184,7 +184,10 @@ it.each([
 
 it.each(["1m", "290s"])("a task that is restarted after %s comes back", async (delay) => {
   const { findings } = await diagnose(
-    optionsOf(app(`image: nginx, ports: [80], deploy: { restart_policy: { delay: ${delay} } }`)),
+    optionsOf(app(`image: nginx, ports: [80], deploy: { restart_policy: { delay: ${delay} } }`), {
+      ...small,
+      as: "drydock",
+    }),
   )
   expect(findings.map(({ id }) => id).filter((id) => /node|return/.test(id))).toEqual(["one-node"])
 })

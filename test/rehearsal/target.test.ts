@@ -1,11 +1,14 @@
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { type OpenOptions, openRehearsal } from "../../rehearsal/open.ts"
+import { findingsOnTarget } from "../../rehearsal/baseline.ts"
+import { type OpenOptions, openRehearsal, openSnapshot } from "../../rehearsal/open.ts"
 import { diagnose, rehearse } from "../../rehearsal/rehearse.ts"
 import { hasFailed } from "../../rehearsal/report/document.ts"
+import { targetSentence } from "../../rehearsal/report/target.ts"
 import { editStack } from "../../rehearsal/stack/edit.ts"
 import { healthcheckFor } from "../../rehearsal/stack/healthcheck.ts"
 import { profilesOf } from "../../rehearsal/stack/profile.ts"
+import { engineLabels } from "../nodes/manager/stacks/wanted.ts"
 import { app, opened, optionsOf } from "./opened.ts"
 
 const saved = (name: string, text: string, options: OpenOptions = {}) =>
@@ -50,18 +53,53 @@ describe("how a file is run", () => {
   })
 })
 
+describe("the orchestrator of a stack", () => {
+  const swarmOf = (labels: Record<string, string>) => ({
+    nodes: [{ name: "a", role: "manager", labels } as const],
+    networks: [],
+    secrets: [],
+    configs: [],
+    services: [],
+  })
+  const [docker, drydock] = [swarmOf({}), swarmOf(engineLabels)]
+  const labelled = "deploy: { labels: [drydock.volume=stay] }"
+
+  it.each<[string, OpenOptions, string, string]>([
+    ["deploy: { labels: [tier=drydock.web] }", {}, "swarm", "as a Docker Swarm stack"],
+    [labelled, {}, "drydock", "as a Drydock stack, because it has the label drydock.volume"],
+    ["labels: { drydock.overlap: 'true' }", { workers: 1 }, "drydock", "it has the label drydock.overlap"],
+    ["post_start: [{ command: warm }], deploy: { mode: global }", {}, "drydock", "with --compat spec"],
+    [labelled, { as: "swarm" }, "swarm", "because you chose that"],
+    [labelled, { like: docker }, "swarm", "as a Docker Swarm stack"],
+    ["ports: [80]", { like: drydock }, "drydock", "as a Drydock stack"],
+    ["ports: [80]", { newer: { runner: "stack", as: "drydock" } }, "drydock", "as a Drydock stack"],
+  ])("with { %s } is chosen and named (%#)", (keys, options, as, words) => {
+    const stack = opened(app(`image: a/b, ${keys}`), options)
+    expect([stack.as, targetSentence(stack)]).toEqual([as, expect.stringContaining(words)])
+  })
+
+  it("without a file is that of the copied swarm", () => {
+    expect([openSnapshot(docker).as, openSnapshot(drydock).as]).toEqual(["swarm", "drydock"])
+  })
+
+  it("runs the stack of a saved baseline again, if that was made for another one", async () => {
+    const options = optionsOf(app('image: "mongo:7", volumes: ["data:/data/db"]'))
+    const known = async (target: string) =>
+      (await findingsOnTarget({ target, findings: [] }, options, options)).map(({ id }) => id)
+    expect(await known("drydock")).toContain("loses-volume")
+    expect(await known("swarm")).toEqual([])
+  })
+})
+
 it("a drain takes the only start-first replica down on Docker Swarm, and not on Drydock", async () => {
   const text = app(
     "image: a/b, ports: [80], healthcheck: { test: probe, interval: 2s }, deploy: { update_config: { order: start-first } }",
   )
-  const seen = async (as: OpenOptions["as"]) => {
-    const { findings, outcomes } = await diagnose(optionsOf(text, { managers: 1, workers: 1, as }))
-    const drained = outcomes.find(({ scenario }) => scenario.kind === "node drained")?.services[0]
-    return { isDown: drained?.outage_ms !== 0, hasNote: findings.some(({ id }) => id === "drydock-only") }
+  const isDown = async (as: OpenOptions["as"]) => {
+    const { outcomes } = await diagnose(optionsOf(text, { managers: 1, workers: 1, as }))
+    return outcomes.find(({ scenario }) => scenario.kind === "node drained")?.services[0]?.outage_ms !== 0
   }
-  expect(await seen("swarm")).toEqual({ isDown: true, hasNote: false })
-  expect(await seen("drydock")).toEqual({ isDown: false, hasNote: false })
-  expect(await seen(undefined)).toEqual({ isDown: false, hasNote: true })
+  expect([await isDown("swarm"), await isDown("drydock"), await isDown(undefined)]).toEqual([true, false, true])
 })
 
 it("with --compat spec, a job is awaited, a hook is assumed to work, and a dropped key has its reason", async () => {
@@ -90,7 +128,7 @@ describe("the label drydock.volume", () => {
   it.each([
     ["drydock", []],
     ["swarm", ["loses-volume"]],
-    [undefined, ["drydock-only"]],
+    [undefined, []],
   ] as const)("for the target %s, a service that has it risks its data by %j", async (as, ids) => {
     const { findings } = await diagnose(optionsOf(file("labels: [drydock.volume=follow]"), { ...small, as }))
     expect(findings.flatMap(({ id, severity }) => (severity === "loses-data" ? id : []))).toEqual(ids)

@@ -112,7 +112,7 @@ export function ClusterView(source: ClusterSource) {
   }
   const rehearse = async () => {
     if (present.played) await play()
-    enter(`drydock rehearse ${stackFile}`)
+    enter(`drydock rehearse --as drydock ${stackFile}`)
   }
   return (
     <Frame title={title} tools={tools}>

@@ -29,7 +29,7 @@ const help = `This is a shell with pipes, variables, loops, files and busybox's 
   docker run -it busybox
   curl localhost:5000
   drydock machine crash $leader
-  drydock rehearse docker-stack.yml
+  drydock rehearse --as drydock docker-stack.yml
 
 docker --help lists all commands. Tab completes, ctrl-C interrupts, and ctrl-P ctrl-Q leaves a container.
 `

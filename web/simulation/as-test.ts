@@ -178,7 +178,7 @@ export function asRehearsal(played: Played): string {
     ({ name, running, wanted }) => `${scalar(bare(name))}: ${Number(running)}/${Number(wanted)}`,
   )
   return `# Written by drydock ${drydockVersion}.
-cluster: { managers: ${Number(managers)}, workers: ${Number(workers)} }
+cluster: { as: drydock, managers: ${Number(managers)}, workers: ${Number(workers)} }
 tests:
   the run of the page:
 ${[...steps, `- expect: { ${expected.join(", ")} }`].map((line) => `    ${line}`).join("\n")}
