@@ -129,8 +129,8 @@ export interface Cluster extends Meta {
   /** Set in a simulation that behaves like Docker's swarm. See core/store/policy.ts. */
   readonly Imitates?: "swarm"
   /**
-   * Set once all managers have run 0.14.0 or later. Until then, data is kept as a leader of 0.13.0 would keep it (not
-   * shown by the Engine API).
+   * Set once a leader of 0.14.0 or later has migrated the cluster (not shown by the Engine API). A leader of 0.14.0
+   * protects no stack's data without it.
    */
   readonly HasSafeDefaults?: true
   /**

@@ -18,16 +18,9 @@ export const policies: Readonly<Record<Orchestrator, Policy>> = {
   swarm: policyFor("swarm"),
 }
 
-/**
- * Drydock's policy, except that a stack's data is treated as in Docker's swarm. It holds while a manager runs 0.13.0, in
- * recordings of releases up to that, and in a rehearsal that does not know its orchestrator.
- */
-export const unguardedPolicy: Policy = { ...policies.drydock, guardsStackData: false, waitsForGracePeriod: false }
-
 /** The policy of the cluster in this store. Code without a store gets the same from the node's `Platform`. */
 export function policyOf(reader: Reader): Policy {
-  for (const { Imitates, HasSafeDefaults } of reader.all("clusters"))
-    return Imitates ? policies[Imitates] : HasSafeDefaults ? policies.drydock : unguardedPolicy
+  for (const { Imitates } of reader.all("clusters")) return policies[Imitates ?? "drydock"]
   return policies.drydock
 }
 

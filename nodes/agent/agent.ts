@@ -1,12 +1,12 @@
 import { newId } from "../../core/id.ts"
 import { earliest, type Instant, type Millis, minutes } from "../../core/instant.ts"
 import type { VolumeOrder } from "../../core/model/data/volume-orders.ts"
-import { announcedFeatures, previousFeatures } from "../../core/model/features.ts"
+import { announcedFeatures } from "../../core/model/features.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
-import { type Policy, policies, unguardedPolicy } from "../../core/store/policy.ts"
+import { type Policy, policies } from "../../core/store/policy.ts"
 import type { EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
 import type { NetworkView } from "../network/view.ts"
 import type { AgentMessage, AssignmentMessage, DispatchMessage, ManagerRedirect } from "../protocol/dispatcher.ts"
@@ -329,7 +329,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       ...this.records.digests(),
       ...(hasDigest && { tasks: tasksDigest(tasks) }),
       ...(this.#policy.adoptsTasks && this.#tasks.offer()),
-      ...(this.#volumes && { features: this.#policy === unguardedPolicy ? previousFeatures : announcedFeatures }),
+      ...(this.#volumes && { features: announcedFeatures }),
     }
   }
 

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from "../../core/model/cluster.ts"
 import type { Availability, Role } from "../../core/model/node.ts"
 import type { JoinTokens, RootCa } from "../../core/model/root-ca.ts"
-import { type Policy, unguardedPolicy } from "../../core/store/policy.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import type { MemberId } from "../../raft/index.ts"
 
 /** The contents of a new swarm. */
@@ -17,8 +17,6 @@ export interface BootstrapOptions {
   readonly dataPathPort: number
   /** Makes the swarm behave like Docker's. Only simulations set this. */
   readonly imitates?: "swarm"
-  /** Makes the swarm begin with `unguardedPolicy`. Only simulations set this. */
-  readonly isUnguarded?: true
   /** The swarm's first nodes. After `swarm init`, that is one manager. */
   readonly nodes: ReadonlyArray<InitialMember>
 }
@@ -39,7 +37,5 @@ export const initialMembersOf = (founding: BootstrapOptions | undefined): Readon
   (founding?.nodes ?? []).flatMap(({ raftId }) => (raftId === undefined ? [] : [raftId]))
 
 /** The options that give a new swarm the policy of its first node. */
-export function foundedWith(policy: Policy | undefined): Pick<BootstrapOptions, "imitates" | "isUnguarded"> {
-  if (policy?.orchestrator === "swarm") return { imitates: "swarm" }
-  return policy === unguardedPolicy ? { isUnguarded: true } : {}
-}
+export const foundedWith = (policy: Policy | undefined): Pick<BootstrapOptions, "imitates"> =>
+  policy?.orchestrator === "swarm" ? { imitates: "swarm" } : {}

@@ -45,7 +45,7 @@ export class Leadership {
 
   start(notBefore: Instant): void {
     const state = this.#state
-    const { nodeId, founding, recoveredAt, isUnguarded, storeBytes_max, random } = state.options
+    const { nodeId, founding, recoveredAt, storeBytes_max, random } = state.options
     state.leader = new Leader({
       nodeId,
       refusals: this.#refusals,
@@ -60,7 +60,6 @@ export class Leadership {
       notBefore,
       founding,
       recoveredAt,
-      isUnguarded,
       storeBytes_max,
     })
     state.leader.dispatcher.setHeartbeatSlack(state.now, state.heartbeatSlack_ms)

@@ -19,8 +19,6 @@ export interface ManagerOptions {
   readonly founding?: BootstrapOptions | undefined
   /** The index of the entry with which `--force-new-cluster` made this manager the only one. */
   readonly recoveredAt?: number | undefined
-  /** Set in a simulation under `unguardedPolicy`, in which a recovery does not wait for nodes. */
-  readonly isUnguarded?: boolean | undefined
   /** The other managers to contact until the store names them. */
   readonly remotes?: ReadonlyArray<ManagerAddress>
   readonly random: Random

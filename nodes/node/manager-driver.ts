@@ -1,6 +1,5 @@
 import { clockChanges } from "../../core/clock.ts"
 import { StateMachineDriver } from "../../core/driver.ts"
-import { unguardedPolicy } from "../../core/store/policy.ts"
 import type { MemberId, PersistentState } from "../../raft/index.ts"
 import type { ManagerInput, ManagerOutput } from "../manager/io.ts"
 import { Manager } from "../manager/manager.ts"
@@ -30,7 +29,6 @@ export function startManager(
     addr: identity.advertiseAddr,
     founding: identity.founding,
     recoveredAt: identity.recoveredAt,
-    isUnguarded: platform.policy === unguardedPolicy,
     remotes: identity.managers.filter(({ nodeId }) => nodeId !== identity.nodeId),
     random: platform.random.fork("manager"),
     now: platform.now(),

@@ -261,7 +261,7 @@ export interface Assignment {
   readonly serviceName: string
   /** The host folders on which the task's replica has not run on this node. Another database may be using them. */
   readonly newFolders?: ReadonlyArray<string>
-  /** The task's service has run on its data before. Leaders before 0.13.0 do not say. */
+  /** The task's service has run on its data before. */
   readonly hasRunOnData?: true
   /**
    * The databases of the task's project to whose directories the task writes, by service. They are sent for a job, a

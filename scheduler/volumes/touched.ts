@@ -17,9 +17,7 @@ export const concernsAll = ({ first, changes }: CycleInput): boolean =>
   changes.some(
     ({ table, before, after }) =>
       table === "clusters" &&
-      (before?.StoreFormat !== after?.StoreFormat ||
-        before?.VolumePolicy !== after?.VolumePolicy ||
-        before?.HasSafeDefaults !== after?.HasSafeDefaults),
+      (before?.StoreFormat !== after?.StoreFormat || before?.VolumePolicy !== after?.VolumePolicy),
   )
 
 /**

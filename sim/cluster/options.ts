@@ -49,9 +49,7 @@ export interface DiskOptions {
 }
 
 /** The options of a simulated cluster. Only the seed is required. By default there are 3 managers and 3 workers. */
-export interface SimulationOptions
-  extends Partial<Omit<WorldOptions, "seed" | "unguarded">>,
-    Pick<WorldOptions, "seed"> {
+export interface SimulationOptions extends Partial<Omit<WorldOptions, "seed">>, Pick<WorldOptions, "seed"> {
   /**
    * Start before the first election, with no leader and no nodes. By default there is a leader, and every host has
    * joined.

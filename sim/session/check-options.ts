@@ -36,11 +36,10 @@ export function optionsOf(
   if (raftLimits !== undefined && !areLimits(raftLimits)) return Result.fail("invalid limits")
   if (raftTiming !== undefined && !isTiming(raftTiming)) return Result.fail("invalid timeouts")
 
-  // A run of an earlier release keeps its defaults, also when it is continued and recorded again.
+  // Before 0.14.0, tasks were strict only if the header says so. A header's `unguarded` is ignored.
   const isEarlier = typeof program !== "string" || (program !== "" && !atLeast(program, "0.14"))
-  const isUnguarded = json.unguarded === true || isEarlier
   const more = {
-    ...(isUnguarded && { unguarded: true as const }),
+    ...(isEarlier && { strict: false }),
     ...(typeof strict === "boolean" && { strict }),
     ...(raftTiming && { raftTiming }),
     ...(raftLimits && { raftLimits }),

@@ -3,7 +3,7 @@ import { hours, type Instant } from "../../core/instant.ts"
 import type { Orchestrator } from "../../core/model/differences.ts"
 import type { Role } from "../../core/model/node.ts"
 import { Random } from "../../core/random.ts"
-import { type Policy, policies, unguardedPolicy } from "../../core/store/policy.ts"
+import { type Policy, policies } from "../../core/store/policy.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
@@ -52,11 +52,6 @@ export interface WorldOptions {
   readonly observeRaft?: HostEnvironment["observeRaft"]
   /** What to simulate: "drydock", the default, or "swarm" for Docker's. */
   readonly orchestrator?: Orchestrator | undefined
-  /**
-   * For replays and rehearsals: the defaults up to 0.13.0. The data of a stack without labels is left behind, and only
-   * the tasks of projects are strict.
-   */
-  readonly unguarded?: true | undefined
   /** Whether tasks fail where real ones would. Default: true. With `false`, they keep running. */
   readonly strict?: boolean | undefined
   /** How images behave that the engines do not know, or that should differ from their defaults. */
@@ -115,8 +110,7 @@ export class World {
     this.seed = String(options.seed)
     this.start = options.start ?? defaultStart
     this.#random = new Random(this.seed)
-    const own = options.unguarded ? unguardedPolicy : policies.drydock
-    this.policy = options.orchestrator === "swarm" ? policies.swarm : own
+    this.policy = policies[options.orchestrator ?? "drydock"]
     this.#raft = {
       raftLimits: options.raftLimits,
       raftTiming: options.raftTiming ?? (this.policy.electsQuickly ? undefined : swarmTiming),
@@ -132,7 +126,7 @@ export class World {
     this.trace = options.trace ? new Trace() : undefined
 
     this.rules = {
-      strict: options.strict ?? (options.unguarded ? "projects" : true),
+      strict: options.strict ?? true,
       built: new Set(),
       origins: new Map(),
       initialised: new Set(),

@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { replayFile } from "../../cli/watch/replay.ts"
 import { Checkout } from "../client/deploy/project.ts"
+import { keptHistory } from "./kept-file.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 
 describe.each([
@@ -12,7 +12,7 @@ describe.each([
   ["0.11.0", "7g3tbo"],
 ])("from %s,", (release, copy) => {
   const kept = (name: string): string => resolve(`test/releases/${release}`, name)
-  const history = JSON.parse(readFileSync(kept("releases-cart.json"), "utf8"))
+  const history = keptHistory(release, "cart")
 
   it("a manager keeps what checks said of its releases, and the copy that a rollback made", async () => {
     const folder = join(await unpacked(release, "checks"), "checks")

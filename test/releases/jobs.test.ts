@@ -4,6 +4,7 @@ import { brotliDecompressSync } from "node:zlib"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { replayFile } from "../../cli/watch/replay.ts"
 import { Checkout, sleeper } from "../client/deploy/project.ts"
+import { keptHistory } from "./kept-file.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 
 describe.each([
@@ -27,7 +28,7 @@ describe.each([
   },
 ])("from $release,", ({ release, firstRun, pausedAfter, tag }) => {
   const kept = (name: string): string => resolve("test/releases", release, name)
-  const history = JSON.parse(readFileSync(kept("releases-clock.json"), "utf8"))
+  const history = keptHistory(release, "clock")
 
   it("a manager keeps the runs of its jobs, and a paused schedule stays paused", async () => {
     const managers = new StoredManagers([join(await unpacked(release, "jobs"), "jobs")], Date.parse("2027-01-05"))

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 
@@ -14,4 +14,10 @@ export function keptFile(release: string, name: string): string {
   const found = newestFirst.map((other) => join(folder, other, name)).find((path) => existsSync(path))
   if (found === undefined) throw new Error(`no release up to ${release} has kept ${name}`)
   return found
+}
+
+/** What `stack history --json` printed in a release, without a field that only its own clients read. */
+export function keptHistory(release: string, stack: string): object {
+  const { IsSupervised: _, ...shown } = JSON.parse(readFileSync(keptFile(release, `releases-${stack}.json`), "utf8"))
+  return shown
 }

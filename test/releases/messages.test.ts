@@ -126,8 +126,7 @@ describe("a node of the previous release", () => {
       ws.once("upgrade", ({ headers }) => resolve(headers))
       ws.once("error", reject)
     })
-    // Without the format, it would take this node for one that cannot read its store.
-    expect(await answer).toMatchObject({ "x-drydock-instance": node.links.instanceId, "x-drydock-format": "5" })
+    expect(await answer).toMatchObject({ "x-drydock-instance": node.links.instanceId })
     await eventually("it registers", () => node.seen.envelopes.length > 0)
     expect(node.seen.envelopes[0]).toMatchObject({
       envelope: { message: { description: { Engine: { Labels: { [releaseLabel]: oldestPeer } } } } },
@@ -144,6 +143,7 @@ describe("a node of the previous release", () => {
 })
 
 describe.each([
+  ["0.13.0", helloOf("0.13.0")],
   ["0.12.0", helloOf("0.12.0")],
   ["0.2.0", { "x-drydock-instance": instanceId }],
   ["0.1.0", { "x-drydock-life": instanceId }],

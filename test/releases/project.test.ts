@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { pathKey } from "../../core/model/data/project-files.ts"
 import { readMark } from "../../nodes/daemon/copier/marks.ts"
+import { keptHistory } from "./kept-file.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 
 async function managersOf(release: string, day: string): Promise<StoredManagers> {
@@ -48,7 +48,7 @@ it.each([
 ])("the releases of %s keep their outcomes, commits and users", async (release, day) => {
   const managers = await managersOf(release, day)
   for (const name of ["shop", "notes"]) {
-    const shown = JSON.parse(readFileSync(`test/releases/${release}/releases-${name}.json`, "utf8"))
+    const shown = keptHistory(release, name)
     expect(managers.ask({ op: "stack.history", name })).toMatchObject(shown)
   }
 })

@@ -80,8 +80,7 @@ function readHead(path: string): Buffer {
 }
 
 async function* download(cli: Cli, force: boolean, signal: AbortSignal): AsyncGenerator<Buffer> {
-  // A manager of the previous release sends shipped layers only if it is asked for them.
-  const query = { force: force ? 1 : undefined, layers: 1 }
+  const query = { force: force ? 1 : undefined }
   try {
     yield* cli.engine.stream("/drydock/backup", { method: "POST", query, signal })
   } catch (error) {

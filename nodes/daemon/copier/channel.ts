@@ -20,12 +20,7 @@ const Message = Schema.Union([
    * The target's reply to "pass". `isComplete` means that there is nothing to copy, because the copy is sealed or both
    * nodes have the same engine.
    */
-  message("ready", {
-    isComplete: Schema.Boolean,
-    // Always true. Only a sender of the previous release reads these two.
-    compares: Schema.optionalKey(Schema.Boolean),
-    takesAside: Schema.optionalKey(Schema.Boolean),
-  }),
+  message("ready", { isComplete: Schema.Boolean }),
   /**
    * Asks the target to compare files between passes. The payload has paths and their
    * shapes (`Entry.shape`), each ended by a zero byte.

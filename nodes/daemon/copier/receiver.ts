@@ -76,7 +76,7 @@ export class Receiver {
     const isShared = pass.engine === engine
     const isComplete = sealed !== undefined || isShared
     if (!isComplete) await this.#prepare(pass)
-    await channel.send({ type: "ready", isComplete, compares: true, takesAside: true })
+    await channel.send({ type: "ready", isComplete })
     const own = isComplete ? sealed?.digest : await this.#receiveFiles(pass)
     if (!pass.isLast) return undefined
     const { digest: theirs, labels } = await this.#next("seal")

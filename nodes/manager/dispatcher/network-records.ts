@@ -1,6 +1,5 @@
 import * as Result from "effect/Result"
 import { isPublic, isUnicast, withoutPrefix } from "../../../core/ip.ts"
-import { runsThisRelease } from "../../../core/model/features.ts"
 import { earlyNamesLabel, isOfProject, opensNetwork } from "../../../core/model/labels/project-labels.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
@@ -131,12 +130,11 @@ const ofNetwork = (network: Network): ReadonlyArray<NetworkRecord> =>
 
 /**
  * Whether a node's frames travel through the tunnel. Unless it has chosen, they do if VXLAN would go to a public address.
- * Deciding this here gives both ends of a path the same answer. A node of the previous release does not report that it
- * has chosen VXLAN, so it keeps that.
+ * Deciding this here gives both ends of a path the same answer.
  */
 function usesTunnel(node: Node, dataPathAddr: string): boolean {
   const chosen = node.Description?.Engine.Labels?.[dataPathLabel]
-  return chosen === undefined ? runsThisRelease(node) && isPublic(dataPathAddr) : chosen === "tunnel"
+  return chosen === undefined ? isPublic(dataPathAddr) : chosen === "tunnel"
 }
 
 function ofNode(store: Reader, node: Node): ReadonlyArray<NetworkRecord> {

@@ -7,7 +7,6 @@ import type { Cluster } from "../../../core/model/cluster.ts"
 import { type Availability, hostName, type Node, unknownDescription } from "../../../core/model/node.ts"
 import type { RootCa } from "../../../core/model/root-ca.ts"
 import type { Random } from "../../../core/random.ts"
-import { unguardedPolicy } from "../../../core/store/policy.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { checksum, none, type Save } from "../../../raft/index.ts"
@@ -53,8 +52,6 @@ interface RestoringHost extends Addresses {
   /** The time by the wall clock. */
   readonly now: Instant
   readonly random: Random
-  /** Set in a simulation under `unguardedPolicy`, in which a recovery does not wait for nodes. */
-  readonly isUnguarded: boolean
 }
 
 /** A swarm with one manager, as that manager has to store it. */
@@ -88,7 +85,6 @@ export const prepareRestore = (
       availability: request.availability,
       now: wallTime(platform),
       random: platform.random,
-      isUnguarded: platform.policy === unguardedPolicy,
     })
     const error = platform.authority.rootError?.(swarm.cluster.RootCA)
     if (error !== undefined) return yield* refuse(400, `the backup cannot be restored: ${error}`)
@@ -119,7 +115,7 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const nodeId = becomeManager(tx, predecessor, raftId, host)
   unconfirmHomes(tx, members.length)
   // At another address no node finds this manager, but their containers run on until they leave.
-  if (!host.isUnguarded) awaitNodes(tx, nodeId)
+  awaitNodes(tx, nodeId)
   pauseSchedules(tx)
   recordRestore(tx, { NodeID: nodeId, Node: hostName(host.hostname), BackupAt: header.CreatedAt })
 

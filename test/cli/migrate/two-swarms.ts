@@ -62,7 +62,14 @@ export class TwoSwarms {
     const nodes = names.map((name, index) => ({ name, role: index === 0 ? "manager" : "worker" }) as const)
     this.old = this.#serve(
       "old",
-      new LiveSession({ seed: "old", managers: 1, workers: hosts - 1, nodes, start: defaultStart, unguarded: true }),
+      new LiveSession({
+        seed: "old",
+        managers: 1,
+        workers: hosts - 1,
+        nodes,
+        start: defaultStart,
+        orchestrator: "swarm",
+      }),
     )
     this.new = this.#serve("new", new LiveSession({ seed: "new", managers: 0, workers: hosts, start: defaultStart }))
     this.old.converge()

@@ -3,7 +3,8 @@
 import { describe, expect, it } from "vitest"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { copyErrorLabel } from "../../../core/model/volume.ts"
-import { adoptSafeDefaults } from "../../../nodes/manager/cluster-format.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { migrateCluster } from "../../../nodes/manager/cluster-format.ts"
 import { renderTask } from "../../../nodes/manager/controlapi/render-task.ts"
 import { Cluster } from "../../../sim/index.ts"
 import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
@@ -270,41 +271,30 @@ describe("a drain of a node that cannot copy volumes", () => {
 })
 
 describe("an upgrade from a release that implied nothing", () => {
+  /** A cluster in which no volume has a home, as such a release has left it. */
   function earlier(): StackWorld {
     const world = new StackWorld(["node1"])
     world.commit((tx) => {
-      for (const { HasSafeDefaults: _, ...cluster } of [...tx.all("clusters")]) tx.update("clusters", cluster)
+      for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, VolumePolicy: "per-node" })
     })
     return world
   }
 
-  function addManager(world: StackWorld, name: string, Features: ReadonlyArray<string>): void {
-    world.join(name).changeNode(name, (node) => ({
-      ...node,
-      Features,
-      Role: "manager",
-      Spec: { ...node.Spec, Role: "manager", Availability: "drain" },
-    }))
-    world.commit(adoptSafeDefaults)
-  }
-
   /** Upgrades the managers, and checks that this stops and moves nothing. */
-  function upgrade(world: StackWorld): StackWorld {
+  function upgrade(world: StackWorld, prepare?: (tx: Transaction) => void): StackWorld {
     const tasks = () => [...world.store.all("tasks")].map(({ ID, NodeID, DesiredState }) => [ID, NodeID, DesiredState])
     const before = tasks()
-    addManager(world, "manager", ["0.14"])
+    world.commit((tx) => {
+      for (const { HasSafeDefaults: _, VolumePolicy: __, ...cluster } of [...tx.all("clusters")])
+        tx.update("clusters", cluster)
+      prepare?.(tx)
+      migrateCluster(tx)
+    })
     world.after(30)
     expect(tasks()).toEqual(before)
     expect([...world.store.all("volumes")].filter(({ Move }) => Move)).toEqual([])
     return world
   }
-
-  it("implies nothing while one manager runs that release", () => {
-    const world = earlier().deployStack({ a: app() }).after(10)
-    addManager(world, "older", [])
-    addManager(world, "newer", ["0.14"])
-    expect(volumeOf(world.after(10))?.Policy).toBe("per-node")
-  })
 
   it("makes the node of the running task the home, and keeps the report of the data that it has left", () => {
     const world = earlier().deployStack({ a: app() }).after(10).join("node2")
@@ -347,11 +337,12 @@ describe("an upgrade from a release that implied nothing", () => {
       { Type: "volume", Source: "db", Target: "/var/lib/rabbitmq", VolumeOptions: { DriverConfig } },
     ] as const
     const TaskTemplate = { ContainerSpec: { Image: "rabbitmq:4", Mounts } }
-    world.request({
-      op: "service.create",
-      spec: { Name: "shop_a", TaskTemplate, Mode: { Replicated: { Replicas: 2 } } },
-    })
-    expect(JSON.stringify(problemsOf(upgrade(world.after(10))))).toContain("run on one data directory")
+    const spec = { Name: "shop_a", TaskTemplate, Mode: { Replicated: { Replicas: 2 } } }
+    // Today only this label starts both. It is gone when the managers are upgraded.
+    world.request({ op: "service.create", spec: { ...spec, Labels: { "drydock.share": "true" } } }).after(10)
+    const { Spec, ...service } = world.named("a")
+    upgrade(world, (tx) => tx.update("services", { ...service, Spec: { ...Spec, Labels: {} } }))
+    expect(JSON.stringify(problemsOf(world))).toContain("run on one data directory")
     expect(world.exit("a").after(30).runningOf("a")).toHaveLength(2)
 
     world.setReplicas("a", 1).after(20).setReplicas("a", 2).after(30)

@@ -10,8 +10,8 @@ import { baseOf, type SimulatedContainer } from "./container.ts"
 
 /** What the engines of one simulation share. */
 export interface TaskRules {
-  /** Whether tasks are strict. Default: true. Recordings up to 0.13.0 need "projects": only the tasks of those are. */
-  readonly strict?: boolean | "projects"
+  /** Whether tasks are strict. Default: true. */
+  readonly strict?: boolean
   /** The names of the images that some engine has built, tagged or loaded. */
   readonly built?: Set<string>
   /** Where each reference was first seen. An attempt to push counts as "registry", because outside registries take no pushes. */
@@ -27,8 +27,8 @@ export const standInPortsLabel = "drydock.rehearsal.ports"
  * Whether a task is strict. A rehearsal's stand-in never is: it has lost its command and its user, so a failure would
  * say nothing about the real task.
  */
-export const isStrictTask = ({ strict = true }: TaskRules, { kept, labels }: ContainerRequest): boolean =>
-  (strict === "projects" ? kept !== undefined : strict) && labels[standInPortsLabel] === undefined
+export const isStrictTask = ({ strict = true }: TaskRules, { labels }: ContainerRequest): boolean =>
+  strict && labels[standInPortsLabel] === undefined
 
 /** Whether only the real host has a mount's contents, which may decide what a program does. */
 export const isHostFolder = ({ Type, Target = "", VolumeOptions }: Mount): boolean =>

@@ -91,6 +91,6 @@ describe("the stored outcome of", () => {
     ["a release that another deploy has followed does not count", false, [failed("failed"), next]],
     ["a release that its automatic rollback has followed counts", true, [undone, next]],
   ])("%s", (_, counts, Releases) => {
-    expect(supervisedRelease({ Releases, ChangedSince: [], IsSupervised: true }, 1) !== undefined).toBe(counts)
+    expect(supervisedRelease({ Releases, ChangedSince: [] }, 1) !== undefined).toBe(counts)
   })
 })

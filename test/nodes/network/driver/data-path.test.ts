@@ -1,5 +1,4 @@
 import { expect, it } from "vitest"
-import { announcedFeatures } from "../../../../core/model/features.ts"
 import { networkRecords } from "../../../../nodes/manager/dispatcher/network-records.ts"
 import { dataPathOf } from "../../../../nodes/network/driver/data-path.ts"
 import { dataPathAddrLabel, dataPathLabel } from "../../../../nodes/network/record.ts"
@@ -12,7 +11,7 @@ async function pathOf(
   isEncrypted: boolean,
   labels: Readonly<Record<string, Readonly<Record<string, string>>>> = {},
   DataPathPort = 4789,
-  upgraded: ReadonlyArray<string> = [],
+  common: Readonly<Record<string, string>> = { [dataPathLabel]: "vxlan" },
 ): Promise<{ readonly local: string; readonly port: number; readonly peers: ReadonlyArray<string> }> {
   const world = new World()
   world.change((tx) => {
@@ -29,9 +28,8 @@ async function pathOf(
     if (Description === undefined) continue
     world.addNode(id, "worker", {
       Status: { State: "ready", Addr: `192.0.2.${index + 1}` },
-      Features: upgraded.includes(id) ? announcedFeatures : [],
       Attachments: [{ NetworkID: "net", Addresses: [`10.0.1.${index + 2}/24`] }],
-      Description: { ...Description, Engine: { ...Description.Engine, Labels: labels[id] ?? {} } },
+      Description: { ...Description, Engine: { ...Description.Engine, Labels: { ...common, ...labels[id] } } },
     })
   }
   const view = new NetworkView()
@@ -79,24 +77,21 @@ it("frames to and from a node with the data path tunnel go through the tunnel", 
 const at = (address: string): Readonly<Record<string, string>> => ({ [dataPathAddrLabel]: address })
 const vxlan = { [dataPathLabel]: "vxlan" }
 
-it.each<[string, Parameters<typeof pathOf>[1], string, ReadonlyArray<string>]>([
-  ["public addresses use the tunnel", {}, "abc", ["tunnel to b", "tunnel to c"]],
+it.each<[string, Parameters<typeof pathOf>[1], ReadonlyArray<string>]>([
+  ["public addresses use the tunnel", {}, ["tunnel to b", "tunnel to c"]],
   [
     "private data path addresses use VXLAN",
     { a: at("10.1.0.1"), b: at("172.16.0.2"), c: at("100.64.0.3") },
-    "abc",
     ["172.16.0.2", "100.64.0.3"],
   ],
   [
     "a private node uses the tunnel only to a public one",
     { a: at("10.1.0.1"), b: at("10.1.0.2") },
-    "abc",
     ["10.1.0.2", "tunnel to c"],
   ],
-  ["two nodes that have chosen VXLAN keep it", { a: vxlan, b: vxlan }, "abc", ["192.0.2.2", "tunnel to c"]],
-  ["a node of the previous release uses the tunnel to an upgraded one", {}, "c", ["192.0.2.2", "tunnel to c"]],
-])("by default, %s", async (_, labels, upgraded, peers) => {
-  expect((await pathOf(false, labels, 4789, [...upgraded])).peers).toEqual(peers)
+  ["two nodes that have chosen VXLAN keep it", { a: vxlan, b: vxlan }, ["192.0.2.2", "tunnel to c"]],
+])("by default, %s", async (_, labels, peers) => {
+  expect((await pathOf(false, labels, 4789, {})).peers).toEqual(peers)
 })
 
 it("frames of an encrypted network go only through the tunnel, and have a port of their own", async () => {
