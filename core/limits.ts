@@ -31,7 +31,7 @@ export const limits = {
    * which is still less than the 64 MiB that Raft takes.
    */
   entryBytes: 8 * 1024 * 1024,
-  /** How long a start-first task on a drained node waits for its replacement. It allows for a large pull. */
+  /** How long a task on a drained node waits for its own replacement, or for those of other replicas. It allows for a large pull. */
   drainHandover_ms: 300_000,
   /** How long `docker start` and `docker restart` wait for the next task of a replica. Many clients give up after a minute. */
   replicaStart_ms: 50_000,

@@ -314,6 +314,13 @@ export const differences = {
     swarm: "stops the tasks first",
     isSimulated: true,
   },
+  drainsKeepMajority: {
+    area: "Scheduling",
+    when: "a drain of a node with several replicas",
+    drydock: "[leaves a majority serving](../guides/maintenance.md#drain-a-node)",
+    swarm: "stops them all at once",
+    isSimulated: true,
+  },
   keepsSpread: {
     area: "Scheduling",
     when: "scaling down",

@@ -118,6 +118,11 @@ export interface Task extends Meta {
    */
   readonly DrainDeadline?: number
   /**
+   * Set while the task has to leave its node, and its service cannot spare it. It stays for `Left_ms` at most, counted from
+   * the steady time `Since`. Without `Since`, that time stands still (not shown by the Engine API).
+   */
+  readonly DrainWait?: { readonly Left_ms: number; readonly Since?: number }
+  /**
    * True while the task's host shuts down, so that new connections go to the service's other tasks. "silent" while its
    * node is awaited after a recovery. It then gets none at all, because the managers may have forgotten its replacement.
    */

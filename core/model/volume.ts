@@ -102,6 +102,8 @@ export interface MoveIntent {
   readonly Reason: "drain" | "constraints" | "request"
   /** The target that the user has named. */
   readonly Chosen?: string | undefined
+  /** Set if `rebalance` has asked for the move. Its tasks then stop only when their service can spare them. */
+  readonly IsRebalance?: true | undefined
   /** Set if the last pass rereads every file. */
   readonly Verify?: true | undefined
   readonly StartedAt: string

@@ -5,6 +5,7 @@ import { assertionProblems } from "./assertions.ts"
 import { checkProblems } from "./checks.ts"
 import { closedPortProblems } from "./closed-ports.ts"
 import { killedProcesses, repeatedCrashes, withKilledProcesses } from "./crashes.ts"
+import { crowdedReplicas } from "./crowded.ts"
 import { depthOf, withDependencies } from "./dependencies.ts"
 import { type ClusterFacts, type Consequence, isProblem, type ProblemOrConsequence } from "./facts.ts"
 import { dataProblems, secondServers } from "./folders.ts"
@@ -50,6 +51,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...(yield* skippedJobProblems(facts, ofObjects)),
     ...(yield* releaseProblems(facts, ofObjects)),
     ...(yield* splitGroups(facts)),
+    ...(yield* crowdedReplicas(facts)),
     ...ofContainers,
     ...closedPortProblems(facts),
     ...assertionProblems(facts),

@@ -35,7 +35,7 @@ export function whyNotConverged(
   const { Name } = service.Spec
   const outlook = outlooks[condition.state]
   const running = condition.slots.filter(({ state }) => state === "running")
-  if (outlook === "well" && running.every(({ task, next }) => !isLeaving(task) && next === task)) {
+  if (outlook === "well" && running.every(({ task, next }) => !isLeaving(task) && !task.DrainWait && next === task)) {
     const text = running.some(({ task }) => isSpared(task)) ? "a task is unhealthy" : awaitedCheck(service, condition)
     return text === undefined ? undefined : { text: `${Name}: ${text}` }
   }

@@ -15,6 +15,7 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import { each, scan, type Work } from "../../core/work.ts"
 import { endOf } from "../causes.ts"
 import { runsOnce } from "../dependencies/run-once.ts"
+import type { DrainPace } from "../drains/pace.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning, isOfIteration, newTask, slotOrNodeOf, stopTask } from "../tasks.ts"
 import { isKeptForMove } from "../volumes/binding.ts"
@@ -36,8 +37,10 @@ export class RestartSupervisor implements ControlLoop {
   readonly name = "restart"
   readonly #starts: DelayedStarts
   readonly #handovers = new Handovers()
+  readonly #pace: DrainPace
 
-  constructor(starts: DelayedStarts) {
+  constructor(starts: DelayedStarts, pace: DrainPace) {
+    this.#pace = pace
     this.#starts = starts
   }
 
@@ -46,6 +49,7 @@ export class RestartSupervisor implements ControlLoop {
     yield* each(overdue, (id) => this.#examine(turn, id, "overdue"))
     if (turn.first) yield* this.#restore(turn)
     yield* scan(turn.changes, (change) => this.#note(turn, change))
+    yield* each(this.#pace.ready, (id) => this.#examine(turn, id))
     yield* this.#starts.startDue(turn.tx, turn.now)
     yield* each(this.#starts.takeStarted(), (id) => this.#examine(turn, id))
   }
@@ -104,7 +108,10 @@ export class RestartSupervisor implements ControlLoop {
     // A task that failed during its restart delay is replaced only after that delay. This prevents a tight restart
     // loop.
     if (verdict === "restart" && this.#starts.has(task.ID)) return
-    const cause = isKept ? { ...endOf(task, node), Detail: overdueDetail } : endOf(task, node)
+    // A task that still serves gets here only because its node is drained.
+    const clearance = isKept ? "overdue" : this.#pace.ask(turn, [task])
+    if (clearance === "waiting") return
+    const cause = clearance === "overdue" ? { ...endOf(task, node), Detail: overdueDetail } : endOf(task, node)
     stopTask(turn.tx, task.ID, "shutdown", cause)
     if (policyOf(turn.tx).sharesReplacements && isTakenByAnother(turn.tx, service, task)) return
     if (verdict === "restart" && mayRestart(turn.tx, task)) this.#restart(turn, service, task, node, cause)

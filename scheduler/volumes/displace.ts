@@ -8,6 +8,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { onNode } from "../causes.ts"
 import { overlapsAtHome } from "../data/sharing.ts"
+import { isPaced } from "../drains/majority.ts"
 import type { CycleInput } from "../loop.ts"
 import { mayGetTask } from "../orchestrator/nodes.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
@@ -118,7 +119,9 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
   if (successor && isOfIteration(task, user.service) && !overlapsAtHome(tx, user.service, task))
     return successor.Cause ?? moved
   if (node === undefined || node.Status.State === "down" || isKeptForMove(tx, task)) return undefined
-  if (node.Spec.Availability === "drain") return onNode("node-drained", node)
+  // If the task may have to wait for other replicas, the restart supervisor stops it.
+  if (node.Spec.Availability === "drain")
+    return isPaced(tx, user.service, task) ? undefined : onNode("node-drained", node)
   // The constraint enforcer spared this task for a move, so it has to be stopped here once that move is over or stuck.
   const wasSpared = Stuck !== undefined || LastMove?.EndedAt === tx.timestamp
   const isExcluded = node.Spec.Availability === "active" && !acceptsNode(user.service, node)

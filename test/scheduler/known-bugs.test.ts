@@ -20,7 +20,9 @@ describe("known bugs of the real thing", () => {
     world.changeLeader()
     world.image(id, "app:2")
     world.run(120_000)
-    const there = world.seen.slice(from).filter(({ task }) => task.NodeID === "node3")
+    const there = world.seen
+      .slice(from)
+      .filter(({ task, before }) => task.NodeID === "node3" && task.Status.State !== before?.Status.State)
     expect(there.filter(({ task }) => ["assigned", "starting", "running"].includes(task.Status.State))).toEqual([])
     expect(world.running(id)).toHaveLength(9)
     expect(world.running(id).some((task) => task.NodeID === "node3")).toBe(false)

@@ -145,7 +145,8 @@ export class DrainProgress {
     for (const { ID } of failures) failed.add(ID)
     const host = nodes.get(next?.NodeID ?? "")?.Description.Hostname
     const on = `on ${host ?? "another node"}`
-    const isHeld = slot.some(({ NodeID, DesiredState }) => NodeID === this.#nodeId && isToRun(DesiredState))
+    const held = slot.find(({ NodeID, DesiredState }) => NodeID === this.#nodeId && isToRun(DesiredState))
+    const isHeld = held !== undefined
     if (failed.size >= failures_max && (state !== "running" || !isHeld))
       return { kind: "failed", text: `${name} keeps failing${reasonOf(failures)}` }
     if (state === "running") return { kind: "running", text: `${name} is running ${on}`, runsOn: host }
@@ -153,6 +154,7 @@ export class DrainProgress {
     // Mention that the old task keeps running, or the command would seem to hang until the handover times out.
     const meanwhile = isHeld ? `; the old task runs on for up to ${limits.drainHandover_ms / minutes(1)} minutes` : ""
     if (next?.Status.Err) return { kind: "stuck", text: `${name} is pending: ${next.Status.Err}${meanwhile}` }
+    if (!next && held?.Status.Err) return { kind: "starting", text: `${name} ${held.Status.Err}` }
     if (isHeld && hasMove) return { kind: "starting", text: `${name} stays until its data is copied` }
     if (next || isHeld) return { kind: "starting", text: `${name} is waiting for a node` }
     return { kind: "stuck", text: `${name} is not replaced: its restart policy allows no further attempt` }

@@ -1,7 +1,9 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, apiError } from "../../../core/errors.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
 import { each, type Work } from "../../../core/work.ts"
+import { beginParting, partings } from "../../../scheduler/drains/parting.ts"
 import { type Capacity, capacity, roomFor } from "../../../scheduler/explain/capacity.ts"
 import { type Explanation, explainTask } from "../../../scheduler/explain/explain.ts"
 import { type Plan, planOf } from "../../../scheduler/plan/plan.ts"
@@ -57,8 +59,13 @@ export interface Rebalanced {
 export function* rebalance(context: ControlContext, moves: number, dryRun: boolean): Work<Answer<Rebalanced>> {
   const { tx, now, random, silences } = context
   if (!Number.isInteger(moves) || moves < 1) return Result.fail(apiError(400, "the number of moves must be at least 1"))
-  const found = yield* rebalancing(tx, now, moves)
-  const Moves = found.map(({ taskId, serviceId, from, to }) => ({
+  const withData = yield* partings(tx, moves)
+  const found = yield* rebalancing(tx, now, moves - withData.length)
+  function* begin(target: Transaction): Work<void> {
+    yield* each(withData, (move) => beginParting(target, random, move))
+    yield* each(found, (move) => execute(target, [move]))
+  }
+  const Moves = [...withData, ...found].map(({ taskId, serviceId, from, to }) => ({
     TaskID: taskId,
     Service: tx.get("services", serviceId)?.Spec.Name ?? serviceId,
     Slot: tx.get("tasks", taskId)?.Slot ?? 0,
@@ -66,16 +73,10 @@ export function* rebalance(context: ControlContext, moves: number, dryRun: boole
     To: tx.get("nodes", to)?.Description.Hostname ?? to,
   }))
   if (dryRun) {
-    const Plan = yield* planOf(
-      tx,
-      now,
-      random.fork("plan"),
-      (copy) => each(found, (move) => execute(copy, [move])),
-      silences,
-    )
+    const Plan = yield* planOf(tx, now, random.fork("plan"), begin, silences)
     return Result.succeed({ Moves, Plan })
   }
-  execute(tx, found)
+  yield* begin(tx)
   return Result.succeed({ Moves })
 }
 

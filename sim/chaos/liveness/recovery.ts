@@ -76,7 +76,7 @@ function isWhole({ hosts }: World, { store }: Monitor): boolean {
     members.length === store.count("nodes") &&
     members.every(({ nodeId }) => store.get("nodes", nodeId)?.Status.State === "ready") &&
     [...store.all("services")].every(({ Hold }) => !Hold) &&
-    [...store.all("tasks")].every((task) => !isWanted(task) || task.DrainDeadline === undefined)
+    [...store.all("tasks")].every((task) => !isWanted(task) || (task.DrainDeadline ?? task.DrainWait) === undefined)
   )
 }
 

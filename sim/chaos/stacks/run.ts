@@ -8,6 +8,7 @@ import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } fr
 import type { RunUntil } from "../property/target.ts"
 import { listRunning, type Running } from "../writers/containers.ts"
 import { recover, servicesOf } from "../writers/operations.ts"
+import { patchEachNode } from "./patch-day.ts"
 import { Referee } from "./referee.ts"
 import { database, type Layout, stackOf, storages } from "./stack.ts"
 
@@ -122,7 +123,11 @@ function prepare(seed: number): ReleaseRun<Count> {
       for (const spec of stackOf(layout)) cluster.createService(spec)
       cluster.converge()
     },
-    settle: (cluster, _, runUntil) => referee && settle(cluster, referee, runUntil),
+    settle(cluster, _, runUntil) {
+      if (referee) settle(cluster, referee, runUntil)
+      if (seed % 3 === 0) patchEachNode(cluster, seed, runUntil)
+      return undefined
+    },
     count: () => referee?.counts ?? { "rows written": 0, "starts on rows": 0 },
   }
 }

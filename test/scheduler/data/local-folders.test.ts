@@ -54,7 +54,7 @@ describe("two replicas that write to a host folder", () => {
     const shop = await deployed(web(long, two))
     const { cluster } = shop
     await shop.does(`node update --availability drain ${shop.hosts("web")[0]}`)
-    cluster.run("1m")
+    cluster.run("6m")
     const errors = cluster.tasks("shop_web").map(({ Status }) => Status.Err)
     const [command = "", other] = /volume use \/srv\/uploads (\w+)/.exec(errors.join()) ?? []
     expect(shop.hosts("web")).toEqual([])

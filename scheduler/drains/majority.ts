@@ -1,0 +1,60 @@
+// Counts the replicas that serve, and decides how many of them a drain may stop.
+
+import { defaultUpdateConfig, modeOf, replicasOf } from "../../core/model/defaults.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import { isDesiredRunning, isServing } from "../tasks.ts"
+
+/** How many replicas a drain leaves serving: a majority, unless `parallelism` allows more to be down. */
+export function replicasToKeep({ Spec }: Service): number {
+  const { Parallelism } = Spec.UpdateConfig ?? defaultUpdateConfig
+  if (modeOf(Spec) !== "replicated" || !Parallelism) return 0
+  const replicas = replicasOf(Spec)
+  return Math.max(0, Math.min(Math.floor(replicas / 2) + 1, replicas - Parallelism))
+}
+
+/** Whether a task gets requests, on a node that is not known to have failed. */
+export function serves(reader: Reader, task: Task): boolean {
+  if (!isServing(task) || task.Withdrawn || task.IsMissing) return false
+  const state = reader.get("nodes", task.NodeID ?? "")?.Status.State
+  // After an election, every node is unknown until it has registered.
+  return state === "ready" || state === "unknown"
+}
+
+/** Whether a drain has to count the service's other replicas before it stops this task. */
+export const isPaced = (reader: Reader, service: Service, task: Task): boolean =>
+  replicasToKeep(service) > 0 && serves(reader, task) && policyOf(reader).drainsKeepMajority
+
+/** The slots of one service that serve, and those that may do so later. */
+export class ReplicaCount {
+  readonly #serving = new Set<string>()
+  readonly #coming = new Set<string>()
+
+  constructor(reader: Reader, serviceId: string) {
+    for (const task of reader.find("tasks", "service", serviceId)) this.#add(reader, task)
+  }
+
+  /** Counts the slot of a changed task again. */
+  update(reader: Reader, task: Task): void {
+    const slot = slotKey(task)
+    this.#serving.delete(slot)
+    this.#coming.delete(slot)
+    for (const other of reader.find("tasks", "slot", slot)) this.#add(reader, other)
+  }
+
+  /** Whether this many serving replicas may stop. They also may if no other is on its way, since a wait cannot help. */
+  canSpare(service: Service, replicas: number): boolean {
+    return replicas === 0 || this.#coming.size === 0 || this.#serving.size - replicas >= replicasToKeep(service)
+  }
+
+  #add(reader: Reader, task: Task): void {
+    const slot = slotKey(task)
+    if (serves(reader, task)) {
+      this.#serving.add(slot)
+      this.#coming.delete(slot)
+    } else if (isDesiredRunning(task) && !this.#serving.has(slot)) this.#coming.add(slot)
+  }
+}

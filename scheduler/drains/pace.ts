@@ -1,0 +1,197 @@
+/*
+ * Keeps tasks running on a drained node while their service could not spare them.
+ *
+ * 1. A serving replica stops only if `replicasToKeep` others go on serving, on whichever nodes.
+ * 2. Replicas that share a moving volume stop together, once no other replica is on its way.
+ * 3. The wait ends after five minutes. All tasks of a node begin it together, so they count once for a drain.
+ * 4. That time stands still while the service's volumes are being copied.
+ *
+ * The restart supervisor and the volume mover stop the tasks, and call `ask` first. This loop runs before both. It keeps
+ * the time in `Task.DrainWait`, so that a new leader continues, and tells them for which tasks to ask again.
+ */
+
+import type { Instant } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { VolumeMove } from "../../core/model/volume.ts"
+import type { Applied } from "../../core/store/change.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { Timers } from "../../core/timers.ts"
+import { each, scan, type Work } from "../../core/work.ts"
+import type { ControlLoop, CycleInput } from "../loop.ts"
+import { isDesiredRunning } from "../tasks.ts"
+import { boundVolumes, serviceNamed } from "../volumes/binding.ts"
+import { isPaced, ReplicaCount, serves } from "./majority.ts"
+
+/** Whether tasks may stop. They are "overdue" if they may only because their wait has ended. */
+export type Clearance = "free" | "waiting" | "overdue"
+
+export class DrainPace implements ControlLoop {
+  readonly name = "pace drains"
+  /** The IDs of the waiting tasks, by service ID. */
+  readonly #waiting = new Map<string, Set<string>>()
+  /** The counts by service ID. Those of services with waiting tasks are kept from cycle to cycle. */
+  readonly #counts = new Map<string, ReplicaCount>()
+  /** The transaction, and the number of its writes, that the counts include. */
+  #counted: { readonly tx: Transaction; readonly steps: number } | undefined
+  readonly #deadlines = new Timers()
+  #ready: Array<string> = []
+
+  nextWake(): Instant | undefined {
+    return this.#deadlines.next()
+  }
+
+  /** The IDs of the waiting tasks whose service can spare a replica since this cycle. */
+  get ready(): ReadonlyArray<string> {
+    return this.#ready
+  }
+
+  *turn(turn: CycleInput): Work<void> {
+    const { tx, now, first, changes } = turn
+    this.#ready = []
+    if (first) yield* scan(tx.all("tasks"), (task) => task.DrainWait && this.#add(task))
+    for (const id of this.#counts.keys()) if (!this.#waiting.has(id)) this.#counts.delete(id)
+
+    const changed = new Set(first ? this.#waiting.keys() : [])
+    const toReview = new Set(changed)
+    if (this.#waiting.size > 0) yield* scan(changes, (change) => this.#note(turn, change, changed, toReview))
+    yield* each(this.#deadlines.due(now), (id) => expire(tx, id))
+    for (const id of toReview) yield* this.#reviewAll(turn, id)
+    this.#counted = { tx, steps: tx.steps.length }
+
+    yield* each(changed, (id) => {
+      const service = this.#waiting.has(id) ? tx.get("services", id) : undefined
+      if (service && this.#countOf(tx, id).canSpare(service, 1))
+        for (const taskId of this.#waiting.get(id) ?? []) this.#ready.push(taskId)
+    })
+  }
+
+  /** Decides whether these tasks may stop together. If not, they begin to wait, and the caller leaves them running. */
+  ask(turn: CycleInput, tasks: ReadonlyArray<Task>): Clearance {
+    const { tx } = turn
+    let clearance: Clearance = "free"
+    for (const id of new Set(tasks.map(({ ServiceID }) => ServiceID))) {
+      const service = tx.get("services", id)
+      const own = tasks.filter((task) => task.ServiceID === id && service && isPaced(tx, service, task))
+      if (!service || own.length === 0 || this.#countOf(tx, id).canSpare(service, slotsLostWith(tx, own))) continue
+
+      const isOver = own.some(({ DrainWait }) => DrainWait?.Left_ms === 0)
+      if (!isOver) clearance = "waiting"
+      else if (clearance === "free") clearance = "overdue"
+      for (const task of isOver ? [] : own) if (!task.DrainWait) this.#begin(turn, task)
+    }
+    return clearance
+  }
+
+  #begin({ tx, now }: CycleInput, task: Task): void {
+    tx.update("tasks", { ...task, DrainWait: { Left_ms: limits.drainHandover_ms, Since: tx.steadyTime } })
+    this.#add(task)
+    this.#deadlines.set(task.ID, now + limits.drainHandover_ms)
+  }
+
+  #add({ ID, ServiceID }: Task): void {
+    this.#waiting.set(ServiceID, (this.#waiting.get(ServiceID) ?? new Set()).add(ID))
+  }
+
+  #forget(serviceId: string, taskId: string): void {
+    const waiting = this.#waiting.get(serviceId)
+    waiting?.delete(taskId)
+    if (waiting?.size === 0) this.#waiting.delete(serviceId)
+    this.#deadlines.clear(taskId)
+  }
+
+  /** Notes the services that may have a replica to spare now, and those whose waits may have ended, paused or resumed. */
+  #note({ tx }: CycleInput, change: Applied, changed: Set<string>, toReview: Set<string>): void {
+    if (change.table === "services") changed.add(change.id)
+    else if (change.table === "tasks") {
+      const task = change.after ?? change.before
+      if (!task || !this.#waiting.has(task.ServiceID)) return
+      this.#counts.get(task.ServiceID)?.update(tx, task)
+      changed.add(task.ServiceID)
+      if (!change.after || !isDesiredRunning(task)) this.#forget(task.ServiceID, task.ID)
+      else if (task.DrainWait && !change.before?.DrainWait) toReview.add(task.ServiceID)
+    } else if (change.table === "volumes") {
+      for (const { Service } of (change.after ?? change.before)?.Users ?? [])
+        toReview.add(serviceNamed(tx, Service)?.ID ?? "")
+    } else if (change.table === "nodes") {
+      const { before, after } = change
+      if (before?.Status.State === after?.Status.State && before?.Spec.Availability === after?.Spec.Availability) return
+      this.#counts.clear()
+      for (const id of this.#waiting.keys()) {
+        changed.add(id)
+        toReview.add(id)
+      }
+    }
+  }
+
+  *#reviewAll(turn: CycleInput, serviceId: string): Work<void> {
+    const waiting = this.#waiting.get(serviceId)
+    if (waiting === undefined) return
+    const { tx } = turn
+    const moves = movesOf(tx, tx.get("services", serviceId))
+    yield* each([...waiting], (id) => {
+      const task = tx.get("tasks", id)
+      if (!task?.DrainWait || !isDesiredRunning(task)) return this.#forget(serviceId, id)
+      if (hasToLeave(tx, task)) return this.#keepTime(turn, task, task.DrainWait, moves)
+      const { DrainWait: _, ...staying } = task
+      tx.update("tasks", staying)
+      this.#forget(serviceId, id)
+    })
+  }
+
+  /** Stops or starts the clock of a wait (rule 4), and sets its timer. */
+  #keepTime({ tx, now }: CycleInput, task: Task, wait: Wait, moves: ReadonlyArray<VolumeMove>): void {
+    if (wait.Left_ms === 0) return
+    // The time that has passed is clamped, because the previous leader's clock may have been ahead of this one's.
+    const passed = Math.max(0, tx.steadyTime - (wait.Since ?? tx.steadyTime))
+    const Left_ms = Math.max(0, wait.Left_ms - passed)
+    if (moves.some((move) => isCopying(move, task))) {
+      if (wait.Since !== undefined) tx.update("tasks", { ...task, DrainWait: { Left_ms } })
+      this.#deadlines.clear(task.ID)
+      return
+    }
+    if (wait.Since === undefined) tx.update("tasks", { ...task, DrainWait: { Left_ms, Since: tx.steadyTime } })
+    if (this.#deadlines.at(task.ID) === undefined) this.#deadlines.set(task.ID, now + Left_ms)
+  }
+
+  /** The count of a service, including what the other loops have written since this one's turn. */
+  #countOf(tx: Transaction, serviceId: string): ReplicaCount {
+    for (const { table, before, after } of tx.steps.slice(this.#counted?.tx === tx ? this.#counted.steps : 0)) {
+      const task = table === "tasks" ? (after ?? before) : undefined
+      if (task) this.#counts.get(task.ServiceID)?.update(tx, task)
+    }
+    this.#counted = { tx, steps: tx.steps.length }
+    const count = this.#counts.get(serviceId) ?? new ReplicaCount(tx, serviceId)
+    this.#counts.set(serviceId, count)
+    return count
+  }
+}
+
+type Wait = NonNullable<Task["DrainWait"]>
+
+function expire(tx: Transaction, taskId: string): void {
+  const task = tx.get("tasks", taskId)
+  if (task?.DrainWait) tx.update("tasks", { ...task, DrainWait: { Left_ms: 0 } })
+}
+
+/** How many slots would no longer serve without these tasks. */
+function slotsLostWith(reader: Reader, tasks: ReadonlyArray<Task>): number {
+  const ids = new Set(tasks.map(({ ID }) => ID))
+  const isLost = (slot: string): boolean =>
+    reader.find("tasks", "slot", slot).every((task) => ids.has(task.ID) || !serves(reader, task))
+  return [...new Set(tasks.map(slotKey))].filter(isLost).length
+}
+
+const hasToLeave = (reader: Reader, task: Task): boolean =>
+  reader.get("nodes", task.NodeID ?? "")?.Spec.Availability === "drain" ||
+  boundVolumes(reader, task).some(({ Move }) => Move?.IsRebalance)
+
+const movesOf = (reader: Reader, service: Service | undefined): ReadonlyArray<VolumeMove> =>
+  reader.find("volumes", "service", service?.Spec.Name ?? "").flatMap(({ Move }) => Move ?? [])
+
+/** Whether a move copies from the task's node, or keeps another replica down for its last pass. */
+const isCopying = ({ State, From, HasConverged }: VolumeMove, { NodeID }: Task): boolean =>
+  State === "finishing" || State === "installing" || (State === "copying" && !HasConverged && From === NodeID)
