@@ -101,7 +101,16 @@ interface Finding {
 
 const knownKeys = (schema: Schema): ReadonlyArray<string> => Object.keys(Object(schema.properties ?? {}))
 
+/** The keys that Compose 5.7 has added to a service or to its networks, with what to write instead. */
+const newerKeys: ReadonlyMap<string, string> = new Map([
+  ["umask", "run umask in the container's entrypoint"],
+  ["networks.use_service_name_alias", "remove it, and rename the service if its name must not resolve there"],
+])
+
 function unknownKeyHint(key: string, { path, schema }: Problem): string | undefined {
+  const isOfService = path[0] === "services" || path[0] === "jobs"
+  const instead = isOfService ? newerKeys.get([...path.slice(2, 3), key].join(".")) : undefined
+  if (instead !== undefined) return `Drydock does not support ${key} of Compose 5.7: ${instead}`
   if (path.length === 2 && path[0] === "services" && key === "triggers") return "move it to the top-level jobs"
   if (path.length === 2 && path[0] === "jobs" && Object.hasOwn(service.attributes.inner ?? {}, key))
     return `a job has no ${key}${key === "deploy" ? ". Drydock's labels go into its labels" : ""}`

@@ -1,4 +1,4 @@
-import { defaultBehaviour, defaultLimits, defaultTiming } from "../../../raft/index.ts"
+import { defaultLimits, defaultTiming } from "../../../raft/index.ts"
 import {
   checkFields,
   type Field,
@@ -20,6 +20,7 @@ import { clusterEnding, clusterRows } from "../../actions/table.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { raftEnding, raftRows } from "../../raft/fault.ts"
 import { type Operations, tableOperations } from "../cluster/operation.ts"
+import { behaviourFields } from "./behaviour-fields.ts"
 import type { StepTiming } from "./player.ts"
 import { partitionShapes } from "./progress.ts"
 import { eventWords } from "./protocol-events.ts"
@@ -103,7 +104,7 @@ function checkRaftSchedule(schedule: ShortRaftSchedule): void {
   checkOptionNames("limits", schedule.limits ?? {}, Object.keys(defaultLimits))
   // Schedules that were saved before 0.14.0 have `forwardProposals`, which never changed a run.
   const { forwardProposals: _, ...behaviour }: Record<string, unknown> = { ...schedule.behaviour }
-  checkOptionNames("behaviour", behaviour, Object.keys(defaultBehaviour))
+  checkOptionNames("behaviour", behaviour, behaviourFields)
   linkConditions.check(schedule.network ?? {}, "network", {})
   linkConditions.check(schedule.clientNetwork ?? {}, "clientNetwork", {})
   diskConditions.check(schedule.disk ?? {}, "disk", {})

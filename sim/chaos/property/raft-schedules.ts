@@ -16,6 +16,7 @@ import { goodDisk } from "../../disk/disk.ts"
 import { goodConditions } from "../../network/conditions.ts"
 import { raftEnding, raftRows } from "../../raft/fault.ts"
 import { checkCount, checkOptions, type ScheduleOptions } from "./arbitraries.ts"
+import { behaviourFields } from "./behaviour-fields.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
 import type { FastCheck } from "./fast-check.ts"
 import type { RaftAction, RaftSchedule } from "./schedule.ts"
@@ -48,7 +49,7 @@ export function raftSchedules(fc: FastCheck, options: RaftScheduleOptions = {}):
   checkCount("members", options.members ?? 3, 1, 9)
   checkCount("writers", options.writers ?? 2, 1, 100)
   checkOptionNames("timing", options.timing ?? {}, Object.keys(defaultTiming))
-  checkOptionNames("behaviour", options.behaviour ?? {}, Object.keys(defaultBehaviour))
+  checkOptionNames("behaviour", options.behaviour ?? {}, behaviourFields)
   checkOptionNames("limits", options.limits ?? {}, Object.keys(defaultLimits))
   if (options.faults?.length === 0) throw new TypeError("raftSchedules needs at least one kind of fault")
   const { members = 3, behaviour = {} } = options

@@ -53,6 +53,11 @@ it("prints no address for a port that the simulation could not open, and says so
 
 it.each([
   ["services:\n  web:\n    image: nginx\n    replicas: 2\n", "replicas belongs under deploy:"],
+  ["services:\n  web:\n    image: nginx\n    umask: 0o77\n", "does not support umask of Compose 5.7"],
+  [
+    "services:\n  web:\n    image: nginx\n    networks: { default: { use_service_name_alias: false } }\n",
+    "does not support use_service_name_alias of Compose 5.7",
+  ],
   ["services:\n  web:\n    image:\u00a0nginx\n", "no-break space"],
   ["services:\n  web:\n    image\u00a0: nginx\n", "no-break space"],
   ["services:\n  web:\n    image:\u00a0nginx\n    init: true\n", "no-break space"],

@@ -125,6 +125,13 @@ it("a partial partition fails a group whose deaf leader does not step down", () 
   ).toThrow("a connected majority had no single steady leader")
 })
 
+it("Raft's schedules take the fields of behaviour that have no default", () => {
+  const behaviour = { commitAfterOwnSave: true, commitDelay_ms: 5 }
+  const [schedule = expect.unreachable()] = fc.sample(raftSchedules(fc, { behaviour }), { numRuns: 1, seed: 1 })
+  expect(schedule.behaviour).toMatchObject(behaviour)
+  assertSchedule(schedule, [invariants()])
+})
+
 it("a storm of messages fails the run at the event limit", () => {
   const storm = group({ fault: { type: "load", writes: 2_000, every_ms: 0 }, run_ms: 100 })
   expect(() => assertSchedule(storm, [oneLeaderPerTerm()], { maxEvents: 1_000 })).toThrow("event limit: more than 1000")
