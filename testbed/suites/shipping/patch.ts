@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from "../../../core/platform/zlib.ts"
 import type { KnownImages } from "../../../nodes/protocol/shipping.ts"
 import { batchOf } from "../../../nodes/shipping/batch.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
-import type { Input } from "../../world/input.ts"
+import type { Input } from "../../../sim/world/input.ts"
 import type { Build } from "./builds.ts"
 
 export interface Rebuilt {

@@ -1,18 +1,23 @@
 import { minutes } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
 import { Random } from "../../../core/random.ts"
-import type { Choice } from "../../actions/cluster-row.ts"
-import { nth } from "../../actions/cluster-row.ts"
-import { type Action, perform } from "../../actions/table.ts"
-import type { Cluster } from "../../cluster/cluster.ts"
-import { type RegistryCondition, registryConditions } from "../../docker/engine/images/registry-condition.ts"
-import type { Host } from "../../world/host.ts"
-import type { World } from "../../world/world.ts"
-import { OrchestrationViolation } from "../cluster/observation.ts"
-import { type Operations, weightedKinds } from "../cluster/operation.ts"
-import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
-import type { Check } from "../property/check.ts"
-import type { ClusterRun, RunUntil } from "../property/target.ts"
+import type { Choice } from "../../../sim/actions/cluster-row.ts"
+import { nth } from "../../../sim/actions/cluster-row.ts"
+import { type Action, perform } from "../../../sim/actions/table.ts"
+import { OrchestrationViolation } from "../../../sim/chaos/cluster/observation.ts"
+import { type Operations, weightedKinds } from "../../../sim/chaos/cluster/operation.ts"
+import {
+  type ReleasePlan,
+  type ReleaseRun,
+  type ReleaseSuite,
+  releaseSuite,
+} from "../../../sim/chaos/cluster/release-suite.ts"
+import type { Check } from "../../../sim/chaos/property/check.ts"
+import type { ClusterRun, RunUntil } from "../../../sim/chaos/property/target.ts"
+import type { Cluster } from "../../../sim/cluster/cluster.ts"
+import { type RegistryCondition, registryConditions } from "../../../sim/docker/engine/images/registry-condition.ts"
+import type { Host } from "../../../sim/world/host.ts"
+import type { World } from "../../../sim/world/world.ts"
 import { LayersKept } from "./layers-kept.ts"
 import { Uploader } from "./uploader.ts"
 

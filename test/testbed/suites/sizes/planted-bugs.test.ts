@@ -2,8 +2,8 @@ import { afterEach, expect, it, vi } from "vitest"
 import { AttachmentReporter } from "../../../../nodes/agent/attachment-reporter.ts"
 import { StatusReporter } from "../../../../nodes/agent/status-reporter.ts"
 import { PageWriter } from "../../../../nodes/manager/dispatcher/page-writer.ts"
-import { sizeSuite } from "../../../../sim/chaos/sizes/run.ts"
 import { Cluster } from "../../../../sim/index.ts"
+import { sizeSuite } from "../../../../testbed/suites/sizes/run.ts"
 
 const planted = vi.hoisted(() => ({ hasOneQueue: false }))
 

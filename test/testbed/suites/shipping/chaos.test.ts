@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { shippingSuite } from "../../../../sim/chaos/shipping/run.ts"
+import { shippingSuite } from "../../../../testbed/suites/shipping/run.ts"
 
 // The long form: npm run chaos -- shipping --seeds 100
 it.each([1, 2])("no release lacks a layer under faults, and unused layers are deleted: seed %i", (seed) => {

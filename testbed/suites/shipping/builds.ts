@@ -11,8 +11,8 @@ import { gzipSync } from "../../../core/platform/zlib.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
 import { imageTag } from "../../../nodes/shipping/image-tag.ts"
-import { catalogueLayers } from "../../docker/engine/images/catalogue-image.ts"
-import { archiveOf } from "../../docker/files/layer-archive.ts"
+import { catalogueLayers } from "../../../sim/docker/engine/images/catalogue-image.ts"
+import { archiveOf } from "../../../sim/docker/files/layer-archive.ts"
 
 export interface Build {
   readonly image: ShippedImage

@@ -11,8 +11,8 @@ import type { ControlRequest } from "../../../nodes/manager/controlapi/request.t
 import type { Deployed } from "../../../nodes/protocol/release.ts"
 import type { UploadStatus } from "../../../nodes/protocol/shipping.ts"
 import { batchOf } from "../../../nodes/shipping/batch.ts"
-import type { Cluster } from "../../cluster/cluster.ts"
-import type { Input } from "../../world/input.ts"
+import type { Cluster } from "../../../sim/cluster/cluster.ts"
+import type { Input } from "../../../sim/world/input.ts"
 import { type Build, buildVersion } from "./builds.ts"
 import { patchTopLayer, type Rebuilt } from "./patch.ts"
 

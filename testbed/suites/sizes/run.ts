@@ -1,15 +1,20 @@
 import { minutes, seconds } from "../../../core/instant.ts"
 import { Random } from "../../../core/random.ts"
-import { perform } from "../../actions/table.ts"
-import type { Cluster } from "../../cluster/cluster.ts"
-import type { World } from "../../world/world.ts"
-import type { Monitor } from "../cluster/monitor.ts"
-import type { Checker } from "../cluster/observation.ts"
-import { weightedKinds } from "../cluster/operation.ts"
-import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
-import { checkAtRest, unsettled } from "../cluster/settle.ts"
-import type { Check } from "../property/check.ts"
-import type { ClusterRun, RunUntil } from "../property/target.ts"
+import { perform } from "../../../sim/actions/table.ts"
+import type { Monitor } from "../../../sim/chaos/cluster/monitor.ts"
+import type { Checker } from "../../../sim/chaos/cluster/observation.ts"
+import { weightedKinds } from "../../../sim/chaos/cluster/operation.ts"
+import {
+  type ReleasePlan,
+  type ReleaseRun,
+  type ReleaseSuite,
+  releaseSuite,
+} from "../../../sim/chaos/cluster/release-suite.ts"
+import { checkAtRest, unsettled } from "../../../sim/chaos/cluster/settle.ts"
+import type { Check } from "../../../sim/chaos/property/check.ts"
+import type { ClusterRun, RunUntil } from "../../../sim/chaos/property/target.ts"
+import type { Cluster } from "../../../sim/cluster/cluster.ts"
+import type { World } from "../../../sim/world/world.ts"
 import { prepareInputs, sizeOperations } from "./operations.ts"
 
 type Count = "tasks" | "megabytes on slow links"

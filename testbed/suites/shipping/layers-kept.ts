@@ -1,6 +1,6 @@
 import { isShipped } from "../../../core/model/shipped-image.ts"
-import type { Host } from "../../world/host.ts"
-import type { World } from "../../world/world.ts"
+import type { Host } from "../../../sim/world/host.ts"
+import type { World } from "../../../sim/world/world.ts"
 import type { Build } from "./builds.ts"
 
 /**

@@ -5,7 +5,7 @@ import { ChunkStore } from "../../../../nodes/shipping/chunk-store.ts"
 import { Replica } from "../../../../nodes/shipping/replica.ts"
 import { ImageReaper } from "../../../../scheduler/image-reaper.ts"
 import { PrefetchCanceller } from "../../../../scheduler/prefetch-canceller.ts"
-import { shippingSuite } from "../../../../sim/chaos/shipping/run.ts"
+import { shippingSuite } from "../../../../testbed/suites/shipping/run.ts"
 
 const planted = vi.hoisted(() => ({ skipsMajority: false }))
 

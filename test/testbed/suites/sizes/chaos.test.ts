@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { sizeSuite } from "../../../../sim/chaos/sizes/run.ts"
+import { sizeSuite } from "../../../../testbed/suites/sizes/run.ts"
 
 // The long form: npm run chaos -- sizes --seeds 100
 it.each([4, 5, 8])("the largest inputs on slow links harm no other service, node or leader: seed %i", (seed) => {
