@@ -38,7 +38,7 @@ export function* releaseProblems(facts: ClusterFacts, known: ReadonlyArray<Probl
     const last = releases.at(-1)
     if (last === undefined) return
     const undone = releases.find(({ Release }) => Release.Number === last.Release.Undoes)
-    if (undone && isNews(last.CreatedAt)) problems.push(undoneRelease(reader, undone))
+    if (undone && isNews(last.CreatedAt)) problems.push(undoneRelease(reader, undone, last.CreatedAt))
     if (isStillFailed(last) && !reader.find("services", "stack", stack).some(({ Spec }) => unwell.has(Spec.Name)))
       problems.push(failedRelease(last))
   })
@@ -61,11 +61,11 @@ const failedRelease = ({ Stack, Release }: ReleaseRecord): Problem => ({
   Advice: "deploy the stack again or roll it back, so that all its services run one release",
 })
 
-function undoneRelease(reader: Reader, record: ReleaseRecord): Problem {
+function undoneRelease(reader: Reader, record: ReleaseRecord, undoneAt: string): Problem {
   const { Cause, ...failed } = failedRelease(record)
   const Services = (record.Release.Outcome?.Failures ?? []).map(({ Name }) => Name)
   const service = serviceNamed(reader, Services[0] ?? "")
-  const end = service && lastFailure(reader, service, record.CreatedAt)
+  const end = service && lastFailure(reader, service, record.CreatedAt, undoneAt)
   return {
     ...failed,
     ID: `${failed.ID} undone`,
@@ -79,7 +79,7 @@ function undoneRelease(reader: Reader, record: ReleaseRecord): Problem {
 
 function rolledBackUpdate(reader: Reader, service: Service): Problem {
   const { Spec, UpdateStatus, Deploy } = service
-  const end = lastFailure(reader, service, UpdateStatus?.StartedAt)
+  const end = lastFailure(reader, service, UpdateStatus?.StartedAt, Deploy?.At)
   const reason = end?.Cause ?? (Deploy?.Failed && describeIncident(Deploy.Failed.Cause))
   return {
     ...about("release", ofService(service)),
@@ -90,12 +90,23 @@ function rolledBackUpdate(reader: Reader, service: Service): Problem {
   }
 }
 
-/** Describes how the last failed task of a service ended, among the tasks that were created at or after `since`. */
-function lastFailure(reader: Reader, service: Service, since = ""): ReturnType<typeof describeEnd> | undefined {
+/**
+ * Describes how the last failed task of a service ended, among those that were created from `since` until before the
+ * rollback. The tasks of the rollback, and their later troubles, were not its cause.
+ */
+function lastFailure(
+  reader: Reader,
+  service: Service,
+  since = "",
+  rolledBackAt = "",
+): ReturnType<typeof describeEnd> | undefined {
   const failed = reader
     .find("tasks", "service", service.ID)
     .filter((task) => hasEndedByItself(task) && !hasCompleted(service.Spec, task) && specOf(reader, task))
-    .filter(({ CreatedAt }) => !(Date.parse(CreatedAt) < Date.parse(since)))
+    .filter(
+      ({ CreatedAt }) =>
+        !(Date.parse(CreatedAt) < Date.parse(since) || Date.parse(CreatedAt) >= Date.parse(rolledBackAt)),
+    )
   const task = latestOf(failed)
   return task && describeEnd(reader, service, incidentOf(reader, task), task)
 }
