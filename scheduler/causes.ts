@@ -41,8 +41,9 @@ export function endOf({ Status, StopCause }: Task, node: Node | undefined): Inci
 
 /** Why a rolling update replaces this task. */
 export function updateCause(reader: Reader, service: Service, old: Task): Cause | undefined {
-  const isOnlyMoved = old.Moving && old.SpecVersion.Index === service.SpecVersion.Index
-  if (isOnlyMoved) return onNode("rebalance", reader.get("nodes", old.NodeID ?? ""))
+  const moved = onNode("rebalance", reader.get("nodes", old.NodeID ?? ""))
+  if (old.MakesWay) return { ...moved, Detail: old.MakesWay.For }
+  if (old.Moving && old.SpecVersion.Index === service.SpecVersion.Index) return moved
   return service.Deploy?.TasksRevision ?? service.Deploy?.Revision
 }
 

@@ -1,15 +1,12 @@
 import { Heap } from "../core/heap.ts"
 import type { Instant } from "../core/instant.ts"
-import { modeOf } from "../core/model/defaults.ts"
 import type { Service } from "../core/model/service.ts"
 import { isLeaving, type Task } from "../core/model/task.ts"
 import type { Reader } from "../core/store/reader.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 import type { Work } from "../core/work.ts"
-import { hasDataOnNodes } from "./data/moves.ts"
-import { pinOf } from "./data/whereabouts.ts"
-import { companionsOf } from "./groups/graph.ts"
-import { isPaused, isUnderWay } from "./orchestrator/update/status.ts"
+import { isUnderWay } from "./orchestrator/update/status.ts"
+import { isFreeToMove } from "./placement/make-way.ts"
 import type { NodeInfo } from "./placement/node-info.ts"
 import { Placer } from "./placement/placer.ts"
 import type { Ranking } from "./placement/ranking.ts"
@@ -34,10 +31,7 @@ export function* rebalancing(reader: Reader, now: Instant, most: number): Work<R
   const moves: Array<Move> = []
   for (const service of reader.all("services")) {
     if (moves.length >= most) break
-    if (modeOf(service.Spec) !== "replicated" || isUnderWay(service) || isPaused(service)) continue
-    if (hasDataOnNodes(reader, service)) continue
-    if (reader.find("tasks", "service", service.ID).some((task) => pinOf(reader, task))) continue
-    if (companionsOf(reader, service).length > 0) continue
+    if (isUnderWay(service) || !isFreeToMove(reader, service)) continue
     yield* movesOf(reader, now, placer, service, most, moves)
   }
   return moves

@@ -26,8 +26,11 @@ export const leftFolderLines = ({ LeftFolders = [] }: Plan): ReadonlyArray<strin
 export function planLines(plan: Plan, verb: "would" | "will" = "would"): ReadonlyArray<string> {
   const { Steps, Unplaced, Services, Moves = [], Duration_ms } = plan
   const lines = Services.map(({ Name, Change }) => `service ${Name}: ${Change}`)
-  for (const { Volume, From, To } of Moves)
+  for (const { Volume, From, To, Stranded = [] } of Moves) {
     lines.push(`volume ${Volume}: moves from ${From} to ${To}, before its tasks do`)
+    for (const name of Stranded)
+      lines.push(`service ${name}: ${verb} wait for volume ${Volume}, because its constraints exclude ${To}`)
+  }
   for (const { Service, For } of plan.Waits ?? []) lines.push(`service ${Service}: ${verb} be ${For}`)
   const width = Math.max(0, ...Steps.map((step) => taskName(step).length))
   for (const step of Steps) {

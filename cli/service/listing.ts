@@ -42,7 +42,7 @@ function modeWords(service: Service): string {
 }
 
 function replicas({ Spec: spec, ServiceStatus: status }: Service): string {
-  const running = status?.RunningTasks ?? 0
+  const running = (status?.RunningTasks ?? 0) - (status?.LostTasks ?? 0)
   const desired = status?.DesiredTasks ?? 0
   const completed = status?.CompletedTasks ?? 0
   const counts = `${running}/${desired}`

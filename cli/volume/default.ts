@@ -3,12 +3,13 @@ import { needing } from "../../client/missing-routes.ts"
 import { command as define } from "../command.ts"
 
 export const command = define({
-  usage: "[follow|stay|per-node]",
+  usage: "[auto|follow|stay|per-node]",
   arity: { min: 0, max: 1 },
   flags: {},
   examples: [
     ["drydock volume default", "Show the policy of volumes whose services have no label drydock.volume"],
     ["drydock volume default per-node", "Let such services fail over without their data, as in Docker's swarm"],
+    ["drydock volume default auto", "Return to the first default, in which a volume follows its owners"],
   ],
   async run(cli, { args: [policy] }) {
     if (policy !== undefined) {
@@ -16,7 +17,6 @@ export const command = define({
       return cli.out(`${policy}\n`)
     }
     const { Default, IsImplied } = await needing("volumes", api.listClusterVolumes(cli.engine))
-    cli.out(`${Default}\n`)
-    if (IsImplied) cli.err("No default is set, so this applies only to volumes with one owner.\n")
+    cli.out(`${IsImplied ? "auto" : Default}\n`)
   },
 })

@@ -98,6 +98,13 @@ export const differences = {
     swarm: "its tasks keep their share, because nodes learn routes from each other",
     isSimulated: false,
   },
+  listsWhatRuns: {
+    area: "Availability",
+    when: "a task's node is `Down`",
+    drydock: "`drydock service ls` does not count it. The API has Docker's counts, and adds `LostTasks`",
+    swarm: "it counts as running",
+    isSimulated: true,
+  },
   allowsLiveRestore: {
     area: "Availability",
     when: "`live-restore`",
@@ -276,6 +283,13 @@ export const differences = {
     when: "a volume has one owner, or a service is a known database",
     drydock: "the task [stays with its data](volumes.md#keep-a-service-with-its-data), and gets no second server",
     swarm: "the task may start on an empty volume, or beside another server",
+    isSimulated: true,
+  },
+  keepsRoom: {
+    area: "Scheduling",
+    when: "a replica with data restarts, or its node is away",
+    drydock: "its [reservations and host ports stay its own](volumes.md#room-beside-the-data), and others make way",
+    swarm: "any task may take them",
     isSimulated: true,
   },
   waitsForOldWriter: {

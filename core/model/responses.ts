@@ -32,6 +32,8 @@ export interface ApiService extends Meta {
     readonly RunningTasks?: number
     readonly DesiredTasks?: number
     readonly CompletedTasks?: number
+    /** How many of the running tasks are on lost nodes. Only Drydock sends this. */
+    readonly LostTasks?: number
   }
 }
 

@@ -137,6 +137,11 @@ export interface Service extends TypeOf<typeof Service> {
   readonly FolderHomes?: Readonly<Record<string, FolderHome>>
   /** For a stack's database: the directory on which several replicas ran when the cluster was upgraded to 0.14.0. */
   readonly SideBySideOn?: string
+  /**
+   * For a database that has been scaled: the one slot that may run a server, or "all" for a replica set (not shown by the
+   * Engine API).
+   */
+  readonly ServerSlots?: number | "all"
   /** When a task was stopped during its first import (not shown by the Engine API). */
   readonly ImportCutAt?: string
   /** The service's newest login for each registry (never shown). No rollback changes these: see logins.ts. */

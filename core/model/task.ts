@@ -108,6 +108,16 @@ export interface Task extends Meta {
   /** Whether the task is to be replaced by one on a less loaded node (not shown by the Engine API). */
   readonly Moving?: boolean
   /**
+   * With `Moving`: the node that has room for the replacement, and the name of the service with data that needs the
+   * task's room (not shown by the Engine API).
+   */
+  readonly MakesWay?: { readonly To: string; readonly For: string }
+  /**
+   * Whether the node with the task's data has room for it, or with `For`, for a replacement of that spec version. An
+   * update asks, and the scheduler answers (not shown by the Engine API).
+   */
+  readonly Room?: { readonly For?: number | undefined; readonly Answer?: RoomAnswer | undefined } | undefined
+  /**
    * Set if the task was placed or found beside its group, so that it is replaced if the group runs elsewhere (not shown
    * by the Engine API).
    */
@@ -181,6 +191,8 @@ export interface Task extends Meta {
   readonly Cause?: Cause
   readonly StopCause?: Cause
 }
+
+export type RoomAnswer = "kept" | "lacking"
 
 /** One version of a service's task template, shared by all its tasks. ID is `specId(ServiceID, SpecVersion)`. */
 export interface SpecRecord extends Meta {

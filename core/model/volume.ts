@@ -13,6 +13,9 @@ const volumePolicies = ["follow", "stay", "per-node"] as const
  */
 export type VolumePolicy = (typeof volumePolicies)[number]
 
+/** The policy of volumes without a label. With "auto", a volume follows its owners, and binds others less firmly. */
+export type DefaultPolicy = VolumePolicy | "auto"
+
 export const isVolumePolicy = (word: unknown): word is VolumePolicy => volumePolicies.some((policy) => policy === word)
 
 /** The engine label that says why a node cannot copy volumes. A node that can copy them lacks the label. */
@@ -59,7 +62,7 @@ export interface VolumeUser {
    * share a volume keep sharing it.
    */
   readonly IsLater?: true | undefined
-  /** The slot that keeps the data if the service is scaled up. Further replicas wait. */
+  /** For an owner: the slot that stays with the data if the service is scaled up. */
   readonly OwnSlot?: number | undefined
   /** The node on which the service's task last used the volume. */
   readonly Node?: string | undefined
@@ -96,10 +99,13 @@ export interface MoveProgress {
   readonly LastPass_ms?: Millis
 }
 
+/** Why a volume moves. With "resources", its home cannot hold what its service reserves. */
+export type MoveReason = "drain" | "constraints" | "resources" | "request"
+
 /** What all attempts of a move have in common. */
 export interface MoveIntent {
   readonly From: string
-  readonly Reason: "drain" | "constraints" | "request"
+  readonly Reason: MoveReason
   /** The target that the user has named. */
   readonly Chosen?: string | undefined
   /** Set if `rebalance` has asked for the move. Its tasks then stop only when their service can spare them. */
@@ -144,6 +150,8 @@ export interface VolumeMove extends MoveIntent {
 
 export interface MoveOutcome {
   readonly Result: "moved" | "failed" | "cancelled"
+  /** Set if the user has asked for the move. */
+  readonly WasRequested?: true | undefined
   readonly From: string
   readonly To?: string | undefined
   readonly StartedAt: string

@@ -211,6 +211,14 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   /** The leader's latest orders for a volume. */
   readonly volumeOrders = (name: string): ReadonlyArray<VolumeOrder> => this.#volumes?.ordersFor(name) ?? []
 
+  /** The name of a volume that a move has yet to take from this node, if there is one. */
+  get leavingVolume(): string | undefined {
+    return this.#volumes?.leavingVolume
+  }
+
+  /** Says that the user is removing a volume by name, or no longer is. */
+  readonly expectRemoval = (name: string, isExpected: boolean): void => this.#volumes?.expectRemoval(name, isExpected)
+
   readonly followReplica = (containerId: string): (() => Replica) | undefined =>
     this.#tasks.followReplica(containerId, () => this.#connection.hasLeader)
 

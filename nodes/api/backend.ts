@@ -99,6 +99,8 @@ export interface LocalView {
   readonly networkView?: NetworkView
   /** The leader's latest orders to this node for a volume. */
   readonly volumeOrders?: ((name: string) => ReadonlyArray<VolumeOrder>) | undefined
+  /** Tells this node's agent that the user is removing a volume by name, or no longer is. */
+  readonly expectRemoval?: ((name: string, isExpected: boolean) => void) | undefined
   /** For a task's container on a protected volume: a function that returns the present state of its replica. */
   readonly followReplica?: ((containerId: string) => (() => Replica) | undefined) | undefined
   /** The host's clock. */

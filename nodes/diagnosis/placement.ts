@@ -1,16 +1,16 @@
 import { counted, listed } from "../../core/counted.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
-import { specId, type Task } from "../../core/model/task.ts"
+import type { Task } from "../../core/model/task.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { hadContainer } from "../../scheduler/data/past-tasks.ts"
-import { nodesWithData, volumeHomeOf, volumesOn } from "../../scheduler/data/whereabouts.ts"
+import { nodesWithData, requiredNodeOf, volumeHomeOf, volumesOn } from "../../scheduler/data/whereabouts.ts"
 import { detailOf, unmet } from "../../scheduler/explain/details.ts"
 import type { Filter } from "../../scheduler/placement/filters.ts"
 import type { NodeInfo } from "../../scheduler/placement/node-info.ts"
 import { Pipeline } from "../../scheduler/placement/pipeline.ts"
-import { type Request, requestOfSpec } from "../../scheduler/placement/request.ts"
+import { nextRequestOf, type Request } from "../../scheduler/placement/request.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { acceptsNode } from "../../scheduler/volumes/binding.ts"
@@ -65,16 +65,9 @@ export function* examinePlacement(
 
 function* searchFor(facts: ClusterFacts, room: Room, service: Service, tasks: ReadonlyArray<Task>): Work<Search> {
   const { reader } = facts
-  const { ID, Spec, SpecVersion } = service
   const [task] = tasks
   const nodes = yield* room.nodes()
-  const asking = {
-    ServiceID: ID,
-    specId: specId(ID, SpecVersion),
-    spec: Spec.TaskTemplate,
-    endpoint: Spec.EndpointSpec,
-  }
-  const request = task ? nodes.requestOf(reader, task) : requestOfSpec(reader, asking)
+  const request = task ? nodes.requestOf(reader, task) : nextRequestOf(reader, service)
   const pipeline = new Pipeline(request)
 
   const only = task && (volumeHomeOf(reader, task)?.nodes[0] ?? task.NodeID)
@@ -175,13 +168,15 @@ function* noSuitableNode(facts: ClusterFacts, room: Room, search: Search, neares
   const [filter] = nearest.failed
   const nodes = yield* room.nodes()
   const { cause, evidence, advice } = describeObstacle(facts.reader, nodes, filter?.name ?? "", request, nearest.info)
+  const [task] = tasks
+  const remedy = (task && adviceAtHome(facts, task, nearest)) ?? advice
 
   const slot = tasks[0] ? facts.reader.find("tasks", "slot", slotKey(tasks[0])) : []
   const old = slot.find((task) => task.Status.State === "running" && isDesiredRunning(task))
   const isInOwnWay = filter?.varies && candidates.some(({ node }) => node.ID === old?.NodeID)
   const Advice = isInOwnWay
-    ? `its old task has to stop first: set update_config.order to stop-first. Or ${advice}`
-    : advice
+    ? `its old task has to stop first: set update_config.order to stop-first. Or ${remedy}`
+    : remedy
 
   return {
     ...about("placement", ofService(service)),
@@ -189,6 +184,16 @@ function* noSuitableNode(facts: ClusterFacts, room: Room, search: Search, neares
     Evidence: [...evidence, ...dataEvidence(facts, search), ...nodeEvidence(search)],
     ...(lostLabel(facts, search) ?? (yield* rollbackFor(facts, service, "placement", Advice))),
   }
+}
+
+/** What helps a task that can run only on the node with its data. Another node would not. */
+function adviceAtHome({ reader }: ClusterFacts, task: Task, { node, failed: [filter] }: Candidate): string | undefined {
+  if (requiredNodeOf(reader, task) !== node.ID) return undefined
+  const volume = volumeHomeOf(reader, task)?.data
+  const orMove = volume ? `, or run 'drydock volume move ${volume} NODE'` : ""
+  if (filter?.name === "constraint") return `let its constraints allow ${nodeName(node)}, which has its data${orMove}`
+  if (filter?.name !== "resources") return undefined
+  return `lower deploy.resources.reservations, or make room on ${nodeName(node)}, which has its data${orMove}`
 }
 
 /**

@@ -1,6 +1,4 @@
 import { listed } from "../../core/counted.ts"
-import { isKnownDatabase } from "../../core/model/data/databases.ts"
-import { serverOfService } from "../../core/model/data/servers.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -12,14 +10,14 @@ import { slotKey } from "../../core/store/tables.ts"
 import { each, type Work } from "../../core/work.ts"
 import { requiredVolumes } from "../../scheduler/data/whereabouts.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
-import { isLatest, nodeArgument, optOutAdvice } from "../../scheduler/volumes/advice.ts"
+import { isLatest, nodeArgument, oneEachAdvice, optOutAdvice } from "../../scheduler/volumes/advice.ts"
 import { acceptsNode, liveUsers, serviceNamed } from "../../scheduler/volumes/binding.ts"
 import type { WithoutData } from "../../scheduler/volumes/left-data.ts"
 import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { reconnectWaitOf } from "../../scheduler/volumes/recovery.ts"
 import { type ShownVolume, showVolume } from "../../scheduler/volumes/view.ts"
-import { replicaAdvice, volumeOfOtherReplica } from "../../scheduler/volumes/waiting.ts"
+import { dataOfOtherServer, replicaAdvice, volumeOfOtherReplica } from "../../scheduler/volumes/waiting.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { commandLine, type Remedy, repairedBy } from "./commands.ts"
 import {
@@ -158,6 +156,13 @@ export function examineVolumeWait(
       `run one replica, or ${replicaAdvice(reader, taken)}`,
     )
 
+  const data = dataOfOtherServer(reader, task)
+  if (data)
+    return own(
+      `${Name} has several replicas, but only one has its data in ${data}`,
+      `run one replica, or ${oneEachAdvice}`,
+    )
+
   const records = requiredVolumes(reader, task)
   for (const record of records) {
     const { ID, Home = "", Fixed, Missing, NewBy, Move, Import, Unconfirmed, Doubt } = record
@@ -166,9 +171,7 @@ export function examineVolumeWait(
     if (Fixed && exists && isOutOfAction(facts, nodeId)) {
       const isServed = reader.find("tasks", "slot", slotKey(task)).some(servesOnDownNode) && hostAnswers(facts, nodeId)
       const state = isServed ? "cannot move without" : "waits for"
-      const optOut =
-        isKnownDatabase(service.Spec) && !serverOfService(service.Spec)?.canShare ? "" : optOutAdvice(reader, record)
-      const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}${optOut}`
+      const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}${optOutAdvice(reader, record)}`
       return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
     }
     // A wait for a move, an import, a new volume, a confirmation or reconnecting nodes ends by itself, and is no
@@ -215,11 +218,15 @@ function homeless(facts: ClusterFacts, service: Service, record: VolumeRecord): 
 function homeStateOf({ reader }: ClusterFacts, record: VolumeRecord): readonly [state: string, advice: string] {
   const { Home = "", Fixed, Unconfirmed, Older } = record
   const home = reader.get("nodes", Home)
-  if (Unconfirmed || !Fixed)
+  if (Unconfirmed || !Fixed) {
+    const areAllUp = [...reader.all("nodes")].every(({ Status }) => Status.State === "ready")
+    const choose =
+      candidatesOf(reader, record).length > 0 ? "compare the copies and choose one" : "import a backup of the volume"
     return [
       "and the managers cannot tell which copy is the data",
-      "start the nodes that are down, or compare the copies and choose one",
+      areAllUp ? choose : `start the nodes that are down, or ${choose}`,
     ]
+  }
   if (home === undefined)
     return ["which is on a removed node", "join that host again, or import a backup of the volume"]
   return [

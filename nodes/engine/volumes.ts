@@ -106,7 +106,8 @@ export function mountingContainer(name: string, labels: Labels, writes: boolean)
 export type PassProgress = Pick<MoveProgress, "Bytes" | "DoneBytes" | "Size">
 
 export type VolumeEvent =
-  | { readonly type: "removed"; readonly name: string }
+  /** `isWished`: the user has removed the volume by name, through the node's API. The agent adds that. */
+  | { readonly type: "removed"; readonly name: string; readonly isWished?: true }
   | (VolumeJob &
       (
         | {

@@ -83,6 +83,13 @@ export function managerLeaves(managers: { readonly reachable: number; readonly u
   return apiError(503, participating + lost + onlyWay)
 }
 
+/** The error for a node that tries to leave without force, while a move still needs its copy of a volume. */
+export const volumeIsMoving = (volume: string): ApiError =>
+  apiError(
+    503,
+    `Volume ${volume} is still being moved from this node, and its service would have to wait for it. 'drydock volume ls --cluster' on a manager shows the move. Use \`--force\` to leave anyway.`,
+  )
+
 /** The error for a manager that tries to leave without force, when the number of managers is unknown. */
 export const managerLeavesBlindly = apiError(
   503,

@@ -377,6 +377,7 @@ export class SwarmNode {
 
   /** POST /swarm/leave. */
   leave(force: boolean, reply: Reply<null>): void {
+    const moving = force ? undefined : this.agent?.leavingVolume
     if (this.#state === "inactive") reply(Result.fail(words.notPart))
     else if (this.#state === "locked" && !force) reply(Result.fail(words.lockedLeave))
     else if (this.identity === undefined) {
@@ -385,6 +386,7 @@ export class SwarmNode {
       this.#leaving.push(reply)
       this.#left()
     } else if (this.manager?.isMember === true && !force) this.#warn(reply)
+    else if (moving !== undefined) reply(Result.fail(words.volumeIsMoving(moving)))
     else this.#leaveUnlessNeeded(this.identity.nodeId, reply)
   }
 

@@ -10,7 +10,6 @@
 import { areRivalServers, type MountedServer, type PlacedUse, serverOfService } from "../../core/model/data/servers.ts"
 import { shareLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Service } from "../../core/model/service.ts"
-import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
@@ -20,6 +19,7 @@ import { mountingSpec } from "../folders/rules.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { hostOf } from "../volumes/records.ts"
 import { lastNodeOf } from "./past-tasks.ts"
+import { hasCertainServer } from "./sole-server.ts"
 
 type Server = MountedServer<PlacedUse>
 
@@ -60,13 +60,9 @@ const isCertainRival = (own: Server, other: Server | undefined): boolean =>
   areRivalServers(own, other)
 
 /** Whether a service's replicas are servers. They are only its clients if their stack has a certain one there. */
-function areReplicasRivals(reader: Reader, task: Task, { ID, Spec }: Service, own: Server): boolean {
+function areReplicasRivals(reader: Reader, task: Task, service: Service, own: Server): boolean {
   if (!areRivalServers(own, own) || runsSideBySide(reader, task)) return false
-  const hasCertainServer = (other: Service): boolean => {
-    const server = other.ID === ID ? undefined : serverOfService(other.Spec)
-    return server?.isCertain === true && server.family === own.family && server.mount.place === own.mount.place
-  }
-  return own.isCertain || !reader.find("services", "stack", stackNameOf(Spec) ?? "").some(hasCertainServer)
+  return own.isCertain || !hasCertainServer(reader, service)
 }
 
 /** Says where a task's data directory is taken, and by whom. */

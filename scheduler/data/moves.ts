@@ -1,8 +1,7 @@
 // Whether a task's data survives a move to another node.
 
-import { serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
+import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumePolicy } from "../../core/model/volume.ts"
@@ -74,15 +73,5 @@ export const looseFolders = (spec: ServiceSpec): ReadonlyArray<string> =>
 export function impliedClaims(spec: ServiceSpec, stack: ReadonlyArray<ServiceSpec>): ReadonlyArray<Claim> {
   if (modeOf(spec) !== "replicated") return []
   const labelled = stack.flatMap((other) => boundClaims(other)).map(({ name }) => name)
-  const isSpread = (other: ServiceSpec, volume: string): boolean =>
-    usesOf(other).some((use) => use.volume === volume && use.isWritable && use.policy !== "per-node") &&
-    !claimsOfSpec(other).some(({ name }) => name === volume)
-  const data = serverOfService(spec)?.mount.volume
-  return claimsOfSpec(spec).filter(
-    ({ name, isWritable, label }) =>
-      isWritable &&
-      !label &&
-      !labelled.includes(name) &&
-      (name === data || !stack.some((other) => isSpread(other, name))),
-  )
+  return claimsOfSpec(spec).filter(({ name, isWritable, label }) => isWritable && !label && !labelled.includes(name))
 }

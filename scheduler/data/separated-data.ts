@@ -1,5 +1,6 @@
 // Finds services that cannot run as their specs say, because of where their data is or because of their constraints.
 
+import { serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
@@ -50,7 +51,8 @@ export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyAr
         const use = usesOf(spec).find(({ mount, isWritable }) => mount.Source === Name && isWritable)
         if (!use || !Home || Policy === "per-node" || use.policy === "per-node") return []
         if (use.policy === undefined && !SingleWriters.includes(spec.Name)) return []
-        if (IsImplied && spec.TaskTemplate.Placement?.MaxReplicas === 1) return []
+        if (IsImplied && (spec.TaskTemplate.Placement?.MaxReplicas === 1 || serverOfService(spec)?.hasShareLabel))
+          return []
 
         // A host folder needs no label, because a service with this constraint gets no anchor for it.
         const label = HostFolder ? "" : `, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`

@@ -6,15 +6,28 @@ import { modeOf } from "../../core/model/defaults.ts"
 import { asksForHomes, labelledPolicy, overlapLabel, volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { groupOf, keyTies, servicesOf } from "../groups/graph.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { acceptsNode, bindingOf, defaultPolicy, isSpread, liveUsers, protects, recordsOf } from "../volumes/binding.ts"
+import { oneEachAdvice } from "../volumes/advice.ts"
+import {
+  acceptsNode,
+  bindingOf,
+  defaultPolicy,
+  isSpread,
+  liveUsers,
+  protects,
+  recordsOf,
+  serviceNamed,
+} from "../volumes/binding.ts"
 import { claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { hostOf } from "../volumes/records.ts"
 import { replicaAdvice } from "../volumes/waiting.ts"
+import { isOwnData } from "./holdings.ts"
 import { allowsOverlap, returningWriter, secondWriters } from "./sharing.ts"
+import { soleDataOf, soleSlotOf } from "./sole-server.ts"
 
 /** Warnings for the cases in which volumes make a service run otherwise than its spec suggests. */
 export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<string> | null {
@@ -22,8 +35,10 @@ export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<
   const homes = boundByHomes(reader, service)
   const warnings = [
     ...(homes.length > 0 ? homes : unboundMounts(service.Spec)),
+    ...(homes.length > 0 ? [] : soleServer(reader, service)),
     ...changedOrder(reader, service),
     ...twins(reader, service),
+    ...leftByOtherStack(reader, service),
     ...apartFromGroup(reader, service),
   ]
   return warnings.length === 0 ? null : warnings
@@ -45,15 +60,23 @@ function unboundMounts(spec: ServiceSpec): ReadonlyArray<string> {
 
 function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
   const { Name } = service.Spec
-  return recordsOf(reader, claimsOfService(reader, service, 1)).flatMap((record) => {
+  const bindings = recordsOf(reader, claimsOfService(reader, service, 1)).flatMap((record) => {
     // A new service is recorded as a user only with its first task, so it is added here for the check.
     const known = record.Users.find(({ Service }) => Service === Name)
-    const { policy, bound, owners, isImplied } = bindingOf(
-      reader,
-      known ? record : { ...record, Users: [...record.Users, { Service: Name }] },
-    )
-    const own = bound.find((user) => user.service.ID === service.ID)
-    if (!record.Fixed || own === undefined) return []
+    const binding = bindingOf(reader, known ? record : { ...record, Users: [...record.Users, { Service: Name }] })
+    const own = binding.bound.find((user) => user.service.ID === service.ID)
+    return record.Fixed && own ? { record, known, own, ...binding } : []
+  })
+
+  // A project's volumes are brought together without a word.
+  const [first] = bindings
+  const apart = bindings.find(({ record }) => record.Home !== first?.record.Home)
+  if (first && apart && (first.isImplied || apart.isImplied)) {
+    const places = [first, apart].map(({ record }) => `${record.ID} on ${hostOf(reader, record.Home)}`).join(" and ")
+    return [`${Name} waits for volumes ${places} to be on one node. Move one with 'drydock volume move'`]
+  }
+
+  return bindings.flatMap(({ record, known, own, policy, owners, isImplied }) => {
     const volume = `volume ${record.ID}`
     const home = hostOf(reader, record.Home)
     const optOut = `${volumeLabel}=per-node`
@@ -61,6 +84,10 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
       return [`${Name} waits for ${volume}: its constraints exclude ${home}, which has the data`]
     if (isSpread(own))
       return [`${Name} runs only on the node with ${volume}, now ${home}. For a volume on each node, set ${optOut}`]
+    if (own.claim.isShared && isImplied && soleSlotOf(reader, service) === undefined)
+      return [
+        `${Name}.${own.slot} stays with ${volume}, now on ${home}, and other nodes have their own copy. If it need not wait for that node, set ${optOut}`,
+      ]
     if (own.claim.isShared)
       return [
         `only ${Name}.${own.slot} runs, because ${volume} is protected. For more replicas, ${replicaAdvice(reader, record)}`,
@@ -68,6 +95,13 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
     const hasLostLabel = !isImplied && known?.Label !== undefined && own.claim.label === undefined
     return hasLostLabel ? [`${volume} keeps the policy ${policy} without the label. To end it, set ${optOut}`] : []
   })
+}
+
+function soleServer(reader: Reader, service: Service): ReadonlyArray<string> {
+  const slot = soleSlotOf(reader, service)
+  if (slot === undefined) return []
+  const fact = `only ${service.Spec.Name}.${slot} runs, because it has the database's data in ${soleDataOf(reader, service)}`
+  return [`${fact}; ${oneEachAdvice}`]
 }
 
 function changedOrder(reader: Reader, service: Service): ReadonlyArray<string> {
@@ -105,6 +139,32 @@ function twins(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
     isEqualSpec(program(other), program(Spec)),
   )
   return secondWriters([Spec], alike).map(({ message }) => `${message}. If one replaces the other, remove the old one`)
+}
+
+/**
+ * Warns of a new volume if a removed stack has left data under the same names of service and volume. That stack has
+ * probably been renamed.
+ */
+function leftByOtherStack(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
+  const stack = stackNameOf(Spec)
+  const isOfStack = (name: string): boolean => name.startsWith(`${stack}_`)
+  if (stack === undefined || !isOfStack(Spec.Name)) return []
+
+  const added = claimsOfSpec(Spec).filter(
+    (claim) => isOwnData(claim) && isOfStack(claim.name) && !reader.get("volumes", claim.name),
+  )
+  return added.flatMap(({ name }) => {
+    const [volumeKey, serviceKey] = [name.slice(stack.length), Spec.Name.slice(stack.length)]
+    const left = [...reader.all("volumes")].findLast(({ ID, Fixed, NewBy, Users }) => {
+      const former = ID.endsWith(volumeKey) && ID.slice(0, -volumeKey.length) + serviceKey
+      return (
+        former && Fixed && !NewBy && Users.some(({ Service }) => Service === former) && !serviceNamed(reader, former)
+      )
+    })
+    if (left === undefined) return []
+    const fact = `${Spec.Name} starts on the new volume ${name}, while a removed stack has left ${left.ID} on ${hostOf(reader, left.Home)}`
+    return `${fact}. If you have renamed the stack, give the volume "name: ${left.ID}" to get its data`
+  })
 }
 
 /**

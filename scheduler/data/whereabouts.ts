@@ -39,7 +39,7 @@ import {
 } from "../folders/rules.ts"
 import { sharedPlacesOf, standaloneAgainst } from "../folders/standalone-servers.ts"
 import { newestOf } from "../tasks.ts"
-import { boundVolumes } from "../volumes/binding.ts"
+import { bindingOf, boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import { preferredNodes } from "../volumes/preference.ts"
 import { copyOn } from "../volumes/records.ts"
@@ -271,6 +271,21 @@ export const requiredVolumes = (reader: Reader, task: Task): ReadonlyArray<Volum
 /** The first of the task's required volumes that has a home. */
 export const volumeHomeOf = (reader: Reader, task: Task): Whereabouts | undefined =>
   whereabouts(reader, task, { store: "volume", strength: "must" }).find(({ nodes }) => nodes.length > 0)
+
+/** The ID of the only node on which a task may run, because of its data. */
+export const requiredNodeOf = (reader: Reader, task: Task): string | undefined =>
+  whereabouts(reader, task, { strength: "must" }).flatMap(({ nodes }) => nodes)[0]
+
+/** The ID of the node to which a task's volumes are being copied. */
+export const moveTargetOf = (reader: Reader, task: Task): string | undefined =>
+  requiredVolumes(reader, task).find(({ Move }) => Move && Move.State !== "waiting")?.Move?.To
+
+/** The tasks that are to follow the volumes which are being copied. */
+export const tasksOfMoves = (reader: Reader): ReadonlyArray<Task> =>
+  reader
+    .find("volumes", "state", "moving")
+    .filter(({ Move }) => Move?.State !== "waiting")
+    .flatMap((record) => bindingOf(reader, record).bound.flatMap(({ tasks }) => tasks))
 
 /** Where a replica has last had its host folders, even if it does not return there. */
 export const lastFolderNode = (reader: Reader, task: Task): string | undefined =>

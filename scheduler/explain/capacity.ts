@@ -1,12 +1,11 @@
 import type { Instant } from "../../core/instant.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
-import { specId } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Work } from "../../core/work.ts"
-import { Pipeline } from "../placement/pipeline.ts"
+import { isBounded, Pipeline } from "../placement/pipeline.ts"
 import { Placer } from "../placement/placer.ts"
-import { requestOfSpec } from "../placement/request.ts"
+import { nextRequestOf } from "../placement/request.ts"
 
 /** Resources of a node, and how much of them its tasks have reserved. */
 export interface NodeCapacity {
@@ -60,15 +59,9 @@ export interface Room {
 export function* roomFor(reader: Reader, now: Instant, service: Service): Work<Room> {
   const placer = new Placer()
   yield* placer.scanAll(reader)
-  const spec = service.Spec.TaskTemplate
-  const request = requestOfSpec(reader, {
-    ServiceID: service.ID,
-    specId: specId(service.ID, service.SpecVersion),
-    spec,
-    endpoint: service.Spec.EndpointSpec,
-  })
+  const request = nextRequestOf(reader, service)
   const pipeline = new Pipeline(request)
-  if (!pipeline.isBounded || modeOf(service.Spec).startsWith("global")) {
+  if (!isBounded(request) || modeOf(service.Spec).startsWith("global")) {
     let nodes = 0
     for (const info of placer.nodes.present()) if (pipeline.passes(info)) nodes++
     const Unlimited = nodes > 0 && !modeOf(service.Spec).startsWith("global")

@@ -3,10 +3,12 @@
 // 1. A label pins the task's slot to a node. It waits for that node, however long that takes.
 // 2. Its volumes are on a node, or the outside expects its ports there (returning.ts).
 // 3. Some nodes have more of the files that it bind-mounts than others.
-// 4. A node has pulled its image for an update, a drain or a job.
+// 4. Room is kept for it on a node (own-room.ts).
+// 5. A node has pulled its image for an update, a drain or a job.
 //
 // A database never gets a node on which another server has its directory. Its only replica waits there if that is the
-// node with its data, and any other goes to the best of the remaining nodes.
+// node with its data, and any other goes to the best of the remaining nodes. Likewise, no task gets a node whose copy of
+// a volume is barred to it.
 
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
@@ -25,14 +27,16 @@ import { folderWaitReason, rivalWaitReason } from "../folders/advice.ts"
 import { localFoldersOf } from "../folders/local-folders.ts"
 import { mayMeetHolder } from "../folders/network-storage.ts"
 import { mountingSpec, runsAlone } from "../folders/rules.ts"
+import { barredNodes } from "../volumes/barred-copies.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
+import type { NodeFacts } from "./node-facts.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { Pipeline } from "./pipeline.ts"
 import { nodesPulledAhead } from "./pulled.ts"
-import type { Failures, Ranking } from "./ranking.ts"
 import type { Request } from "./request.ts"
 import { nodesWithMostFiles, nodeWithData, nodeWithImage, nodeWithTies, pullerFor, staysOnNode } from "./returning.ts"
+import { promisedNodeOf, type RoomClaim } from "./room-claims.ts"
 import { Verdicts } from "./waiting.ts"
 
 export type Destination =
@@ -41,11 +45,9 @@ export type Destination =
   | { readonly type: "wait"; readonly reason?: string | undefined }
   | { readonly type: "anywhere" }
 
-/** What the placer knows of the nodes. */
-export interface NodeFacts {
-  readonly nodes: NodeIndex
-  readonly failures: Failures
-  ranking(now: Instant, request: Request, passing?: ReadonlyArray<NodeInfo>): Ranking
+/** What the placer knows of the nodes, and of the room that it keeps. */
+interface Facts extends NodeFacts {
+  readonly room: { claimOf(task: Task): RoomClaim | undefined }
 }
 
 /** A quick test of whether a task may have a node of its own, which spares most tasks the search. */
@@ -53,6 +55,7 @@ export const mayHaveOwnNode = (reader: Reader, task: Task, request: Request): bo
   Boolean(
     request.hasLocalVolumes ||
       pullerFor(reader, task) ||
+      promisedNodeOf(reader, task) ||
       nodesPulledAhead(reader, task).length > 0 ||
       staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
       mayHaveWhereabouts(reader, task) ||
@@ -71,24 +74,28 @@ export interface Search {
  * Decides whether a task goes to a node of its own, waits, or is placed anywhere. `isGroupUndecided`: its group has yet
  * to choose its node.
  */
-export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGroupUndecided: boolean): Destination {
+export function destinationOf(search: Search, facts: Facts, task: Task, isGroupUndecided: boolean): Destination {
   const { reader, now } = search
   const own = ownDestination(search, facts, task, isGroupUndecided)
-  const rivals = own.type === "wait" ? undefined : rivalsByNode(reader, task)
-  if (!rivals?.size || (own.type === "node" && !rivals.has(own.info.id))) return own
+  if (own.type === "wait") return own
+  const rivals = rivalsByNode(reader, task)
+  const barred = barredNodes(reader, task)
+  const isTaken = ({ id }: NodeInfo): boolean => rivals.has(id) || barred.has(id)
+  if (rivals.size + barred.size === 0 || (own.type === "node" && !isTaken(own.info))) return own
 
   function waitAt({ id }: NodeInfo): Destination {
-    const rival = rivals?.get(id)
-    return { type: "wait", reason: rival && rivalWaitReason(reader, task, id, rival) }
+    const rival = rivals.get(id)
+    return { type: "wait", reason: rival ? rivalWaitReason(reader, task, id, rival) : barred.get(id) }
   }
-  if (own.type === "node" && (runsAlone(mountingSpec(reader, task)) || pinOf(reader, task))) return waitAt(own.info)
+  const hasOneNode = runsAlone(mountingSpec(reader, task)) || pinOf(reader, task)
+  if (own.type === "node" && hasOneNode && rivals.has(own.info.id)) return waitAt(own.info)
 
   const request = facts.nodes.requestOf(reader, task)
   const pipeline = new Pipeline(request)
   const passing = [...facts.nodes.present()].filter(
     (info) => pipeline.passes(info) && !isKeptFrom(reader, task, info.id),
   )
-  const free = passing.filter(({ id }) => !rivals.has(id))
+  const free = passing.filter((info) => !isTaken(info))
   // A ranking by placement preferences cannot be limited to some nodes, so its choice counts only if it is free.
   const preferred = facts.ranking(now, request).next()
   const info =
@@ -97,12 +104,17 @@ export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGr
   return passing[0] ? waitAt(passing[0]) : { type: "anywhere" }
 }
 
-function ownDestination(search: Search, facts: NodeFacts, task: Task, isGroupUndecided: boolean): Destination {
+function ownDestination(search: Search, facts: Facts, task: Task, isGroupUndecided: boolean): Destination {
   const { reader, now, nodeOfVolume } = search
   const { nodes, failures } = facts
   const pin = pinOf(reader, task)
   if (pin) return pinnedNode(reader, nodes, task, pin)
   if (isGroupUndecided) return { type: "wait" }
+
+  // Room is kept only where the task fits once others have stopped.
+  const claim = facts.room.claimOf(task)
+  const hasRoom = claim !== undefined && new Pipeline(claim.request).passes(claim.info)
+  if (claim?.mayDisplace && claim.info.isOpen && !hasRoom) return { type: "wait" }
 
   const home =
     nodeWithData(reader, nodes, task, nodeOfVolume) ??
@@ -115,7 +127,8 @@ function ownDestination(search: Search, facts: NodeFacts, task: Task, isGroupUnd
   const byFiles = nodeWithFiles(search, facts, task)
   if (byFiles.type !== "anywhere") return byFiles
 
-  const info = nodeWithImage(reader, nodes, task) ?? nodePulledAhead(search, facts, task)
+  const promised = claim?.isPromised && hasRoom ? claim.info : undefined
+  const info = promised ?? nodeWithImage(reader, nodes, task) ?? nodePulledAhead(search, facts, task)
   return info ? { type: "node", info } : { type: "anywhere" }
 }
 

@@ -19,13 +19,6 @@ export class Pipeline {
     this.#dynamic = this.#filters.filter((filter) => filter.varies)
   }
 
-  /**
-   * Whether a node can run out of room for these tasks: they reserve resources or host ports, or have a limit per node.
-   */
-  get isBounded(): boolean {
-    return this.#dynamic.length > 0
-  }
-
   passes(info: NodeInfo): boolean {
     return this.isEligible(info) && this.hasRoom(info)
   }
@@ -53,6 +46,10 @@ export class Pipeline {
     return this.#filters.map((filter) => ({ filter, passes: filter.check(this.request, info) }))
   }
 }
+
+/** Whether a node can run out of room for such tasks: they reserve resources or host ports, or have a limit per node. */
+export const isBounded = (request: Request): boolean =>
+  filters.some((filter) => filter.varies && filter.applies(request))
 
 /** Whether the task could run on the node, if that were ready and empty. */
 export const suits = (info: NodeInfo | undefined, request: Request): boolean =>

@@ -1,4 +1,4 @@
-import { earliest, type Instant } from "../../core/instant.ts"
+import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
@@ -13,15 +13,16 @@ import { folderWaitReason, rivalWaitReason } from "../folders/advice.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
 import { Arrivals } from "./arrivals.ts"
+import type { NodeFacts } from "./node-facts.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
-import { destinationOf, mayHaveOwnNode, type NodeFacts, Returning, type Search } from "./own-node.ts"
+import { destinationOf, mayHaveOwnNode, Returning, type Search } from "./own-node.ts"
+import { OwnRoom, type RoomDecisions } from "./own-room.ts"
 import { type IsOverdue, withPenalties } from "./penalties.ts"
 import { Pipeline, suits } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, inMapOrder, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
 import { hasGivenUpOn } from "./returning.ts"
-import { RoomKeeper } from "./room-keeper.ts"
 import { SpreadRanking } from "./spreading.ts"
 import { type Group, Verdicts, Waiting } from "./waiting.ts"
 
@@ -42,7 +43,7 @@ export interface Unplaced {
   readonly isProvisional?: boolean
 }
 
-export interface Decisions {
+export interface Decisions extends RoomDecisions {
   readonly placed: ReadonlyArray<Placed>
   readonly unplaced: ReadonlyArray<Unplaced>
 }
@@ -59,8 +60,8 @@ interface Round extends Search {
  * Chooses nodes for pending tasks. It follows the changes of nodes and tasks, reserves resources at once, and writes
  * nothing. Tasks with the same spec form a group, for which the nodes are ranked only once.
  *
- * A pending task is in one of these states. A round takes them in this order, so that no other task takes the room
- * beside a task's data.
+ * A pending task is in one of these states. A round takes them in this order, while the room of replicas with data is
+ * kept for them (own-room.ts).
  *
  * | state       | the task                                            | is looked at                |
  * |-------------|-----------------------------------------------------|-----------------------------|
@@ -68,13 +69,13 @@ interface Round extends Search {
  * | returning   | may have a node of its own, and may be held for it  | see own-node.ts             |
  * | refused     | is in a group that fitted nowhere                   | on the nodes that changed   |
  * | untried     | is in a group that has a new member                 | on all nodes                |
- * | delayed     | is in a group that waits for arrivals or the keeper | as untried, once that ends  |
+ * | delayed     | is in a group that waits for nodes to register      | as untried, once that ends  |
  */
 export class Placer implements NodeFacts {
   readonly nodes = new NodeIndex()
   readonly failures = new Failures()
   readonly #arrivals: Arrivals
-  readonly #keeper = new RoomKeeper()
+  readonly room = new OwnRoom(this, (info) => this.#noteFreed(info))
   readonly #isOverdue: IsOverdue
 
   /** The preassigned tasks, and all groups. */
@@ -105,6 +106,7 @@ export class Placer implements NodeFacts {
   }
 
   note(reader: Reader, now: Instant, change: Applied): void {
+    this.room.note(change)
     if (change.table === "tasks") {
       this.#noteFailure(reader, now, change)
       // A pending task that was given a node, such as its volumes' home, has to be filed again as preassigned.
@@ -139,10 +141,7 @@ export class Placer implements NodeFacts {
     }
 
     if (!this.#returning.isEmpty) this.#returning.remove(id)
-    this.#keeper.remove(id)
-    // Room is kept only for a short wait for the nodes' answers. A task with an error waits for something else.
-    if (task?.WaitsFor && !task.Status.Err && isDesiredRunning(task))
-      this.#keeper.add(id, this.nodes.requestOf(reader, task))
+    this.room.take(reader, id, task)
     if (task?.Status.State !== "pending" || !isDesiredRunning(task) || task.WaitsFor !== undefined) {
       this.#waiting.remove(id)
       return
@@ -168,6 +167,8 @@ export class Placer implements NodeFacts {
   *decide(reader: Reader, now: Instant, ties?: Random): Work<Decisions> {
     const round: Round = { reader, now, ties, placed: [], unplaced: [], nodeOfVolume: new Map() }
 
+    const forRoom = yield* this.room.reserve(reader, now, this.#hasFreedResources)
+
     const changedNodes = this.#changedNodes
     this.#changedNodes = new Set()
     yield* each(changedNodes, (nodeId) => this.#confirmPreassigned(round, nodeId))
@@ -181,12 +182,13 @@ export class Placer implements NodeFacts {
     if (this.#hasFreedResources) yield* this.#retryRefused(round)
     yield* this.#placeUntried(round, untried)
 
+    this.room.release(reader)
     if (this.#waiting.isEmpty) this.nodes.changed.clear()
-    return { placed: round.placed, unplaced: round.unplaced }
+    return { ...forRoom, placed: round.placed, unplaced: round.unplaced }
   }
 
   nextWake(): Instant | undefined {
-    return earliest(this.#keeper.nextWake(), this.#awaitsNodesUntil)
+    return this.#awaitsNodesUntil
   }
 
   /** The context that ranks nodes for tasks of one kind. */
@@ -219,6 +221,12 @@ export class Placer implements NodeFacts {
     if (info) this.failures.note(specId(after.ServiceID, after.SpecVersion), info, now, isLasting)
   }
 
+  #noteFreed(info: NodeInfo): void {
+    this.nodes.changed.add(info)
+    this.#changedNodes.add(info.id)
+    this.#hasFreedResources = true
+  }
+
   #confirmPreassigned(round: Round, nodeId: string): void {
     const { reader } = round
     const info = this.nodes.get(nodeId)
@@ -227,12 +235,14 @@ export class Placer implements NodeFacts {
       const pipeline = new Pipeline(request)
       const task = reader.get("tasks", id)
       const rival = task && rivalsByNode(reader, task).get(nodeId)
+      const takeBack = this.room.lend(reader, id)
       if (task && isKeptFrom(reader, task, nodeId)) explainWait(round, task, folderWaitReason(reader, task, [nodeId]))
       else if (task && rival) explainWait(round, task, rivalWaitReason(reader, task, nodeId, rival))
       else if (pipeline.passes(info)) {
         this.#assign(round, id, info, request, true)
         this.#waiting.remove(id)
       } else round.unplaced.push({ taskId: id, reason: new Verdicts(pipeline, [info], info.order + 1).explain() })
+      takeBack()
     }
   }
 
@@ -241,6 +251,7 @@ export class Placer implements NodeFacts {
     for (const id of [...ids]) {
       const task = reader.get("tasks", id)
       if (task === undefined) continue
+      const takeBack = this.room.lend(reader, id)
       const destination = destinationOf(round, this, task, this.#returning.isUndecided(id))
       const wasHeld = this.#returning.release(id)
       switch (destination.type) {
@@ -257,6 +268,7 @@ export class Placer implements NodeFacts {
           // A task that is no longer held goes back into its group.
           if (wasHeld) this.take(reader, id, task)
       }
+      takeBack()
       yield
     }
   }
@@ -270,7 +282,6 @@ export class Placer implements NodeFacts {
   }
 
   *#placeUntried(round: Round, groups: Set<Group>): Work<void> {
-    this.#keeper.advance(round.now)
     for (const group of this.#delayed) groups.add(group)
     this.#delayed.clear()
     this.#awaitsNodesUntil = undefined
@@ -278,7 +289,7 @@ export class Placer implements NodeFacts {
     for (const group of constrainedFirst(groups)) {
       const until = this.#arrivals.waitUntil(round.now, (nodeId) => suits(this.nodes.get(nodeId), group.request))
       this.#awaitsNodesUntil ??= until
-      if (until !== undefined || this.#keeper.delays(group.request)) this.#delayed.add(group)
+      if (until !== undefined) this.#delayed.add(group)
       else if (yield* this.#joinSharers(round, group)) yield* this.#place(round, group)
     }
   }

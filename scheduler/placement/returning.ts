@@ -217,7 +217,7 @@ export function nodeWithImage(reader: Reader, nodes: NodeIndex, task: Task): Nod
   return new Pipeline(request).passes(info) ? info : undefined
 }
 
-function hasOtherReplica(reader: Reader, info: NodeInfo, task: Task): boolean {
+export function hasOtherReplica(reader: Reader, info: NodeInfo, task: Task): boolean {
   const own = reader
     .find("tasks", "slot", slotKey(task))
     .filter((other) => other.NodeID === info.id && isDesiredRunning(other) && mayBeAlive(other))

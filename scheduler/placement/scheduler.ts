@@ -46,6 +46,7 @@ export class Scheduler implements ControlLoop {
 
     const ties = policyOf(turn.tx).breaksTiesInTurn ? undefined : turn.random
     const decisions = yield* this.#placer.decide(turn.tx, turn.now, ties)
+    noteRoom(turn.tx, decisions)
     if (decisions.placed.length + decisions.unplaced.length > 0) yield* this.#write(turn, decisions)
   }
 
@@ -93,6 +94,19 @@ export class Scheduler implements ControlLoop {
   #takeBack(tx: Transaction, task: Task): void {
     this.#placer.take(tx, task.ID, task)
     this.#isDue = true
+  }
+}
+
+/** Writes the answers about room, and starts the moves of the tasks that make way. */
+function noteRoom(tx: Transaction, { answers, departures }: Decisions): void {
+  for (const { taskId, answer: Answer } of answers) {
+    const task = tx.get("tasks", taskId)
+    const For = task?.Room?.For
+    if (task) tx.update("tasks", { ...task, Room: (For ?? Answer) === undefined ? undefined : { For, Answer } })
+  }
+  for (const { task, to, forServiceId } of departures) {
+    const MakesWay = { To: to.id, For: tx.get("services", forServiceId)?.Spec.Name ?? "" }
+    tx.update("tasks", { ...task, Moving: true, MakesWay })
   }
 }
 

@@ -1,3 +1,5 @@
+import { isKnownDatabase } from "../../core/model/data/databases.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -60,9 +62,14 @@ export function unseenAdvice(reader: Reader, record: VolumeRecord): string | und
 /** Advice for a home that was removed, or has lost the data. */
 export function missingAdvice(reader: Reader, record: VolumeRecord): string {
   const [newest] = candidatesOf(reader, record)
-  const orEmpty = newest ? ", or add --empty to start without data" : ""
-  return `${describeReplacement(record)}${describeCopy(reader, record, newest)}; ${useAdvice(reader, record)}${orEmpty}`
+  return `${describeReplacement(record)}${describeCopy(reader, record, newest)}; ${useAdvice(reader, record)}${newest ? orEmpty : ""}`
 }
+
+export const orEmpty = ", or add --empty to start without data"
+
+/** Advice for a service that needs another's volume, and whose constraints exclude its home. */
+export const guestAdvice = ({ ID }: VolumeRecord): string =>
+  `change them, or run 'drydock volume move ${ID} NODE'. If the service is to have its own copy, give it the label ${volumeLabel}=per-node`
 
 /**
  * Advice for a home that is down. The node usually comes back, so a command that would give up writes is named only
@@ -77,9 +84,12 @@ export function downAdvice(reader: Reader, record: VolumeRecord): string {
     : copy
 }
 
-/** The way out for whoever did not ask for a volume's protection, and prefers a failover. */
-export const optOutAdvice = (reader: Reader, record: VolumeRecord): string =>
-  bindingOf(reader, record).isImplied ? `; ${failoverAdvice}` : ""
+/** The way out for whoever did not ask for a volume's protection, and prefers a failover. A database does not. */
+export function optOutAdvice(reader: Reader, record: VolumeRecord): string {
+  const { owners, isImplied } = bindingOf(reader, record)
+  const isDatabase = owners.some(({ service: { Spec } }) => isKnownDatabase(Spec) && !serverOfService(Spec)?.canShare)
+  return isImplied && !isDatabase ? `; ${failoverAdvice}` : ""
+}
 
 const failoverAdvice = `for a cache or a proxy's certificates, give the service the label ${volumeLabel}=per-node`
 
@@ -103,3 +113,6 @@ function describeCopy(reader: Reader, record: VolumeRecord, candidate: Candidate
 
 /** How to give each replica of a database its own volume. */
 export const replicaSetAdvice = "set max_replicas_per_node: 1, or put {{.Task.Slot}} into the volume's name"
+
+/** How to give each replica of a database its own host folder or unnamed volume. */
+export const oneEachAdvice = "for a replica set, set max_replicas_per_node: 1"

@@ -13,6 +13,8 @@ import type { CycleInput } from "../loop.ts"
 import { mayGetTask } from "../orchestrator/nodes.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
 import type { DelayedStarts } from "../orchestrator/starts.ts"
+import { restartVersion } from "../orchestrator/update/prefetch.ts"
+import { isPaused } from "../orchestrator/update/status.ts"
 import {
   endTrafficOnDownNode,
   isDesiredRunning,
@@ -22,6 +24,7 @@ import {
   slotOrNodeOf,
   stopTask,
 } from "../tasks.ts"
+import { furtherReplicasOn } from "./barred-copies.ts"
 import { acceptsNode, bindingOf, homesOfGlobal, isKeptForMove, isSpread, type LiveUser, liveUsers } from "./binding.ts"
 import { changeVolume, copyOn, isBeforeStop } from "./records.ts"
 
@@ -30,7 +33,7 @@ import { changeVolume, copyOn, isBeforeStop } from "./records.ts"
  */
 export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   if (record.Users.some(({ Returns }) => Returns)) returnTasks(turn, starts, record)
-  const { Fixed, Import, LastImport, LastMove } = record
+  const { Fixed, Import, LastImport, LastMove, Move } = record
   if (!Fixed && !Import) return
   const hasMoved = LastMove?.Result === "moved" && LastMove.EndedAt === turn.tx.timestamp
   if (hasMoved || (LastImport?.EndedAt === turn.tx.timestamp && !LastImport.Error)) remount(turn, starts, record)
@@ -42,6 +45,9 @@ export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: V
       const cause = hasNode(task) && isDesiredRunning(task) && causeToStop(turn, record, user, task)
       if (cause) replace(turn, starts, user.service, task, cause)
     }
+    // The last pass needs the copy for itself, also against the replicas that only happen to run on it.
+    for (const task of Move && !isBeforeStop(Move) ? furtherReplicasOn(turn.tx, user, Move.From) : [])
+      replace(turn, starts, user.service, task, leaving(turn.tx, record, task))
   }
 }
 
@@ -139,7 +145,8 @@ export function replace(turn: CycleInput, starts: DelayedStarts, service: Servic
   if (task.Slot === undefined && !mayGetGlobalTask(tx, service, task.NodeID ?? "")) return
   const hasOther = tx.find("tasks", "slot", slotKey(task)).some((other) => isDesiredRunning(other))
   if (hasOther || !isOfIteration(task, service)) return
-  starts.add(tx, now, newTask(turn, service, slotOrNodeOf(task), cause, "ready"), 0)
+  const version = isPaused(service) ? restartVersion(tx, service, task) : service.SpecVersion
+  starts.add(tx, now, newTask(turn, service, slotOrNodeOf(task), cause, "ready", version), 0)
 }
 
 const mayGetGlobalTask = (reader: Reader, service: Service, nodeId: string): boolean =>

@@ -111,8 +111,9 @@ export function endMove(
   members: ReadonlyArray<VolumeRecord> = movingTogether(tx, record),
 ): void {
   if (record.Move === undefined) return
-  const { From, To, StartedAt } = record.Move
-  const LastMove = { ...outcome, From, To, StartedAt, EndedAt: tx.timestamp }
+  const { From, To, StartedAt, Reason } = record.Move
+  const WasRequested = Reason === "request" || undefined
+  const LastMove = { ...outcome, From, To, StartedAt, EndedAt: tx.timestamp, WasRequested }
   const end = (): void => {
     for (const member of members) {
       const SetAside = member.Move?.IsInstalled && member.Move.Aside
@@ -173,3 +174,7 @@ export function hostOf(reader: Reader, nodeId: string | undefined): string {
   const node = reader.get("nodes", nodeId ?? "")
   return node ? nodeName(node) : "a removed node"
 }
+
+/** Whether some node is unknown, as every node is after an election until it has registered. */
+export const hasUnknownNodes = (reader: Reader): boolean =>
+  [...reader.all("nodes")].some(({ Status }) => Status.State === "unknown")

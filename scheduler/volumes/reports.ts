@@ -18,6 +18,7 @@ import {
   expectedCopy,
   hostOf,
   isBeforeStop,
+  newHome,
   noHome,
   withoutCopy,
 } from "./records.ts"
@@ -55,13 +56,17 @@ function applyCopyLook(tx: Transaction, record: VolumeRecord, nodeId: string, { 
 
 /** Records that somebody has removed the volume on this node. */
 export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string, wasUnused: boolean): void {
-  const { ID, Home, Copies, Move, Fixed, Missing, Unconfirmed, NewBy } = record
+  const { ID, Home, Copies, Move, Fixed, Unconfirmed, NewBy } = record
   if (nodeId !== Home) {
     const Users = forgetNode(record.Users, nodeId)
     if (Fixed && copyOn(record, nodeId)?.Kind !== "foreign")
       changeVolume(tx, ID, { Vacated: [...new Set(record.Vacated).add(nodeId)].slice(-copies_max) })
     // The doubt may have been about this copy, so it is cleared and the nodes are queried again.
-    return void changeVolume(tx, ID, { Copies: withoutCopy(Copies, nodeId), Users, Doubt: undefined })
+    const rest = changeVolume(tx, ID, { Copies: withoutCopy(Copies, nodeId), Users, Doubt: undefined })
+    // An empty home was kept only because of the other copies.
+    if (NewBy === "user" && rest.Copies.length === 0 && !rest.Import && liveUsers(tx, rest).length === 0)
+      changeVolume(tx, ID, { ...noHome(rest), Policy: rest.Policy && "per-node", Vacated: undefined })
+    return
   }
   // A new `Since` withdraws the order that the report was for.
   const renewed = changeVolume(tx, ID, { Since: tx.timestamp, Doubt: undefined })
@@ -69,15 +74,20 @@ export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string
   // under another name or on another node. The next start of a task finds out.
   if (Move?.State === "installing" || Unconfirmed) return
   endMove(tx, renewed, { Result: "failed", Error: `${ID} was removed on ${hostOf(tx, nodeId)}` })
-  const isUnused = liveUsers(tx, record).length === 0 || (wasUnused && !Missing)
+  const hasUsers = liveUsers(tx, record).length > 0
+  // Whoever removes another volume of that name may be making way for the right one.
+  const isUnwanted = !hasUsers || (wasUnused && !record.Replaced)
+  const isProtected = Fixed && bindingOf(tx, record).policy !== "per-node"
   // A prune also removes the volume of a stopped service. That is no wish to start empty, so the volume counts as
   // missing.
-  if (Fixed && !isUnused && bindingOf(tx, record).policy !== "per-node") {
-    if (!NewBy) setMissing(tx, ID, undefined)
-    return
-  }
+  if (isProtected && !isUnwanted) return void (NewBy || setMissing(tx, ID, undefined))
+
+  // The home stays, with a new and empty volume, because a task on any other node might find an outdated copy.
+  if (isProtected && (hasUsers || wasUnused) && Copies.some(({ Kind }) => Kind !== "foreign"))
+    return void changeVolume(tx, ID, { ...newHome(tx, record, nodeId, "diverged"), Fixed: true, NewBy: "user" })
+
   const Users = forgetNode(record.Users, nodeId)
-  const Policy = isUnused ? record.Policy && "per-node" : record.Policy
+  const Policy = hasUsers ? record.Policy : record.Policy && "per-node"
   changeVolume(tx, ID, { ...noHome({ ...record, Users }), Policy, NotLocal: undefined, Share: undefined })
 }
 

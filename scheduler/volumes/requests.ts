@@ -79,7 +79,9 @@ export function cancelMove(tx: Transaction, record: VolumeRecord): Answer<null> 
     return refuse(409, `the home of volume ${ID} is ${hostOf(tx, Move.To)} already: move it back to ${from} afterwards`)
   const reason = Move.Reason === "request" ? undefined : reasonToLeave(tx, volumeGroupOf(tx, record))
   if (reason !== undefined) {
-    const remedy = reason === "drain" ? `make ${from} active` : `change the constraints that exclude ${from}`
+    const other =
+      reason === "resources" ? `reserve what ${from} can hold` : `change the constraints that exclude ${from}`
+    const remedy = reason === "drain" ? `make ${from} active` : other
     return refuse(409, `the move of volume ${ID} would start again at once: ${remedy}, which cancels it`)
   }
   endMove(tx, record, { Result: "cancelled" })

@@ -36,16 +36,24 @@ export function* touchedTasks(turn: CycleInput): Work<ReadonlyArray<Task>> {
   }
   for (const [i, { table, id, before, after }] of changes.entries()) {
     if (table === "services" && after && before?.Spec !== after.Spec) yield* addAll(after)
-    if (table === "tasks" && after && mayHaveClaims(tx, after)) ids.add(id)
+    if (
+      table === "tasks" &&
+      after &&
+      (mayHaveClaims(tx, after) || isScaledDatabase(tx.get("services", after.ServiceID)))
+    )
+      ids.add(id)
     if ((i + 1) % itemsPerYield === 0) yield itemsPerYield
   }
   return Array.from(ids, (id) => tx.get("tasks", id)).filter((task) => task !== undefined)
 }
 
+/** Whether a service's further replicas may have to wait for its first, even if it has no volume. */
+const isScaledDatabase = (service: Service | undefined): boolean => service?.ServerSlots !== undefined
+
 /** A service's tasks that may have volumes. Those of an earlier spec may have some that the present one lacks. */
 function tasksWithVolumes(reader: Reader, service: Service): ReadonlyArray<Task> {
   const { ID } = service
-  if (mayKeepVolumes(reader, service)) return reader.find("tasks", "service", ID)
+  if (mayKeepVolumes(reader, service) || isScaledDatabase(service)) return reader.find("tasks", "service", ID)
   const hasAny = reader.find("specs", "service", ID).some(({ Spec }) => hasPlainVolume(Spec))
   return hasAny ? reader.find("tasks", "service", ID).filter((task) => hasPlainVolume(specOf(reader, task))) : []
 }

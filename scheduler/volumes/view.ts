@@ -5,12 +5,14 @@ import type { ImportOutcome } from "../../core/model/data/volume-import.ts"
 import type {
   MoveOutcome,
   MoveProgress,
+  MoveReason,
   MoveState,
   VolumeCopy,
   VolumePolicy,
   VolumeRecord,
 } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { soleDataOf } from "../data/sole-server.ts"
 import type { ShownFolder } from "../folders/advice.ts"
 import { anchoredFolder } from "../folders/anchors.ts"
 import type { ShownHolder } from "../folders/network-advice.ts"
@@ -19,8 +21,7 @@ import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
 import { copiesToChooseFrom } from "./other-copies.ts"
 import { originStatus } from "./project-files/words.ts"
-import { copyOn, hostOf } from "./records.ts"
-import { hasUnknownNodes } from "./targets.ts"
+import { copyOn, hasUnknownNodes, hostOf } from "./records.ts"
 
 /** A volume as clients see it. Nodes are given by their host names. */
 export interface ShownVolume {
@@ -70,7 +71,7 @@ export interface ShownMove {
   readonly State: MoveState
   readonly From: string
   readonly To?: string
-  readonly Reason: "drain" | "constraints" | "request"
+  readonly Reason: MoveReason
   readonly StartedAt: string
   /** The number of failed attempts. `Error` is the reason of the last one. */
   readonly Failures: number
@@ -81,7 +82,7 @@ export interface ShownMove {
 }
 
 export interface ClusterVolumes {
-  /** The policy of volumes without a label. With `IsImplied`, it applies only to those with one owner. */
+  /** The policy of volumes without a label. With `IsImplied`, that is "auto", which `volume default` prints instead. */
   readonly Default: VolumePolicy
   readonly IsImplied?: true
   readonly Volumes: ReadonlyArray<ShownVolume>
@@ -118,7 +119,10 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
   const { policy, isImplied } = bindingOf(reader, record)
   const HostFolder = record.HostFolder ?? anchoredFolder(users)
   const left = withoutData(reader, record)
-  const writers = record.Users.filter(({ OwnSlot }) => OwnSlot !== undefined).map(({ Service }) => Service)
+  const writers = record.Users.filter(({ Service, OwnSlot }) => {
+    const service = serviceNamed(reader, Service)
+    return OwnSlot !== undefined && (!isImplied || (service && soleDataOf(reader, service)))
+  }).map(({ Service }) => Service)
   const FormerMounts = record.Users.flatMap(({ Service, Target, AtHome }) =>
     Target && AtHome && !serviceNamed(reader, Service) ? { Service, Target } : [],
   )

@@ -442,7 +442,10 @@ export class Host {
     } else if (this.hasEngine)
       this.#running?.engine.input({ type: "request", request, number: this.engineClients.expect(answer) })
     else answer(engineDown)
-    if (request.op === "remove-volume" && this.hasEngine) this.volumes.copier?.removed(request.name)
+    if (request.op === "remove-volume" && this.hasEngine) {
+      this.node?.agent?.expectRemoval(request.name, request.isWished === true)
+      this.volumes.copier?.removed(request.name)
+    }
     if (request.op === "plugins") this.#running?.node.runtime.describe()
   }
 

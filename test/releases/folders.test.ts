@@ -120,6 +120,14 @@ describe("from 0.14.0,", () => {
     expect(hostsOf(store, "cache")).toContain("safe")
   })
 
+  it("a manager gives those volumes their owners", async () => {
+    const store = await storeOf("0.14.0", "safe")
+    const owners = (name: string) =>
+      store.find("volumes", "service", name).flatMap(({ Users }) => Users.filter(({ Service }) => Service === name))
+    for (const name of ["plain_db", "plain_files"])
+      expect(owners(name), name).toMatchObject([{ AtHome: true, OwnSlot: 1 }])
+  })
+
   it("a backup keeps those services waiting too", async () => {
     const { cluster } = await restored("0.14.0/safe.backup")
     expect(waiting.flatMap((name) => cluster.running(name))).toEqual([])

@@ -48,6 +48,8 @@ export type VolumeOrder = {
       readonly isNeeded?: true
       /** Set if the volume is needed because it stands for a project's folder. */
       readonly isFolder?: true
+      /** Set while a move takes the volume from this node. */
+      readonly isLeaving?: true
     }
   /** The node is the home: start tasks of these services only on the expected copy. Without `expected`, start none. */
   | {
@@ -150,7 +152,7 @@ export interface VolumeReport {
   readonly isOlder?: boolean
   /** For a "guard" order: see `VolumeRecord.Sharers`. */
   readonly sharers?: ReadonlyArray<string>
-  /** With "removed": whether no service mounted the volume when it was removed. */
+  /** With "removed": whether the data is unwanted, because no service mounted it or the user has removed it by name. */
   readonly wasUnused?: boolean
   readonly progress?: MoveProgress
   /** With "finished": the digest of the listing of all files. */

@@ -75,6 +75,8 @@ export class VolumeController {
    * The callbacks of the listings that the tasks' checks for other writers have asked for, by the ID of the listing.
    */
   readonly #listings = new Map<string, (now: Instant, answer: WritersListed | string) => void>()
+  /** The names of the volumes that the user is removing through this node's API. */
+  readonly #unwanted = new Set<string>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
   /** The result that was last sent for each job, in this session. */
@@ -134,6 +136,17 @@ export class VolumeController {
 
   ordersFor(name: string): ReadonlyArray<VolumeOrder> {
     return (this.#byVolume.get(name) ?? []).map(({ order }) => order)
+  }
+
+  /** The name of a volume that a move has yet to take from this node, if there is one. */
+  get leavingVolume(): string | undefined {
+    return [...this.#jobs.values()].find(({ order }) => order.type === "watch" && order.isLeaving)?.order.name
+  }
+
+  /** Notes that the next removal of a volume is the user's wish, and no accident such as a prune. */
+  expectRemoval(name: string, isExpected: boolean): void {
+    if (isExpected) this.#unwanted.add(name)
+    else this.#unwanted.delete(name)
   }
 
   /** Whether the managers keep track of this node's copy of a volume. */
@@ -219,9 +232,10 @@ export class VolumeController {
     if (event.type === "removed" && this.#listing)
       this.#listing.marks = this.#listing.marks.filter(({ name }) => name !== event.name)
 
+    const isWished = event.type === "removed" && this.#unwanted.delete(event.name)
     for (const job of this.#byVolume.get(event.name) ?? []) {
       if (event.type !== "removed" && event.id !== job.order.id) continue
-      job.handle(now, event)
+      job.handle(now, isWished ? { ...event, isWished } : event)
       this.#active.add(job)
     }
   }

@@ -46,7 +46,7 @@ class WatchJob extends Job<OrderOf<"watch" | "hold">> {
 
   handle(_now: Instant, event: VolumeEvent): void {
     if (event.type === "removed" && this.order.type === "watch")
-      this.result ??= { state: "removed", ...(this.order.isUnused && { wasUnused: true }) }
+      this.result ??= { state: "removed", ...((this.order.isUnused || event.isWished) && { wasUnused: true }) }
   }
 }
 

@@ -22,9 +22,9 @@ export function clusterVolumeRoutes(gateway: Gateway): ReadonlyArray<Route> {
     }),
     route("POST", "/drydock/volume-default", (call) => {
       const policy = call.query("policy")
-      if (isVolumePolicy(policy)) return change({ op: "volume.default", policy })
+      if (policy === "auto" || isVolumePolicy(policy)) return change({ op: "volume.default", policy })
       return Effect.fail(
-        apiError(400, `the policy must be follow, stay or per-node, not ${JSON.stringify(policy ?? "")}`),
+        apiError(400, `the policy must be auto, follow, stay or per-node, not ${JSON.stringify(policy ?? "")}`),
       )
     }),
     route("POST", "/drydock/volumes/:name/use", (call) =>

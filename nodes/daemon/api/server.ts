@@ -24,7 +24,14 @@ import { infoRoutes } from "./merged/info.ts"
 import { networkRoutes } from "./merged/networks.ts"
 import { pingRoutes } from "./merged/ping.ts"
 import { versionRoutes } from "./merged/version.ts"
-import { createsContainer, prunesVolumes, refuseDistantVolumes, volumePruneRoute } from "./merged/volumes.ts"
+import {
+  createsContainer,
+  prunesVolumes,
+  refuseDistantVolumes,
+  removesVolume,
+  volumePruneRoute,
+  volumeRemovalRoute,
+} from "./merged/volumes.ts"
 import { AttachedClients } from "./proxy/attached-clients.ts"
 
 export interface ApiServerOptions {
@@ -61,6 +68,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       ...eventRoutes(engine, gateway),
       ...engineWideRoutes(address, gateway),
       volumePruneRoute(address, gateway, options.warn),
+      volumeRemovalRoute(address, gateway),
       ...(options.routes ?? []),
     ]
     const app = yield* makeApp({ gateway, simulation: undefined, hosts, instead })
@@ -73,7 +81,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       engine: address,
       own,
       routes: [...ownRoutes({ gateway, simulation: undefined, hosts }), ...(options.routes ?? [])],
-      isMerged: (method, url) => showsNetworks(method, url) || prunesVolumes(method, url),
+      isMerged: (method, url) => showsNetworks(method, url) || prunesVolumes(method, url) || removesVolume(method, url),
       hosts,
       hostFolders: options.hostFolders,
       taskExec: options.taskExec,

@@ -3,9 +3,11 @@ import type { Privileges } from "../../../core/model/container-spec.ts"
 import { defaultRestartPolicy, defaultStopGracePeriod, defaultUpdateConfig } from "../../../core/model/defaults.ts"
 import type { ApiService } from "../../../core/model/responses.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
+import type { Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
-import { isOfIteration } from "../../../scheduler/tasks.ts"
+import { isDesiredRunning, isOfIteration } from "../../../scheduler/tasks.ts"
 import { withShownVersion } from "./context.ts"
 
 /** A service in the form of the Engine API, without internal version numbers. */
@@ -66,6 +68,8 @@ export interface ServiceStatus {
   readonly RunningTasks: number
   readonly DesiredTasks: number
   readonly CompletedTasks: number
+  /** How many of the running tasks are on lost nodes, if any. Swarm has no such field. */
+  readonly LostTasks?: number
 }
 
 /**
@@ -78,17 +82,23 @@ export function serviceStatus(reader: Reader, service: Service): ServiceStatus {
   const isGlobal = mode?.Global !== undefined || mode?.GlobalJob !== undefined
   let RunningTasks = 0
   let CompletedTasks = 0
+  let LostTasks = 0
   let made = 0
   for (const task of reader.find("tasks", "service", service.ID)) {
     if (!isOfIteration(task, service)) continue
     const state = task.Status.State
     if (state === "running") RunningTasks += 1
+    if (state === "running" && !isDesiredRunning(task) && isOnLostNode(reader, task)) LostTasks += 1
     if (iteration !== undefined && state === "complete") CompletedTasks += 1
     if (task.DesiredState === "running" || (task.DesiredState === "complete" && state !== "complete")) made += 1
   }
   const wanted = mode?.ReplicatedJob?.MaxConcurrent ?? mode?.Replicated?.Replicas ?? 1
-  return { RunningTasks, DesiredTasks: isGlobal ? made : wanted, CompletedTasks }
+  const lost = LostTasks > 0 && policyOf(reader).listsWhatRuns && { LostTasks }
+  return { RunningTasks, DesiredTasks: isGlobal ? made : wanted, CompletedTasks, ...lost }
 }
+
+const isOnLostNode = (reader: Reader, { NodeID = "" }: Task): boolean =>
+  (reader.get("nodes", NodeID)?.Status.State ?? "down") === "down"
 
 /** The spec with all of Swarm's defaults: GET /services/{id}?insertDefaults=true. */
 export const withDefaults = (spec: ServiceSpec): ServiceSpec => ({

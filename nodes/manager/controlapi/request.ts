@@ -7,7 +7,7 @@ import type { JoinTokens, RootRotation } from "../../../core/model/root-ca.ts"
 import type { ConfigSpec, SecretSpec } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ShippedImage } from "../../../core/model/shipped-image.ts"
-import type { VolumePolicy } from "../../../core/model/volume.ts"
+import type { DefaultPolicy } from "../../../core/model/volume.ts"
 import type { HistoryOptions, PlanOptions, ReleaseOptions, WantedStack } from "../../protocol/release.ts"
 import type { RootKeys } from "../../transport/ca/root-ca.ts"
 
@@ -111,7 +111,7 @@ export type ControlRequest =
   | { readonly op: "config.remove"; readonly name: string }
   /** Lists the homes of volumes. Unlike in other requests, `name` is a volume's whole name. */
   | { readonly op: "volume.homes"; readonly stack?: string; readonly name?: string }
-  | { readonly op: "volume.default"; readonly policy: VolumePolicy }
+  | { readonly op: "volume.default"; readonly policy: DefaultPolicy }
   | { readonly op: "volume.use"; readonly name: string; readonly node: string; readonly empty: boolean }
   | { readonly op: "volume.move"; readonly name: string; readonly node?: string; readonly verify: boolean }
   | { readonly op: "volume.forget"; readonly name: string }

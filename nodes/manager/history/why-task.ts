@@ -73,7 +73,7 @@ export function originOf(reader: Reader, task: Task, cause: Cause | undefined, a
   }
   const isOrigin = ({ Event, CreatedAt }: HistoryRecord): boolean => {
     if (Date.parse(CreatedAt) > Date.parse(at)) return false
-    if (Event.Kind === "rebalance") return cause.Type === "rebalance"
+    if (Event.Kind === "rebalance") return cause.Type === "rebalance" && cause.Detail === undefined
     if (Event.Kind === "service")
       return cause.Type === "service-removed" && Event.Service === service && Event.Action === "removed"
     return Event.Kind === "node" && Event.Node === cause.Node && Event.Action === nodeActions[cause.Type]

@@ -1,17 +1,45 @@
+import { detail_max, type Incident } from "../../../core/model/history.ts"
 import { mayStopFirstLabel } from "../../../core/model/labels/project-labels.ts"
 import { asRegistered } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
+import { shortened } from "../../../core/shown-text.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { allowsOverlap } from "../../data/sharing.ts"
+import { requiredNodeOf } from "../../data/whereabouts.ts"
 import { NodeIndex } from "../../placement/node-index.ts"
 import { Pipeline } from "../../placement/pipeline.ts"
 import { staysOnNode } from "../../placement/returning.ts"
+import { isAskedForRoom } from "../../placement/room-claims.ts"
 import { isDesiredRunning, recordSpec } from "../../tasks.ts"
+import { obstacleToMove } from "../../volumes/move-steps.ts"
+import { hostOf } from "../../volumes/records.ts"
+import { needsMoreRoom } from "./growth.ts"
 import { isUnderWay } from "./status.ts"
+
+/**
+ * Asks the scheduler for room beside a task's data, before the task is stopped for a larger replacement. Others make way
+ * meanwhile, or its volumes move. If neither helps, this returns why.
+ */
+export function askForRoom(tx: Transaction, service: Service, old: Task): "ready" | "waiting" | Incident {
+  if (old.SpecVersion.Index !== service.SpecVersion.Index) recordSpec(tx, service)
+  if (!needsMoreRoom(tx, service, old)) return "ready"
+  if (!isAskedForRoom(service, old)) {
+    tx.update("tasks", { ...old, Room: { For: service.SpecVersion.Index } })
+    return "waiting"
+  }
+  if (old.Room?.Answer !== "lacking") return old.Room?.Answer === "kept" ? "ready" : "waiting"
+
+  const obstacle = obstacleToMove(tx, old)
+  if (obstacle === undefined) return "waiting"
+  tx.update("tasks", { ...old, Room: undefined })
+  const home = hostOf(tx, requiredNodeOf(tx, old))
+  const Detail = `${home} has the task's data, but cannot hold its new reservations or host ports, and ${obstacle}`
+  return { Type: "error", Node: home, Detail: shortened(Detail, detail_max) }
+}
 
 /** The old task of a slot, if its replacement can be placed only once it has stopped, and the service allows that. */
 export function taskInTheWay(reader: Reader, service: Service, next: Task): Task | undefined {

@@ -61,7 +61,7 @@ export class ServiceUpdate {
   /** Whether the last monitor period is over, but it is not known yet whether all tasks have survived. */
   #isOvertime = false
   #stopped = false
-  /** The last replacement whose image could not be pulled. */
+  /** The last replacement that could not get its image or its room. */
   #rejected: Task | undefined
   #rejection: Rejection | undefined
   /**
@@ -104,11 +104,11 @@ export class ServiceUpdate {
     this.#monitorUntil = undefined
   }
 
-  /** Starts no more slots. Those in progress are finished, unless they are still pulling the image. */
+  /** Starts no more slots. Those in progress are finished, unless they have yet to stop their old task. */
   stop(): void {
     this.#stopped = true
     this.#queue = []
-    this.#active = this.#active.filter(({ phase }) => phase !== "pulling")
+    this.#active = this.#active.filter(({ phase }) => phase !== "preparing")
   }
 
   /** Advances the update as far as task states and delays allow. */

@@ -14,7 +14,7 @@ import type { DelayedStarts } from "../starts.ts"
 import { updateSettingsOf } from "./config.ts"
 import { isTaskDirty } from "./dirty.ts"
 import { prefetch, rejectReplacement } from "./prefetch.ts"
-import { lacksRoomBeside, taskInTheWay } from "./room.ts"
+import { askForRoom, lacksRoomBeside, taskInTheWay } from "./room.ts"
 
 /** Progress of one slot's update. */
 export type SlotUpdate =
@@ -26,8 +26,8 @@ export type SlotUpdate =
   | { readonly phase: "delay"; readonly slot: string; readonly until: Instant }
   /** Waiting until the slot's volumes have been copied. */
   | { readonly phase: "held"; readonly slot: string }
-  /** The old task keeps running while its node pulls the new image. */
-  | { readonly phase: "pulling"; readonly slot: string }
+  /** The old task keeps running while room is found for the new one, and its node pulls the new image. */
+  | { readonly phase: "preparing"; readonly slot: string }
   | { readonly phase: "done" }
 
 /** The part of a service's update that a slot's update needs. */
@@ -42,12 +42,12 @@ export interface SlotContext {
   onTaskCreated(taskId: string): void
   /** Called when a task has started running, or has failed before that. */
   onTaskStarted(taskId: string): void
-  /** Called when this task's image could not be pulled, so that its slot keeps the old task. */
+  /** Called when this task could not get its image or its room, so that its slot keeps the old task. */
   onTaskRejected(task: Task): void
 }
 
 /** Starts to update a slot (swarmkit manager/orchestrator/update/updater.go worker). */
-export function startSlot(context: SlotContext, slot: string, wasPulling = false): SlotUpdate {
+export function startSlot(context: SlotContext, slot: string, wasPreparing = false): SlotUpdate {
   const { tx } = context.turn
   const tasks = tx.find("tasks", "slot", slot)
   // A rollback refills slots that were given up only when it begins, so one that was given up later is updated here.
@@ -56,10 +56,17 @@ export function startSlot(context: SlotContext, slot: string, wasPulling = false
   const right = updatable.filter((task) => isDesiredRunning(task) && !isTaskDirty(tx, context.service, task))
   const existing = right.find((task) => task.DesiredState === "running") ?? right[0]
   if (!existing && updatable.some((task) => isBeingCopied(tx, task))) return { phase: "held", slot }
-  if (existing && updatable.length === 1 && (wasPulling || wasMoved(existing)) && !runs(existing)) {
+  if (existing && updatable.length === 1 && (wasPreparing || wasMoved(existing)) && !runs(existing)) {
     // A move or a restart has replaced the task with one of the new spec, which this update has to monitor.
     context.onTaskCreated(existing.ID)
     return watch(context, { phase: "coming-up", slot, taskId: existing.ID, startFirst: false })
+  }
+  const outdated = existing ? undefined : updatable.find(isDesiredRunning)
+  const room = outdated ? askForRoom(tx, context.service, outdated) : "ready"
+  if (room === "waiting") return { phase: "preparing", slot }
+  if (outdated && room !== "ready") {
+    context.onTaskRejected(rejectReplacement(context.turn, context.service, outdated, room))
+    return { phase: "done" }
   }
   // Start-first falls back to stop-first if both tasks would write to the same data, or do not fit on their node
   // together.
@@ -73,7 +80,7 @@ export function startSlot(context: SlotContext, slot: string, wasPulling = false
   const findsOut = own.startFirst && updateSettingsOf(context.service).failureAction !== "continue"
   const serving = findsOut || (existing && runs(existing)) ? undefined : updatable.filter(isDesiredRunning).find(runs)
   const image = serving ? prefetch(tx, context.service, serving) : "ready"
-  if (image === "pulling") return { phase: "pulling", slot }
+  if (image === "pulling") return { phase: "preparing", slot }
   if (serving && image !== "ready") {
     context.onTaskRejected(rejectReplacement(context.turn, context.service, serving, image))
     return { phase: "done" }
@@ -99,8 +106,8 @@ export function advanceSlot(context: SlotContext, update: SlotUpdate): SlotUpdat
     case "delay":
       return update.until <= now ? { phase: "done" } : update
     case "held":
-    case "pulling":
-      return startSlot(context, update.slot, update.phase === "pulling")
+    case "preparing":
+      return startSlot(context, update.slot, update.phase === "preparing")
     case "done":
       return update
   }

@@ -95,7 +95,9 @@ export class UpdateSupervisor implements ControlLoop {
         for (const [id, { spec }] of this.#updates) if (modeOf(spec) === "global") due.add(id)
       }
     } else if (change.table === "volumes") {
-      if (change.before?.Move?.State === "copying") for (const id of this.#updates.keys()) due.add(id)
+      const { before, after } = change
+      if (before?.Move?.State === "copying" || before?.Stuck !== after?.Stuck)
+        for (const id of this.#updates.keys()) due.add(id)
     } else if (change.table === "tasks") {
       if (change.after?.Moving && !change.before?.Moving) services.add(change.after.ServiceID)
       // The task is read again, because an earlier loop may have added why it has to stop.

@@ -10,7 +10,7 @@ import { listRunning, type Running } from "../writers/containers.ts"
 import { recover, servicesOf } from "../writers/operations.ts"
 import { patchEachNode } from "./patch-day.ts"
 import { Referee } from "./referee.ts"
-import { database, type Layout, stackOf, storages } from "./stack.ts"
+import { companions, database, type Layout, reserving, stackOf, storages } from "./stack.ts"
 
 type Count = keyof Referee["counts"]
 
@@ -55,18 +55,36 @@ const stopContainer =
     return undefined
   }
 
-/** Scales the database. Each replica has its own unnamed volume, and a host folder of each node. */
 const scale =
-  (replicas: number): Aim =>
-  (_, { layout: { storage } }) =>
-    replicas > 1 && (storage === "unnamed volume" || storage === "host folder")
-      ? undefined
-      : { do: "scale", service: "shop_db", replicas }
+  (service: string, ...counts: ReadonlyArray<number>): Aim =>
+  ({ m }) => ({ do: "scale", service, replicas: nth(counts, m) ?? 1 })
 
 const renamed = "shop_postgres"
 
-const removeRenamed = (world: World): ReadonlyArray<Action> =>
-  servicesOf(world).some(({ Spec }) => Spec.Name === renamed) ? [{ do: "remove-service", service: renamed }] : []
+const remove = (world: World, names: ReadonlyArray<string>): ReadonlyArray<Action> =>
+  servicesOf(world).flatMap(
+    ({ Spec }): ReadonlyArray<Action> =>
+      names.includes(Spec.Name) ? [{ do: "remove-service", service: Spec.Name }] : [],
+  )
+
+/** Adds a reader or a backup of the app's volume, or runs it again. */
+const addCompanion: Aim = ({ world, n, m, host }) => {
+  const app = listRunning(world).find(({ service }) => service === "shop_app")
+  const spec = nth(companions(m % 3 === 0 ? host : (app?.host.name ?? host)), n)
+  if (spec === undefined) return undefined
+  const exists = servicesOf(world).some(({ Spec }) => Spec.Name === spec.Name)
+  return exists ? { do: "force-update", service: spec.Name } : { do: "create-service", spec }
+}
+
+/** Cuts the power of all hosts. Two get it back at once, so that the tasks of the others look for room there. */
+const cutPower: Aim = (choice) => {
+  const hosts = choice.world.hosts.map(({ name }) => name)
+  const first = [findContainer(choice)?.host.name ?? choice.host, nth(hosts, choice.m) ?? choice.host]
+  return [
+    ...hosts.map((host) => ({ do: "crash", host }) as const),
+    ...first.map((host) => ({ do: "start", host }) as const),
+  ]
+}
 
 const operations = {
   "crash host": atHost("crash"),
@@ -79,12 +97,21 @@ const operations = {
   "kill container": stopContainer(false),
   "restart container": stopContainer(true),
   update: ({ n }) => ({ do: "force-update", service: nth(withData, n) ?? "" }),
-  "scale to 0": scale(0),
-  "scale to 1": scale(1),
-  "scale to 3": scale(3),
+  "scale to 0": scale("shop_db", 0),
+  "scale to 1": scale("shop_db", 1),
+  "scale to 3": scale("shop_db", 3),
+  "scale app": scale("shop_app", 0, 1, 2, 3),
+  "scale web": scale("shop_web", 1, 4, 7),
+  "reserve more": ({ m }, { layout }) => ({
+    do: "update-service",
+    service: "shop_db",
+    spec: reserving(database(layout), nth([5, 7, 12], m) ?? 0),
+  }),
+  "add companion": addCompanion,
+  "cut power": cutPower,
   // Without --prune, the old service stays.
   rename: (_, { layout }) => ({ do: "create-service", spec: database(layout, "postgres", ["-c", "fsync=on"]) }),
-  "remove renamed": ({ world }) => removeRenamed(world),
+  "remove renamed": ({ world }) => remove(world, [renamed]),
   "hand over": () => ({ do: "transfer" }),
   recover: ({ world }) => recover(world),
 } satisfies Record<string, Aim>
@@ -106,7 +133,11 @@ function drawPlan(seed: number): ReleasePlan {
 }
 
 function prepare(seed: number): ReleaseRun<Count> {
-  const layout: Layout = { storage: nth(storages, seed) ?? "volume", order: seed % 2 ? "start-first" : "stop-first" }
+  const layout: Layout = {
+    storage: nth(storages, seed) ?? "volume",
+    order: seed % 2 ? "start-first" : "stop-first",
+    reserves: seed % 3 > 0,
+  }
   let scene: Scene | undefined
   let referee: Referee | undefined
   const rows = Object.entries(operations).map(([kind, aim]: readonly [string, Aim]) => {
@@ -124,7 +155,7 @@ function prepare(seed: number): ReleaseRun<Count> {
       cluster.converge()
     },
     settle(cluster, _, runUntil) {
-      if (referee) settle(cluster, referee, runUntil)
+      if (referee) settle({ cluster, layout }, referee, runUntil)
       if (seed % 3 === 0) patchEachNode(cluster, seed, runUntil)
       return undefined
     },
@@ -132,8 +163,8 @@ function prepare(seed: number): ReleaseRun<Count> {
   }
 }
 
-/** Ends the faults, and leaves one database with one replica. Nobody has to choose a copy after that. */
-function settle(cluster: Cluster, referee: Referee, runUntil: RunUntil): undefined {
+/** Ends the faults, and then returns to the first specs. Nobody has to choose a copy for that. */
+function settle({ cluster, layout }: Scene, referee: Referee, runUntil: RunUntil): undefined {
   const { world } = cluster
   const act = (actions: ReadonlyArray<Action>): void => {
     for (const action of actions) perform(cluster, action)
@@ -141,7 +172,12 @@ function settle(cluster: Cluster, referee: Referee, runUntil: RunUntil): undefin
   }
   act(recover(world))
   act(world.hosts.map(({ name: host }) => ({ do: "activate", host })))
-  act([...removeRenamed(world), { do: "scale", service: "shop_db", replicas: 1 }])
+  act(remove(world, [renamed, ...companions("").map(({ Name }) => Name)]))
+  runUntil(() => referee.crowdedOut() === undefined, minutes(3))
+  const crowdedOut = referee.crowdedOut()
+  if (crowdedOut !== undefined) referee.fail("room", crowdedOut)
+
+  act(stackOf(layout).map((spec) => ({ do: "update-service", service: spec.Name, spec })))
   runUntil(() => referee.shortfall() === undefined, minutes(3))
 
   const shortfall = referee.shortfall()

@@ -11,6 +11,8 @@ export const storages = ["volume", "pinned volume", "host folder", "share", "unn
 export interface Layout {
   readonly storage: (typeof storages)[number]
   readonly order: "start-first" | "stop-first"
+  /** Whether the services reserve memory and host ports. */
+  readonly reserves: boolean
 }
 
 const nfs = { Name: "local", Options: { type: "nfs", o: "addr=192.0.2.9,rw", device: ":/export/db" } }
@@ -38,6 +40,16 @@ function service(
   }
 }
 
+export const reserving = (spec: ServiceSpec, memory_GiB: number): ServiceSpec => ({
+  ...spec,
+  TaskTemplate: { ...spec.TaskTemplate, Resources: { Reservations: { MemoryBytes: memory_GiB * 2 ** 30 } } },
+})
+
+const onHostPort = (spec: ServiceSpec): ServiceSpec => ({
+  ...spec,
+  EndpointSpec: { Ports: [{ Protocol: "tcp", TargetPort: 80, PublishedPort: 8080, PublishMode: "host" }] },
+})
+
 /** The database. `Args` are those of a renamed one, which has a flag more. */
 export function database({ storage, order }: Layout, name = "db", Args: ReadonlyArray<string> = []): ServiceSpec {
   const spec = service(name, 1, { Image: serverImage, Env: ["POSTGRES_PASSWORD=x"], Args, Mounts: mounts[storage] })
@@ -53,17 +65,42 @@ export const uploads = "/uploads"
 
 const sleeper = { Image: "alpine:3", Args: ["sleep", "infinity"], Init: true }
 
-/** The services whose tasks have nothing to wait for: one without mounts, a cache, and replicas that share a name. */
-export const withoutData: ReadonlyArray<ServiceSpec> = [
-  service("web", 2, sleeper),
-  service("cache", 1, { Image: "redis:7" }),
-  service("workers", 2, { ...sleeper, Mounts: [volume("shop_scratch", "/scratch")] }),
-]
+const web = service("web", 2, sleeper)
+const edge = service("edge", 2, sleeper)
+const cache = service("cache", 1, { Image: "redis:7" })
+const workers = service("workers", 2, { ...sleeper, Mounts: [volume("shop_scratch", "/scratch")] })
 
-export const stackOf = (layout: Layout): ReadonlyArray<ServiceSpec> => [
-  database(layout),
-  service("app", 1, { ...sleeper, Mounts: [volume("shop_uploads", uploads)] }),
+/** The services whose tasks have nothing to wait for: those without mounts, a cache, and replicas that share a name. */
+export const withoutData: ReadonlyArray<string> = [web, edge, cache, workers].map(({ Name }) => Name)
+
+/** The services of the stack. Those that reserve memory take at most 24 of the cluster's 32 GiB, unless the app is scaled. */
+export function stackOf(layout: Layout): ReadonlyArray<ServiceSpec> {
+  const db = database(layout)
+  const app = service("app", 1, { ...sleeper, Mounts: [volume("shop_uploads", uploads)] })
   // A replica set, with a volume of one name on each member's node.
-  service("set", 3, { Image: serverImage, Env: ["POSTGRES_PASSWORD=x"], Mounts: [volume("shop_set", dataTarget)] }),
-  ...withoutData,
-]
+  const set = service("set", 3, {
+    Image: serverImage,
+    Env: ["POSTGRES_PASSWORD=x"],
+    Mounts: [volume("shop_set", dataTarget)],
+  })
+  if (!layout.reserves) return [db, app, set, web, edge, cache, workers]
+  const crowd = { ...reserving(web, 2), Mode: { Replicated: { Replicas: 5 } } }
+  return [reserving(db, 4), onHostPort(reserving(app, 3)), reserving(set, 1), crowd, onHostPort(edge), cache, workers]
+}
+
+/** The services that an operator adds to the app's volume. Those with one task may run only on `host`. */
+export function companions(host: string): ReadonlyArray<ServiceSpec> {
+  const mount = volume("shop_uploads", uploads)
+  const pinned = (spec: ServiceSpec): ServiceSpec => ({
+    ...spec,
+    TaskTemplate: { ...spec.TaskTemplate, Placement: { Constraints: [`node.hostname==${host}`] } },
+  })
+  const reads = { ...sleeper, Mounts: [{ ...mount, ReadOnly: true }] }
+  const dump = pinned(service("dump", 1, { ...sleeper, Args: ["true"], Mounts: [mount] }))
+  return [
+    pinned(service("proxy", 1, reads)),
+    { ...dump, TaskTemplate: { ...dump.TaskTemplate, RestartPolicy: { Condition: "none" } } },
+    { ...service("shipper", 1, reads), Mode: { Global: {} } },
+    { ...service("backup", 1, { ...sleeper, Mounts: [mount] }), Mode: { Global: {} } },
+  ]
+}

@@ -77,7 +77,7 @@ export class HostChanges {
   rejoin(host: Host, removesNode: boolean): undefined {
     if (!isActiveWorker(host)) return
     const { name, nodeId } = host
-    perform(this.#cluster, { do: "leave", host: name })
+    perform(this.#cluster, { do: "leave", host: name, force: true })
     this.#run(seconds(30), () => host.node?.state === "inactive")
     if (host.node?.state !== "inactive") return
 

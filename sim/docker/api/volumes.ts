@@ -106,6 +106,6 @@ export const removeVolume = Effect.fnUntraced(function* (engine: LocalEngine, na
     const ids = users.map(({ Id }) => Id).join(", ")
     return yield* Effect.fail(apiError(409, `remove ${name}: volume is in use - [${ids}]`))
   }
-  yield* engine.request({ op: "remove-volume", name })
+  yield* engine.request({ op: "remove-volume", name, isWished: true })
   return nothing(204)
 })

@@ -87,7 +87,8 @@ export type EngineRequest =
   | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
   /** Creates a volume. `archive` has its files, as tar in base64. */
   | { readonly op: "create-volume"; readonly volume: LocalVolume; readonly archive?: string }
-  | { readonly op: "remove-volume"; readonly name: string }
+  /** `isWished`: the user has asked the node's API for it, as opposed to the engine's own socket. */
+  | { readonly op: "remove-volume"; readonly name: string; readonly isWished?: true }
   | { readonly op: "create-network"; readonly network: LocalNetwork }
   | { readonly op: "remove-network"; readonly id: string }
 

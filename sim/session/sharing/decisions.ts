@@ -182,7 +182,7 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
   "tag-image": { id: "text", reference: "text" },
   "remove-image": { id: "text", reference: "text" },
   "create-volume": { volume: "text", archive: "archive" },
-  "remove-volume": named,
+  "remove-volume": { ...named, isWished: "plain" },
   "create-network": { network: "text" },
   "remove-network": { id: "text" },
 }

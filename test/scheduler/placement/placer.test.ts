@@ -186,26 +186,6 @@ describe("a task of a group", () => {
   ])("%s: %s", expectRound)
 })
 
-describe("while a task's volume is looked for", () => {
-  const searching = (rounds: Rounds, fields: Partial<Task> = {}) =>
-    rounds.add("a1", large, { WaitsFor: "volume", ...fields })
-
-  it.each<Row>([
-    ["a task that could take its room waits", "nothing", (rounds) => searching(rounds).add("b1", large)],
-    [
-      "that wait ends after two seconds",
-      "b1 goes to node1",
-      (rounds) => searching(rounds).add("b1", large).round().after(2),
-    ],
-    ["a task without reservations does not wait", "b1 goes to node1", (rounds) => searching(rounds).add("b1")],
-    [
-      "nobody waits if its home is known to be down",
-      "b1 goes to node1",
-      (rounds) => searching(rounds, { Status: { ...status("pending"), Err: "node2 is down" } }).add("b1", large),
-    ],
-  ])("%s: %s", expectRound)
-})
-
 describe("the emptier node", () => {
   const lacksImage = {
     ...status("rejected"),

@@ -9,6 +9,7 @@ import { renderTask } from "../../../nodes/manager/controlapi/render-task.ts"
 import { Cluster } from "../../../sim/index.ts"
 import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { on, placed, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
+import { asStack } from "../../nodes/manager/stacks/wanted.ts"
 import { database, pinnedTo, withTask, withVolume } from "./volume-cluster.ts"
 
 const app = (deploy: object = {}, mount = "data:/data") => ({ image: "app:1", volumes: [mount], deploy })
@@ -41,7 +42,7 @@ describe("a volume without a label", () => {
     ["only a job", { a: app({ mode: "replicated-job" }) }, false],
     ["replicas that write", { a: app({ replicas: 2 }) }, false],
     ["a global writer", { a: app({ mode: "global" }) }, false],
-    ["a writer and replicas that write", { a: app(), b: { ...app({ replicas: 2 }), image: "other:1" } }, false],
+    ["a writer and replicas that write", { a: app(), b: { ...app({ replicas: 2 }), image: "other:1" } }, true],
     ["writers that no node suits together", { a: app(on("node1")), b: app(on("node2")) }, false],
     ["a writer that has opted out", { a: app(perNode) }, false],
   ])("with %s is protected: %j, %s", (_, services, isProtected) => {
@@ -163,10 +164,26 @@ describe("the other users of such a volume", () => {
   it.each([
     ["a reader", app(), reader(on("node2"))],
     ["a writer beside a database", postgres(), app(on("node2"))],
-  ])("%s whose constraints exclude the home runs with a warning, and moves nothing", (_, a, b) => {
-    const world = onFirstNode({ a }).deployStack({ a, b }).after(10)
-    expect([nodesOf(world, "a"), nodesOf(world, "b"), volumeOf(world)?.Move]).toEqual([["node1"], ["node2"], undefined])
-    expect(world.ask({ op: "volume.homes", stack: "shop" }).Warnings?.join()).toContain("shop_b runs without its data")
+  ])("%s whose constraints exclude the home waits with a warning, and moves nothing", (_, a, b) => {
+    const world = onFirstNode({ a })
+    const { Warnings } = world.ask({ op: "stack.deploy", stack: asStack({ a, b }) })
+    expect([nodesOf(world.after(10), "a"), nodesOf(world, "b"), volumeOf(world)?.Move]).toEqual([
+      ["node1"],
+      [],
+      undefined,
+    ])
+    expect(Warnings.join()).toContain("shop_b waits for volume shop_data: its constraints exclude node1")
+  })
+
+  it("do not give a new volume a home that its owner cannot use", () => {
+    const world = new StackWorld().deployStack({ b: reader(on("node2")), a: app(on("node1")) }).after(10)
+    expect([nodesOf(world, "a"), nodesOf(world, "b")]).toEqual([["node1"], []])
+  })
+
+  it("read the copy of a writer that is pinned to the same node", () => {
+    const services = { a: app(on("node1")), b: { ...app(on("node2")), image: "other:1" }, c: reader(on("node2")) }
+    const world = onFirstNode({ a: services.a }).deployStack(services).after(10)
+    expect([nodesOf(world, "b"), nodesOf(world, "c")]).toEqual([["node2"], ["node2"]])
   })
 
   it("may be another stack with the same program, unless that is a database", () => {
@@ -377,19 +394,33 @@ describe("a service that joins a volume without a label", () => {
     expect(new Set([...nodesOf(world, "a"), ...nodesOf(world, "b")]).size).toBe(2)
   })
 
-  it("stays with its own data on another node, and is reported", () => {
+  it("waits if it has its own data on another node, and the deploy says so", () => {
     const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
-    const deploy = (services: object): void => {
-      cluster.deploy({ text: JSON.stringify({ services, volumes: { data: {}, certs: {} } }) }, "shop")
+    function deploy(services: object): ReadonlyArray<string> {
+      const warnings = cluster.deploy({ text: JSON.stringify({ services, volumes: { data: {}, certs: {} } }) }, "shop")
       cluster.run("1m")
+      return warnings
     }
     const certbot = other(on("worker2"), "certs:/certs")
     deploy({ certbot, a: app(on("worker1")) })
-    deploy({ certbot, a: { ...app(), volumes: ["data:/data", "certs:/certs:ro"] } })
-    expect(cluster.running("shop_a").map((task) => cluster.hostOf(task))).toEqual(["worker1"])
-    expect(cluster.request({ op: "volume.homes", stack: "shop" }).Warnings?.join()).toContain(
-      "shop_a runs without its data: volume shop_certs is on worker2",
-    )
+    const warnings = deploy({ certbot, a: { ...app(), volumes: ["data:/data", "certs:/certs:ro"] } })
+    expect([cluster.running("shop_a"), warnings.join()]).toEqual([[], expect.stringContaining("to be on one node")])
+
+    cluster.request({ op: "volume.move", name: "shop_data", node: "worker2", verify: false })
+    cluster.run("1m")
+    expect(cluster.running("shop_a").map((task) => cluster.hostOf(task))).toEqual(["worker2"])
+  })
+
+  it("has its own copy of a new volume, if its writers have their data on different nodes", () => {
+    const services = { a: app(on("node1"), "own:/own"), b: other(on("node2"), "second:/own") }
+    const world = new StackWorld().deployStack(services).after(10)
+    const withLogs = (service: (typeof services)["a"]) => ({
+      ...service,
+      deploy: {},
+      volumes: [...service.volumes, "data:/logs"],
+    })
+    world.deployStack({ a: withLogs(services.a), b: withLogs(services.b) }).after(30)
+    expect([nodesOf(world, "a"), nodesOf(world, "b")]).toEqual([["node1"], ["node2"]])
   })
 
   it("is reported if it has left a copy of its own", () => {

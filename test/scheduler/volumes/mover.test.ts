@@ -35,6 +35,11 @@ const finished = { state: "finished", digest: "a" } as const
 
 const fillNode2 = (world: MovingWorld) =>
   world.deployStack({ filler: { image: "filler:1", deploy: { ...large, ...on("node2") } } }).after(1)
+function shrinkNode2(world: MovingWorld): MovingWorld {
+  const Resources = { NanoCPUs: 1e9, MemoryBytes: 2 ** 30 }
+  world.changeNode("node2", (node) => ({ ...node, Description: { ...node.Description, Resources } }))
+  return world
+}
 const withPolicy = (world: MovingWorld, policy: string) =>
   world.edit("db", (spec) => ({ ...spec, Labels: { ...spec.Labels, "drydock.volume": policy } }))
 const withoutTarget = (world: MovingWorld) => world.availability("node2", "pause").drain()
@@ -166,10 +171,11 @@ describe("an attempt", () => {
       (world) => world.drain().reports("From", { state: "converged" }, ["data"]),
     ],
     ["fails when its target goes down", "waiting: node2 is down", (world) => world.drain().down("node2")],
+    ["keeps its room on the target", "stopping to node2", (world) => fillNode2(world.drain()).reach("stopping")],
     [
-      "stops no task if its target has filled up",
-      "waiting: node2: 5.1 GiB short",
-      (world) => fillNode2(world.drain()).join("node3").reach("stopping"),
+      "stops no task if its target has lost that room",
+      "waiting: node2: 9 GiB short",
+      (world) => shrinkNode2(world.drain()).join("node3").reach("stopping"),
     ],
     ["gives the tasks their grace period and a minute", "stopping to node2", (world) => slowToStop(world).after(69.9)],
     ["fails if they take longer", "waiting: its tasks did not stop in time", (world) => slowToStop(world).after(70)],

@@ -221,7 +221,7 @@ describe("a task that had to start without its data", () => {
   })
 
   it("is reported if it is the replica that scaling down has left", () => {
-    const { cluster, seen, volume } = database(undefined)
+    const { cluster, seen, volume } = unprotected()
     cluster.scale("db", 2)
     cluster.drain("worker1")
     seen()

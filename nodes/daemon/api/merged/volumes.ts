@@ -6,7 +6,7 @@ import { volumeChoiceOf } from "../../../api/docker/prune.ts"
 import { checkMountedVolumes, planPrune } from "../../../api/guards/volume-guards.ts"
 import { listAt, objectAt } from "../../../api/http/json.ts"
 import { splitVersion } from "../../../api/http/protocol-version.ts"
-import { json } from "../../../api/http/reply.ts"
+import { json, nothing } from "../../../api/http/reply.ts"
 import { type Route, route } from "../../../api/http/route.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
 import { decodeVolumeList, plainFolder } from "../../copier/engine-volumes.ts"
@@ -18,6 +18,9 @@ const pathOf = (url: string): string | undefined => splitVersion(url).url.split(
 
 export const prunesVolumes = (method: string, url: string): boolean =>
   method === "POST" && pathOf(url) === "/volumes/prune"
+
+export const removesVolume = (method: string, url: string): boolean =>
+  method === "DELETE" && /^\/volumes\/[\w.-]+$/.test(pathOf(url) ?? "")
 
 export const createsContainer = (method: string, url: string): boolean =>
   method === "POST" && pathOf(url) === "/containers/create"
@@ -36,6 +39,24 @@ export const refuseDistantVolumes =
       })
     return Effect.flatMap(checkMountedVolumes(gateway, asked.body, hasVolume), () => next(asked))
   }
+
+/**
+ * DELETE /volumes/NAME. The agent sees every removal as an event of the engine, and has to know beforehand that this one
+ * is the user's wish.
+ */
+export const volumeRemovalRoute = (engine: UnixAddress, gateway: Gateway): Route =>
+  route("DELETE", "/volumes/:name", (call) =>
+    Effect.gen(function* () {
+      const name = call.param("name")
+      const path = `/volumes/${encodeURIComponent(name)}`
+      const { expectRemoval } = gateway.local()
+      // With `force`, the removal of an absent volume succeeds without an event.
+      expectRemoval?.(name, Result.isSuccess(yield* Effect.result(callEngine(engine, { path }))))
+      const removal = callEngine(engine, { method: "DELETE", path, query: { force: String(call.flag("force")) } })
+      yield* Effect.tapError(removal, () => Effect.sync(() => expectRemoval?.(name, false)))
+      return nothing(204)
+    }),
+  )
 
 /**
  * POST /volumes/prune, which spares the cluster's data. The warnings also go to `warn`, because the docker CLI does not

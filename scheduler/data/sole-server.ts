@@ -1,0 +1,102 @@
+/*
+ * Keeps a known database on one server when it is scaled up from one replica. Further servers would answer under its
+ * name without its data, whether that is in a volume, a host folder or an unnamed volume.
+ *
+ * Exempt are Redis, a database that has had several replicas from the start or has run with several, one with a volume
+ * or folder for each slot, `max_replicas_per_node: 1`, `per-node` and `drydock.share`. Servers on one share wait for each
+ * other anyway (../folders/network-storage.ts).
+ */
+
+import { hasUnnamedData, mayBeDatabase, programOf, serverOfService } from "../../core/model/data/servers.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import type { Service } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { scan, type Work } from "../../core/work.ts"
+import type { ControlLoop, CycleInput } from "../loop.ts"
+import { isDesiredRunning, newestOf } from "../tasks.ts"
+
+/** The place of a database's data in words, such as "/srv/db", if further replicas would have to wait. */
+export function soleDataOf(reader: Reader, service: Service): string | undefined {
+  const { Spec, ServerSlots } = service
+  if (ServerSlots === "all" || modeOf(Spec) !== "replicated" || !policyOf(reader).guardsStackData) return undefined
+  if (Spec.TaskTemplate.Placement?.MaxReplicas === 1) return undefined
+
+  const server = serverOfService(Spec)
+  if (server === undefined) {
+    const records = reader.find("volumes", "origin", Spec.Name)
+    const hasData = records.some(({ Origin }) => Origin?.Kind === "anonymous" && hasUnnamedData(Spec, Origin.Target))
+    return hasData && !programOf(Spec).hasShareLabel ? "an unnamed volume" : undefined
+  }
+
+  const { mount, directory } = server
+  if (server.canShare || server.hasShareLabel || mount.policy === "per-node" || directory.includes("{{"))
+    return undefined
+  if (!server.isCertain && hasCertainServer(reader, service)) return undefined
+  if (!mount.isVolume) return mount.volume
+  const record = reader.get("volumes", mount.volume ?? "")
+  // A named volume has no home if the cluster's default is per-node, or if it has no data yet.
+  return mount.kind !== "named" || record?.Fixed || record?.NotLocal ? `volume ${mount.volume}` : undefined
+}
+
+/** Whether another service of the stack is certainly the server of the directory that this one mounts. */
+export function hasCertainServer(reader: Reader, { ID, Spec }: Service): boolean {
+  const own = serverOfService(Spec)
+  return reader.find("services", "stack", stackNameOf(Spec) ?? "").some((other) => {
+    const server = other.ID === ID ? undefined : serverOfService(other.Spec)
+    return server?.isCertain === true && server.family === own?.family && server.mount.place === own.mount.place
+  })
+}
+
+/** The only slot of a scaled-up database that may run. Undefined if the service has one replica, or all may run. */
+export function soleSlotOf(reader: Reader, service: Service | undefined): number | undefined {
+  if (service === undefined || service.ServerSlots === "all" || replicasOf(service.Spec) <= 1) return undefined
+  const slot = service.ServerSlots ?? ownerSlotOf(reader, service)
+  return slot !== undefined && soleDataOf(reader, service) !== undefined ? slot : undefined
+}
+
+/** The slot that has owned a database's volume alone. The volume remembers it if the service is created again. */
+function ownerSlotOf(reader: Reader, { Spec }: Service): number | undefined {
+  const record = reader.get("volumes", serverOfService(Spec)?.mount.volume ?? "")
+  const { OwnSlot, Nodes = {} } = record?.Users.find(({ Service }) => Service === Spec.Name) ?? {}
+  if (OwnSlot === undefined || Object.keys(Nodes).some((slot) => Number(slot) !== OwnSlot)) return undefined
+  const slots = reader.find("services", "name", Spec.Name).flatMap(({ ID }) => reader.find("tasks", "service", ID))
+  return slots.some(({ Slot }) => Slot === OwnSlot) ? OwnSlot : 1
+}
+
+/** Records which slots of a database may run a server, in the change that scales it. */
+export class ServerSlotKeeper implements ControlLoop {
+  readonly name = "keep one server"
+
+  nextWake(): undefined {
+    return undefined
+  }
+
+  *turn({ tx, first, changes }: CycleInput): Work<void> {
+    if (!policyOf(tx).guardsStackData) return
+    // A leader's first cycle passes no changes to its loops, so the transaction's own writes stand in.
+    yield* scan(first ? [...tx.steps] : changes, ({ table, before, after }) => {
+      if (table === "services" && before && after && before.Spec !== after.Spec) noteScaling(tx, before)
+    })
+  }
+}
+
+function noteScaling(tx: Transaction, before: Service): void {
+  const service = tx.get("services", before.ID)
+  if (service === undefined || service.ServerSlots === "all" || modeOf(service.Spec) !== "replicated") return
+  const [had, has] = [replicasOf(before.Spec), replicasOf(service.Spec)]
+  if ((had === has && service.ServerSlots === undefined) || !mayBeDatabase(programOf(service.Spec))) return
+
+  let ServerSlots: Service["ServerSlots"] = service.ServerSlots
+
+  if (had === 1) ServerSlots = newestOf(tx.find("tasks", "service", before.ID).filter(isDesiredRunning))?.Slot ?? 1
+  else if (had > 1) ServerSlots = soleSlotOf(tx, before) ?? "all"
+  else if (Object.keys(service.FolderHomes ?? {}).length === 1) ServerSlots ??= 1
+  // After a scaling to 0, the first replica gets slot 1.
+  if (has === 0 && typeof ServerSlots === "number") ServerSlots = 1
+  if (has > 1 && ServerSlots !== undefined && soleDataOf(tx, service) === undefined) ServerSlots = "all"
+  if (ServerSlots !== undefined && ServerSlots !== service.ServerSlots)
+    tx.update("services", { ...service, ServerSlots })
+}

@@ -1,0 +1,45 @@
+// Keeps tasks that are not bound to a protected volume off the copies that they must not start on.
+
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
+import { bindingOf, type LiveUser } from "./binding.ts"
+import { claimsOfTask } from "./claims.ts"
+import { hostOf, isBeforeStop } from "./records.ts"
+
+/**
+ * The nodes on which a task must not start, by ID, each with the reason. A single task gets no copy that a move has left
+ * behind. Replicas that take any node's copy stay out of the way of a move.
+ */
+export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, string> {
+  const barred = new Map<string, string>()
+  for (const { name, label, isShared, isWritable } of claimsOfTask(reader, task)) {
+    const record = reader.get("volumes", name)
+    if (!record?.Fixed || label === "per-node" || !bindingOf(reader, record).isImplied) continue
+    const { Home, Copies, Move } = record
+
+    for (const { Node } of isShared ? [] : Copies.filter(({ Kind }) => Kind === "kept")) {
+      const fact = `waiting for volume ${name} on ${hostOf(reader, Home)}, because the copy on ${hostOf(reader, Node)} is outdated`
+      barred.set(Node, `${fact}; to use that copy, give the service the label ${volumeLabel}=per-node`)
+    }
+    if (!isWritable || Move?.To === undefined || Move.State === "waiting") continue
+    const reason = `waiting for volume ${name} to move from ${hostOf(reader, Move.From)} to ${hostOf(reader, Move.To)}`
+    for (const nodeId of isBeforeStop(Move) ? [Move.To] : [Move.From, Move.To]) barred.set(nodeId, reason)
+  }
+  return barred
+}
+
+/** The tasks on a node of an owner's other replicas, which mount the volume's name without being bound to its home. */
+export const furtherReplicasOn = (
+  reader: Reader,
+  { service, claim, slot }: LiveUser,
+  nodeId: string,
+): ReadonlyArray<Task> =>
+  claim.isShared && slot !== undefined
+    ? reader
+        .find("tasks", "node", nodeId)
+        .filter(
+          (task) => task.ServiceID === service.ID && task.Slot !== slot && isDesiredRunning(task) && mayBeAlive(task),
+        )
+    : []
