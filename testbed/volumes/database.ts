@@ -50,10 +50,18 @@ export const limitLinks = ({ engines }: Fleet, megabytesPerSecond: number): Prom
 export const volumeAt = async (manager: NodeProcess): Promise<ShownVolume | undefined> =>
   ((await manager.get("/drydock/volumes?name=data")) as ClusterVolumes).Volumes[0]
 
-/** Starts the service "db": Postgres on the volume "data", which follows it, under a writer. `rows` have 1 kB each. */
-export async function startDatabase(fleet: Fleet, manager: NodeProcess, rows: number) {
+/**
+ * Starts the service "db": Postgres on the volume "data", which follows it, under a writer. `rows` have 1 kB each.
+ * `flags` are further flags of `service create`.
+ */
+export async function startDatabase(
+  fleet: Fleet,
+  manager: NodeProcess,
+  rows: number,
+  flags = "--label drydock.volume=follow",
+) {
   await Promise.all(fleet.engines.map((engine) => importRealImage(engine, "postgres")))
-  const options = `--detach --no-resolve-image --name db --label drydock.volume=follow --mount src=data,dst=/data
+  const options = `--detach --no-resolve-image --name db ${flags} --mount src=data,dst=/data
     --user postgres --stop-signal SIGINT --stop-grace-period 60s --publish 5432:5432
     --health-interval 1s --health-start-period 5m --health-cmd`.split(/\s+/)
   await drydockOn(manager, "service", "create", ...options, "psql -c ''", "real/postgres", "sh", "-c", postgres)
