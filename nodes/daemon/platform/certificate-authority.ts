@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { type ApiError, apiError, rpcError } from "../../../core/errors.ts"
+import { hours } from "../../../core/instant.ts"
 import type { JoinTokens, RootCa } from "../../../core/model/root-ca.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import type { Secrets } from "../../manager/controlapi/request.ts"
@@ -16,6 +17,7 @@ import { createRoot, issue } from "../../transport/ca/issue.ts"
 import { issuerInfo, nodeTlsInfo, type RootCA, type RootKeys, splitCertificates } from "../../transport/ca/root-ca.ts"
 import { beginRotation, isTrustedBy, trustBundle } from "../../transport/ca/rotation.ts"
 import { makeToken, newSecret, rootDigest } from "../../transport/ca/tokens.ts"
+import { datesError, tryRotation } from "../../transport/ca/trial.ts"
 import { createRequest } from "../../transport/ca/x509.ts"
 import type { Credentials } from "../../transport/credentials.ts"
 import { credentialsOf, credentialsWith, encodeCredentials, type NodeCredentials } from "./credentials.ts"
@@ -185,11 +187,23 @@ const secretsFor = (
       const message = "rotating from one external CA to a different external CA is not supported"
       return yield* Effect.fail(rpcError("InvalidArgument", message))
     }
+    const wrongDates = own && datesError(own.CACert, now)
+    if (wrongDates) return yield* Effect.fail(rpcError("InvalidArgument", wrongDates))
+
     const keys = own ?? (yield* createRoot(now))
     const elsewhere = member && { externalSigner: externalSigner(urlsOf(root), { ...member, trust: root.CACert }) }
     const begun = yield* Effect.mapError(beginRotation({ ...wireRoot(root), ...elsewhere }, keys, now), () =>
       rpcError("Internal", noCrossSigned),
     )
+    const urls = urlsOf(keys)
+    const signer = member &&
+      urls.length > 0 && { externalSigner: externalSigner(urls, { ...member, trust: keys.CACert }) }
+    const { nodeId, role, clusterId } = identity
+    yield* Effect.mapError(
+      tryRotation({ ...begun, ...signer }, { nodeId, role, clusterId, expiry_ms: hours(1), now }, member),
+      ({ message }) => rpcError("InvalidArgument", message),
+    )
+
     const coming = rootCaOf(keys, begun.RootRotation?.CrossSignedCACert)
     return { ...freshSecrets(root), rotation: { Root: coming, JoinTokens: tokensFor(coming) } }
   })

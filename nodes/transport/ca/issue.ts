@@ -73,7 +73,7 @@ async function sign({ root, csr, nodeId, role, raftId, clusterId, expiry_ms, now
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
       new x509.BasicConstraintsExtension(false, undefined, true),
       await x509.SubjectKeyIdentifierExtension.create(publicKey),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
+      ...authorityKeyOf(issuer),
       new x509.SubjectAlternativeNameExtension(names.map((value) => ({ type: "dns" as const, value }))),
     ],
   })
@@ -112,9 +112,21 @@ export const createRoot = (now: Instant): Effect.Effect<RootKeys> =>
     return { CACert: toPem(certificate), CAKey: await exportKey(keys.privateKey) }
   })
 
-/** X.509 extensions of a certificate that signs others. */
-export const rootExtensions = async (publicKey: x509.PublicKeyType): Promise<x509.Extension[]> => [
+/** The ID that a certificate has for its key, if any. It is copied and never computed, because tools derive it differently. */
+export const keyIdOf = (certificate: x509.X509Certificate): string | undefined =>
+  certificate.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId
+
+/** The extension by which a certificate names its issuer's key. There is none if that key has no ID. */
+export function authorityKeyOf(issuer: x509.X509Certificate): ReadonlyArray<x509.Extension> {
+  const keyId = keyIdOf(issuer)
+  return keyId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(keyId)]
+}
+
+/** X.509 extensions of a certificate that signs others. Without `keyId`, the key gets a new ID. */
+export const rootExtensions = async (publicKey: x509.PublicKeyType, keyId?: string): Promise<x509.Extension[]> => [
   new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
   new x509.BasicConstraintsExtension(true, undefined, true),
-  await x509.SubjectKeyIdentifierExtension.create(publicKey),
+  keyId === undefined
+    ? await x509.SubjectKeyIdentifierExtension.create(publicKey)
+    : new x509.SubjectKeyIdentifierExtension(keyId),
 ]

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto"
 import * as Effect from "effect/Effect"
 import type { Instant } from "../../../core/instant.ts"
 import type { ExternalSigner } from "./external-ca.ts"
-import { backdate_ms, rootExtensions, signedBy } from "./issue.ts"
+import { authorityKeyOf, backdate_ms, keyIdOf, rootExtensions, signedBy } from "./issue.ts"
 import { type RootCA, type RootKeys, splitCertificates, toPem } from "./root-ca.ts"
 import { algorithm, CertificateError, firstCertificate, importKey, x509 } from "./x509.ts"
 
@@ -23,7 +23,8 @@ export const beginRotation = (root: RootCA, coming: RootKeys, now: Instant): Eff
 async function crossSign(root: RootCA, coming: RootKeys, now: Instant): Promise<string> {
   if (root.CAKey === "" && root.externalSigner) return crossSignElsewhere(root.CACert, coming, root.externalSigner)
   const present = firstCertificate(root.CACert)
-  const { publicKey, notAfter, subjectName } = firstCertificate(coming.CACert)
+  const next = firstCertificate(coming.CACert)
+  const { publicKey, notAfter, subjectName } = next
   const certificate = await x509.X509CertificateGenerator.create({
     subject: subjectName,
     issuer: present.subjectName,
@@ -32,10 +33,7 @@ async function crossSign(root: RootCA, coming: RootKeys, now: Instant): Promise<
     publicKey,
     signingKey: await importKey(root.CAKey),
     signingAlgorithm: algorithm,
-    extensions: [
-      ...(await rootExtensions(publicKey)),
-      await x509.AuthorityKeyIdentifierExtension.create(present.publicKey),
-    ],
+    extensions: [...(await rootExtensions(publicKey, keyIdOf(next))), ...authorityKeyOf(present)],
   })
   return toPem(certificate)
 }

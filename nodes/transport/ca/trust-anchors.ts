@@ -1,3 +1,5 @@
+import type { Credentials } from "../credentials.ts"
+
 /** OpenSSL's addition to a certificate, in DER, that trusts it for TLS servers and clients. */
 const trustedForTls = "3016301406082b0601050507030106082b06010505070302"
 
@@ -11,3 +13,7 @@ export const trustAnchors = (roots: string): string =>
     const marked = Buffer.concat([der, Buffer.from(trustedForTls, "hex")]).toString("base64")
     return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replace(/.{1,64}/g, "$&\n")}-----END TRUSTED CERTIFICATE-----`
   })
+
+/** The options of TLS for both ends of a link between nodes. */
+export const secureContextOf = ({ certificate, key, trust }: Credentials) =>
+  ({ cert: certificate, key, ca: trustAnchors(trust), minVersion: "TLSv1.2" }) as const
