@@ -1,3 +1,4 @@
+import { vxlanMatch } from "../host/vxlan-match.ts"
 import { nodeProbePort } from "./prober.ts"
 
 /** The nftables table of the isolation rules, for both IPv4 and IPv6. */
@@ -9,13 +10,16 @@ export const isolationTable = "inet drydock-isolation"
  */
 export interface VxlanGuard {
   readonly port: number
+  /** The IDs of the swarm's networks. The host's own VXLAN devices may use the same port with others. */
+  readonly vnis: ReadonlyArray<number>
   readonly admits: "tunnel" | "private"
 }
 
 const privateRanges = "{ 10.0.0.0/8, 100.64.0.0/10, 169.254.0.0/16, 172.16.0.0/12, 192.168.0.0/16 }"
 
-function guardRules({ port, admits }: VxlanGuard): ReadonlyArray<string> {
-  const fromOutside = `udp dport ${port} iifname != lo`
+function guardRules({ port, vnis, admits }: VxlanGuard): ReadonlyArray<string> {
+  if (vnis.length === 0) return []
+  const fromOutside = `${vxlanMatch(port, vnis)} iifname != lo`
   if (admits === "tunnel") return [`${fromOutside} drop`]
   return ["saddr", "daddr"].map((field) => `${fromOutside} ip ${field} != ${privateRanges} drop`)
 }

@@ -146,11 +146,12 @@ export function vxlanGuardOf(view: NetworkView, nodeId: string, nat?: Nat): Vxla
   const [first] = records
   if (first === undefined) return undefined
   const port = first.dataPathPort ?? vxlanPort
-  if (records.some(({ isTunnelled }) => isTunnelled)) return { port, admits: "tunnel" }
+  const vnis = view.networks.flatMap((id) => view.network(id)?.Allocation?.VNI ?? [])
+  if (records.some(({ isTunnelled }) => isTunnelled)) return { port, vnis, admits: "tunnel" }
 
   const peers = records.flatMap((own) => directPeers(view.network(own.networkId), own, view.peers(own.networkId)))
   const addresses = new Set([localAddressOf(first, nat), ...[first, ...peers].map(({ dataPathAddr }) => dataPathAddr)])
-  return [...addresses].some(isPublic) ? undefined : { port, admits: "private" }
+  return [...addresses].some(isPublic) ? undefined : { port, vnis, admits: "private" }
 }
 
 /** Adds what keeps the overlays out of the host's own networks and servers. */

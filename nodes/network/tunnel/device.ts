@@ -1,4 +1,5 @@
 import type { WantedHost } from "../host/state.ts"
+import { vxlanMatch } from "../host/vxlan-match.ts"
 import { socketSubnet, tunnelAddress, tunnelSubnet } from "./addresses.ts"
 
 /** The UDP ports of the tunnel, beside that of the data path. */
@@ -27,7 +28,9 @@ const mtu = 65_000
  * The rules that redirect what the kernel sends to peers to the daemon's sockets, and back. They avoid connection
  * tracking, whose entries would outlive a daemon.
  */
-function tunnelRules(dataPath: number, { encrypted, daemon }: TunnelPorts): string {
+function tunnelRules(dataPath: number, vnis: ReadonlyArray<number>): string {
+  const { encrypted, daemon } = tunnelPorts(dataPath)
+  const ofEncrypted = vxlanMatch(encrypted, vnis)
   const toPeers = `ip daddr ${tunnelSubnet} ip daddr != ${tunnelAddress} udp dport { ${dataPath}, ${encrypted} }`
   const toSocket = `ip daddr set ip daddr & 0.255.255.255 | 127.0.0.0 udp dport set ${daemon} udp checksum set 0`
   const fromSocket = `ip saddr ${socketSubnet} udp sport ${daemon} meta skuid 0`
@@ -43,19 +46,22 @@ function tunnelRules(dataPath: number, { encrypted, daemon }: TunnelPorts): stri
     // Only the daemon may inject frames into encrypted networks.
     "chain input {",
     "type filter hook input priority -300;",
-    `udp dport ${encrypted} iifname != lo drop`,
-    `udp dport ${encrypted} ip saddr != ${tunnelSubnet} drop`,
-    `udp dport ${encrypted} ip saddr ${tunnelAddress} drop`,
+    `${ofEncrypted} iifname != lo drop`,
+    `${ofEncrypted} ip saddr != ${tunnelSubnet} drop`,
+    `${ofEncrypted} ip saddr ${tunnelAddress} drop`,
     "}",
     "}",
   ].join("\n")
 }
 
-/** What a host needs for the tunnel. `dataPath` is undefined if no network uses it. */
-export const tunnelParts = (dataPath: number | undefined): Pick<WantedHost, "devices" | "guards"> =>
-  dataPath === undefined
+/** What a host needs for the tunnel. `vnis` are the IDs of the networks that use it. */
+export const tunnelParts = (
+  dataPath: number | undefined,
+  vnis: ReadonlyArray<number> = [],
+): Pick<WantedHost, "devices" | "guards"> =>
+  dataPath === undefined || vnis.length === 0
     ? { devices: new Map([[device, "gone"]]), guards: new Map([[tunnelTable, ""]]) }
     : {
         devices: new Map([[device, { type: "bridge", mtu, addresses: new Set([`${tunnelAddress}/16`]) }]]),
-        guards: new Map([[tunnelTable, tunnelRules(dataPath, tunnelPorts(dataPath))]]),
+        guards: new Map([[tunnelTable, tunnelRules(dataPath, vnis)]]),
       }

@@ -26,8 +26,9 @@ export class FrameFilter {
   readonly #networks = new Map<string, TunnelledNetwork>()
   readonly #byVni = new Map<number, { readonly port: number; readonly nodeIds: ReadonlySet<string> }>()
 
-  get size(): number {
-    return this.#networks.size
+  /** The VXLAN IDs of the networks. */
+  get vnis(): ReadonlyArray<number> {
+    return [...this.#byVni.keys()]
   }
 
   set(network: TunnelledNetwork): void {

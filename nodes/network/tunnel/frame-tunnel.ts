@@ -70,8 +70,7 @@ class Tunnel implements FrameTunnel {
     this.#closeUnused()
   }
 
-  readonly parts = (): Pick<WantedHost, "devices" | "guards"> =>
-    tunnelParts(this.#filter.size > 0 ? this.#dataPathPort : undefined)
+  readonly parts = (): Pick<WantedHost, "devices" | "guards"> => tunnelParts(this.#dataPathPort, this.#filter.vnis)
 
   readonly take = (nodeId: string, stream: Duplex): void => {
     this.#incoming.get(nodeId)?.destroy()

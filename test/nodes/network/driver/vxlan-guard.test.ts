@@ -35,7 +35,9 @@ it.each<[string, ReadonlyArray<Peer>, string | undefined]>([
   expect(vxlanGuardOf(view, "own")?.admits).toBe(admits)
 })
 
-it("a private node drops VXLAN from a public address, and to one, as the source can be forged", () => {
-  const rules = isolationRules([], undefined, { port: 4789, admits: "private" })
-  expect(rules).toMatch(/udp dport 4789 iifname != lo ip saddr != .* drop\n.* ip daddr != .* drop/)
+it("a private node drops the swarm's VXLAN from a public address, and to one, as the source can be forged", () => {
+  const rules = isolationRules([], undefined, { port: 4789, vnis: [4097, 4096], admits: "private" })
+  expect(rules).toMatch(
+    /udp dport 4789 @th,96,24 \{ 4096, 4097 \} iifname != lo ip saddr != .* drop\n.* ip daddr != .* drop/,
+  )
 })

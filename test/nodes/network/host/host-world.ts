@@ -121,7 +121,11 @@ export function steadyTunnel(): FrameTunnel {
       return network.nodes.map(({ nodeId }) => `240.221.0.${nodeId.length}`)
     },
     leave: (networkId) => void joined.delete(networkId),
-    parts: () => tunnelParts([...joined.values()][0]?.dataPathPort),
+    parts: () =>
+      tunnelParts(
+        [...joined.values()][0]?.dataPathPort,
+        [...joined.values()].map(({ vni }) => vni),
+      ),
     take: () => undefined,
   }
 }
