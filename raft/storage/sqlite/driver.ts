@@ -1,4 +1,6 @@
+import { existsSync, readFileSync } from "node:fs"
 import { createRequire } from "node:module"
+import { join } from "node:path"
 import type { Database, OpenOptions, OpenSqlite } from "./database.ts"
 import { openWithNode } from "./node-sqlite.ts"
 
@@ -53,9 +55,25 @@ function find(): Found {
   return open ? { open } : { missing }
 }
 
+/**
+ * Why the better-sqlite3 with this entry file must not be loaded by a Node with this version of Node-API. Version 13 needs
+ * Node-API 10, and an older Node crashes on it instead of throwing.
+ */
+export function unfitSqlite(entry: string, nodeApi: number): string | undefined {
+  const manifest = join(entry, "../../package.json")
+  const { version = "" }: { version?: string } = existsSync(manifest) ? JSON.parse(readFileSync(manifest, "utf8")) : {}
+  return Number.parseInt(version, 10) >= 13 && nodeApi < 10
+    ? `better-sqlite3 ${version} needs Node 22.14 or newer`
+    : undefined
+}
+
 /** Loads better-sqlite3. It opens a database as a test, because the native module is loaded only then. */
 function openWithPackage(module: string): OpenSqlite {
-  const Sqlite: new (path: string, options?: OpenOptions) => Database = createRequire(import.meta.url)(module)
+  const load = createRequire(import.meta.url)
+  const unfit = module === prebuiltSqlite ? undefined : unfitSqlite(load.resolve(module), Number(process.versions.napi))
+  if (unfit) throw new Error(unfit)
+
+  const Sqlite: new (path: string, options?: OpenOptions) => Database = load(module)
   new Sqlite(":memory:").close()
   return (path, options) => new Sqlite(path, options)
 }
