@@ -57,7 +57,7 @@ let gitBans = 0
 
 /**
  * Does work during which this process starts no git, because a stranger's repository can make git run programs. The
- * functions here then read the ignore rules, and take every file of a repository that is not ignored for a tracked one.
+ * functions here then read the index and the ignore rules, and take every file that is not ignored for a tracked one.
  */
 export async function withoutGit<A>(work: () => Promise<A>): Promise<A> {
   gitBans++

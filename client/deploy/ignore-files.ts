@@ -1,9 +1,10 @@
 // Git's ignore rules, read from their files without running git.
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { homedir } from "node:os"
-import { basename, dirname, join } from "node:path"
+import { basename, dirname, join, relative } from "node:path"
 import { withSlashes } from "../../core/client-path.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
+import { trackedPaths } from "./git-index.ts"
 import { type IgnoreRule, isIgnored, parseIgnoreRules } from "./gitignore.ts"
 
 /** The folders from the root of the repository, or else of the file system, down to the path itself. */
@@ -59,8 +60,47 @@ export function judgeNames(
   })
 }
 
+/** Says whether git tracks a path itself, or only files below it. */
+type Tracking = (path: string) => "itself" | "below" | undefined
+
+/** A `Tracking` that reads the index of each repository once. */
+function trackingLookup(): Tracking {
+  const byRoot = new Map<string, ReadonlyMap<string, "itself" | "below">>()
+  return (path) => {
+    const [root = path] = foldersAbove(dirname(path))
+    const known = byRoot.get(root) ?? trackingIn(root)
+    byRoot.set(root, known)
+    return known.get(withSlashes(relative(root, path)).normalize())
+  }
+}
+
+function trackingIn(root: string): ReadonlyMap<string, "itself" | "below"> {
+  const known = new Map<string, "itself" | "below">()
+  // On macOS, git and the disk may write the same letter in different forms.
+  for (const path of trackedPaths(root).map((name) => name.normalize())) {
+    known.set(path, "itself")
+    for (
+      let end = path.lastIndexOf("/");
+      end > 0 && !known.has(path.slice(0, end));
+      end = path.lastIndexOf("/", end - 1)
+    )
+      known.set(path.slice(0, end), "below")
+  }
+  return known
+}
+
+/** Takes the tracked files out of an ignored name, because ignore rules do not apply to them. */
+function withoutTracked(folder: string, name: string, tracking: Tracking): ReadonlyArray<JudgedName> {
+  const path = join(folder, name)
+  const tracked = tracking(path)
+  if (tracked !== "below" || !lstatSync(path).isDirectory()) return [{ name, isIgnored: tracked !== "itself" }]
+  return readdirSync(path).flatMap((inner) =>
+    withoutTracked(folder, name === "." ? inner : `${name}/${inner}`, tracking),
+  )
+}
+
 /**
- * What is at a real path of a repository, judged by the rules alone. Undefined outside a repository, and if the path
+ * What is at a real path of a repository, judged by the rules and the index. Undefined outside a repository, and if the path
  * cannot be read.
  */
 export function judgePath(path: string): ReadonlyArray<JudgedName> | undefined {
@@ -70,9 +110,14 @@ export function judgePath(path: string): ReadonlyArray<JudgedName> | undefined {
     const rules = rulesFor(path, usersExcludesFile())
     const isFolder = statSync(path).isDirectory()
     const isWhole = inner.some((outer) => isIgnored(rules, withSlashes(outer), outer !== path || isFolder))
-    if (isWhole) return [{ name: ".", isIgnored: true }]
-    if (!isFolder) return [{ name: basename(path), isIgnored: false }]
-    return judgeNames(path, rules, (name) => basename(name) === ".git")
+    const tracking = trackingLookup()
+    if (!isFolder)
+      return [isWhole && !tracking(path) ? { name: ".", isIgnored: true } : { name: basename(path), isIgnored: false }]
+
+    const judged = isWhole
+      ? [{ name: ".", isIgnored: true }]
+      : judgeNames(path, rules, (name) => basename(name) === ".git")
+    return judged.flatMap((one) => (one.isIgnored ? withoutTracked(path, one.name, tracking) : one))
   } catch (error) {
     reportUnless("cannot read a mounted path", error, ...unreadable)
     return undefined
