@@ -23,3 +23,13 @@ it("one note names each placeholder's service and image, also for a command of o
     reason: "the program of traefik:v3.1 is not simulated",
   })
 })
+
+it("an unknown image that runs nginx with a configuration of its own is a placeholder", () => {
+  const shop = { image: "example/shop:6", command: ["nginx", "-g", "daemon off;"] }
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 0 })
+  cluster.deploy({ text: JSON.stringify({ services: { shop } }) }, "s")
+  cluster.converge()
+  expect(describePlaceholders(placeholdersOf(cluster.world, () => true))).toEqual([
+    "Placeholders run for programs that are not simulated: s_shop (example/shop:6).",
+  ])
+})

@@ -160,7 +160,14 @@ export function* nginx(process: Process, line: CommandLine): Run<number> {
   }
   const order = optionOf(line, "s")
   // A task may lack files that its real host has.
-  if (configuration === undefined) return !kernel.policy.isExact && !order ? yield* server(process, []) : 1
+  if (configuration === undefined) {
+    if (kernel.policy.isExact || order) return 1
+    yield* process.write(
+      "nginx: not simulated: the real task may have another configuration, so this one runs until it is stopped\n",
+      2,
+    )
+    return yield* server(process, [])
+  }
   if (order) {
     const running = kernel.processes.find(({ argv }) => argv[0] === master)
     if (!running)
