@@ -144,6 +144,8 @@ export interface Cluster extends Meta {
   readonly FormerImages?: ReadonlyArray<FormerImage>
   /** Where removed databases had their host folders, the oldest first (not shown by the Engine API). */
   readonly FormerFolders?: ReadonlyArray<{ readonly Service: string; readonly Home: FolderHome }>
+  /** The data whose first import is known to be cut, the oldest first (not shown by the Engine API). */
+  readonly CutImports?: ReadonlyArray<CutImport>
   /** The latest failed assertions, oldest first (not shown by the Engine API). */
   readonly FailedAssertions?: ReadonlyArray<FailedAssertion>
 }
@@ -180,4 +182,11 @@ export const emptyClusterSpec: ClusterSpec = {
   CAConfig: {},
   TaskDefaults: {},
   EncryptionConfig: { AutoLockManagers: false },
+}
+
+/** A database's data whose first container ended before its init scripts did. */
+export interface CutImport {
+  /** The name of the volume, or the path of the host folder. */
+  readonly Data: string
+  readonly NodeID: string
 }

@@ -142,7 +142,7 @@ export interface Service extends TypeOf<typeof Service> {
    * Engine API).
    */
   readonly ServerSlots?: number | "all"
-  /** When a task was stopped during its first import (not shown by the Engine API). */
+  /** When a task ended whose first import may not have finished (not shown by the Engine API). */
   readonly ImportCutAt?: string
   /** The service's newest login for each registry (never shown). No rollback changes these: see logins.ts. */
   readonly Logins?: ReadonlyArray<{ readonly Registry: string; readonly RegistryAuth: string }>

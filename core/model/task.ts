@@ -1,5 +1,6 @@
 import type { CheckResult, CheckTrend } from "./check.ts"
 import type { Driver, Labels, Meta, Version } from "./common.ts"
+import type { ImportEnd } from "./data/databases.ts"
 import type { FolderSurvey } from "./data/folders.ts"
 import type { TaskVolume } from "./data/kept-volumes.ts"
 import type { NetworkData } from "./data/network-data.ts"
@@ -77,6 +78,11 @@ export interface TaskStatus {
    * finished.
    */
   readonly ImportingSince?: string
+  /**
+   * Set if a database has started on empty data: "begun" until it is known how its init scripts have ended, and "done"
+   * at once if it has none (not shown by the Engine API).
+   */
+  readonly FirstImport?: "begun" | ImportEnd
   /**
    * When the kernel last killed one of the task's processes for lack of memory, accurate to a minute (not shown by the
    * Engine API).

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
+import type { ImportEnd } from "../../core/model/data/databases.ts"
 import { isRandomName, type TaskVolume } from "../../core/model/data/kept-volumes.ts"
 import type { Incident } from "../../core/model/history.ts"
 import { reportStartLabel } from "../../core/model/labels/values/dependencies.ts"
@@ -36,6 +37,7 @@ import {
 } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
 import { engineErrorWithoutSecrets, failureWithDetail } from "./failure.ts"
+import { importEndOf } from "./first-import.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import type { Demand } from "./open-pulls.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
@@ -44,6 +46,7 @@ import { preconditionsOfStart } from "./preconditions/list.ts"
 import { NeededFolders } from "./preconditions/needed-folders.ts"
 import { firstObstacle, firstUnmet, type Launch, type PreconditionState } from "./preconditions/precondition.ts"
 import type { MountingTask } from "./predecessor.ts"
+import { serviceSpecOf } from "./service-spec.ts"
 import { StopDelay } from "./stop-delay.ts"
 import { hasRunningSuccessor, type LocalTask, losesItsData } from "./succession.ts"
 import { TaskHealth } from "./task-health.ts"
@@ -383,7 +386,11 @@ export class TaskController implements LocalTask {
           ports: reply.ports,
           isRevived: false,
         })
-        if (reply.isImporting) this.#health.importBegan(now)
+        if (reply.firstStart) this.#progress.showFirstImport(reply.firstStart === "import" ? "begun" : "done")
+        if (reply.firstStart === "import" && this.hasData) this.#health.importBegan(now)
+        break
+      case "import":
+        this.#noteImportEnd(reply.end)
         break
       case "stop":
         this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode, isRevived: false })
@@ -422,6 +429,10 @@ export class TaskController implements LocalTask {
       case "start":
         if (isPruned(error) && this.#mayRetryLoss()) this.#retriedFailure = "container-lost"
         else if (!this.#shouldStop) this.#fail(now, `starting container failed: ${error}`)
+        break
+      case "import":
+        // Some logging drivers cannot be read.
+        this.#noteImportEnd("unknown")
         break
       case "stop":
       case "fence":
@@ -535,6 +546,7 @@ export class TaskController implements LocalTask {
   /** Takes one step: changes the status, returns a command, or does nothing if the task has to wait. */
   #step(now: Instant): EngineCommand | undefined {
     const hasEnded = isTerminal(this.status.State)
+    if (!hasEnded && this.#container && this.#awaitsImportEnd) return { op: "import", containerId: this.#container.id }
     if (hasEnded || this.#shouldStop) {
       if (this.#hooks?.steps.isRunning) return this.#hooks.abortSteps(false)
       if (this.#container?.state === "running") return this.#stop(now)
@@ -559,6 +571,19 @@ export class TaskController implements LocalTask {
       default:
         return this.#move(now, "accepted", "accepted")
     }
+  }
+
+  /** Whether a database's first container has exited. How its import has ended is reported with the task's end. */
+  get #awaitsImportEnd(): boolean {
+    return this.status.FirstImport === "begun" && this.#container?.state === "exited"
+  }
+
+  #noteImportEnd(logged: ImportEnd): void {
+    const { wasStopped, wasKilled, failure } = this.#progress
+    const isInterrupted = this.#shouldStop || wasStopped || wasKilled || failure !== undefined
+    const hasFailed = !isInterrupted && this.#container?.exitCode !== 0
+    const spec = serviceSpecOf(this.#needAssignment())
+    this.#progress.showFirstImport(importEndOf({ spec, status: this.status, logged, hasFailed }))
   }
 
   /** Reports a revived container, and retires the task when the rules in succession.ts say so. */
@@ -627,7 +652,8 @@ export class TaskController implements LocalTask {
     const launch = this.#launchOf(now, containerId)
     const verdict = firstUnmet(this.#beforeStart, launch)
     this.#progress.showWait(now, firstObstacle(this.#beforeStart, launch))
-    return this.#follow(now, verdict, () => ({ op: "start", containerId, ...(this.hasData && { mayImport: true }) }))
+    const mayImport = this.hasData || isOfDatabase(launch.assignment)
+    return this.#follow(now, verdict, () => ({ op: "start", containerId, ...(mayImport && { mayImport }) }))
   }
 
   #launchOf(now: Instant, containerId: string): Launch {
@@ -719,7 +745,7 @@ export class TaskController implements LocalTask {
     const hasEndedWhileStarting = State === "starting" && (state === undefined || state === "exited")
     if (hasEndedWhileStarting || (State === "running" && state !== "running")) {
       this.#progress.failure = { Type: "node-restarted" }
-      this.#ended(now)
+      if (!this.#awaitsImportEnd) this.#ended(now)
     } else if (State === "starting" && state === "created" && this.#hooks?.steps.isEmpty === false) {
       this.#progress.failure = { Type: "node-restarted" }
       this.#fail(now, "the daemon was restarted during pre_start")

@@ -68,7 +68,7 @@ export class TaskHealth {
    */
   containerFailed(now: Instant): void {
     const since = this.#importBeganAt
-    if (since === undefined || now - since > import_ms_max) return
+    if (since === undefined || now - since > import_ms_max || this.#progress.status.FirstImport === "done") return
     if (!checksOverTcp(this.#task.assignment?.spec.ContainerSpec)) this.#progress.showImport(since)
   }
 

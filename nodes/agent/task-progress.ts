@@ -42,9 +42,10 @@ export class TaskProgress {
     if (stateRank(state) <= stateRank(this.#status.State)) {
       throw new InvariantViolation(`task ${this.#taskId}: ${this.#status.State} -> ${state}`)
     }
-    const { Volumes, ImportingSince } = this.#status
+    const { Volumes, ImportingSince, FirstImport } = this.#status
     this.#status = { Timestamp: toRfc3339(now), State: state, Message: message, ...containerStatus(state, facts) }
     if (Volumes) this.#status = { ...this.#status, Volumes }
+    if (FirstImport) this.#status = { ...this.#status, FirstImport }
     // The import counts as finished only once the container is healthy. The state does not show that, because a
     // container that exits with 0 passes through "running" without having been healthy.
     if (ImportingSince && facts.container?.health !== "healthy") this.#status = { ...this.#status, ImportingSince }
@@ -69,6 +70,12 @@ export class TaskProgress {
 
   showImport(now: Instant): void {
     this.#status = { ...this.#status, ImportingSince: toRfc3339(now) }
+  }
+
+  /** Shows how far a database's first import is. A finished one is no longer under way. */
+  showFirstImport(FirstImport: NonNullable<TaskStatus["FirstImport"]>): void {
+    const { ImportingSince, ...status } = this.#status
+    this.#status = { ...status, FirstImport, ...(ImportingSince && FirstImport !== "done" && { ImportingSince }) }
   }
 
   showRevival(IsRunning: boolean): void {

@@ -16,7 +16,7 @@ import { about, type ClusterFacts, isOutOfAction, ofService, type ProblemOrConse
 export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
   [
     ...leftFolders(reader, service),
-    ...cutImports(service, now),
+    ...cutImports(reader, service, now),
     ...sideBySide(reader, service),
     ...apartFromHome(reader, service),
   ].map(({ key, cause, advice }) => ({

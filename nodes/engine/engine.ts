@@ -1,4 +1,5 @@
 import type { Instant } from "../../core/instant.ts"
+import type { FirstStart, ImportEnd } from "../../core/model/data/databases.ts"
 import type { MountTimes } from "../../core/model/data/file-times.ts"
 import type { TaskVolume } from "../../core/model/data/kept-volumes.ts"
 import type { UpcomingFiles } from "../../core/model/data/project-files.ts"
@@ -33,7 +34,7 @@ export type EngineCommand =
   /** Sets the times of the project's files that a container mounts, before its start or while it runs. */
   | { readonly op: "retime"; readonly containerId: string; readonly mounts: ReadonlyArray<MountTimes> }
   /**
-   * Starts a container. With `mayImport`, it first finds out whether that is a database that will run its init scripts.
+   * Starts a container. With `mayImport`, it first finds out whether that is a database without data.
    */
   | { readonly op: "start"; readonly containerId: string; readonly mayImport?: true }
   /** Stops a container with its stop signal (by default the image's own, or SIGTERM), and kills it after `grace_ms`. */
@@ -52,6 +53,8 @@ export type EngineCommand =
   | { readonly op: "health"; readonly containerId: string; readonly afterExits?: true }
   /** Asks whether a user's `exec` runs a command in an unhealthy container. An idle shell does not count. */
   | { readonly op: "activity"; readonly containerId: string }
+  /** Reads in the log of a database that has exited how its first import has ended. */
+  | { readonly op: "import"; readonly containerId: string }
   /** Runs a command in a running container. The reply comes when the command has exited. */
   | { readonly op: "hook"; readonly containerId: string; readonly hook: Hook }
   /**
@@ -194,7 +197,7 @@ export type EngineReply =
       readonly op: "start"
       readonly pid: number
       readonly health?: "starting"
-      readonly isImporting?: true
+      readonly firstStart?: FirstStart
       readonly volumes?: ReadonlyArray<TaskVolume>
       readonly ports?: ReadonlyArray<PortConfig>
     }
@@ -218,6 +221,7 @@ export type EngineReply =
    * container unhealthy.
    */
   | { readonly op: "activity"; readonly runsCommand: boolean; readonly failures: number; readonly retries: number }
+  | { readonly op: "import"; readonly end: ImportEnd }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
   /** The reply to `logs`. `isCut` means that the log goes on, and another command has to read the rest. */

@@ -16,6 +16,7 @@ import { soleDataOf } from "../data/sole-server.ts"
 import type { ShownFolder } from "../folders/advice.ts"
 import { anchoredFolder } from "../folders/anchors.ts"
 import type { ShownHolder } from "../folders/network-advice.ts"
+import type { FolderWriter } from "../folders/written.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
@@ -95,6 +96,8 @@ export interface ClusterVolumes {
   readonly Warnings?: ReadonlyArray<string>
   /** The host folders that projects write to. */
   readonly Folders?: ReadonlyArray<ShownFolder>
+  /** The mounts through which any service writes to a host folder. Present only in the list of all volumes. */
+  readonly Writers?: ReadonlyArray<FolderWriter>
   /** The databases that may be running on network storage. */
   readonly Holders?: ReadonlyArray<ShownHolder>
 }

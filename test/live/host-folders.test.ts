@@ -153,6 +153,27 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     await swarm("service", "rm", "taken_db")
   })
 
+  it.each([
+    ["its health check over TCP", "unlogged", "", {}],
+    ["its log", "logged", "echo running /docker-entrypoint-initdb.d/rows.sql", { healthcheck: undefined }],
+  ])(
+    "fails a release whose init script has failed, as %s shows, until the folder is accepted",
+    async (_, name, log, more) => {
+      const [init, own] = [folder(`${name}-init`), folder(name)]
+      writeFileSync(join(init, "rows.sql"), "insert into t values (1);\ninsert into missing values (2);\n")
+      const script = entrypoint.replace(/cat .*/, (line) => `${log}\n${line} -v ON_ERROR_STOP=1 || exit`)
+      const volumes = [`${own}:${data}`, `${init}:/docker-entrypoint-initdb.d:ro`]
+      const settings = { volumes, command: ["sh", "-c", script], ...more }
+
+      await expect(deploy(name, settings)).rejects.toThrow(`drydock volume use ${own} manager1`)
+
+      await drydockOn(node(), "volume", "use", own, "manager1")
+      await drydockOn(node(), "deploy", "--file", join(root, `${name}-project`, "compose.yaml"))
+      expect(await rows(name)).toBe("1")
+      await swarm("service", "rm", `${name}_db`)
+    },
+  )
+
   it("finishes a first import that outlasts its health check and its daemon", async () => {
     const init = folder("init")
     const script = `insert into t values (1);\n\\! until [ -e /tmp/go ]; do sleep 1; done\ninsert into t values (2);\n`

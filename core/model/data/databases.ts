@@ -81,6 +81,27 @@ export function importFolderOf(container: ContainerSpec, targets: ReadonlyArray<
   return chosen ?? paths.find((path) => own?.folders.test(path))
 }
 
+/** What a database finds at its start if its data folder is empty: init scripts to run, or none. */
+export type FirstStart = "import" | "empty"
+
+/** How a first import has ended. "cut" means that its container ended before its scripts did. */
+export const importEnds = ["done", "cut", "unknown"] as const
+
+export type ImportEnd = (typeof importEnds)[number]
+
+/**
+ * What is known of an import after the next line of its container's log. The official images of PostgreSQL, MySQL,
+ * MariaDB and MongoDB log each script and the end of all. Nothing else shows that end once the container has exited.
+ */
+export function importEndAfter(known: ImportEnd, line: string): ImportEnd {
+  if (known === "done" || /init process (complete|done)/i.test(line)) return "done"
+  return /\b(running|sourcing) \/docker-entrypoint-initdb\.d\//.test(line) ? "cut" : known
+}
+
+/** Whether a service's database is one that logs the end of its import. Others log only each script. */
+export const logsEndOfImport = (spec: ServiceSpec): boolean =>
+  /^(postgres|mysql|mongo)$/.test(rowOfService(spec)?.family ?? "")
+
 /**
  * Whether a database's health check connects over TCP. During its first import a database listens only on its socket,
  * so such a check passes only after the import.

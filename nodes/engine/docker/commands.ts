@@ -18,7 +18,7 @@ import type { ContainerObservation, ContainerTracker } from "./container-tracker
 import { type Attachment, createBody } from "./create-body.ts"
 import { EngineError } from "./error.ts"
 import { missingSource, type TaskFiles } from "./files.ts"
-import { willImport } from "./first-import.ts"
+import { firstStartOf, readImportEnd } from "./first-import.ts"
 import { readActivity, withEarlyChecks } from "./health.ts"
 import { runHook } from "./hook.ts"
 import { LogReaders } from "./log-readers.ts"
@@ -186,10 +186,10 @@ export class Commands {
         return this.#options.networks.beforeStart(command.containerId).pipe(
           Effect.andThen(() => this.#projectFiles.beforeStart(command.containerId)),
           Effect.andThen(
-            command.mayImport ? willImport(this.#options.docker, command.containerId) : Effect.succeed(false),
+            command.mayImport ? firstStartOf(this.#options.docker, command.containerId) : Effect.succeed(undefined),
           ),
-          Effect.flatMap((isImporting) =>
-            this.#start(command.containerId, (reply) => answer({ ...reply, ...(isImporting && { isImporting }) })),
+          Effect.flatMap((firstStart) =>
+            this.#start(command.containerId, (reply) => answer({ ...reply, ...(firstStart && { firstStart }) })),
           ),
           Effect.andThen(this.#projectFiles.afterStart),
         )
@@ -214,6 +214,10 @@ export class Commands {
       }
       case "activity":
         return Effect.map(readActivity(this.#options.docker, command.containerId), answer)
+      case "import":
+        return Effect.map(readImportEnd(this.#options.docker, command.containerId), (end) =>
+          answer({ op: "import", end }),
+        )
       case "hook":
         return Effect.map(runHook(this.#options.docker, command.containerId, command.hook), answer)
       case "list":

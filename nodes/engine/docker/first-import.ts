@@ -1,28 +1,50 @@
 import * as Effect from "effect/Effect"
-import { importFolderOf, initFolder } from "../../../core/model/data/databases.ts"
+import {
+  type FirstStart,
+  type ImportEnd,
+  importEndAfter,
+  importFolderOf,
+  initFolder,
+} from "../../../core/model/data/databases.ts"
 import { placeholderNames } from "../../../core/model/data/folders.ts"
 import { headerNumber, headerPath, headerText } from "../../../core/tar/tar-header.ts"
 import { block } from "../../../core/tar/tar-reader.ts"
 import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
-import { hasHealthCheck } from "./summary.ts"
+import { LogLines } from "./log-lines.ts"
 
 /**
- * Whether a created container is a database that will run its init scripts: it has a health check, init scripts and no
- * data. Only the engine sees the image and all mounts.
+ * What a created container will do first, if it is a database without data. Only the engine sees the image and all
+ * mounts.
  */
-export const willImport: (docker: DockerClient, containerId: string) => Effect.Effect<boolean> = Effect.fnUntraced(
-  function* (docker: DockerClient, containerId: string) {
-    const { Config, Mounts } = yield* docker.call<ContainerInspect>({ path: `/containers/${containerId}/json` })
-    const targets = (Mounts ?? []).flatMap(({ Destination }) => Destination ?? [])
-    const data = importFolderOf({ Env: Config.Env ?? [], Args: Config.Cmd ?? [] }, targets)
-    if (data === undefined || !hasHealthCheck(Config)) return false
-    return (yield* holdsFiles(docker, containerId, initFolder)) && !(yield* holdsFiles(docker, containerId, data))
-  },
-  // Errors are ignored, because the start that follows reports what is wrong with the container or its mounts.
-  Effect.orElseSucceed(() => false),
-)
+export const firstStartOf: (docker: DockerClient, containerId: string) => Effect.Effect<FirstStart | undefined> =
+  Effect.fnUntraced(
+    function* (docker: DockerClient, containerId: string) {
+      const { Config, Mounts } = yield* docker.call<ContainerInspect>({ path: `/containers/${containerId}/json` })
+      const targets = (Mounts ?? []).flatMap(({ Destination }) => Destination ?? [])
+      const data = importFolderOf({ Env: Config.Env ?? [], Args: Config.Cmd ?? [] }, targets)
+      if (data === undefined || (yield* holdsFiles(docker, containerId, data))) return undefined
+      return (yield* holdsFiles(docker, containerId, initFolder)) ? "import" : "empty"
+    },
+    // Errors are ignored, because the start that follows reports what is wrong with the container or its mounts.
+    Effect.orElseSucceed(() => undefined),
+  )
+
+/** Reads a container's log up to the end of its import. */
+export const readImportEnd: (docker: DockerClient, containerId: string) => Effect.Effect<ImportEnd, EngineError> =
+  Effect.fnUntraced(function* (docker: DockerClient, containerId: string) {
+    const path = `/containers/${containerId}`
+    const { Config } = yield* docker.call<ContainerInspect>({ path: `${path}/json` })
+    const lines = new LogLines(Config.Tty)
+    const next = yield* docker.reader({ path: `${path}/logs`, query: { stdout: true, stderr: true, timestamps: true } })
+
+    let end: ImportEnd = "unknown"
+    for (let chunk = yield* next; chunk !== undefined && end !== "done"; chunk = yield* next)
+      for (const { data } of lines.take(chunk)) end = importEndAfter(end, data)
+    // A damaged log may lack the line that ends the import.
+    return end === "cut" && lines.error !== undefined ? "unknown" : end
+  }, Effect.scoped)
 
 /** Whether a container's folder has any file. Reads the folder's archive only up to its first file. */
 const holdsFiles: (docker: DockerClient, containerId: string, folder: string) => Effect.Effect<boolean, EngineError> =

@@ -4,6 +4,7 @@ import { each, type Work } from "../../../core/work.ts"
 import { cutImports } from "../../../scheduler/data/first-imports.ts"
 import { leftFolders, type ShownFolder, showFolders, warningText } from "../../../scheduler/folders/advice.ts"
 import { showHolders } from "../../../scheduler/folders/network-advice.ts"
+import { type FolderWriter, folderWritersOf } from "../../../scheduler/folders/written.ts"
 import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
 import { apartFromHome } from "../../../scheduler/volumes/left-data.ts"
 import {
@@ -29,19 +30,22 @@ export function* listVolumes(
   const Warnings = services
     .flatMap((service) => [
       ...leftFolders(tx, service),
-      ...cutImports(service, tx.wallTime),
+      ...cutImports(tx, service, tx.wallTime),
       ...apartFromHome(tx, service),
     ])
     .map(warningText)
   const Folders: Array<ShownFolder> = []
   const users = stack || name !== undefined ? services : [...tx.all("services")]
   yield* each(users, (service) => Folders.push(...showFolders(tx, service)))
+  const Writers: Array<FolderWriter> = []
+  if (!stack) yield* each(users, (service) => Writers.push(...folderWritersOf(tx, service)))
   const Holders = showHolders(tx)
   return Result.succeed({
     Default: defaultPolicy(tx) ?? "follow",
     ...(defaultPolicy(tx) === undefined && { IsImplied: true }),
     Volumes,
     ...(Folders.length > 0 && { Folders }),
+    ...(Writers.length > 0 && { Writers }),
     ...(Holders.length > 0 && { Holders }),
     ...(Warnings.length > 0 && { Warnings }),
     ...(stack && { Unrecorded: unrecordedVolumes(tx, stack) }),

@@ -49,6 +49,7 @@ function renderStatus(status: TaskStatus, error: string | undefined): TaskStatus
     WasKilled,
     Revived,
     NeverHealthy,
+    FirstImport,
     IsUnhealthy,
     OutOfMemoryAt,
     OtherServer,

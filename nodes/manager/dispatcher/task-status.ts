@@ -66,6 +66,8 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (after.Revived || before.Revived) return (after.Revived?.Number ?? 0) > (before.Revived?.Number ?? 0)
   if (Date.parse(after.OutOfMemoryAt ?? "") > (Date.parse(before.OutOfMemoryAt ?? "") || 0)) return true
   if (after.IsUnhealthy !== before.IsUnhealthy) return after.IsUnhealthy === true
+  if (after.FirstImport !== before.FirstImport)
+    return after.FirstImport !== undefined && (before.FirstImport ?? "begun") === "begun"
   if (after.ImportingSince !== before.ImportingSince) return after.ImportingSince !== undefined
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0

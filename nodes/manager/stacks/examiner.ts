@@ -8,12 +8,13 @@ import type { Work } from "../../../core/work.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { allConfirmed, type HasConfirmed } from "../../../scheduler/confirmations.ts"
 import { isCurrentTask } from "../../../scheduler/current-task.ts"
+import { knownCutImport } from "../../../scheduler/data/first-imports.ts"
 import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import type { ServiceVerdict, ShownRelease } from "../../protocol/release.ts"
 import type { CheckStep } from "./check-runs.ts"
 import { CheckExaminer, type OtherServices, verdictOnCheck } from "./checks.ts"
-import { Judge, type Look, withoutEarlierRollback } from "./judge.ts"
+import { Judge, type Judgement, type Look, withoutEarlierRollback } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { oneShot_ms_max } from "./one-shots.ts"
 import { isSameSpec } from "./records.ts"
@@ -95,7 +96,8 @@ export class Examiner {
       }
       const tasks = yield* presentTasks(tx, service)
       const isAsReleased = isSameSpec(spec, service.Spec)
-      subjects.push({ service: isAsReleased ? withoutEarlierRollback(service) : service, tasks, isAsReleased })
+      const flaw = importFailure(tx, record, service)
+      subjects.push({ service: isAsReleased ? withoutEarlierRollback(service) : service, tasks, isAsReleased, flaw })
     }
     const judgeOf = (id: string): Judge<Task> => Judge.of(this.#judges, id, failsFast)
     return [
@@ -194,7 +196,11 @@ export class Examiner {
       const isUnproven = unproven.has(spec.Name)
       const departure = isUnproven ? departureFrom(spec, service) : undefined
       if (departure) departures.push(departure)
-      else if (service) present.push({ spec, service, isUnproven, ...(yield* this.#see(tx, service, look, FailsFast)) })
+      if (departure || service === undefined) continue
+
+      const { judge, outcome } = yield* this.#see(tx, service, look, FailsFast)
+      const flaw = outcome?.verdict === "converged" ? importFailure(tx, record, service) : undefined
+      present.push({ spec, service, isUnproven, judge, outcome: flaw ?? outcome })
     }
     return { present, departures }
   }
@@ -210,6 +216,16 @@ export class Examiner {
       return { judge, outcome: { verdict: "failed", reason: judge.reason } }
     return { judge, outcome }
   }
+}
+
+/**
+ * The verdict on a database that runs on a cut import, in a release that creates or changes it. An automatic rollback
+ * is spared, since it has only undone another release.
+ */
+function importFailure(tx: Transaction, { Release }: ReleaseRecord, service: Service): Judgement | undefined {
+  if (!knownCutImport(tx, service) || Release.Action === "found" || Release.Undoes !== undefined) return undefined
+  const isChanged = [...Release.Created, ...Release.Updated].includes(service.Spec.Name)
+  return isChanged ? { verdict: "failed", reason: "its first import is incomplete" } : undefined
 }
 
 function situationOf(

@@ -3,6 +3,7 @@ import { schemaOf } from "../../../core/go/json/schema.ts"
 import { fromRfc3339, toRfc3339 } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
 import { type CheckResult, type CheckTrend, checkLines_max } from "../../../core/model/check.ts"
+import { importEnds } from "../../../core/model/data/databases.ts"
 import { places_max, type TaskVolume, taskVolumes_max, volumeText_max } from "../../../core/model/data/kept-volumes.ts"
 import { PortConfig } from "../../../core/model/endpoint.ts"
 import { detail_max, failureTypes } from "../../../core/model/history.ts"
@@ -152,6 +153,7 @@ export const ReportedStatus = Schema.Struct({
   WasKilled: Schema.optionalKey(Schema.Literal(true)),
   IsUnhealthy: Schema.optionalKey(Schema.Literal(true)),
   Spared: Schema.optionalKey(Schema.Struct({ Number: Count, Since: Schema.optionalKey(Time) })),
+  FirstImport: Schema.optionalKey(Schema.Literals(["begun", ...importEnds])),
   ImportingSince: Schema.optionalKey(Time),
   OutOfMemoryAt: Schema.optionalKey(Time),
   OtherServer: Schema.optionalKey(

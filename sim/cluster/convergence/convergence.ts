@@ -4,6 +4,8 @@ import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { guardedServices } from "../../../nodes/manager/stacks/outcomes.ts"
 import { releasesOf } from "../../../nodes/manager/stacks/records.ts"
+import { knownCutImport } from "../../../scheduler/data/first-imports.ts"
+import { warningText } from "../../../scheduler/folders/advice.ts"
 import { showVolume } from "../../../scheduler/volumes/view.ts"
 import type { World } from "../../world/world.ts"
 import { Aftermath } from "./aftermath.ts"
@@ -22,6 +24,11 @@ export type ConvergenceResult =
 const updateKey = ({ ID, UpdateStatus }: Service): string => `${ID} ${UpdateStatus?.StartedAt}`
 
 const releaseKey = ({ ID, CreatedAt }: ReleaseRecord): string => `${ID} ${CreatedAt}`
+
+function importProblem(store: ClusterStore, service: Service): Problem | undefined {
+  const cut = knownCutImport(store, service)
+  return cut && { text: warningText(cut), service, isFinal: true }
+}
 
 /** Decides whether a simulated cluster runs what its services ask for. */
 export class Convergence {
@@ -154,7 +161,7 @@ export class Convergence {
       yield { text: `release ${Release.Number} of ${Stack} has not passed its checks yet` }
     }
     for (const service of store.all("services")) {
-      const problem = serviceProblem(store, service)
+      const problem = serviceProblem(store, service) ?? importProblem(store, service)
       if (problem === undefined) continue
       const mayBeUndone = problem.isFinal && guardedServices(store, stackNameOf(service.Spec) ?? "").length > 0
       // A check may still show the result of its last run.

@@ -1,6 +1,7 @@
 import { textOf } from "../../../core/files/bytes.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { seconds } from "../../../core/instant.ts"
+import { importEndAfter } from "../../../core/model/data/databases.ts"
 import { afterBothFailed, isLogin, isRefusal } from "../../../core/registry-errors.ts"
 import {
   type EngineCommand,
@@ -14,6 +15,7 @@ import {
 import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./containers/container.ts"
 import { containerFiles } from "./containers/container-kernel.ts"
 import type { ContainerLifecycle } from "./containers/container-lifecycle.ts"
+import type { ContainerLogs } from "./containers/container-logs.ts"
 import type { ContainerRuntime } from "./containers/container-runtime.ts"
 import type { ExecResult, Execs } from "./containers/exec.ts"
 import type { LogReaders } from "./containers/log-readers.ts"
@@ -21,7 +23,7 @@ import type { ImageRequestHandler } from "./images/image-request-handler.ts"
 import type { LatencyModel, LaterCommand } from "./latency-model.ts"
 import type { Outbox } from "./outbox.ts"
 import type { RequestHandler } from "./request-handler.ts"
-import { willImport } from "./volumes/folders.ts"
+import { firstStartOf } from "./volumes/folders.ts"
 import { type FileStores, ProjectFiles } from "./volumes/project-files.ts"
 import { withVolumesFrom } from "./volumes/volumes-from.ts"
 
@@ -38,6 +40,7 @@ interface EngineParts extends FileStores {
   readonly requests: RequestHandler
   readonly runtime: ContainerRuntime
   readonly execs: Execs
+  readonly logs: ContainerLogs
   readonly readers: LogReaders
   readonly latency: LatencyModel
   readonly outbox: Outbox
@@ -91,6 +94,10 @@ export class AgentConnection {
     }
     if (command.op === "fence") {
       this.#answer(number, this.#failNext.get("fence")?.shift() ?? this.#fence(command.containerId))
+      return
+    }
+    if (command.op === "import") {
+      this.#answer(number, this.#importEnd(command.containerId))
       return
     }
     if (command.op === "activity") {
@@ -236,9 +243,9 @@ export class AgentConnection {
   ): EngineReply | string {
     const { containers, disks, lifecycle } = this.#engine
     const container = mayImport && containers.get(containerId)
-    const isImporting = container && willImport(container, () => containerFiles(container, disks, () => now))
+    const firstStart = container && firstStartOf(container, () => containerFiles(container, disks, () => now))
     const reply = lifecycle.start(now, containerId)
-    return typeof reply === "string" ? reply : { ...reply, ...(isImporting && { isImporting }) }
+    return typeof reply === "string" ? reply : { ...reply, ...(firstStart && { firstStart }) }
   }
 
   /** Removes a container. An anonymous volume that the managers have adopted has a mark, and is kept. */
@@ -266,6 +273,13 @@ export class AgentConnection {
     const isRunning = isUp(container.State)
     if (!isRunning) this.#engine.containers.set(container, { IsFenced: true })
     return { op: "fence", isRunning }
+  }
+
+  #importEnd(id: string): EngineReply | string {
+    const { containers, logs } = this.#engine
+    if (containers.get(id) === undefined) return `No such container: ${id}`
+    const lines = logs.read(id, undefined, undefined).map(({ data }) => data)
+    return { op: "import", end: lines.reduce(importEndAfter, "unknown") }
   }
 
   #activity(id: string): EngineReply | string {

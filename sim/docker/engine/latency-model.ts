@@ -5,12 +5,12 @@ import type { ImageRequestHandler } from "./images/image-request-handler.ts"
 import { defaultLatencies, drawSpan, type Latencies } from "./latencies.ts"
 
 /**
- * The commands that take a drawn time. A `hook` takes as long as its program instead. `fence`, `activity` and the
- * commands that pause or stop another command take no time.
+ * The commands that take a drawn time. A `hook` takes as long as its program instead. `fence`, `activity`, `import`
+ * and the commands that pause or stop another command take no time.
  */
 export type LaterCommand = Exclude<
   EngineCommand,
-  { readonly op: "logs-pause" | "logs-stop" | "pull-stop" | "hook" | "fence" | "activity" }
+  { readonly op: "logs-pause" | "logs-stop" | "pull-stop" | "hook" | "fence" | "activity" | "import" }
 >
 
 /** Draws the duration of each operation from the engine's latencies. A slow engine has a factor above 1. */

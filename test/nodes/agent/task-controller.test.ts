@@ -345,7 +345,7 @@ describe("the report of a task that has ended", () => {
     ["does not say so without data", () => taskWith().answers("start", unchecked).ended(), {}],
     [
       "says that its first import may be unfinished",
-      () => withData().answers("start", { pid: 7, isImporting: true }).ended(),
+      () => withData().answers("start", { pid: 7, firstStart: "import" }).answers("import", { end: "unknown" }).ended(),
       { ImportingSince: expect.any(String) },
     ],
     [

@@ -123,6 +123,16 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect(await listed(containerId)).toMatchObject({ state: "exited", exitCode: 137 })
     })
 
+    test.each([
+      ["true", "unknown"],
+      ["echo running /docker-entrypoint-initdb.d/a.sql", "cut"],
+      ["echo running /docker-entrypoint-initdb.d/a.sql; echo PostgreSQL init process complete", "done"],
+    ])("the log of %j shows that an import's end is %s", async (script, end) => {
+      const containerId = await start(["sh", "-c", script])
+      expect(await engine.event(containerId)).toMatchObject({ exitCode: 0 })
+      expect(await engine.ask({ op: "import", containerId })).toMatchObject({ reply: { end } })
+    })
+
     test("a user's command is activity, but neither a health check nor an idle shell is", async () => {
       const Healthcheck = { Test: ["CMD-SHELL", "sleep 1d"], Interval: ms, Timeout: 500 * ms, Retries: 2 }
       const containerId = await start(["sleep", "1d"], { Healthcheck })

@@ -1,12 +1,13 @@
 import { bytesOf } from "../../../../core/files/bytes.ts"
 import type { Entry } from "../../../../core/files/entry.ts"
-import { importFolderOf, initFolder } from "../../../../core/model/data/databases.ts"
+import { type FirstStart, importFolderOf, initFolder } from "../../../../core/model/data/databases.ts"
 import { type FolderFacts, placeholderNames } from "../../../../core/model/data/folders.ts"
 import { boundDevice, useOf } from "../../../../core/model/mounts.ts"
 import { inspectedFolder } from "../../../../nodes/engine/folders.ts"
 import type { FolderJob, Inspected } from "../../../../nodes/engine/volumes.ts"
 import type { FileSystem } from "../../files/file-system.ts"
 import type { SimulatedContainer } from "../containers/container.ts"
+import { isStandIn } from "../containers/policy.ts"
 import type { LocalVolume } from "./mounts.ts"
 
 interface EngineFiles {
@@ -44,14 +45,20 @@ export function inspectFolder(engine: EngineFiles, job: FolderJob): Inspected {
   return inspectedFolder(job, exists ? { state: "empty", facts: engine.hostFacts(path) } : { state: "missing" })
 }
 
-/** Whether a created container has init scripts and no data. */
-export function willImport({ Request, Defaults }: SimulatedContainer, openFiles: () => FileSystem): boolean {
-  const { Env = [], Args = [], Mounts = [] } = Request.spec.ContainerSpec ?? {}
+/** What a created container will do first, if it is a database without data. */
+export function firstStartOf(container: SimulatedContainer, openFiles: () => FileSystem): FirstStart | undefined {
+  const { Request, Defaults, Base } = container
+  const { Env = [], Args = [], Mounts = [], Configs } = Request.spec.ContainerSpec ?? {}
+  // A stand-in writes no data, and opening its files would load the userland, which the web page's first load lacks.
+  const mayHaveScripts = Base || Configs?.length || Mounts.some(({ Target = "" }) => Target.startsWith(initFolder))
+  if (!mayHaveScripts && isStandIn(container)) return undefined
+
   const data = importFolderOf(
     { Env: [...Env, ...(Defaults?.Env ?? [])], Args },
     Mounts.map(({ Target = "" }) => Target),
   )
-  if (data === undefined) return false
+  if (data === undefined) return undefined
   const files = openFiles()
-  return holdsFiles(files.find(initFolder)) && !holdsFiles(files.find(bytesOf(data)))
+  if (holdsFiles(files.find(bytesOf(data)))) return undefined
+  return holdsFiles(files.find(initFolder)) ? "import" : "empty"
 }

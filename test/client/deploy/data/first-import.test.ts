@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest"
-import { Shop } from "../../../support/shop.ts"
+import { Shop, server } from "../../../support/shop.ts"
 
 const scripts = "./init:/docker-entrypoint-initdb.d:ro"
 const named = "data:/var/lib/postgresql/data"
-const incomplete = "the first import of shop_db may be incomplete"
+const incomplete = "the first import of shop_db is incomplete"
+const doubted = "the first import of shop_db may be incomplete"
 
 function importing(pause_s: number, volumes = [scripts, named], test = "pg_isready -h 127.0.0.1"): Shop {
   const shop = new Shop({ workers: 0 }, { servesMachines: true })
@@ -29,7 +30,7 @@ describe("a database's first import", () => {
     expect(rowsOf(shop)).toBe("2")
   })
 
-  it("is stopped after an hour, with a warning", async () => {
+  it("is stopped after an hour, and is then known to be cut", async () => {
     const shop = importing(4_000)
     await shop.deploys(0, "--detach")
     shop.cluster.run("59m")
@@ -39,20 +40,22 @@ describe("a database's first import", () => {
     expect((await shop.run("why")).text).toContain(incomplete)
   })
 
-  it("is reported by the next deploy if it was stopped, although its task is gone", async () => {
+  it("fails the next deploy if it was stopped, although its task is gone", async () => {
     const shop = importing(600)
     await shop.deploys(0, "--detach")
     shop.cluster.run("1m")
     await shop.does("service scale shop_db=0")
     await shop.does("service scale shop_db=1")
-    expect(await shop.deploys()).toContain(incomplete)
+    expect(await shop.deploys(2)).toContain(incomplete)
   })
 
-  it("is reported by the command that removes its stack", async () => {
+  it("is doubted by the command that removes its stack, and fails the deploy that creates it again", async () => {
     const shop = importing(600)
     await shop.deploys(0, "--detach")
     shop.cluster.run("15s")
-    expect(await shop.does("stack rm shop")).toContain(incomplete)
+    expect(await shop.does("stack rm shop")).toContain(doubted)
+    shop.cluster.run("1m")
+    expect(await shop.deploys(2)).toContain(incomplete)
   })
 
   it("is reported if it fails after its health check has passed, and the plan names -h", async () => {
@@ -87,6 +90,96 @@ describe("a database's first import", () => {
     shop.shell("db", `touch ${broken}`)
     shop.cluster.run("3m")
     expect(shop.started("db").length).toBeGreaterThan(2)
+  })
+})
+
+describe("a failed init script", () => {
+  const broken = "create table t (a int);\ninsert into missing values (1);\n"
+  const db = {
+    image: "postgres:17",
+    restart: "always",
+    environment: { POSTGRES_PASSWORD: "x" },
+    volumes: [scripts, named],
+  }
+
+  function failing(keys: object = {}): Shop {
+    const shop = new Shop({ workers: 1 }, { servesMachines: true })
+    shop.write("init/schema.sql", broken)
+    shop.save({ db: { ...db, ...keys } }, { volumes: { data: {} } })
+    return shop
+  }
+
+  it.each<[string, object]>([
+    ["without a health check", {}],
+    ["with a health check over its socket", { healthcheck: { test: "pg_isready", interval: "1s" } }],
+    ["with a health check over TCP", { healthcheck: { test: "pg_isready -h 127.0.0.1", interval: "1s" } }],
+    ["in its image's volume", { volumes: [scripts] }],
+  ])("of a database %s fails its release and its repetition, until the data is accepted", async (_, keys) => {
+    const shop = failing(keys)
+    expect(await shop.deploys(2)).toContain(incomplete)
+    expect(await shop.states()).toEqual(["failed"])
+    expect(() => shop.cluster.converge()).toThrow(incomplete)
+
+    const text = await shop.deploys(2)
+    await shop.does(/(?<=drydock )volume use \S+ \w+/.exec(text)?.[0] ?? "")
+
+    expect(await shop.deploys()).not.toContain("first import")
+    shop.cluster.converge()
+  })
+
+  it("fails no release that leaves the database alone, but one that changes it, also after a move", async () => {
+    const shop = failing()
+    await shop.deploys(2)
+    shop.save({ db, web: server }, { volumes: { data: {} } })
+    await shop.deploys()
+
+    await shop.does(`volume move shop_data ${shop.hosts("db")[0] === "worker1" ? "manager1" : "worker1"}`)
+    shop.save({ db: { ...db, labels: { a: "b" } }, web: server }, { volumes: { data: {} } })
+
+    expect(await shop.deploys(4)).toContain(incomplete)
+  })
+
+  it.each([
+    ["a correct script", [scripts, named]],
+    ["no scripts", [named]],
+  ])("is forgotten once the volume is empty, and the database has %s", async (_, volumes) => {
+    const shop = failing()
+    await shop.deploys(2)
+    await shop.does("compose down --volumes --yes")
+    shop.write("init/schema.sql", "create table t (a int);\n")
+    shop.save({ db: { ...db, volumes } }, { volumes: { data: {} } })
+    expect(await shop.deploys()).not.toContain("first import")
+  })
+
+  it("of a stack fails its deploy too", async () => {
+    const shop = failing()
+    const configs = [{ source: "schema", target: "/docker-entrypoint-initdb.d/schema.sql" }]
+    const stack = {
+      services: { db: { ...db, volumes: [named], configs } },
+      volumes: { data: {} },
+      configs: { schema: { file: "init/schema.sql" } },
+    }
+    shop.write("stack.yml", JSON.stringify(stack))
+    expect(await shop.does("stack deploy -c stack.yml shop", 2)).toContain(incomplete)
+  })
+
+  it("is known after a power cut during the import, but not after one that follows it", async () => {
+    for (const [pause_s, code] of [
+      [600, 4],
+      [0, 0],
+    ] as const) {
+      const shop = failing()
+      shop.write("init/schema.sql", "")
+      shop.write("init/wait.sh", `sleep ${pause_s}\n`)
+      await shop.deploys(0, "--detach")
+      shop.cluster.run("1m")
+      const [host = ""] = shop.hosts("db")
+      shop.cluster.apply({ type: "crash", host })
+      shop.cluster.apply({ type: "start", host })
+      shop.cluster.run("2m")
+      shop.save({ db: { ...db, labels: { a: "b" } } }, { volumes: { data: {} } })
+      await shop.deploys(code)
+    }
   })
 })
 
