@@ -9,10 +9,10 @@ export async function confirmed(cli: Cli, warning: string): Promise<boolean> {
   return answer.trim().toLowerCase() === "y"
 }
 
-/**
- * In a terminal, asks the user to confirm, and throws CliError if they decline. In a script, only prints the warning.
- */
-export async function confirmOrWarn(cli: Cli, warning: string): Promise<void> {
-  if (!cli.console?.isTerminal) cli.err(`${warning}\n`)
-  else if (!(await confirmed(cli, warning))) throw new CliError("Nothing was changed.")
+/** Asks before data may be lost, and throws CliError unless the answer is yes. A script can pipe it. */
+export async function requireYes(cli: Cli, warning: string): Promise<void> {
+  if (await confirmed(cli, warning)) return
+  const hint = cli.console?.isTerminal ? "" : " To confirm in a script, pipe y into the command."
+  if (hint) cli.out("\n")
+  throw new CliError(`Nothing was changed.${hint}`)
 }

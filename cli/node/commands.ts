@@ -6,7 +6,7 @@ import type { Task } from "../../client/types.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
-import { confirmOrWarn } from "../confirm.ts"
+import { requireYes } from "../confirm.ts"
 import { inspectAll, styleOf } from "../format/inspect.ts"
 import { printTasks, psFlags } from "../service/tasks.ts"
 import { powerOffWarning } from "../volume/use.ts"
@@ -64,14 +64,18 @@ export const rm = define({
   examples: [["drydock node rm worker2", "Remove a node that is down"]],
   async run(cli, { flags, args }) {
     const { Holders = [] } = (await ifAnswered(api.listClusterVolumes(cli.engine, { query: { name: "/" } }))) ?? {}
-    await forEach(args, async (name) => {
-      const node = Holders.length > 0 ? await ifAnswered(api.inspectNode(cli.engine, name)) : undefined
+    const warnings: Array<string> = []
+    for (const name of Holders.length > 0 ? args : []) {
+      const node = await ifAnswered(api.inspectNode(cli.engine, name))
       // The cluster refuses to remove a node that is up, unless that is forced.
       const held = Holders.filter(({ NodeID }) => NodeID === node?.ID && (flags.force || node.Status.State !== "ready"))
-      const warning = held.map((holder) => shownLine(`Warning: ${powerOffWarning(holder)}`)).join("\n")
-      if (warning && flags.force) cli.err(`${warning}\n`)
-      else if (warning) await confirmOrWarn(cli, warning)
+      warnings.push(...held.map((holder) => shownLine(`Warning: ${powerOffWarning(holder)}`)))
+    }
+    // There is one question for all nodes, because a pipe is read only once.
+    if (warnings.length > 0 && flags.force) cli.err(`${warnings.join("\n")}\n`)
+    else if (warnings.length > 0) await requireYes(cli, warnings.join("\n"))
 
+    await forEach(args, async (name) => {
       await cli.engine.delete(at("nodes", name), { query: { force: flags.force ? "1" : undefined } })
       cli.out(`${name}\n`)
     })

@@ -6,7 +6,7 @@ import { shellWord } from "../../core/shell-word.ts"
 import { bool, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as declare, noArgs } from "../command.ts"
-import { confirmed } from "../confirm.ts"
+import { requireYes } from "../confirm.ts"
 
 export const command = declare({
   usage: "[OPTIONS]",
@@ -26,7 +26,7 @@ export const command = declare({
 })
 
 /**
- * Warns, asks or refuses if DOCKER_HOST names another cluster than the one to remove. Unlike other commands, `down`
+ * Asks or refuses if DOCKER_HOST names another cluster than the one to remove. Unlike other commands, `down`
  * does not follow DOCKER_HOST.
  */
 async function checkChoice(cli: Cli, folder: string): Promise<void> {
@@ -40,6 +40,6 @@ async function checkChoice(cli: Cli, folder: string): Promise<void> {
       `nothing was removed: DOCKER_HOST names a cluster that ends with its command. To remove the default cluster: drydock down --state-dir ${shellWord(folder)}`,
     )
   const warning = `Warning: this is about the default cluster, but DOCKER_HOST names another. To remove that one: drydock down --state-dir ${shellWord(named)}`
-  if (!exists || !cli.console?.isTerminal || !cli.isTerminal) cli.err(`${warning}\n`)
-  else if (!(await confirmed(cli, warning))) throw new CliError("nothing was removed")
+  if (exists) await requireYes(cli, warning)
+  else cli.err(`${warning}\n`)
 }

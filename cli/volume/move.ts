@@ -16,7 +16,7 @@ import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define } from "../command.ts"
-import { confirmOrWarn } from "../confirm.ts"
+import { requireYes } from "../confirm.ts"
 import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
 import { MoveNews } from "./move-news.ts"
@@ -54,7 +54,7 @@ export const command = define({
     // If the same move is already running, it is only followed, and not requested again.
     const running = before?.Move?.State === "waiting" ? undefined : before?.Move
     if (running === undefined || flags.verify || (node ?? running.To) !== running.To) {
-      if (before?.HostFolder) await warnOfWriters(cli, before)
+      if (before?.HostFolder) await askAboutWriters(cli, before)
       await request(cli)
     }
     if (flags.detach) return cli.out(`${shownLine(name)}\n`)
@@ -62,8 +62,8 @@ export const command = define({
   },
 })
 
-/** Warns if services still write to a host folder. What they write after the user has copied it stays behind. */
-async function warnOfWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }: ShownVolume): Promise<void> {
+/** Asks if services still write to a host folder. What they write after the user has copied it stays behind. */
+async function askAboutWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }: ShownVolume): Promise<void> {
   const path = cleanPath(HostFolder)
   const writing = (await api.listTasks(cli.engine)).filter(
     ({ NodeID, Status, Spec }) =>
@@ -79,7 +79,7 @@ async function warnOfWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }: S
   const warning = shownLine(
     `Warning: ${path} on ${Home} is still in use by ${listed(services.map(({ Spec }) => Spec.Name))}. This command copies no files, so what was written since your copy stays behind. To lose nothing, run 'drydock compose stop' before you copy the folder.`,
   )
-  await confirmOrWarn(cli, warning)
+  await requireYes(cli, warning)
 }
 
 /** Follows a move until it ends. `earlier` is when the volume's previous move ended. */

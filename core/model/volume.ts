@@ -1,5 +1,6 @@
 import type { Millis } from "../instant.ts"
 import type { Meta } from "./common.ts"
+import type { FolderState } from "./data/folders.ts"
 import type { VolumeOrigin } from "./data/kept-volumes.ts"
 import type { CopyKeeper } from "./data/rollback-copy.ts"
 import type { ImportOutcome, VolumeImport } from "./data/volume-import.ts"
@@ -137,6 +138,8 @@ export interface VolumeMove extends MoveIntent {
   readonly SourceDigest?: string | undefined
   readonly TargetDigest?: string | undefined
   readonly Progress?: MoveProgress | undefined
+  /** For an anchor: the state of its host folder, by node. */
+  readonly Folders?: Readonly<Record<string, FolderState>> | undefined
   readonly ReportedError?: string | undefined
   /** Set if the same error would end the next attempt. */
   readonly IsPermanent?: true | undefined

@@ -41,7 +41,7 @@ export const command = define({
       ? undefined
       : { text: own ?? randomPassphrase(), isRandom: own === undefined }
 
-    const summary: Summary = { lacking: [] }
+    const summary: Summary = { lacking: [], inUse: [] }
     await interruptible(cli, (signal) => {
       const backup = summarized(partsOf("the backup", download(cli, flags.force, signal)), summary)
       return replaceFile(cli, path, packBackup(backup, passphrase))
@@ -52,6 +52,7 @@ export const command = define({
       cli.err("Warning: the file is not encrypted. Whoever reads it can take over the swarm.\n")
     else if (passphrase.isRandom)
       cli.out(`\nYou need this passphrase to restore it. It is not stored anywhere:\n\n    ${passphrase.text}\n`)
+    if (summary.inUse.length > 0) throw incomplete(path, summary.inUse)
   },
 })
 
@@ -93,17 +94,34 @@ async function* download(cli: Cli, force: boolean, signal: AbortSignal): AsyncGe
 interface Summary {
   header?: BackupHeader
   lacking: ReadonlyArray<string>
+  /** The lacking images that services run. */
+  inUse: ReadonlyArray<string>
 }
 
 async function* summarized(parts: AsyncIterable<BackupPart>, summary: Summary): AsyncGenerator<Uint8Array> {
   for await (const part of parts) {
     if (part.type === "state") summary.header = part.header
-    if (part.type === "end") summary.lacking = part.header.Lacking
+    if (part.type === "end") {
+      summary.lacking = part.header.Lacking
+      summary.inUse = part.header.InUse ?? []
+    }
     yield* bytesOf(part)
   }
 }
 
-function report(cli: Cli, path: string, { header, lacking }: Summary): void {
+const incomplete = (path: string, images: ReadonlyArray<string>): CliError =>
+  new CliError(
+    [
+      ...images.map(
+        (image) =>
+          `the backup lacks ${shownLine(image)}, which a service runs: no reachable manager has all its layers`,
+      ),
+      `The rest is saved in ${path}. Start the managers that are down, or deploy that service again.`,
+      "A nightly script from before 0.15.0 stops here, and saves no volumes. Replace it with the one in the manual.",
+    ].join("\n"),
+  )
+
+function report(cli: Cli, path: string, { header, lacking, inUse }: Summary): void {
   const { Nodes = 0, Services = 0, Images = 0, Format } = header ?? {}
   cli.out(`Backed up ${counted(Nodes, "node")} and ${counted(Services, "service")} to ${path}.\n`)
   cli.out("The backup has the swarm's state, secrets and root key. It does not contain the data in volumes.\n")
@@ -113,6 +131,6 @@ function report(cli: Cli, path: string, { header, lacking }: Summary): void {
   if (Format === stateFormat)
     cli.err(`Warning: it lacks the layers of ${images}. Upgrade this manager to include them.\n`)
   else cli.out(`It includes the layers of ${images}.\n`)
-  for (const image of lacking)
+  for (const image of lacking.filter((name) => !inUse.includes(name)))
     cli.err(`Warning: it lacks ${shownLine(image)}: no reachable manager has all its layers.\n`)
 }

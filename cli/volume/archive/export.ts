@@ -31,6 +31,7 @@ export const command = define({
     if (!path && cli.isTerminal)
       throw new CliError("an archive is not written to a terminal: use --output, or redirect it")
     await refusePath(cli, name)
+    const { HostFolder, Home } = (await ifAnswered(findVolume(cli, name))) ?? {}
     const maxPauseMs = changed.has("max-pause") ? nanosToMillis(flags["max-pause"] ?? 0) : undefined
     const query = { maxPauseMs }
     const route = flags.node ? `/copies/${encodeURIComponent(flags.node)}/export` : "/export"
@@ -48,10 +49,9 @@ export const command = define({
     const pause = paused_ms > 0 ? ` Its containers were paused for ${(paused_ms / 1_000).toFixed(1)} s.` : ""
     cli.err(`${shownLine(`Exported ${name} (${humanSize(progress.bytes, 3)}).${pause}`)}\n`)
 
-    const { HostFolder, Home } = (await ifAnswered(findVolume(cli, name))) ?? {}
     if (HostFolder === undefined) return
-    const lack = `Warning: the archive lacks the files of ${HostFolder} on ${Home}, because ${name} only marks their node.`
-    cli.err(`${shownLine(`${lack} Back up that folder there, or with 'drydock compose cp'`)}\n`)
+    const lack = `the archive lacks the files of ${HostFolder} on ${Home}, because ${name} only marks their node.`
+    throw new CliError(shownLine(`${lack} Back up that folder there, or with 'drydock compose cp'`))
   },
 })
 

@@ -1,9 +1,21 @@
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import type { ApiError } from "../../../core/errors.ts"
-import { chunksOf, type ImageRecord, isBatch } from "../../../core/model/shipped-image.ts"
+import { chunksOf, type ImageRecord, isBatch, shippedImagesOf } from "../../../core/model/shipped-image.ts"
+import { isTerminal } from "../../../core/model/task.ts"
+import { isToRun } from "../../../core/model/task-state.ts"
+import { type Reader, specOf } from "../../../core/store/reader.ts"
 import { encodeHeader } from "../../node/backup/format.ts"
 import type { Uploads } from "../backend.ts"
+
+/** Whether a task that runs, or is about to, needs a shipped image. */
+export const isRunBy = (reader: Reader, image: string): boolean =>
+  [...reader.all("tasks")].some(
+    (task) =>
+      isToRun(task.DesiredState) &&
+      !isTerminal(task.Status.State) &&
+      shippedImagesOf(specOf(reader, task)).includes(image),
+  )
 
 /**
  * Streams the layers of shipped images, which follow the snapshot in a backup. An image with a chunk that no manager
@@ -12,6 +24,7 @@ import type { Uploads } from "../backend.ts"
 export function layersOf(
   records: ReadonlyArray<ImageRecord>,
   uploads: Pick<Uploads, "get">,
+  isInUse: (image: string) => boolean = () => false,
 ): Stream.Stream<Uint8Array, ApiError> {
   const imagesByChunk = new Map<string, Set<string>>()
   for (const { ID, Image } of records.filter((record) => !isBatch(record)))
@@ -27,8 +40,12 @@ export function layersOf(
     for (const image of images) lacking.add(image)
     return []
   })
+  const end = (): Uint8Array => {
+    const InUse = [...lacking].filter(isInUse)
+    return encodeHeader({ Lacking: [...lacking], ...(InUse.length > 0 && { InUse }) })
+  }
   return Stream.fromIterable(imagesByChunk).pipe(
     Stream.flatMap((chunk) => Stream.fromIterableEffect(read(chunk))),
-    Stream.concat(Stream.suspend(() => Stream.make(encodeHeader({ Lacking: [...lacking] })))),
+    Stream.concat(Stream.suspend(() => Stream.make(end()))),
   )
 }

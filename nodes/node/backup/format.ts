@@ -44,9 +44,13 @@ export const ChunkHeader = Schema.Struct({
 export type ChunkHeader = typeof ChunkHeader.Type
 
 /**
- * The last line of a backup with layers. `Lacking` lists the images of which some chunk was on no reachable manager.
+ * The last line of a backup with layers. `Lacking` lists the images of which some chunk was on no reachable manager,
+ * and `InUse` those of them that a service runs.
  */
-export const LayersEnd = Schema.Struct({ Lacking: Schema.Array(Schema.String) })
+export const LayersEnd = Schema.Struct({
+  Lacking: Schema.Array(Schema.String),
+  InUse: Schema.optionalKey(Schema.Array(Schema.String)),
+})
 export type LayersEnd = typeof LayersEnd.Type
 
 export interface Backup {

@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process"
+import { spawn, spawnSync } from "node:child_process"
 import { once } from "node:events"
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -107,7 +107,7 @@ describe("up with a command", () => {
   })
 })
 
-it("down warns a script whose DOCKER_HOST names another cluster, and removes the default one as before", async () => {
+it("down removes the default cluster only after a yes if DOCKER_HOST names another", async () => {
   const [usual, other] = [join(home, "drydock/up"), join(home, "other")]
   for (const folder of [usual, other]) {
     mkdirSync(folder, { recursive: true })
@@ -121,9 +121,15 @@ it("down warns a script whose DOCKER_HOST names another cluster, and removes the
     out: () => {},
     stdin: async () => Buffer.from("n\n"),
   }
-  await expect(down.run(terminal as never, { flags: {} } as never)).rejects.toThrow("nothing was removed")
+  await expect(down.run(terminal as never, { flags: {} } as never)).rejects.toThrow("Nothing was changed")
 
-  const { ended, errors } = drydock(["down"], { DOCKER_HOST })
-  expect(await errors).toContain(`drydock down --state-dir ${other}`)
-  expect([await ended, existsSync(usual), existsSync(other)]).toEqual([0, false, true])
+  const script = (input: string) =>
+    spawnSync(process.execPath, [main, "down"], {
+      env: { ...process.env, DOCKER_HOST, XDG_STATE_HOME: home },
+      input,
+      encoding: "utf8",
+    })
+  expect(script("")).toMatchObject({ status: 1, stdout: expect.stringContaining(`drydock down --state-dir ${other}`) })
+  expect(existsSync(usual)).toBe(true)
+  expect([script("y\n").status, existsSync(usual), existsSync(other)]).toEqual([0, false, true])
 })

@@ -142,7 +142,7 @@ it("the deploy and an export name the host folder that no archive has, also afte
   expect(await withRow(shop, { volumes: ["/srv/data:/data", "data:/more"] })).toContain("It cannot export /srv/data")
   await runs(shop, "compose down --yes")
   const [volume, anchor] = (await runs(shop, "volume ls --cluster -q")).split("\n")
-  expect(await runs(shop, `volume export ${anchor}`)).toContain("lacks the files of /srv/data on manager1")
+  expect(await runs(shop, `volume export ${anchor}`, 1)).toContain("lacks the files of /srv/data on manager1")
   expect(await runs(shop, `volume export ${volume}`)).not.toContain("lacks")
 })
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
 import { describe, expect, it } from "vitest"
@@ -228,9 +228,18 @@ describe("swarm backup", () => {
     expect(text).toContain("The other nodes have 5 minutes to reconnect")
   })
 
-  it("names the images that no manager has, and saves the rest", async () => {
+  it("saves the rest if no manager has an image, and fails only while a service runs it", async () => {
     const shop = await twoReleases(1)
     shop.cluster.world.host("manager1")?.chunks.clear()
+    expect(await shop.run("swarm", "backup", "file")).toEqual({
+      code: 1,
+      text: expect.stringMatching(
+        /You need this passphrase.*the backup lacks drydock.invalid.shop.*which a service runs/s,
+      ),
+    })
+    expect(existsSync(join(shop.folder, "file"))).toBe(true)
+
+    expect(await shop.run("service", "scale", "shop_web=0")).toMatchObject({ code: 0 })
     expect(await shop.run("swarm", "backup", "file")).toEqual({
       code: 0,
       text: expect.stringContaining("Warning: it lacks drydock.invalid/shop/"),

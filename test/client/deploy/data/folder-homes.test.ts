@@ -158,7 +158,7 @@ describe("a database whose node is drained", () => {
   })
 })
 
-it("the move of a folder that is being written asks in a terminal, and warns in a script", async () => {
+it("the move of a folder that is being written needs a yes, also in a script", async () => {
   const { shop, put, state } = await site({ isPinned: true })
   put("worker2", "100")
   const move = `volume move ${(await shop.does("volume ls --cluster -q")).trim()} worker2`
@@ -166,8 +166,25 @@ it("the move of a folder that is being written asks in a terminal, and warns in 
   expect(await shop.does(move, 1)).toContain("Nothing was changed")
   expect(state()).toBe("150 on worker1")
   shop.input = undefined
-  expect(await shop.does(move)).toContain("still in use by shop_db")
+  expect(await shop.does(move, 1)).toContain("still in use by shop_db")
+  expect(state()).toBe("150 on worker1")
+  shop.parts = { stdin: async () => Buffer.from("y\n") }
+  await shop.does(move)
   expect(state()).toBe("100 on worker2")
+})
+
+it("a folder's services do not move to a node on which it is empty, except by the advice", async () => {
+  const { shop, state } = await site({ isPinned: true })
+  const anchor = (await shop.does("volume ls --cluster -q")).trim()
+  await shop.does("compose stop --yes")
+
+  const text = await shop.does(`volume move ${anchor} worker2`, 1)
+
+  expect(text).toMatch(/has files on worker1, and is (empty|missing) on worker2/)
+  expect(await shop.does("volume ls --cluster --format {{.Home}}")).toBe("worker1\n")
+  await shop.does(`${/volume use [^']*/.exec(text)?.[0]} --force`)
+  await shop.does("compose start")
+  expect(state()).toMatch(/ on worker2$/)
 })
 
 it("a pinned database whose node was removed starts on a restored folder by the advice", async () => {
@@ -288,8 +305,11 @@ it("another service starts on a copy that its constraint names, and the deploy a
   expect(await why()).not.toMatch(problemWithFolder)
 })
 
-it("the cluster's list of volumes has a folder without an anchor, and a script is warned of it", async () => {
+it("the cluster's list of volumes has a folder without an anchor, unless only volumes are asked for", async () => {
   const { shop } = await site()
   expect(await shop.does("volume ls --cluster")).toMatch(/^\/srv\/a +worker1 +shop_db/m)
-  expect(await shop.does("volume ls --cluster -q")).toMatch(/^Warning: \/srv\/a on worker1[^\n]*\n$/)
+  expect(await shop.does("volume ls --cluster --format {{.HostFolder}}={{.Mounts}}")).toMatch(
+    /^\/srv\/a=shop db:\/\S+\n$/,
+  )
+  expect(await shop.does("volume ls --cluster -q")).toBe("")
 })

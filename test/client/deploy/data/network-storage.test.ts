@@ -237,10 +237,13 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
     expect(servers()).toEqual([other])
   })
 
-  it("starts after node rm", async () => {
+  it("starts after node rm, which needs a yes", async () => {
     const { shop, home, servers } = await site(form)
     shop.lose(home)
-    expect(await shop.does(`node rm ${home}`)).toContain(`Power ${home} off first`)
+    expect(await shop.does(`node rm ${home}`, 1)).toContain(`Power ${home} off first`)
+    expect(servers()).toEqual([])
+    shop.parts = { stdin: async () => Buffer.from("y\n") }
+    await shop.does(`node rm ${home}`)
     expect(servers()).toHaveLength(1)
   })
 
