@@ -8,7 +8,9 @@ import type { DeployOptions, ProjectToDeploy } from "../../client/deploy/options
 import { isAnswer } from "../../client/deploy/path-error.ts"
 import { checkPrune, loadWith } from "../../client/deploy/selection.ts"
 import { CliError } from "../../client/errors.ts"
+import { missingBaseError } from "../../compose/override.ts"
 import { renderErrors } from "../../compose/render.ts"
+import type { ProjectInput } from "../../compose/spec/load.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { bool, type Flag, type FlagValues, list, text } from "../args/flag.ts"
 import { projectFlags } from "../compose/project.ts"
@@ -82,14 +84,25 @@ export async function readForDeploy(
 ): Promise<ProjectToDeploy> {
   // Report a mistake in the arguments before any in the files.
   checkPrune({ services, prune })
-  const read = await readProject(reader, choice, { forSwarm: true, isBrief: true }, (input) =>
-    Result.map(load(services, input), (loaded) => ({
+  const read = await readProject(reader, choice, { forSwarm: true, isBrief: true }, (input) => {
+    const result = load(services, input)
+    if (Result.isFailure(result) && choice.files.length > 0) checkHasBase(reader, input)
+    return Result.map(result, (loaded) => ({
       ...loaded,
       input,
       warnings: noTrunc ? loaded.warnings : foldUnsetVariables(loaded.warnings),
-    })),
-  ).catch((error: unknown) => explainNoProject(reader, services, error))
+    }))
+  }).catch((error: unknown) => explainNoProject(reader, services, error))
   return Result.getOrThrowWith(read, (errors) => new CliError(renderErrors(errors, "config")))
+}
+
+function checkHasBase({ cwd }: ProjectReader, { files, readFile }: ProjectInput): void {
+  const error = missingBaseError(
+    files,
+    (path) => readFile(resolve(cwd, path)),
+    (paths) => `drydock deploy ${paths.map((path) => `-f ${shellWord(path)}`).join(" ")}`,
+  )
+  if (error) throw new CliError(error)
 }
 
 /** Rethrows an error, and adds advice to Docker's message for a missing compose file. */

@@ -6,7 +6,7 @@ import { guessedNodes } from "../../sim/assumptions/capacity.ts"
 import { worldOf } from "../../sim/assumptions/nodes.ts"
 import { bool, float, text, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { command as declare } from "../command.ts"
+import { atLeast, command as declare } from "../command.ts"
 import { engineVersionOption, nodeOptions, nodeSetup } from "./node-setup.ts"
 import { nodesForFile } from "./own-nodes.ts"
 
@@ -14,8 +14,8 @@ import { nodesForFile } from "./own-nodes.ts"
 const demoStack = { file: fileURLToPath(new URL("../../../examples/voting-app.yml", import.meta.url)), name: "shop" }
 
 export const command = declare({
-  usage: "[OPTIONS] [FILE]",
-  arity: { min: 0, max: 1 },
+  usage: "[OPTIONS] [FILE...]",
+  arity: atLeast(0),
   flags: {
     managers: uint("Number of managers, 0 to 7; 0 creates machines without a swarm (default 3)"),
     workers: uint("Number of workers (default 3)"),
@@ -54,7 +54,8 @@ export const command = declare({
       "Start a larger cluster that runs ten times as fast",
     ],
   ],
-  async run(cli, { flags, changed, args: [path] }) {
+  async run(cli, { flags, changed, args: paths }) {
+    const [path] = paths
     const orchestrator = flags.as
     if (orchestrator !== "drydock" && orchestrator !== "swarm") throw new CliError("--as must be drydock or swarm", 125)
     if (path !== undefined && flags.stack !== "") throw new CliError("pass either FILE or --stack", 125)
@@ -71,7 +72,7 @@ export const command = declare({
       path === undefined
         ? undefined
         : await (await import("./own-file.ts")).openOwnFile(cli, {
-            path,
+            paths,
             // `npm start -- FILE` adds --demo, and runs in the clone.
             cwd: (flags.demo && cli.env.INIT_CWD) || cli.cwd,
             name: changed.has("name") ? flags.name : undefined,

@@ -9,7 +9,8 @@ import { CliError } from "../../client/errors.ts"
 import { CheckoutBoundary, isOfGit, realPathOf } from "../../client/files/checkout-boundary.ts"
 import { droppedText, renderErrors, type SourceFile } from "../../compose/index.ts"
 import type { Runner } from "../../compose/keys/key.ts"
-import { parse } from "../../compose/parse.ts"
+import { missingBaseError } from "../../compose/override.ts"
+import { parseAnyDialect } from "../../compose/parse.ts"
 import { homeVariable } from "../../core/client-path.ts"
 import { existsSync, statSync } from "../../core/platform/files.ts"
 import { basename, dirname, join, relative, resolve } from "../../core/platform/path.ts"
@@ -29,8 +30,8 @@ import { silentlyIgnored } from "../stack/ignored-keys.ts"
 import { type Deployable, type FileSource, openProject } from "./own-project.ts"
 
 export interface OwnFileOptions {
-  /** A compose file, or the folder of a project. */
-  readonly path: string
+  /** A compose file or the folder of a project, followed by any override files. */
+  readonly paths: ReadonlyArray<string>
   /** The user's working directory. */
   readonly cwd: string
   readonly name: string | undefined
@@ -54,9 +55,9 @@ export async function openOwnFile(cli: Cli, options: OwnFileOptions): Promise<Ow
   return { ...file, deploy: (cluster, signal) => withoutGit(() => file.deploy(cluster, signal)) }
 }
 
-async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions): Promise<OwnFile> {
-  const paths = filesAt(cli, resolve(cwd, path), path)
-  const directory = dirname(paths[0] ?? path)
+async function open(cli: Cli, { paths: given, cwd, name, stackOption }: OwnFileOptions): Promise<OwnFile> {
+  const paths = given.flatMap((path) => filesAt(cli, resolve(cwd, path), path))
+  const directory = dirname(paths[0] ?? cwd)
   const boundary = new CheckoutBoundary(paths, cli.env[homeVariable] || homedir())
   const unread = (): ReadonlyArray<string> => unreadLines(boundary, directory)
 
@@ -75,7 +76,7 @@ async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions):
   const env = { ...taken, PWD: boundary.has(cwd) ? cwd : directory }
   const source: FileSource = { files, paths, directory, env, withheld, boundary, name }
 
-  const roots = files.flatMap((file) => Result.getOrUndefined(parse(file))?.root ?? [])
+  const roots = files.flatMap((file) => parseAnyDialect(file)?.root ?? [])
   const { runners, why } = chooseRunners(files, roots, stackOption === "--as swarm" ? "swarm" : undefined, stackOption)
   let firstError: Error | undefined
   for (const runner of runners) {
@@ -99,7 +100,13 @@ async function open(cli: Cli, { path, cwd, name, stackOption }: OwnFileOptions):
       if (error instanceof ProjectRefused) break
     }
   }
-  throw new CliError([withCause(firstError?.message ?? "", files), ...unread()].join("\n"))
+
+  const withoutBase = missingBaseError(
+    files,
+    (path) => (existsSync(resolve(cwd, path)) ? boundary.readFile(resolve(cwd, path)) : Result.fail("missing")),
+    (all) => `drydock sim ${all.map(shellWord).join(" ")}`,
+  )
+  throw new CliError(withoutBase ?? [withCause(firstError?.message ?? "", files), ...unread()].join("\n"))
 }
 
 /** The command that rehearses the files as they are read here. */

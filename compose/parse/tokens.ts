@@ -1,5 +1,7 @@
 import { CST, Lexer, type LineCounter, Parser } from "yaml"
+import type { Dialect } from "../document.ts"
 import { type Mistake, unclosedBracket } from "./failure.ts"
+import { TabChecker } from "./tabs.ts"
 
 /** The deepest nesting of a file, so that no later step runs out of stack. */
 export const depthMax = 500
@@ -8,10 +10,14 @@ type Step = () => Generator<string, unknown>
 
 /** The private members of the yaml package's lexer that this file uses. */
 interface LexerInside {
+  /** The least indentation with which a scalar continues on the next line. */
   indentNext: number
+  /** The indentation of the present line. */
+  indentValue: number
   flowLevel: number
   buffer: string
   pos: number
+  parseLineStart: Step
   parseFlowCollection: Step
   parseQuotedScalar: Step
 }
@@ -32,6 +38,15 @@ function lenientLexer(): Pick<Lexer, "lex"> & LexerInside {
       return next
     }
   }
+
+  // The package lets some lines without content lower the indentation. A scalar below one would take in its siblings.
+  const parseLineStart = lexer.parseLineStart.bind(lexer)
+  lexer.parseLineStart = function* () {
+    const { indentNext, buffer, pos } = lexer
+    const next = yield* parseLineStart()
+    if (matchesAt(/[ \t]*([#|>\r\n]|$)/y, buffer, pos)) lexer.indentNext = indentNext
+    return next
+  }
   return lexer
 }
 
@@ -40,6 +55,10 @@ interface Word {
   readonly source: string
   readonly isBare: boolean
   readonly isInBrackets: boolean
+  /** The least indentation of a line that would continue the word, if that is a scalar. */
+  readonly indentNext: number
+  /** Whether it is the `|` or `>` of a block, and is indented no further than its key or dash. */
+  readonly isLevelBlock: boolean
 }
 
 /** Splits a text into words. A lone carriage return ends a line. */
@@ -50,14 +69,44 @@ function* wordsOf(text: string): Generator<Word> {
     const isInBrackets = lexer.flowLevel > 0
     // Docker reads the dash of `[cat, -, b]` as a string. The lexer takes it for a list with an empty item.
     const isDash = isInBrackets && source === "-" && /[,\]}]/.test(lexer.buffer.charAt(lexer.pos + 1))
+    const { indentNext, indentValue, buffer, pos } = lexer
+    const startsLine = pos === indentValue || buffer.charAt(pos - indentValue - 1) === "\n"
+    const isLevelBlock = !isBare && startsLine && indentNext === indentValue + 1 && /^[|>]/.test(source)
     if (source !== CST.SCALAR && !(isInBrackets && source === ""))
-      yield { source, isBare: isBare || isDash, isInBrackets }
+      yield { source, isBare: isBare || isDash, isInBrackets, indentNext, isLevelBlock }
     isBare = source === CST.SCALAR
   }
 }
 
+/** What precedes a word, and by whose rules it is read. */
+interface Place {
+  readonly text: string
+  readonly offset: number
+  readonly dialect: Dialect
+  /** Whether the word begins an item of a list in brackets. */
+  readonly startsItem: boolean
+}
+
+/**
+ * Whether a string in brackets has a colon or a question mark that Docker would not read as the yaml package does.
+ * Compose 5 has a newer parser than `docker stack`, which accepts most of them.
+ */
+function isAmbiguous(source: string, { text, offset, dialect, startsItem }: Place): boolean {
+  const end = offset + source.length
+  if (dialect === "swarm") return /^:|\?/.test(source) || matchesAt(/\s*:[,[\]{}]/y, text, end)
+  const hasLoneMark = /\?\s/.test(source + text.charAt(end))
+  return hasLoneMark || (source.startsWith(":") && !startsItem) || matchesAt(/\s*:[[{]/y, text, end)
+}
+
+/** The names of anchors, with their sign, and what a hint says of them. */
+const anchorNames = {
+  swarm: [/^.[\w-]+$/, "only letters, digits, - and _"],
+  spec: [/^.[!-9;-~]+$/, "only ASCII characters, and no colon"],
+} as const
+
 /** Refuses a word that the yaml package accepts, but that Docker refuses or reads as another value. */
-function mistakeIn({ source, isBare, isInBrackets }: Word, text: string, offset: number): Mistake | undefined {
+function mistakeIn({ source, isBare, isInBrackets }: Word, place: Place): Mistake | undefined {
+  const { text, offset, dialect } = place
   const mistake = (problem: string, hint: string): Mistake => ({ offset, problem, hint })
   const end = offset + source.length
   if (source.includes("\ufffd") && (isBare || !source.startsWith("#"))) {
@@ -65,13 +114,13 @@ function mistakeIn({ source, isBare, isInBrackets }: Word, text: string, offset:
     return { offset: offset + source.indexOf("\ufffd"), problem: "found a character that is not UTF-8", hint }
   }
   if (isBare) {
-    const isAmbiguous = isInBrackets && (/^:|\?/.test(source) || matchesAt(/\s*:[,[\]{}]/y, text, end))
-    return isAmbiguous
+    return isInBrackets && isAmbiguous(source, place)
       ? mistake("found an ambiguous ':' or '?' in brackets", "quote the string, or put a space after a key's colon")
       : undefined
   }
-  if (/^[&*]/.test(source) && !/^.[\w-]+$/.test(source)) {
-    const hint = "an anchor's name has only letters, digits, - and _; a string that starts with * or & needs quotes"
+  const [anchorName, allowed] = anchorNames[dialect]
+  if (/^[&*]/.test(source) && !anchorName.test(source)) {
+    const hint = `an anchor's name has ${allowed}; a string that starts with * or & needs quotes`
     return mistake("did not find expected alphabetic or numeric character", hint)
   }
   if (source.startsWith("!") && !matchesAt(/\s|$/y, text, end))
@@ -102,7 +151,12 @@ function strayValueIn(document: CST.Document): Mistake | undefined {
 /**
  * The syntax trees of a text's documents, for a `Composer`. Mistakes that the composer would miss are added to `mistakes`.
  */
-export function* tokensOf(text: string, lines: LineCounter, mistakes: Array<Mistake> = []): Generator<CST.Token> {
+export function* tokensOf(
+  text: string,
+  lines: LineCounter,
+  mistakes: Array<Mistake> = [],
+  dialect: Dialect = "spec",
+): Generator<CST.Token> {
   lines.addNewLine(0)
   const parser = new Parser(lines.addNewLine)
   /** The offsets of the brackets that are open. */
@@ -121,6 +175,9 @@ export function* tokensOf(text: string, lines: LineCounter, mistakes: Array<Mist
     if (offset !== undefined) mistakes.push(unclosedBracket(offset, text.charAt(offset)))
   }
 
+  const tabs = new TabChecker(text)
+  /** The last word that is neither a space nor a comment. */
+  let previous = ""
   let isCut = false
   for (const word of wordsOf(text)) {
     const { offset } = parser
@@ -133,8 +190,12 @@ export function* tokensOf(text: string, lines: LineCounter, mistakes: Array<Mist
     if (isCut && open.length === 0) break
     if (isCut) continue
 
-    const mistake = mistakeIn(word, text, offset)
+    const startsItem = text.charAt(open.at(-1) ?? -1) === "[" && (previous === "[" || previous === ",")
+    const mistake = tabs.check(word, offset) ?? mistakeIn(word, { text, offset, dialect, startsItem })
     if (mistake !== undefined) mistakes.push(mistake)
+    if (word.isBare || /^[^\s#]/.test(sign)) previous = sign
+    // Docker takes such a block for the value of its key, and the parser would take it for the next key.
+    if (word.isLevelBlock) (parser as unknown as { indent: number }).indent++
     if (word.isBare) yield* parser.next(CST.SCALAR)
     const tokens = [...parser.next(word.source)]
     if (tokens.length > 0) yield* checked(tokens)

@@ -14,6 +14,8 @@ export interface TreeError {
 
 /** The most nodes in a document, whether they are written out or come from aliases. */
 const nodesMax = 2_000_000
+/** The most text in a document's values, or in its services. Anything that prints it has to hold all of it. */
+export const expandedText_max = 64 * 2 ** 20
 /** The most duplicate keys that an error lists. */
 const duplicatesMax = 20
 
@@ -25,6 +27,7 @@ interface State {
   fatal: TreeError | undefined
   decoded: number
   aliased: number
+  textLength: number
   aliasDepth: number
   depth: number
 }
@@ -38,6 +41,7 @@ export const buildTree = (contents: YamlNode, dialect: Dialect): Result.Result<N
     fatal: undefined,
     decoded: 0,
     aliased: 0,
+    textLength: 0,
     aliasDepth: 0,
     depth: 0,
   }
@@ -101,6 +105,9 @@ const buildAlias = (state: State, alias: YamlAlias): Node => {
 }
 
 const buildScalar = (state: State, node: YamlScalar): Node => {
+  state.textLength += node.value.length
+  if (state.textLength > expandedText_max)
+    return stop(state, node, `yaml: the aliases in this file expand to more than ${expandedText_max / 2 ** 20} MiB`)
   if (node.tag !== undefined) {
     const tagged = taggedScalar(node.tag, node.value)
     if (Result.isFailure(tagged)) return stop(state, node, `yaml: ${tagged.failure}`)

@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import type { Node } from "../../compose/document.ts"
 import {
   type ComposeError,
   configYaml,
@@ -84,3 +85,11 @@ export const specOf = (texts: string | ReadonlyArray<string>, given: Given = {})
 
 export const containerOf = (texts: string | ReadonlyArray<string>, given: Given = {}) =>
   specOf(texts, given).TaskTemplate.ContainerSpec ?? {}
+
+/** A node as plain data. */
+export function plainDataOf(node: Node | undefined): unknown {
+  if (node?.kind === "sequence") return node.items.map(plainDataOf)
+  if (node?.kind === "mapping")
+    return Object.fromEntries([...node.fields].map(([key, own]) => [key, plainDataOf(own.node)]))
+  return node?.kind === "scalar" ? node.value : undefined
+}
