@@ -7,6 +7,7 @@ import { type Environment, lookupIn } from "./interpolate/lookup.ts"
 import { interpolate } from "./interpolate.ts"
 import { parse, type SourceFile } from "./parse.ts"
 import { forbiddenProperties, type Ignored, ignoredProperties } from "./properties.ts"
+import { sizeError } from "./size.ts"
 import type { Project } from "./spec/types.ts"
 import { decodeStack, mergeStacks } from "./stack/decode.ts"
 import { validate } from "./validate.ts"
@@ -104,8 +105,8 @@ const loadDocument = (
   const mismatch = versionMismatch(first, document)
   if (mismatch !== undefined) return Result.fail([mismatch])
   const forbidden = forbiddenProperties(document)
-  const lookup = (name: string): string | undefined => {
-    const value = lookupIn(input.env)(name)
+  const lookup = (name: string, isBare?: boolean): string | undefined => {
+    const value = lookupIn(input.env)(name, isBare)
     if (value === undefined) input.onUnset?.(name)
     return value
   }
@@ -154,6 +155,8 @@ export const loadStack = (input: LoadInput): Result.Result<LoadedStack, Errors> 
   }
   if (errors.length > 0) return Result.fail(errors)
   if (config === undefined) return Result.fail([noFiles])
+  const tooLarge = sizeError(config.services)
+  if (tooLarge) return Result.fail([{ ...noFiles, message: tooLarge }])
   return Result.succeed({
     config,
     documents,

@@ -4,7 +4,7 @@ import type { Extensions, LoadContext } from "../decoder.ts"
 import { defined, extensionsOf } from "../decoder.ts"
 import { isNull, type MappingNode, positionOf } from "../document.ts"
 import type { ComposeError } from "../errors.ts"
-import { type Environment, lookupIn } from "../interpolate/lookup.ts"
+import { type Environment, lookupIn, type StandIn } from "../interpolate/lookup.ts"
 import { expandNested } from "../interpolate/nested.ts"
 import { inOrder, specDecoder } from "../keys/collections.ts"
 import * as keys from "../keys/file.ts"
@@ -12,6 +12,7 @@ import type { Key } from "../keys/key.ts"
 import { service as serviceKey } from "../keys/service.ts"
 import type { ReadFile } from "../load.ts"
 import type { SourceFile } from "../parse.ts"
+import { sizeError } from "../size.ts"
 import { checkProject } from "./check.ts"
 import { normaliseProject } from "./defaults.ts"
 import { resolveEnvironment, resolveLabels } from "./environment.ts"
@@ -32,6 +33,8 @@ export interface ProjectInput {
   readonly directory: string
   /** The variables to interpolate with. The caller adds those of the project's `.env`, which is not read here. */
   readonly env: Environment
+  /** Makes `env` again with a stand-in for blank variables, which `.env` may use too. */
+  readonly envWith?: (standIn: StandIn) => Environment
   readonly readFile: ReadFile
   /** The name from --project-name or COMPOSE_PROJECT_NAME. It defaults to the file's `name`, then to the folder's. */
   readonly name?: string
@@ -337,6 +340,8 @@ const load = (input: ProjectInput): LoadedProject => {
   const selected = withSelected(input.consistency === false ? decoded : withReplicas(decoded), input)
   const used = input.allResources === true ? selected.project : withoutUnused(selected.project)
   const read = withFilesRead(used, root, input, model)
+  const tooLarge = sizeError(read.services)
+  if (tooLarge) throw plainFailure(tooLarge)
   const project = input.forSwarm ? withOwnLabelsMoved(read) : read
   const whole = { ...decoded.project, services: new Map([...decoded.project.services, ...decoded.disabled]) }
   return { ...model, ...selected, project, directory: input.directory, whole, read: [...new Set(model.read)] }

@@ -22,7 +22,7 @@ const mapSection = (root: MappingNode, section: string, change: (one: MappingNod
  */
 export const withVariables = (root: MappingNode, lookup: Lookup): MappingNode => {
   const named = (entry: Node): Node => {
-    const value = lookup(goText(entry))
+    const value = goText(entry).includes("=") ? undefined : lookup(goText(entry), true)
     return value === undefined ? entry : scalarNode(entry.at, `${goText(entry)}=${value}`)
   }
   const withValue = (object: MappingNode): Node => {

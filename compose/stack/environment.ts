@@ -18,7 +18,7 @@ const variableOf = (line: string, lookup: Lookup): Result.Result<ReadonlyArray<V
   if (/\s/.test(name)) return Result.fail(`variable '${name}' contains whitespaces`)
   if (name === "") return Result.fail(`no variable name on line '${trimmed}'`)
   if (cut >= 0) return Result.succeed([[name, trimmed.slice(cut + 1)]])
-  const own = lookup(name)
+  const own = lookup(name, true)
   return Result.succeed(own === undefined ? [] : [[name, own]])
 }
 
@@ -68,7 +68,7 @@ export const resolveEnvironment = (
   const { lookup } = cursor.load
   const resolved = new Map<string, string | null>()
   const take = ([name, value]: readonly [string, string | null]): void => {
-    const own = value === null || value === "" ? lookup(name) : undefined
+    const own = value === null || value === "" ? lookup(name, value === null) : undefined
     resolved.set(name, own ?? value)
   }
   const written = fieldOf(cursor.node, "env_file")

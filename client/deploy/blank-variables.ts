@@ -1,0 +1,29 @@
+import * as Result from "effect/Result"
+import type { StackTarget } from "../../compose/convert/project/target.ts"
+import { standInKey } from "../../compose/interpolate/lookup.ts"
+import type { ProjectInput } from "../../compose/spec/load.ts"
+import { unbuiltImage } from "../../core/model/shipped-image.ts"
+import type { Reconvert } from "../release/blanked-values.ts"
+import { convertProject, type ProjectOptions } from "./convert.ts"
+import { loadWith } from "./selection.ts"
+
+/**
+ * Converts a project again, to find the places of its blank variables. Its images and paths are not planned, because
+ * only its texts are compared.
+ */
+export const reconvertProject =
+  (
+    input: ProjectInput,
+    selected: ReadonlyArray<string>,
+    { namespace, readFile, target }: Pick<ProjectOptions, "namespace" | "readFile"> & { readonly target: StackTarget },
+  ): Reconvert =>
+  (standIn) => {
+    const env = input.envWith?.(standIn) ?? { ...input.env, [standInKey]: standIn }
+    const loaded = Result.getOrUndefined(loadWith(selected, { ...input, env }))
+    if (loaded === undefined) return undefined
+
+    const built = [...loaded.project.services].filter(([, { build }]) => build)
+    const images = new Map(built.map(([key]) => [key, { name: unbuiltImage }]))
+    return convertProject(loaded, { namespace, readFile, target, paths: [], shipped: { images, files: new Map() } })
+      .specs
+  }

@@ -1,0 +1,138 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: variables of compose files
+import { describe, expect, it } from "vitest"
+import { Shop, server } from "../../support/shop.ts"
+
+const commands = {
+  deploy: ["deploy", "--detach"],
+  "stack deploy": ["stack", "deploy", "--detach", "--rotate", "-c", "compose.yaml", "shop"],
+  "stack deploy --compat spec": [
+    "stack",
+    "deploy",
+    "--detach",
+    "--rotate",
+    "--compat",
+    "spec",
+    "-c",
+    "compose.yaml",
+    "shop",
+  ],
+}
+
+type Variables = Readonly<Record<string, string>>
+
+/** Returns a function that deploys the service web with these keys and variables. */
+function deployer(command: ReadonlyArray<string>, shop = new Shop({ workers: 0 })) {
+  return (keys: object, env: Variables, more: object = {}) => {
+    shop.write(
+      "compose.yaml",
+      JSON.stringify({
+        ...(command[0] === "deploy" && { name: "shop" }),
+        services: { web: { ...server, ...keys } },
+        ...more,
+      }),
+    )
+    shop.parts = { env: { ...env, DOCKER_CONFIG: shop.folder } }
+    return shop.run(...command)
+  }
+}
+
+describe.each(Object.entries(commands))("%s", (_, command) => {
+  it.each<[string, object, Variables, object?]>([
+    ["a variable", { environment: { A: "${GONE}" } }, { GONE: "tulip" }],
+    ["a variable that is passed on", { environment: ["GONE"] }, { GONE: "tulip" }],
+    ["a variable that is passed on in a mapping", { environment: { GONE: null } }, { GONE: "tulip" }],
+    ["a word of a command", { command: "sleep 1d $GONE" }, { GONE: "tulip" }],
+    ["the end of a word", { environment: { A: "queue${GONE}" } }, { GONE: "tulip" }],
+    ["a part of a URL", { environment: { A: "pg://${OTHER}:${GONE}@db" } }, { GONE: "tulip", OTHER: "app" }],
+    ["a label", { deploy: { labels: { rule: "Host(`${GONE}`)" } } }, { GONE: "tulip" }],
+    ["a health check", { healthcheck: { test: "true ${GONE}" } }, { GONE: "tulip" }],
+    ["the end of a tag", { image: "redis:7${GONE}" }, { GONE: "-alpine" }],
+    ["a port's address", { ports: ["${GONE}:8080:80"] }, { GONE: "127.0.0.1" }],
+    ["a published port", { ports: ["${GONE}:80"] }, { GONE: "8080" }],
+    ["a user", { user: "${GONE}" }, { GONE: "1000" }],
+    [
+      "a word of a command that changes too",
+      { command: "sleep 1d a $GONE b" },
+      { GONE: "tulip" },
+      { command: "sleep 2d a $GONE b c" },
+    ],
+  ])("refuses to blank %s, and names only the variable", async (_, keys, env, later = keys) => {
+    const deploy = deployer(command)
+    expect(await deploy(keys, env)).toMatchObject({ code: 0 })
+
+    const { code, text } = await deploy(later, {})
+
+    expect(text).toContain("the variable GONE is not set, which would empty or cut a value that web uses now")
+    expect(text).not.toContain("tulip")
+    expect(code).toBe(1)
+    expect(await deploy(later, { ...env, GONE: "" })).toMatchObject({ code: 0 })
+  })
+
+  it("refuses an empty secret until the file has a default, also beside a new flag", async () => {
+    const deploy = deployer(command)
+    await deploy({ command: "sleep 1d --pass ${DB_PASSWORD}" }, { DB_PASSWORD: "tulip" })
+
+    const refused = await deploy({ command: "sleep 1d --pass ${DB_PASSWORD} --new" }, { DB_PASSWORD: "" })
+
+    expect(refused).toMatchObject({ code: 1, text: expect.stringMatching(/DB_PASSWORD is empty.*\$\{DB_PASSWORD:-\}/) })
+    expect(await deploy({ command: "sleep 1d --pass ${DB_PASSWORD:-}" }, {})).toMatchObject({ code: 0 })
+  })
+
+  it.each<[string, object, object]>([
+    ["an argument before it changes", { command: "sleep 1d $EXTRA" }, { command: "sleep 2d $EXTRA" }],
+    ["its tag changes", { image: "redis:7.2${EXTRA}" }, { image: "redis:8${EXTRA}" }],
+    [
+      "a host after it changes",
+      { environment: { A: "r://:${A_TOKEN}@a" } },
+      { environment: { A: "r://:${A_TOKEN}@b" } },
+    ],
+    [
+      "another value changes",
+      { environment: ["A_TOKEN", "B=${B}", "C=1"] },
+      { environment: ["A_TOKEN", "B=${B}", "C=2"] },
+    ],
+    ["it is new", { environment: { A: "a" } }, { environment: { A: "a", B: "${A_TOKEN}" } }],
+    ["it has a default", { environment: { A: "a", B: "${A}" } }, { environment: { A: "${A:-b}", B: "${A}" } }],
+  ])("accepts a variable that was never set if %s", async (_, before, after) => {
+    const deploy = deployer(command)
+    expect(await deploy(before, {})).toMatchObject({ code: 0 })
+    expect(await deploy(after, {})).toMatchObject({ code: 0 })
+  })
+})
+
+describe("a project's deploy refuses to blank", () => {
+  const env = { DB_PASSWORD: "tulip" }
+
+  it.each<[string, object, object, Variables]>([
+    ["a config's content", { configs: ["c"] }, { configs: { c: { content: "port 1\npass ${DB_PASSWORD}\n" } } }, {}],
+    ["an alternative", { command: "sleep 1d ${DB_PASSWORD:+--pass $DB_PASSWORD}" }, {}, {}],
+    ["a value of an env_file", { env_file: "app.env" }, {}, { "app.env": "URL=pg://app:${DB_PASSWORD}@db" }],
+    ["a value of .env", { environment: { A: "${URL}" } }, {}, { ".env": "URL=pg://app:${DB_PASSWORD}@db" }],
+    ["a value that may not be unset", { environment: { A: "${DB_PASSWORD?}" } }, {}, {}],
+  ])("%s", async (_, keys, more, files) => {
+    const shop = new Shop({ workers: 0 })
+    for (const [name, text] of Object.entries(files)) shop.write(name, text)
+    const deploy = deployer(commands.deploy, shop)
+    expect(await deploy(keys, env, more)).toMatchObject({ code: 0 })
+
+    expect(await deploy(keys, { DB_PASSWORD: "" }, more)).toMatchObject({
+      code: 1,
+      text: expect.stringContaining("DB_PASSWORD is empty"),
+    })
+  })
+
+  it("no alternative whose secret was never set", async () => {
+    const deploy = deployer(commands.deploy)
+    for (const port of [80, 81]) {
+      const command = `sleep 1d \${DB_PASSWORD:+--pass $DB_PASSWORD} --port ${port}`
+      expect(await deploy({ command }, {})).toMatchObject({ code: 0 })
+    }
+  })
+
+  it("a secret", async () => {
+    const deploy = deployer(commands.deploy)
+    const more = { secrets: { s: { environment: "DB_PASSWORD" } } }
+    expect(await deploy({ secrets: ["s"] }, env, more)).toMatchObject({ code: 0 })
+    expect(await deploy({ secrets: ["s"] }, { DB_PASSWORD: "" }, more)).toMatchObject({ code: 1 })
+  })
+})
