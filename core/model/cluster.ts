@@ -134,7 +134,7 @@ export interface Cluster extends Meta {
    */
   readonly HasSafeDefaults?: true
   /**
-   * The policy for volumes whose services have no label. Without it, a volume with one owner follows that owner (not
+   * The policy for volumes whose services have no label. Without it, a volume follows its owners (not
    * shown by the Engine API).
    */
   readonly VolumePolicy?: VolumePolicy

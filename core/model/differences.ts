@@ -280,7 +280,7 @@ export const differences = {
   },
   guardsStackData: {
     area: "Scheduling",
-    when: "a volume has one owner, or a service is a known database",
+    when: "a volume has an owner, or a service is a known database",
     drydock: "the task [stays with its data](volumes.md#keep-a-service-with-its-data), and gets no second server",
     swarm: "the task may start on an empty volume, or beside another server",
     isSimulated: true,
