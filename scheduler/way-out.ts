@@ -4,7 +4,7 @@ import { isToRun } from "../core/model/task-state.ts"
 import type { VolumeRecord } from "../core/model/volume.ts"
 import type { Reader } from "../core/store/reader.ts"
 import { scan, type Work } from "../core/work.ts"
-import { liveUsers } from "./volumes/binding.ts"
+import { liveUsers } from "./volumes/users.ts"
 
 /**
  * Whether a rollback or a cancelled move still needs the control loops. It scans several tables, so call it only after

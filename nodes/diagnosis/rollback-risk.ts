@@ -3,7 +3,7 @@ import { referencesOf } from "../../core/model/reference-ids.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { dataRiskOf } from "../../scheduler/data/going-back.ts"
 import { nodesWithData } from "../../scheduler/data/whereabouts.ts"
-import { acceptsNode } from "../../scheduler/volumes/binding.ts"
+import { acceptsNode } from "../../scheduler/volumes/users.ts"
 import { type ClusterFacts, isOpen } from "./facts.ts"
 
 /** The risk of giving a service this earlier spec, as the end of a sentence. */

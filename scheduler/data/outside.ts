@@ -10,8 +10,8 @@ import { scope, stackNameOf } from "../../core/model/stack.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { anchoredFolder } from "../folders/anchors.ts"
-import type { LiveUser } from "../volumes/binding.ts"
 import { hostOf } from "../volumes/records.ts"
+import type { LiveUser } from "../volumes/users.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 
 /**

@@ -12,18 +12,10 @@ import type { Reader } from "../../core/store/reader.ts"
 import { groupOf, keyTies, servicesOf } from "../groups/graph.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { oneEachAdvice } from "../volumes/advice.ts"
-import {
-  acceptsNode,
-  bindingOf,
-  defaultPolicy,
-  isSpread,
-  liveUsers,
-  protects,
-  recordsOf,
-  serviceNamed,
-} from "../volumes/binding.ts"
+import { bindingOf, defaultPolicy, recordsOf } from "../volumes/binding.ts"
 import { claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { hostOf } from "../volumes/records.ts"
+import { acceptsNode, isSpread, liveUsers, protects, serviceNamed } from "../volumes/users.ts"
 import { replicaAdvice } from "../volumes/waiting.ts"
 import { isOwnData } from "./holdings.ts"
 import { allowsOverlap, returningWriter, secondWriters } from "./sharing.ts"
@@ -38,6 +30,7 @@ export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<
     ...(homes.length > 0 ? [] : soleServer(reader, service)),
     ...changedOrder(reader, service),
     ...twins(reader, service),
+    ...blockedMoves(reader, service),
     ...leftByOtherStack(reader, service),
     ...apartFromGroup(reader, service),
   ]
@@ -139,6 +132,19 @@ function twins(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
     isEqualSpec(program(other), program(Spec)),
   )
   return secondWriters([Spec], alike).map(({ message }) => `${message}. If one replaces the other, remove the old one`)
+}
+
+/** Warns of a global service that writes to every copy of a protected volume, so that no node can take it in a drain. */
+function blockedMoves(reader: Reader, service: Service): ReadonlyArray<string> {
+  if (modeOf(service.Spec) !== "global") return []
+  const written = claimsOfService(reader, service, 1).filter(({ isWritable }) => isWritable)
+  return recordsOf(reader, written).flatMap((record) => {
+    const { owners, isImplied } = bindingOf(reader, record)
+    const [owner] = isImplied ? owners : []
+    if (owner === undefined) return []
+    const fact = `${service.Spec.Name} writes to each node's copy of volume ${record.ID}, so a drain cannot move that with ${owner.user.Service}`
+    return `${fact}. Mount it read-only, or give ${owner.user.Service} the label ${volumeLabel}=per-node`
+  })
 }
 
 /**

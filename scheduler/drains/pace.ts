@@ -23,7 +23,8 @@ import { Timers } from "../../core/timers.ts"
 import { each, scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
-import { boundVolumes, serviceNamed } from "../volumes/binding.ts"
+import { boundVolumes } from "../volumes/binding.ts"
+import { serviceNamed } from "../volumes/users.ts"
 import { isPaced, ReplicaCount, serves } from "./majority.ts"
 
 /** Whether tasks may stop. They are "overdue" if they may only because their wait has ended. */

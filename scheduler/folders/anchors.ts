@@ -3,7 +3,7 @@
 import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { type LiveUser, liveUsers } from "../volumes/binding.ts"
+import { type LiveUser, liveUsers } from "../volumes/users.ts"
 
 export interface HostFolder {
   readonly path: string

@@ -22,7 +22,7 @@ import type { Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
-import { acceptsNode } from "../volumes/binding.ts"
+import { acceptsNode } from "../volumes/users.ts"
 import { folderHomeOf, foldersOf, isChosenFor, mountingSpec, stateOn } from "./rules.ts"
 
 /** The folders whose files all replicas of a service have to see. */

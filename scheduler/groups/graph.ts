@@ -8,8 +8,9 @@ import { connectedTo, mayHaveTies, type Tie, tiesBetween } from "../../core/mode
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
-import { type Binding, bindingOf, type LiveUser, recordsOf } from "../volumes/binding.ts"
+import { type Binding, bindingOf, recordsOf } from "../volumes/binding.ts"
 import { claimsOfService, claimsOfTask } from "../volumes/claims.ts"
+import type { LiveUser } from "../volumes/users.ts"
 
 /** A service, or one of its replicas if nothing but its own volumes ties that replica to a node. */
 export interface Member {

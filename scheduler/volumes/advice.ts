@@ -4,9 +4,10 @@ import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { acceptsNode, bindingOf } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { type Candidate, candidatesOf, compareAges, unseenNodes } from "./other-copies.ts"
 import { ageOf, expectedCopy, hostOf } from "./records.ts"
+import { acceptsNode } from "./users.ts"
 
 /* What a user can do about a volume whose data is not at its home. */
 

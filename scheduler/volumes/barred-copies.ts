@@ -4,9 +4,10 @@ import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
-import { bindingOf, type LiveUser } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { hostOf, isBeforeStop } from "./records.ts"
+import type { LiveUser } from "./users.ts"
 
 /**
  * The nodes on which a task must not start, by ID, each with the reason. A single task gets no copy that a move has left

@@ -25,8 +25,9 @@ import {
   stopTask,
 } from "../tasks.ts"
 import { furtherReplicasOn } from "./barred-copies.ts"
-import { acceptsNode, bindingOf, homesOfGlobal, isKeptForMove, isSpread, type LiveUser, liveUsers } from "./binding.ts"
+import { bindingOf, homesOfGlobal, isKeptForMove } from "./binding.ts"
 import { changeVolume, copyOn, isBeforeStop } from "./records.ts"
+import { acceptsNode, isSpread, type LiveUser, liveUsers } from "./users.ts"
 
 /**
  * Replaces the tasks of a volume that may not keep running where they are. The replacements wait for the volume's home.

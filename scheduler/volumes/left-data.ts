@@ -4,8 +4,9 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { DataWarning } from "../folders/advice.ts"
 import { isServing } from "../tasks.ts"
-import { acceptsNode, bindingOf, liveUsers } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { hostOf } from "./records.ts"
+import { acceptsNode, liveUsers } from "./users.ts"
 
 /** A service whose task has started on another node than its data. Nodes are given by their host names. */
 export interface WithoutData {

@@ -2,8 +2,9 @@ import type { FoundMark } from "../../core/model/data/volume-mark.ts"
 import type { CopyAge, VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { acceptsNode, bindingOf, liveUsers, nodesUsedBy } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { ageOf, changeVolume, copyOn, withCopy } from "./records.ts"
+import { acceptsNode, liveUsers, nodesUsedBy } from "./users.ts"
 
 /* Finds and records the copies of a volume that could replace its home. */
 

@@ -3,13 +3,14 @@ import { nodesOfVolume, type VolumeRecord } from "../../core/model/volume.ts"
 import type { AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { acceptsNode, bindingOf } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { claimsOfService } from "./claims.ts"
 import { ordersFor } from "./orders.ts"
 import { hostOf } from "./records.ts"
 import { applyVolumeReport } from "./reports.ts"
 import { userOf } from "./starts.ts"
 import { finishSurvey } from "./survey.ts"
+import { acceptsNode } from "./users.ts"
 
 /** A volume that a planned change moves. `From` and `To` are host names. */
 export interface PlannedMove {

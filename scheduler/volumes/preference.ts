@@ -3,10 +3,11 @@ import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isDesiredRunning } from "../tasks.ts"
-import { liveUsers, recordsOf } from "./binding.ts"
+import { recordsOf } from "./binding.ts"
 import { type Claim, claimsOfTask } from "./claims.ts"
 import { copyOn } from "./records.ts"
 import { followsOthers, lastNode, userOf } from "./starts.ts"
+import { liveUsers } from "./users.ts"
 
 /* Where a task would find its data if its volumes are not protected. */
 

@@ -3,7 +3,7 @@ import type { VolumeReport } from "../../core/model/data/volume-orders.ts"
 import type { CopyAge, VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { mayBeAlive } from "../tasks.ts"
-import { bindingOf, liveUsers } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { applyImportReport } from "./imports.ts"
 import { applyToMove } from "./move-reports.ts"
 import { copyLookId, guardId, heldSince } from "./orders.ts"
@@ -23,6 +23,7 @@ import {
   withoutCopy,
 } from "./records.ts"
 import { unconfirmHome } from "./recovery.ts"
+import { liveUsers } from "./users.ts"
 
 /**
  * Applies a node's report on a volume, if it answers an order that this node still has. Answers to surveys go to

@@ -13,12 +13,13 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import type { Work } from "../../core/work.ts"
 import { hostFolderAdvice, hostFoldersOf } from "../folders/anchors.ts"
 import { importTarget } from "./archives.ts"
-import { acceptsNode, bindingOf, boundVolumes, defaultPolicy, liveUsers, protects } from "./binding.ts"
+import { bindingOf, boundVolumes, defaultPolicy } from "./binding.ts"
 import { endImport } from "./imports.ts"
 import { beginAttempt, reasonToLeave } from "./move-steps.ts"
 import { changeVolume, copyOn, endMove, hostOf, movingTogether, newHome } from "./records.ts"
 import { isSingle } from "./starts.ts"
 import { closed, Targets, volumeGroupOf } from "./targets.ts"
+import { acceptsNode, liveUsers, protects } from "./users.ts"
 
 /* Carries out users' requests about a volume. Each function does all its checks before it writes. */
 

@@ -5,9 +5,10 @@ import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isDesiredRunning } from "../tasks.ts"
-import { acceptsNode, bindingOf, type LiveUser, liveUsers } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { type Claim, claimsOfTask } from "./claims.ts"
 import { awayFromHome, changeVolume, copies_max, copyOn, newHome, withCopy } from "./records.ts"
+import { acceptsNode, type LiveUser, liveUsers } from "./users.ts"
 
 /* Records where tasks have used their volumes. */
 

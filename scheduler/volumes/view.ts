@@ -18,11 +18,12 @@ import { anchoredFolder } from "../folders/anchors.ts"
 import type { ShownHolder } from "../folders/network-advice.ts"
 import type { FolderWriter } from "../folders/written.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
-import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
+import { bindingOf } from "./binding.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
 import { copiesToChooseFrom } from "./other-copies.ts"
 import { originStatus } from "./project-files/words.ts"
 import { copyOn, hasUnknownNodes, hostOf } from "./records.ts"
+import { acceptsNode, liveUsers, serviceNamed } from "./users.ts"
 
 /** A volume as clients see it. Nodes are given by their host names. */
 export interface ShownVolume {

@@ -6,8 +6,8 @@ import type { AppliedTo } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { failedTask, onNode } from "../../../scheduler/causes.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
-import { liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { hostOf } from "../../../scheduler/volumes/records.ts"
+import { liveUsers } from "../../../scheduler/volumes/users.ts"
 import { isStopped } from "../dispatcher/node-records.ts"
 
 /** The events of one write to a service. `by` is the sender, if a request made it. */

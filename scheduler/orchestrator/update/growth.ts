@@ -5,7 +5,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { requiredNodeOf } from "../../data/whereabouts.ts"
 import { nextRequestOf, requestOf } from "../../placement/request.ts"
 import { isEqualSpec } from "../../spec-equality.ts"
-import { canRunOn } from "../../volumes/binding.ts"
+import { canRunOn } from "../../volumes/users.ts"
 
 /** Whether a task has to stay with its data, and its service now asks for resources or host ports that it lacks. */
 export function needsMoreRoom(reader: Reader, service: Service, old: Task): boolean {

@@ -12,10 +12,11 @@ import { homeOfPart, meetingRank, movingParts, wasLeft } from "../../groups/spli
 import type { ControlLoop, CycleInput } from "../../loop.ts"
 import { compareRanks } from "../../placement/ranking.ts"
 import { isDesiredRunning } from "../../tasks.ts"
-import { bindingOf, boundVolumes, canRunOn } from "../binding.ts"
+import { bindingOf, boundVolumes } from "../binding.ts"
 import { changeVolume } from "../records.ts"
 import { requestMove } from "../requests.ts"
 import type { VolumeGroup } from "../targets.ts"
+import { canRunOn } from "../users.ts"
 import { keepsVolumes } from "./mounts.ts"
 import { mergeTarget } from "./strays.ts"
 

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest"
 import type { Task } from "../../../core/model/task.ts"
-import { liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { holdsData, preferredNodes } from "../../../scheduler/volumes/preference.ts"
+import { liveUsers } from "../../../scheduler/volumes/users.ts"
 import { StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 import { protectedVolume, recorded } from "./volume.ts"
 

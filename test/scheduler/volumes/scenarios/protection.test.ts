@@ -251,6 +251,13 @@ describe("the removal of a volume that has moved once", () => {
   })
 })
 
+it("a global writer keeps an application on its drained node, and the deploy says so", () => {
+  const { days, deployWith, patch } = shop()
+  const warnings = deployWith({ backup: { ...sleeper, volumes: ["data:/data"], deploy: { mode: "global" } } })
+  expect(warnings.join()).toContain("a drain cannot move that with shop_app. Mount it read-only")
+  patch("worker1", () => expect(days("app")).toEqual(["worker1: monday"]))
+})
+
 it("a renamed stack is told where its data is", () => {
   const { cluster, deployWith } = shop()
   expect(deployWith({}, "staging").join()).not.toContain("renamed")

@@ -1,0 +1,161 @@
+/*
+ * The binding of a volume for which nobody has chosen a policy.
+ *
+ * 1. Its first owners are the writers with one replica, if one node can hold them all. Otherwise a database among them is.
+ * 2. The record keeps them as owners, each with the slot that has the data. A later writer joins them if it can.
+ * 3. Only the user ends the protection, by giving the last owner `per-node`. It outlasts the owners' removal.
+ * 4. Other single replicas and jobs run at the home, or wait, unless they have a copy of their own: see `keepsOwnCopy`.
+ * 5. Global services and further replicas are never bound.
+ */
+
+import { isCheck } from "../../core/model/check.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import type { Node } from "../../core/model/node.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { hostPortsOf } from "../allocator/ports.ts"
+import { claimsOfService } from "./claims.ts"
+import { copyOn } from "./records.ts"
+import {
+  acceptOneNode,
+  acceptsNode,
+  hasFinished,
+  isLongRunning,
+  isSpread,
+  type LiveUser,
+  nodesUsedBy,
+  serversAmong,
+} from "./users.ts"
+
+/** The users that a volume binds, and those of them that own it. */
+interface Parties {
+  readonly bound: ReadonlyArray<LiveUser>
+  readonly owners: ReadonlyArray<LiveUser>
+}
+
+/** Whom a volume without a policy binds. Undefined if it is not protected. */
+export function impliedBinding(
+  reader: Reader,
+  record: VolumeRecord,
+  live: ReadonlyArray<LiveUser>,
+): Parties | undefined {
+  const willing = live.filter(
+    (one) => one.claim.label !== "per-node" && (!one.claim.isShared || (!isSpread(one) && isAtHome(record, one))),
+  )
+  const writers = withoutOneShots(reader, willing.filter(isLastingWriter))
+  const members = record.Fixed ? ownersAtHome(reader, record, writers) : firstOwners(reader, record, writers)
+  if (members.length === 0 && (!record.Fixed || live.some((one) => givesUp(one, live)))) return undefined
+
+  // The earlier writer of a database's volume is its backup, whose start must not leave the database unprotected.
+  const databases = serversAmong(writers)
+  const isAway = (writer: LiveUser): boolean => hasOwnCopy(reader, record, record.Home, writer)
+  if (record.Fixed && !databases.some((one) => members.includes(one)) && databases.some(isAway)) return undefined
+
+  const place = record.Fixed ? record.Home : members.flatMap((owner) => nodesUsedBy(reader, owner))[0]
+  const apart = writers.filter(
+    (writer) =>
+      !members.includes(writer) &&
+      (hasOwnCopy(reader, record, place, writer) || !fitTogether(reader, record, [...members, writer])),
+  )
+
+  /** Whether a reader or a job cannot run at the home, and has run on another copy or has a writer beside it. */
+  function keepsOwnCopy(user: LiveUser): boolean {
+    if (writers.includes(user) || isAtHome(record, user)) return apart.includes(user)
+    // A removed node suits everybody, who then waits for the user to say where the data is.
+    const node = reader.get("nodes", place ?? "")
+    const canJoin =
+      (node ? acceptsNode(user.service, node) : place !== undefined || acceptOneNode(reader, [...members, user])) &&
+      !sharesHostPort([...members, user]) &&
+      otherHomesOf(reader, record, user).every((home) => home === (place ?? home))
+    if (canJoin) return false
+    return hasOwnCopy(reader, record, place, user) || apart.some((writer) => acceptOneNode(reader, [writer, user]))
+  }
+
+  // An owner without replicas decides about moves only if no other does.
+  const present = members.filter(({ service }) => replicasOf(service.Spec) > 0)
+  const owners = present.length > 0 ? present : members
+  return { bound: willing.filter((user) => !keepsOwnCopy(user)), owners }
+}
+
+const isAtHome = ({ Fixed }: VolumeRecord, { user }: LiveUser): boolean => Fixed === true && user.AtHome === true
+
+/** The owners of a volume that has no home yet. They have to be on one node, or be able to go to one. */
+function firstOwners(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
+  function haveOnePlace(users: ReadonlyArray<LiveUser>): boolean {
+    const places = new Set(users.flatMap((user) => nodesUsedBy(reader, user)))
+    return places.size <= 1 && fitTogether(reader, record, users)
+  }
+  return [writers, serversAmong(writers)].find(haveOnePlace) ?? []
+}
+
+/**
+ * The writers that have run at the home, and the later ones that can join them. The former stay owners whatever their
+ * constraints and reservations, because `docker stack deploy` changes one service after the other.
+ */
+function ownersAtHome(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
+  const owners = writers.filter((writer) => isAtHome(record, writer))
+  for (const writer of writers) {
+    if (owners.includes(writer) || hasOwnCopy(reader, record, record.Home, writer)) continue
+    // A database is not moved for a writer that comes later.
+    const home = serversAmong(owners).length > 0 ? reader.get("nodes", record.Home ?? "") : undefined
+    if ((!home || acceptsNode(writer.service, home)) && fitTogether(reader, record, [...owners, writer]))
+      owners.push(writer)
+  }
+  return owners
+}
+
+/** Whether a writer has the label `per-node`, and has owned the volume or takes it over from removed services. */
+const givesUp = (one: LiveUser, live: ReadonlyArray<LiveUser>): boolean =>
+  one.claim.label === "per-node" &&
+  isLastingWriter(one) &&
+  (one.user.AtHome === true || (one.user.Label !== "per-node" && !live.some(({ user }) => user.AtHome)))
+
+/** Whether a user has run on another node than `place`, on a copy that no move has left behind. */
+function hasOwnCopy(reader: Reader, record: VolumeRecord, place: string | undefined, user: LiveUser): boolean {
+  if (place === undefined || isAtHome(record, user)) return false
+  return nodesUsedBy(reader, user).some((nodeId) => {
+    const { Kind, Age } = copyOn(record, nodeId) ?? {}
+    // A copy with an age has a mark, so it has been the volume's data. It is a user's own only if that has written to it.
+    return nodeId !== place && Kind !== "kept" && (Age === undefined || isLastingWriter(user))
+  })
+}
+
+/** The homes of the other volumes that a user writes to. */
+const otherHomesOf = (reader: Reader, { ID }: VolumeRecord, { user, service }: LiveUser): ReadonlyArray<string> =>
+  claimsOfService(reader, service, user.Slot ?? 1).flatMap(({ name, isWritable }) => {
+    const other = isWritable && name !== ID ? reader.get("volumes", name) : undefined
+    const isOwn = other?.Fixed && !other.Move && other.Users.some((one) => one.Service === user.Service && one.AtHome)
+    return (isOwn && other.Home) || []
+  })
+
+/** The writers that can own a volume. A one-shot can only until it has finished, and not beside another writer. */
+function withoutOneShots(reader: Reader, writers: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
+  const unfinished = writers.filter((writer) => !hasFinished(reader, writer))
+  const lasting = unfinished.filter((one) => isLongRunning(one) || serverOfService(one.service.Spec)?.isCertain)
+  return lasting.length > 0 ? lasting : unfinished
+}
+
+/** Whether a user writes to the volume, and is neither a job with a home nor a check. */
+const isLastingWriter = ({ claim, service }: LiveUser): boolean =>
+  claim.isWritable && modeOf(service.Spec) !== "replicated-job" && !isCheck(service.Spec)
+
+function sharesHostPort(users: ReadonlyArray<LiveUser>): boolean {
+  const ports = users.flatMap(({ service }) => [...new Set(hostPortsOf(service.Spec.EndpointSpec))])
+  return new Set(ports).size < ports.length
+}
+
+/** Whether some node could run these writers at the same time, if it were empty. */
+function fitTogether(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): boolean {
+  if (writers.length <= 1) return true
+  // A new volume does not tie services whose data is on different nodes already.
+  const homes = record.Fixed && !record.NewBy ? [] : writers.flatMap((writer) => otherHomesOf(reader, record, writer))
+  if (sharesHostPort(writers) || new Set(homes).size > 1) return false
+
+  const sum = (key: "NanoCPUs" | "MemoryBytes"): number =>
+    writers.reduce((total, { service }) => total + (service.Spec.TaskTemplate.Resources?.Reservations?.[key] ?? 0), 0)
+  const [cpus, memory] = [sum("NanoCPUs"), sum("MemoryBytes")]
+  const holdsAll = ({ Description: { Resources } }: Node): boolean =>
+    cpus <= Resources.NanoCPUs && memory <= Resources.MemoryBytes
+  return acceptOneNode(reader, writers, holdsAll)
+}
