@@ -74,7 +74,9 @@ describe.skipIf(cannot !== undefined)(
       await swarm("network", "create", "--driver", "overlay", "front")
       await create("web", ...quick, "--mode", "global", "--network", "front", "nginx:alpine")
       await eventually("all answer", async () => expect((await answers(2, "web")).size).toBe(3))
-      expect(await fleet.engines[2]?.inNamespace("nft", "list", "ruleset")).toContain('dport 4789 iifname != "lo" drop')
+      expect(await fleet.engines[2]?.inNamespace("nft", "list", "ruleset")).toMatch(
+        /dport 4789 @th,96,24 \{ \w+, \w+, \w+ \} iifname != "lo" drop/,
+      )
     })
 
     it("a published port of a tunnel node forwards to containers elsewhere, which see the client's address", async () => {
