@@ -2,14 +2,14 @@
 import * as Result from "effect/Result"
 import { parseArguments } from "../../sim/chaos/arguments.ts"
 import { clusterSuite } from "../../sim/chaos/cluster/run.ts"
-import { dependencySuite } from "../../sim/chaos/dependencies/run.ts"
 import { type ChaosIo, type ChaosOptions, runChaos, runSuite } from "../../sim/chaos/runner.ts"
-import { servingSuite } from "../../sim/chaos/serving/run.ts"
-import { stackSuite } from "../../sim/chaos/stacks/run.ts"
-import { volumeSuite } from "../../sim/chaos/volumes/run.ts"
-import { writerSuite } from "../../sim/chaos/writers/run.ts"
+import { dependencySuite } from "./dependencies/run.ts"
+import { servingSuite } from "./serving/run.ts"
 import { shippingSuite } from "./shipping/run.ts"
 import { sizeSuite } from "./sizes/run.ts"
+import { stackSuite } from "./stacks/run.ts"
+import { volumeSuite } from "./volumes/run.ts"
+import { writerSuite } from "./writers/run.ts"
 
 const suites: Readonly<Record<string, (options: ChaosOptions, io: ChaosIo) => boolean>> = {
   raft: runChaos,

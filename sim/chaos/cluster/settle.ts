@@ -14,11 +14,11 @@ import type { Cluster } from "../../cluster/cluster.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import { bearableLosses, checkFailover, type Loss } from "../liveness/failover.ts"
 import type { RunUntil } from "../property/target.ts"
-import { isAtSourceOfMove, unsettledVolume } from "../volumes/settle.ts"
 import { isAlive, isWanted } from "./checkers/tasks.ts"
 import { wrongHeadline } from "./headline.ts"
 import { type Monitor, runningContainers } from "./monitor.ts"
 import { describeMembership, isMembershipSettled, nodesWithoutHost, repairMembership } from "./settle-membership.ts"
+import { isAtSourceOfMove, unsettledVolume } from "./settle-volumes.ts"
 
 /**
  * How long a healed cluster may take to converge: agents reconnect, delays and monitor periods pass, and pulls are

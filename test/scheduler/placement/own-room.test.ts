@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest"
 import { specOf } from "../../../core/store/reader.ts"
-import { fewestMoves } from "../../../sim/chaos/stacks/room.ts"
+import { fewestMoves } from "../../../testbed/suites/stacks/room.ts"
 import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { on, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { hasClone } from "../../../core/model/node.ts"
-import { bootClone, bootSnapshot, takeSnapshot } from "../../../sim/chaos/volumes/snapshots.ts"
+import { bootClone, bootSnapshot, takeSnapshot } from "../../../testbed/suites/volumes/snapshots.ts"
 import { database } from "./volume-cluster.ts"
 
 function started() {

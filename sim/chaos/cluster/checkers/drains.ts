@@ -5,8 +5,8 @@ import { policyOf } from "../../../../core/store/policy.ts"
 import { specOf } from "../../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../../core/store/store.ts"
 import { slotKey } from "../../../../core/store/tables.ts"
-import { hasVolumes } from "../../volumes/settle.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
+import { hasVolumes } from "../settle-volumes.ts"
 import { describeSlot, isWanted, timeBetween, type Written, writtenAt } from "./tasks.ts"
 
 /** The drain deadline that the manual states, less the possible difference between two leaders' clocks. */

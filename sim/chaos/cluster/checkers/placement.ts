@@ -5,8 +5,8 @@ import { stateRank, type Task } from "../../../../core/model/task.ts"
 import { specOf, specRecordOf } from "../../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../../core/store/store.ts"
 import { constraintsOf, nodeMatches } from "../../../../scheduler/placement/constraint.ts"
-import { hasVolumes, isAtSourceOfMove } from "../../volumes/settle.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
+import { hasVolumes, isAtSourceOfMove } from "../settle-volumes.ts"
 import { isAlive, isAssignment, isWanted } from "./tasks.ts"
 
 /**

@@ -2,8 +2,8 @@ import { afterEach, expect, it, vi } from "vitest"
 import * as facts from "../../../../core/model/data/folders.ts"
 import * as homes from "../../../../scheduler/folders/homes.ts"
 import * as rules from "../../../../scheduler/folders/rules.ts"
-import { folderKinds, runFolderSteps } from "../../../../sim/chaos/volumes/folders.ts"
-import { drawVolumePlan } from "../../../../sim/chaos/volumes/plan.ts"
+import { folderKinds, runFolderSteps } from "../../../../testbed/suites/volumes/folders.ts"
+import { drawVolumePlan } from "../../../../testbed/suites/volumes/plan.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
 
 vi.mock("../../../../core/model/data/folders.ts", { spy: true })

@@ -7,12 +7,12 @@ import { HomeWaiter } from "../../../../scheduler/volumes/home-waiter.ts"
 import * as moveSteps from "../../../../scheduler/volumes/move-steps.ts"
 import * as otherCopies from "../../../../scheduler/volumes/other-copies.ts"
 import * as records from "../../../../scheduler/volumes/records.ts"
-import { drawVolumePlan } from "../../../../sim/chaos/volumes/plan.ts"
-import { runVolumePlan } from "../../../../sim/chaos/volumes/run.ts"
 import { SimulatedEngine } from "../../../../sim/docker/engine/simulated-engine.ts"
 import { SimulatedVolumes } from "../../../../sim/docker/engine/volumes/volume-host.ts"
+import { drawVolumePlan } from "../../../../testbed/suites/volumes/plan.ts"
+import { runVolumePlan } from "../../../../testbed/suites/volumes/run.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
-import { runSteps } from "../volumes/chaos-steps.ts"
+import { runSteps } from "../../../testbed/suites/volumes/chaos-steps.ts"
 
 vi.mock("../../../../scheduler/volumes/move-steps.ts", { spy: true })
 vi.mock("../../../../core/model/data/volume-mark.ts", { spy: true })

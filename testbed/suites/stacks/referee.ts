@@ -1,0 +1,177 @@
+/*
+ * Judges a stack without labels by its containers and their files, and asks none of the product's rules.
+ *
+ * - rows: the database, and the app's first replica, start only on files that have every row which they have acknowledged.
+ * - old copy: so does each single task that mounts the app's volume.
+ * - one server: no agent starts a server beside another on the same files, nor a second replica of the database.
+ * - room: after the faults, the database and the app run if some placement of the replicas without data lets them.
+ * - no needless wait: a task without data of its own is never held back.
+ * - all run: after the faults, each service has all its containers.
+ */
+
+import { type Instant, seconds } from "../../../core/instant.ts"
+import { replicasOf } from "../../../core/model/defaults.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { TaskSpec } from "../../../core/model/task-spec.ts"
+import { OrchestrationViolation } from "../../../sim/chaos/cluster/observation.ts"
+import type { Host } from "../../../sim/world/host.ts"
+import type { World } from "../../../sim/world/world.ts"
+import { describeOn, filesOf, listRunning, type Running } from "../writers/containers.ts"
+import { servicesOf } from "../writers/operations.ts"
+import { dataTarget, serverImage } from "../writers/project.ts"
+import { type Demand, fewestMoves, type Lodging } from "./room.ts"
+import { type Layout, uploads, withoutData } from "./stack.ts"
+
+const isServer = ({ spec }: Running): boolean => spec.Image?.startsWith(serverImage) ?? false
+
+const taskIdOf = ({ container }: Running): string => container.Request.labels["com.docker.swarm.task.id"] ?? ""
+
+const isFirstReplica = ({ container }: Running): boolean =>
+  container.Request.labels["com.docker.swarm.task.name"]?.split(".")[1] === "1"
+
+const singleReaders = ["shop_proxy", "shop_dump"]
+
+const demandOf = ({ Resources }: TaskSpec, service: ServiceSpec | undefined): Demand => ({
+  memoryBytes: Resources?.Reservations?.MemoryBytes ?? 0,
+  hostPorts: service?.EndpointSpec?.Ports?.flatMap(({ PublishedPort }) => PublishedPort ?? []) ?? [],
+})
+
+export class Referee {
+  readonly counts = { "rows written": 0, "starts on rows": 0 }
+  readonly #world: World
+  readonly #layout: Layout
+  readonly #started: Array<Running> = []
+  /** The containers that have been started. Only a user starts one again. */
+  readonly #known = new Set<string>()
+  /** The last acknowledged row of each file. */
+  readonly #rows = new Map<string, number>()
+  /** The container that has written the last row, by service. */
+  readonly #writers = new Map<string, Running>()
+  #dueAt: Instant = 0
+
+  constructor(world: World, layout: Layout) {
+    this.#world = world
+    this.#layout = layout
+    world.listen((host, { Action, Actor }) => {
+      const container = Action === "start" && !this.#known.has(Actor.ID) && host.engine.container(Actor.ID)
+      if (!container) return
+      this.#known.add(Actor.ID)
+      this.#started.push(describeOn(host, container))
+    })
+  }
+
+  /** Checks the rules, and throws the first violation. Call it after every event. */
+  check(): undefined {
+    const isDue = this.#world.now >= this.#dueAt
+    if (this.#started.length === 0 && !isDue) return
+    const running = listRunning(this.#world)
+    for (const started of this.#started.splice(0)) this.#checkStart(started, running)
+    if (!isDue) return
+
+    this.#dueAt = this.#world.now + seconds(2)
+    for (const writer of running) this.#writeRow(writer)
+    this.#checkWaits()
+  }
+
+  /** The first service that has another number of containers than of replicas, in words. */
+  shortfall(): string | undefined {
+    const running = listRunning(this.#world)
+    for (const { Spec } of servicesOf(this.#world)) {
+      const count = running.filter(({ service }) => service === Spec.Name).length
+      if (count !== replicasOf(Spec)) return `${Spec.Name} has ${count} containers for ${replicasOf(Spec)} replicas`
+    }
+    return undefined
+  }
+
+  /** The first replica with data that does not run although its host could hold it, in words. All hosts must be active. */
+  crowdedOut(): string | undefined {
+    const running = listRunning(this.#world)
+    const specs = new Map(servicesOf(this.#world).map(({ Spec }) => [Spec.Name, Spec]))
+    const lodgingOf = (host: Host): Lodging => ({
+      memoryBytes: host.size.MemoryBytes,
+      tenants: running
+        .filter((one) => one.host === host)
+        .map(({ container, service = "" }) => ({
+          ...demandOf(container.Request.spec, specs.get(service)),
+          mayMove: service === "shop_web" || service === "shop_edge",
+        })),
+    })
+
+    for (const [name, writer] of this.#writers) {
+      const spec = specs.get(name)
+      if (spec === undefined || replicasOf(spec) === 0) continue
+      if (running.some((one) => one.service === name && isFirstReplica(one))) continue
+      const home = this.#hostWithRows(writer)
+      const others = this.#world.hosts.filter((host) => host !== home).map(lodgingOf)
+      const moves = fewestMoves(lodgingOf(home), others, demandOf(spec.TaskTemplate, spec))
+      if (Number.isFinite(moves)) return `${name} does not run, although ${home.name} holds it after ${moves} moves`
+    }
+    return undefined
+  }
+
+  /** The host on which a container wrote, or the one to which its volume has been copied since. */
+  #hostWithRows({ host, container: { Volumes } }: Running): Host {
+    const hasVolume = ({ engine }: Host): boolean => {
+      const mark = engine.volumeMarks.get(Volumes[0] ?? "")
+      return mark !== undefined && mark.left === undefined
+    }
+    return this.#world.hosts.find(hasVolume) ?? host
+  }
+
+  fail(checker: string, what: string): never {
+    throw new OrchestrationViolation(checker, this.#world.now, what)
+  }
+
+  /** The file in which a container keeps its rows. Simulated hosts share no files, so a share has none. */
+  #fileOf(running: Running): string | undefined {
+    const { service = "" } = running
+    if (!isFirstReplica(running)) return undefined
+    if (service === "shop_app" || singleReaders.includes(service)) return `${uploads}/rows`
+    return service === "shop_db" && this.#layout.storage !== "share" ? `${dataTarget}/rows` : undefined
+  }
+
+  #checkStart(started: Running, running: ReadonlyArray<Running>): void {
+    const { host, container, spec, service = "" } = started
+    const files = filesOf(spec, host)
+    const other = running.find(
+      (other) => other.container.Id !== container.Id && isServer(other) && filesOf(other.spec, other.host) === files,
+    )
+    if (isServer(started) && spec.Mounts?.[0]?.Source && other)
+      this.fail("one server", `${container.Name} has started on ${files} beside ${other.container.Name}`)
+    if (service === "shop_db" && !isFirstReplica(started))
+      this.fail("one server", `${container.Name} has started as a second replica of the database`)
+
+    const path = this.#fileOf(started)
+    const wanted = this.#rows.get(path ?? "")
+    if (path === undefined || wanted === undefined) return
+    const disk = host.engine.files(container)
+    const found = disk.find(path) ? Number(disk.read(path)) : 0
+    const checker = singleReaders.includes(service) ? "old copy" : "rows"
+    if (found < wanted) this.fail(checker, `${service} has started on ${host.name} with ${found} of ${wanted} rows`)
+    this.counts["starts on rows"]++
+  }
+
+  /** Writes a row into a container that gets requests, which it does once the managers know that it runs. */
+  #writeRow(writer: Running): void {
+    const path = this.#fileOf(writer)
+    const task = this.#world.bestStore()?.get("tasks", taskIdOf(writer))
+    const { service = "" } = writer
+    if (path === undefined || task?.Status.State !== "running" || singleReaders.includes(service)) return
+    this.#writers.set(service, writer)
+    const row = (this.#rows.get(path) ?? 0) + 1
+    writer.host.engine.files(writer.container).write(path, String(row))
+    this.#rows.set(path, row)
+    this.counts["rows written"]++
+  }
+
+  #checkWaits(): void {
+    const store = this.#world.bestStore()
+    for (const name of withoutData) {
+      const service = store?.find("services", "name", name)[0]
+      const held = store
+        ?.find("tasks", "service", service?.ID ?? "")
+        .find(({ WaitsFor, Status }) => WaitsFor ?? Status.Err?.startsWith("waiting for"))
+      if (held) this.fail("no needless wait", `${name} is held back: ${held.Status.Err ?? held.Status.Message}`)
+    }
+  }
+}
