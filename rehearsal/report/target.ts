@@ -13,7 +13,7 @@ const alternatives = {
 
 /** Says what has run the files, and why. */
 export function targetSentence({ stack, as, runner, why, isTargetGuessed }: Targeted): string {
-  const kind = `${names[as]}${runner === "spec" ? " with --compat spec" : ""}`
+  const kind = `${names[as]}${runner === "spec" ? " with the keys of the Compose Specification" : ""}`
   const name = stack.shippedPaths ? "a project for drydock deploy" : kind
   return `The file was rehearsed as ${name}, because ${why}${isTargetGuessed ? alternatives[as] : ""}`
 }

@@ -110,7 +110,7 @@ export class World {
     this.seed = String(options.seed)
     this.start = options.start ?? defaultStart
     this.#random = new Random(this.seed)
-    this.policy = policies[options.orchestrator ?? "drydock"]
+    this.policy = policies[options.orchestrator === "swarm" ? "swarm" : "drydock"]
     this.#raft = {
       raftLimits: options.raftLimits,
       raftTiming: options.raftTiming ?? (this.policy.electsQuickly ? undefined : swarmTiming),
