@@ -7,6 +7,7 @@
  * other anyway (../folders/network-storage.ts).
  */
 
+import { shareOf } from "../../core/model/data/network-data.ts"
 import { hasUnnamedData, mayBeDatabase, programOf, serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -37,6 +38,8 @@ export function soleDataOf(reader: Reader, service: Service): string | undefined
   if (!server.isCertain && hasCertainServer(reader, service)) return undefined
   if (!mount.isVolume) return mount.volume
   const record = reader.get("volumes", mount.volume ?? "")
+  const { Name, Options } = mount.mount.VolumeOptions?.DriverConfig ?? {}
+  if (shareOf(Name, Options) ?? record?.Share) return undefined
   // A named volume has no home if the cluster's default is per-node, or if it has no data yet.
   return mount.kind !== "named" || record?.Fixed || record?.NotLocal ? `volume ${mount.volume}` : undefined
 }

@@ -68,7 +68,12 @@ describe("the orchestrator of a stack", () => {
     ["deploy: { labels: [tier=drydock.web] }", {}, "swarm", "as a Docker Swarm stack"],
     [labelled, {}, "drydock", "as a Drydock stack, because it has the label drydock.volume"],
     ["labels: { drydock.overlap: 'true' }", { workers: 1 }, "drydock", "it has the label drydock.overlap"],
-    ["post_start: [{ command: warm }], deploy: { mode: global }", {}, "drydock", "with the keys of the Compose Specification"],
+    [
+      "post_start: [{ command: warm }], deploy: { mode: global }",
+      {},
+      "drydock",
+      "with the keys of the Compose Specification",
+    ],
     [labelled, { as: "swarm" }, "swarm", "because you chose that"],
     [labelled, { like: docker }, "swarm", "as a Docker Swarm stack"],
     ["ports: [80]", { like: drydock }, "drydock", "as a Drydock stack"],
