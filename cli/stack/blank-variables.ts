@@ -1,26 +1,35 @@
 import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import { blankedValueRefusals } from "../../client/release/blanked-values.ts"
+import { blankedValueRefusals, type Reconvert, VariableUses } from "../../client/release/blanked-values.ts"
+import { historyIfKept } from "../../client/release/commit.ts"
 import { stackFilter } from "../../client/release/namespace.ts"
 import { checkManager } from "../../client/release/submit.ts"
 import { stackTarget } from "../../client/stack-target.ts"
 import { convertStack, type StackSpecs } from "../../compose/convert.ts"
+import type { UsedVariables } from "../../core/model/stack.ts"
 import type { Cli } from "../cli.ts"
 import { readFile, type StackFiles } from "./files.ts"
 
-/** Throws if a blank variable would empty or cut a value of a deployed service. */
-export async function checkBlankVariables(cli: Cli, { reload }: StackFiles, specs: StackSpecs): Promise<void> {
+/** Throws if a blank variable would empty or cut a value of a deployed service. Returns what the release records. */
+export async function checkBlankVariables(cli: Cli, { reload }: StackFiles, specs: StackSpecs): Promise<UsedVariables> {
   const { namespace } = specs
+  const uses = new VariableUses()
+  reload?.(uses.standIn)
+  if (uses.missing.length === 0) return uses.names
+
   await checkManager(cli)
   const services = await api.listServices(cli.engine, { filters: [stackFilter(namespace)] })
   const deployed = services.map(({ Spec }) => Spec)
-  if (deployed.length === 0) return
+  if (deployed.length === 0) return uses.names
   const target = stackTarget(await api.listNodes(cli.engine), deployed)
 
-  const refusals = await blankedValueRefusals(cli.engine, specs, deployed, (standIn) => {
+  const reconvert: Reconvert = (standIn) => {
     const loaded = reload?.(standIn)
     return loaded && Result.getOrUndefined(convertStack(loaded, { namespace, readFile, target }))
-  })
+  }
+  const recorded = (await historyIfKept(cli, namespace))?.Variables
+  const refusals = await blankedValueRefusals(cli.engine, { wanted: specs, uses, reconvert, deployed, recorded })
   if (refusals.length > 0) throw new CliError(`${refusals.join("\n")}\n\nNothing was changed.`)
+  return uses.names
 }

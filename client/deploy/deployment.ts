@@ -5,6 +5,7 @@ import type { FormerImage } from "../../core/model/cluster.ts"
 import type { Checkout } from "../../core/model/in-place.ts"
 import type { Platform } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import type { UsedVariables } from "../../core/model/stack.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { InspectedImage } from "../api/index.ts"
 import type { Endpoint, Env } from "../connection/context.ts"
@@ -37,6 +38,7 @@ export interface PlannedDeployment extends Omit<ProjectOptions, "shipped">, Plan
   readonly after: number
   /** Whether one of the stack's releases has worked. */
   readonly hasWorked: boolean
+  readonly variables: UsedVariables
   readonly images: ImageSources
   readonly builds: BuildChoices
   readonly ranges: ClusterRanges

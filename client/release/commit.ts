@@ -1,5 +1,5 @@
 import { shownText } from "../../core/shown-text.ts"
-import type { Deployed, StackPlan } from "../../nodes/protocol/release.ts"
+import type { Deployed, StackHistory, StackPlan } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
 import { CliError, isCliError, isUncertain, ResponseError } from "../errors.ts"
 import { poll } from "../poll.ts"
@@ -14,14 +14,20 @@ import { exitCodes } from "./exit-codes.ts"
 export const lacksReleases = (error: unknown): error is ResponseError =>
   error instanceof ResponseError && (error.status === 404 || error.status === 501)
 
-/** The number of a stack's last release; 0 if it has none, and undefined if the cluster keeps none. */
-export async function lastRelease(caller: ReleaseCaller, stack: string): Promise<number | undefined> {
+/** A stack's history, or undefined if the cluster keeps no releases. */
+export async function historyIfKept(caller: ReleaseCaller, stack: string): Promise<StackHistory | undefined> {
   try {
-    return (await api.listReleases(caller.engine, stack)).Releases.at(-1)?.Number ?? 0
+    return await api.listReleases(caller.engine, stack)
   } catch (error) {
     if (lacksReleases(error)) return undefined
     throw error
   }
+}
+
+/** The number of a stack's last release; 0 if it has none, and undefined if the cluster keeps none. */
+export async function lastRelease(caller: ReleaseCaller, stack: string): Promise<number | undefined> {
+  const history = await historyIfKept(caller, stack)
+  return history && (history.Releases.at(-1)?.Number ?? 0)
 }
 
 const retry_ms = 500

@@ -1,5 +1,5 @@
-/** Returns the text to use for a variable without a default that is unset or empty. Undefined leaves it blank. */
-export type StandIn = (name: string, value: "" | undefined) => string | undefined
+/** Sees each use of a variable without a default. What it returns is used if that variable is unset or empty. */
+export type StandIn = (name: string, value: string | undefined) => string | undefined
 
 /** The key of an environment's `StandIn`. It is a symbol, so that it passes into derived environments as no variable. */
 export const standInKey = Symbol("stand-in")
@@ -17,8 +17,8 @@ export const lookupIn =
   (env: Environment): Lookup =>
   (name, isBare) => {
     const value = Object.hasOwn(env, name) ? env[name] : undefined
-    if (!isBare || (value !== undefined && value !== "")) return value
-    return env[standInKey]?.(name, value) ?? value
+    const standIn = isBare ? env[standInKey]?.(name, value) : undefined
+    return value || (standIn ?? value)
   }
 
 /** Whether an empty variable passes the default or the error of `${A-default}` or `${A?error}`. */

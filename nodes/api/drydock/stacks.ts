@@ -42,9 +42,11 @@ export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
       const stack = yield* fromAnswer(readStack(call.param("name"), yield* call.body))
       const names = [...stack.ExternalNetworks, ...stack.Networks.map(({ Name }) => Name)]
       const local = gateway.localNetworks ? yield* gateway.localNetworks(names) : gateway.local().networks
+      const [set = [], blank = []] = ["set", "blank"].map((name) => call.query(name)?.match(/\w+/g) ?? [])
       const deployed = yield* ask(gateway, {
         op: "stack.deploy",
         stack,
+        ...(set.length + blank.length > 0 && { variables: { Set: set, Blank: blank } }),
         prune: call.flag("prune"),
         rotate: call.flag("rotate"),
         keepImages: call.flag("keepImages"),

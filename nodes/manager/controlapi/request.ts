@@ -7,6 +7,7 @@ import type { JoinTokens, RootRotation } from "../../../core/model/root-ca.ts"
 import type { ConfigSpec, SecretSpec } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ShippedImage } from "../../../core/model/shipped-image.ts"
+import type { UsedVariables } from "../../../core/model/stack.ts"
 import type { DefaultPolicy } from "../../../core/model/volume.ts"
 import type { HistoryOptions, PlanOptions, ReleaseOptions, WantedStack } from "../../protocol/release.ts"
 import type { RootKeys } from "../../transport/ca/root-ca.ts"
@@ -68,7 +69,8 @@ export type ControlRequest =
       readonly slots: ReadonlyArray<number>
     }
   | { readonly op: "job.control"; readonly name: string; readonly action: JobAction }
-  | ({ readonly op: "stack.deploy"; readonly stack: WantedStack } & PlanOptions & Releasing)
+  | ({ readonly op: "stack.deploy"; readonly stack: WantedStack; readonly variables?: UsedVariables } & PlanOptions &
+      Releasing)
   | ({ readonly op: "stack.rollback"; readonly name: string; readonly to?: number } & Releasing)
   | ({ readonly op: "stack.history"; readonly name: string } & HistoryOptions)
   /** The shipped images of a repository, and the layers with these diff IDs in any image. */

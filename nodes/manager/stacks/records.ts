@@ -59,7 +59,7 @@ export function recordRelease(
   tx: Transaction,
   Stack: string,
   release: Omit<Release, "Number">,
-  more: Pick<ReleaseRecord, "Trial" | "Request">,
+  more: Pick<ReleaseRecord, "Trial" | "Request" | "Variables">,
 ): ReleaseRecord {
   const earlier = releasesOf(tx, Stack)
   const number = nextReleaseNumber(tx, Stack)

@@ -49,12 +49,28 @@ describe.each(Object.entries(commands))("%s", (_, command) => {
     ["the end of a tag", { image: "redis:7${GONE}" }, { GONE: "-alpine" }],
     ["a port's address", { ports: ["${GONE}:8080:80"] }, { GONE: "127.0.0.1" }],
     ["a published port", { ports: ["${GONE}:80"] }, { GONE: "8080" }],
+    ["a port's protocol", { ports: ["53:53${GONE}"] }, { GONE: "/udp" }],
+    ["the mode of a mount", { volumes: ["/srv/a:/a${GONE}"] }, { GONE: ":ro" }],
+    ["a part of a label's key", { labels: ["routers.${GONE}.rule=a"] }, { GONE: "tulip" }],
+    ["a part of an alias", { networks: { default: { aliases: ["web${GONE}"] } } }, { GONE: "tulip" }],
     ["a user", { user: "${GONE}" }, { GONE: "1000" }],
     [
       "a word of a command that changes too",
       { command: "sleep 1d a $GONE b" },
       { GONE: "tulip" },
       { command: "sleep 2d a $GONE b c" },
+    ],
+    [
+      "a word of a command whose neighbours change",
+      { command: "sleep 1d a $GONE b" },
+      { GONE: "tulip" },
+      { command: "sleep 1d c $GONE d" },
+    ],
+    [
+      "a value that has just moved into a variable",
+      { environment: { A: "tulip" } },
+      {},
+      { environment: { A: "${GONE}" } },
     ],
   ])("refuses to blank %s, and names only the variable", async (_, keys, env, later = keys) => {
     const deploy = deployer(command)
@@ -80,6 +96,9 @@ describe.each(Object.entries(commands))("%s", (_, command) => {
 
   it.each<[string, object, object]>([
     ["an argument before it changes", { command: "sleep 1d $EXTRA" }, { command: "sleep 2d $EXTRA" }],
+    ["a flag before it is deleted", { command: "sleep 1d --debug $EXTRA" }, { command: "sleep 1d $EXTRA" }],
+    ["a flag after it is deleted", { command: "sleep 1d $A_TOKEN -v" }, { command: "sleep 1d $A_TOKEN" }],
+    ["the suffix of its tag is deleted", { image: "redis:7-alpine${EXTRA}" }, { image: "redis:7${EXTRA}" }],
     ["its tag changes", { image: "redis:7.2${EXTRA}" }, { image: "redis:8${EXTRA}" }],
     [
       "a host after it changes",
@@ -97,6 +116,37 @@ describe.each(Object.entries(commands))("%s", (_, command) => {
     const deploy = deployer(command)
     expect(await deploy(before, {})).toMatchObject({ code: 0 })
     expect(await deploy(after, {})).toMatchObject({ code: 0 })
+  })
+})
+
+describe.each([commands.deploy, commands["stack deploy"]])("a variable that was blank at the last %s", (...command) => {
+  const keys = { environment: { A: "${DB_PASSWORD}" } }
+
+  it("is missed if its value was set by hand since", async () => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(command, shop)
+    await deploy(keys, {})
+    await shop.does("service update --detach --env-add A=tulip shop_web")
+    expect(await deploy(keys, {})).toMatchObject({ code: 1, text: expect.stringContaining("DB_PASSWORD is not set") })
+  })
+
+  it("is missed if a rollback has brought its value back", async () => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(command, shop)
+    const plain = { environment: { A: "${GONE}" } }
+    await deploy(plain, { GONE: "tulip" })
+    shop.settle()
+    await deploy(plain, { GONE: "" })
+    await shop.does("stack rollback --detach shop")
+    expect(await deploy(plain, {})).toMatchObject({ code: 1, text: expect.stringContaining("GONE is not set") })
+  })
+
+  it("is still known as blank after the service was scaled", async () => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(command, shop)
+    await deploy({ command: "sleep 1d --debug $EXTRA" }, {})
+    await shop.does("service scale --detach shop_web=2")
+    expect(await deploy({ command: "sleep 1d $EXTRA" }, {})).toMatchObject({ code: 0 })
   })
 })
 
