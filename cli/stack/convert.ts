@@ -7,29 +7,30 @@ import { dependsOnTarget, stackTarget } from "../../client/stack-target.ts"
 import { descope } from "../../compose/convert/context.ts"
 import { droppedText, type StackTarget } from "../../compose/convert/project/target.ts"
 import { convertStack, type StackSpecs } from "../../compose/convert.ts"
-import type { LoadedStack } from "../../compose/load.ts"
 import { renderErrors } from "../../compose/render.ts"
 import { containerKeysOf } from "../../core/model/labels/values/container-keys.ts"
 import { offerOf, simulatedKeys, simulatedMark } from "../../core/model/labels/values/offer.ts"
 import { shownText } from "../../core/shown-text.ts"
 import type { Cli } from "../cli.ts"
+import type { StackFiles } from "./files.ts"
 import { readFile } from "./files.ts"
 
 /** Converts a stack for the cluster that the command talks to, and warns of the keys that have no effect there. */
-export async function convertForCluster(cli: Cli, loaded: LoadedStack, namespace: string): Promise<StackSpecs> {
-  const convert = (target?: StackTarget): StackSpecs =>
-    Result.getOrThrowWith(
-      convertStack(loaded, { namespace, readFile, target }),
-      (errors) => new CliError(renderErrors(errors, "deploy")),
-    )
+export async function convertForCluster(cli: Cli, loaded: StackFiles, namespace: string): Promise<StackSpecs> {
+  const convert = async (target?: StackTarget): Promise<StackSpecs> => {
+    const converted = convertStack(loaded, { namespace, readFile, target })
+    if (Result.isSuccess(converted)) return converted.success
+    await loaded.checkHasBase?.()
+    throw new CliError(renderErrors(converted.failure, "deploy"))
+  }
   // Convert without a target first: that reports errors in the files before any request, and is enough for most stacks.
-  const general = convert()
+  const general = await convert()
   if (!dependsOnTarget(general)) return report(cli, general)
   await checkManager(cli)
   const nodes = await api.listNodes(cli.engine)
   const services = await api.listServices(cli.engine, { filters: [stackFilter(namespace)] })
   const deployed = services.map(({ Spec }) => Spec)
-  const specs = convert(stackTarget(nodes, deployed))
+  const specs = await convert(stackTarget(nodes, deployed))
   const isSimulated = nodes.some(({ Description = {} }) => offerOf(Description).features.includes(simulatedMark))
   return report(cli, specs, isSimulated ? simulationNotes(specs) : [])
 }

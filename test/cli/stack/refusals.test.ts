@@ -38,6 +38,22 @@ it("an invalid constraint names its unset variable", async () => {
   ])
 })
 
+it.each([
+  ["an image", "web: { ports: ['80:80'] }", ""],
+  ["a volume", "web: { image: nginx, volumes: ['data:/data'] }", ""],
+  ["an image, with --compat spec,", "web: { ports: ['80:80'] }", " --compat spec"],
+])("an override file that lacks %s is told its base", async (_, service, more) => {
+  const shop = new Shop()
+  shop.write("stack.yml", "services: { web: { image: nginx } }\nvolumes: { data: {} }")
+  shop.write("stack.prod.yml", `services: { ${service} }`)
+  const deploy = `stack deploy --detach --resolve-image never${more}`
+
+  const text = await shop.does(`${deploy} -c stack.prod.yml shop`, 1)
+
+  expect(text).toMatch(/is not complete without \S*stack.yml\. To use both: -c \S*stack.yml -c \S*stack.prod.yml$/m)
+  await shop.does(`${deploy} ${/-c .*/.exec(text)?.[0]} shop`)
+})
+
 it("a missing env_file is shown at its own line", async () => {
   const { lines } = await refusal("services:\n  web:\n    image: nginx\n    env_file:\n      - absent.env")
   expect(lines[0]).toMatch(/^stack.yml:5:9: open .*absent.env/)
