@@ -12,6 +12,7 @@ import { isStopped } from "../../core/model/lifecycle.ts"
 import { isOnNode } from "../../core/model/task-state.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { dataFoldersIn } from "../../scheduler/data/holdings.ts"
+import type { ListedVolume } from "../../scheduler/folders/moved-folders.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -57,8 +58,10 @@ export const command = define({
       if (before?.HostFolder) await askAboutWriters(cli, before)
       await request(cli)
     }
-    if (flags.detach) return cli.out(`${shownLine(name)}\n`)
-    await follow(cli, name, before?.LastMove?.EndedAt)
+    const earlier = before?.LastMove?.EndedAt
+    if (!flags.detach) return follow(cli, name, earlier)
+    if (before?.HostFolder) await awaitFolderCheck(cli, name, earlier)
+    cli.out(`${shownLine(name)}\n`)
   },
 })
 
@@ -80,6 +83,16 @@ async function askAboutWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }:
     `Warning: ${path} on ${Home} is still in use by ${listed(services.map(({ Spec }) => Spec.Name))}. This command copies no files, so what was written since your copy stays behind. To lose nothing, run 'drydock compose stop' before you copy the folder.`,
   )
   await requireYes(cli, warning)
+}
+
+/** Waits until the nodes have looked at the host folder, and throws if the move was refused for what they saw. */
+async function awaitFolderCheck(cli: Cli, name: string, earlier: string | undefined): Promise<void> {
+  const look = async () => {
+    const volume: ListedVolume | undefined = await findVolume(cli, name)
+    return volume?.MayBeRefused ? undefined : { volume }
+  }
+  const { volume } = await poll(cli, look, { every_ms: poll_ms, isLost: isTemporary })
+  if (volume?.LastMove?.EndedAt !== earlier && volume?.LastMove?.Result !== "moved") await finish(cli, name, volume)
 }
 
 /** Follows a move until it ends. `earlier` is when the volume's previous move ended. */

@@ -9,7 +9,8 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { nodeArgument } from "../volumes/advice.ts"
-import { changeMove, hostOf } from "../volumes/records.ts"
+import { changeMove, hostOf, movingTogether } from "../volumes/records.ts"
+import type { ShownVolume } from "../volumes/view.ts"
 import { canAnswer } from "./rules.ts"
 
 /** The nodes of an anchor's move that have yet to report on its host folder. */
@@ -17,6 +18,14 @@ export function unansweredNodes(reader: Reader, { HostFolder, Move }: VolumeReco
   if (!HostFolder || Move?.State !== "copying" || Move.Reason !== "request") return []
   return [Move.From, Move.To ?? ""].filter((id) => !Move.Folders?.[id] && canAnswer(reader.get("nodes", id)))
 }
+
+/** A volume as the API lists it. `MayBeRefused` is set while an empty host folder can still end its move. */
+export type ListedVolume = ShownVolume & { readonly MayBeRefused?: true }
+
+export const mayBeRefused = (reader: Reader, record: VolumeRecord): boolean =>
+  record.HostFolder !== undefined &&
+  record.Move?.State === "copying" &&
+  movingTogether(reader, record).some((one) => one.Move?.IsPermanent || unansweredNodes(reader, one).length > 0)
 
 /** The order to look at the host folder of a moving anchor. */
 export function movedFolderOrders(reader: Reader, record: VolumeRecord, nodeId: string): ReadonlyArray<VolumeOrder> {

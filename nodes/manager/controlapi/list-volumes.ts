@@ -3,6 +3,7 @@ import type { Answer } from "../../../core/errors.ts"
 import { each, type Work } from "../../../core/work.ts"
 import { cutImports } from "../../../scheduler/data/first-imports.ts"
 import { leftFolders, type ShownFolder, showFolders, warningText } from "../../../scheduler/folders/advice.ts"
+import { type ListedVolume, mayBeRefused } from "../../../scheduler/folders/moved-folders.ts"
 import { showHolders } from "../../../scheduler/folders/network-advice.ts"
 import { type FolderWriter, folderWritersOf } from "../../../scheduler/folders/written.ts"
 import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
@@ -10,7 +11,6 @@ import { apartFromHome } from "../../../scheduler/volumes/left-data.ts"
 import {
   type ClusterVolumes,
   isKnownSomewhere,
-  type ShownVolume,
   showVolume,
   unrecordedVolumes,
 } from "../../../scheduler/volumes/view.ts"
@@ -22,10 +22,13 @@ export function* listVolumes(
   { tx }: ControlContext,
   { name, stack }: Extract<ControlRequest, { readonly op: "volume.homes" }>,
 ): Work<Answer<ClusterVolumes>> {
-  const Volumes: Array<ShownVolume> = []
+  const Volumes: Array<ListedVolume> = []
   // The records are copied first, because the store may change between two portions of a read.
   const records = name === undefined ? [...tx.all("volumes")] : [tx.get("volumes", name) ?? []].flat()
-  yield* each(records, (record) => isKnownSomewhere(record) && Volumes.push(showVolume(tx, record)))
+  yield* each(records, (record) => {
+    if (isKnownSomewhere(record))
+      Volumes.push({ ...showVolume(tx, record), ...(mayBeRefused(tx, record) && { MayBeRefused: true }) })
+  })
   const services = stack ? tx.find("services", "stack", stack) : []
   const Warnings = services
     .flatMap((service) => [

@@ -187,6 +187,20 @@ it("a folder's services do not move to a node on which it is empty, except by th
   expect(state()).toMatch(/ on worker2$/)
 })
 
+it("a detached move fails too if the folder is empty on its target, and starts once that is copied", async () => {
+  const { shop, put, state } = await site({ isPinned: true })
+  const move = `volume move --detach ${(await shop.does("volume ls --cluster -q")).trim()} worker2`
+  await shop.does("compose stop --yes")
+
+  expect(await shop.does(move, 1)).toMatch(/has files on worker1, and is (empty|missing) on worker2/)
+
+  put("worker2", "150")
+  await shop.does(move)
+  shop.cluster.run("40s")
+  await shop.does("compose start")
+  expect(state()).toBe("150 on worker2")
+})
+
 it("a pinned database whose node was removed starts on a restored folder by the advice", async () => {
   const { shop, put, state, why } = await site({ isPinned: true })
   shop.lose("worker1")
