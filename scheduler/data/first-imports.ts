@@ -37,7 +37,7 @@ const remembered_max = 100
 function doubtOf(task: Task | undefined): "none" | "doubted" | undefined {
   const { ImportingSince, FirstImport, State } = task?.Status ?? {}
   if (FirstImport === "done" || FirstImport === "cut") return "none"
-  if (task === undefined || ImportingSince === undefined) return undefined
+  if (task === undefined || ImportingSince === undefined) return FirstImport === "begun" ? "none" : undefined
   return State === "starting" && isDesiredRunning(task) ? "none" : "doubted"
 }
 

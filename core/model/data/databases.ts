@@ -78,7 +78,9 @@ export function importFolderOf(container: ContainerSpec, targets: ReadonlyArray<
   const paths = targets.map(cleanPath).filter((path) => path !== "/config")
   const own = importers.find(({ folders }) => paths.some((path) => folders.test(path)))
   const chosen = (own ? [own] : importers).map((row) => chosenFolder(row, container)).find(Boolean)
-  return chosen ?? paths.find((path) => own?.folders.test(path))
+  // A mount above the data folder does not get the data, if the image has a volume at that folder.
+  const usual = paths.filter((path) => own?.folders.test(path))
+  return chosen ?? usual.find((path) => !usual.some((inner) => inner !== path && isWithin(inner, path)))
 }
 
 /** What a database finds at its start if its data folder is empty: init scripts to run, or none. */

@@ -114,6 +114,7 @@ describe("a failed init script", () => {
     ["with a health check over its socket", { healthcheck: { test: "pg_isready", interval: "1s" } }],
     ["with a health check over TCP", { healthcheck: { test: "pg_isready -h 127.0.0.1", interval: "1s" } }],
     ["in its image's volume", { volumes: [scripts] }],
+    ["with a volume above its data folder", { volumes: [scripts, "data:/var/lib/postgresql"] }],
   ])("of a database %s fails its release and its repetition, until the data is accepted", async (_, keys) => {
     const shop = failing(keys)
     expect(await shop.deploys(2)).toContain(incomplete)
@@ -149,6 +150,14 @@ describe("a failed init script", () => {
     shop.write("init/schema.sql", "create table t (a int);\n")
     shop.save({ db: { ...db, volumes } }, { volumes: { data: {} } })
     expect(await shop.deploys()).not.toContain("first import")
+  })
+
+  it("is not suspected once a database that lacked its password has imported", async () => {
+    const shop = failing({ environment: {} })
+    shop.write("init/schema.sql", "create table t (a int);\n")
+    await shop.deploys(2)
+    shop.save({ db }, { volumes: { data: {} } })
+    expect(await shop.deploys()).not.toContain(doubted)
   })
 
   it("of a stack fails its deploy too", async () => {
