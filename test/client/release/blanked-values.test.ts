@@ -150,6 +150,21 @@ describe.each([commands.deploy, commands["stack deploy"]])("a variable that was 
   })
 })
 
+describe("a service whose variables no release has recorded is judged by its text", () => {
+  it.each<[string, object, Variables, number]>([
+    ["a part of a URL", { environment: { A: "pg://app:${GONE}@db" } }, { GONE: "tulip" }, 1],
+    ["a word of a command", { command: "sleep 1d $GONE" }, { GONE: "tulip" }, 1],
+    ["a port's address", { ports: ["${GONE}:8080:80"] }, { GONE: "127.0.0.1" }, 1],
+    ["a variable that was never set", { environment: { A: "pg://app:${GONE}@db" } }, {}, 0],
+  ])("%s", async (_, keys, env, code) => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(commands.deploy, shop)
+    await deploy(keys, env)
+    await shop.does("service update --detach --label-add by=hand shop_web")
+    expect(await deploy(keys, {})).toMatchObject({ code })
+  })
+})
+
 describe("a project's deploy refuses to blank", () => {
   const env = { DB_PASSWORD: "tulip" }
 
