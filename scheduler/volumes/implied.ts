@@ -11,6 +11,7 @@
 import { isCheck } from "../../core/model/check.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { slotLabelPrefix } from "../../core/model/labels/migration-labels.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -40,6 +41,8 @@ export function impliedBinding(
   record: VolumeRecord,
   live: ReadonlyArray<LiveUser>,
 ): Parties | undefined {
+  if (live.some((one) => hasCopyPerSlot(reader, one))) return undefined
+
   const willing = live.filter(
     (one) => one.claim.label !== "per-node" && (!one.claim.isShared || (!isSpread(one) && isAtHome(record, one))),
   )
@@ -77,6 +80,10 @@ export function impliedBinding(
   const owners = present.length > 0 ? present : members
   return { bound: willing.filter((user) => !keepsOwnCopy(user)), owners }
 }
+
+/** Whether an owner has grown into replicas that slot labels keep with a copy each, as it does in a migration. */
+const hasCopyPerSlot = (reader: Reader, { claim, slot, service }: LiveUser): boolean =>
+  claim.isShared && slot !== undefined && reader.find("nodes", "slot", slotLabelPrefix + service.Spec.Name).length > 0
 
 const isAtHome = ({ Fixed }: VolumeRecord, { user }: LiveUser): boolean => Fixed === true && user.AtHome === true
 
