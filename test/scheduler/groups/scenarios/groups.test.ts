@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { file, folder } from "../../../../core/files/entry.ts"
 import { hostNames, on, Site, server, socket } from "./site.ts"
 
 const proxy = { ...server, network_mode: "host" }
@@ -171,6 +172,8 @@ describe("a service that writes to a host folder", () => {
     expect([code, site.shell("photos", "cat /originals/a")]).toEqual([1, "photo"])
     expect(text).toContain("/srv/pictures")
 
+    const copy = folder({}, new Map([["a", file("photo")]]))
+    site.cluster.world.host(target)?.engine.putHostFolder("/srv/pictures", copy)
     await site.follow(text)
     expect([site.hosts(), site.shell("photos", "cat /storage/a")]).toEqual([[target], "row"])
   })

@@ -40,8 +40,9 @@ export class Site extends Checkout {
     return this.run("node", "update", "--availability", "active", host)
   }
 
-  /** Runs the commands that a text quotes, as its reader would. */
+  /** Runs the commands that a text quotes, as its reader would, and answers their questions with yes. */
   async follow(text: string): Promise<void> {
+    this.parts = { stdin: async () => Buffer.from("y\n") }
     for (const [, command = ""] of text.matchAll(/'drydock ((?:volume move|service update) [^']+)'/g)) {
       const { code, text: answer } = await this.run(...command.split(" "))
       if (code !== 0) throw new Error(`${command}: ${answer}`)
