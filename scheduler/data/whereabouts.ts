@@ -13,6 +13,7 @@
  * | past tasks    | none                                               | prefers its last writer's     |
  */
 
+import { isDataFolder } from "../../core/model/data/databases.ts"
 import { type FolderHome, isBlank } from "../../core/model/data/folders.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
 import { slotLabelPrefix } from "../../core/model/labels/migration-labels.ts"
@@ -275,6 +276,20 @@ export const volumeHomeOf = (reader: Reader, task: Task): Whereabouts | undefine
 /** The ID of the only node on which a task may run, because of its data. */
 export const requiredNodeOf = (reader: Reader, task: Task): string | undefined =>
   whereabouts(reader, task, { strength: "must" }).flatMap(({ nodes }) => nodes)[0]
+
+/**
+ * The ID of the node on which a task's replacement would have to run. A running database has no survey of its host
+ * folder, so the record of its last start decides.
+ */
+export function nextNodeOf(reader: Reader, task: Task): string | undefined {
+  const required = requiredNodeOf(reader, task)
+  const home = folderHomeOf(reader, task)
+  const spec = required === undefined && home && mountingSpec(reader, task)
+  if (!spec) return required
+  const data = foldersOf(spec).filter((use) => use.policy !== "per-node" && isDataFolder(spec, use))
+  const isLocal = data.some(({ folder }) => home.Paths.includes(folder) && home.Filled?.[folder]?.Storage !== "network")
+  return isLocal ? home.Node : undefined
+}
 
 /** The ID of the node to which a task's volumes are being copied. */
 export const moveTargetOf = (reader: Reader, task: Task): string | undefined =>

@@ -25,6 +25,7 @@ import {
   isKeptFrom,
   mayHaveWhereabouts,
   moveTargetOf,
+  nextNodeOf,
   requiredNodeOf,
   requiredVolumes,
   tasksOfMoves,
@@ -122,7 +123,7 @@ function claimOf(reader: Reader, now: Instant, facts: NodeFacts, task: Task): Ro
   if (promised !== undefined) return on(promised, { isPromised: true })
   const target = moveTargetOf(reader, task)
   if (target !== undefined) return on(target)
-  if (isAsked) return on(requiredNodeOf(reader, task), { isAsked, mayDisplace: true })
+  if (isAsked) return on(nextNodeOf(reader, task), { isAsked, mayDisplace: true })
   if (mayBeAlive(task)) return undefined
 
   // A task with an error waits for something else than room, such as its disk.

@@ -2,7 +2,7 @@ import type { Service } from "../../../core/model/service.ts"
 import { specId, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
-import { requiredNodeOf } from "../../data/whereabouts.ts"
+import { nextNodeOf } from "../../data/whereabouts.ts"
 import { nextRequestOf, requestOf } from "../../placement/request.ts"
 import { isEqualSpec } from "../../spec-equality.ts"
 import { canRunOn } from "../../volumes/users.ts"
@@ -24,6 +24,6 @@ export function needsMoreRoom(reader: Reader, service: Service, old: Task): bool
     ...old,
     SpecVersion: service.SpecVersion,
   }
-  const nodeId = requiredNodeOf(reader, next ?? old)
+  const nodeId = nextNodeOf(reader, next ?? old)
   return nodeId !== undefined && canRunOn(service, reader.get("nodes", nodeId))
 }

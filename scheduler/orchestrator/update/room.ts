@@ -9,7 +9,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { allowsOverlap } from "../../data/sharing.ts"
-import { requiredNodeOf } from "../../data/whereabouts.ts"
+import { nextNodeOf } from "../../data/whereabouts.ts"
 import { NodeIndex } from "../../placement/node-index.ts"
 import { Pipeline } from "../../placement/pipeline.ts"
 import { staysOnNode } from "../../placement/returning.ts"
@@ -36,7 +36,7 @@ export function askForRoom(tx: Transaction, service: Service, old: Task): "ready
   const obstacle = obstacleToMove(tx, old)
   if (obstacle === undefined) return "waiting"
   tx.update("tasks", { ...old, Room: undefined })
-  const home = hostOf(tx, requiredNodeOf(tx, old))
+  const home = hostOf(tx, nextNodeOf(tx, old))
   const Detail = `${home} has the task's data, but cannot hold its new reservations or host ports, and ${obstacle}`
   return { Type: "error", Node: home, Detail: shortened(Detail, detail_max) }
 }
