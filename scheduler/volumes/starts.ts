@@ -44,7 +44,7 @@ export const isUnrecorded = (reader: Reader, task: Task): boolean =>
 export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
   const { NodeID, Slot = 0 } = task
   if (NodeID === undefined || !tx.get("nodes", NodeID)) return
-  for (const { name, isShared } of recordedClaims(tx, task)) {
+  for (const { name, isShared, isWritable } of recordedClaims(tx, task)) {
     const record = tx.get("volumes", name)
     if (record === undefined) continue
     const live = liveUsers(tx, record)
@@ -65,7 +65,7 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
       return { ...user, Node: NodeID, Nodes: undefined, DataOn: hasFoundData ? undefined : DataOn }
     })
     if (record.Home === NodeID) changeVolume(tx, name, { Users, ...(record.NewBy && created) })
-    else if (!isNewHome) changeVolume(tx, name, { Users, ...usedCopy(tx, record, NodeID) })
+    else if (!isNewHome) changeVolume(tx, name, { Users, ...usedCopy(tx, record, NodeID, isWritable) })
     else {
       // The node is queried, because only it knows whether an external volume is on a file server, where no task leaves
       // it behind.
@@ -141,8 +141,9 @@ function nodeWithOtherData(reader: Reader, { record, nodeId, others }: Start, ow
   return isPinnedApart || (earlier.length > 0 && earlier.every(isReader)) ? undefined : Home
 }
 
-function usedCopy({ timestamp: AsOf }: Transaction, record: VolumeRecord, Node: string): Partial<VolumeRecord> {
+/** Records the use of another copy than the home's. One that a move has left behind stays so if it is only read. */
+function usedCopy(tx: Transaction, record: VolumeRecord, Node: string, isWritable: boolean): Partial<VolumeRecord> {
   const known = copyOn(record, Node)
-  if (known !== undefined && known.Kind !== "kept") return {}
-  return { Copies: withCopy(record.Copies, { Node, Kind: known ? "diverged" : "foreign", AsOf }) }
+  if (known !== undefined && (known.Kind !== "kept" || !isWritable)) return {}
+  return { Copies: withCopy(record.Copies, { Node, Kind: known ? "diverged" : "foreign", AsOf: tx.timestamp }) }
 }

@@ -179,6 +179,16 @@ describe("a single task on the node that a volume has left", () => {
     expect([days("app"), days("proxy")]).toEqual([["worker2: tuesday"], ["worker1: monday"]])
   })
 
+  it("gets the present data when it restarts, although replicas of its service have read that copy", () => {
+    const { cluster, days, write, deployWith, patch } = shop()
+    patch("worker1", () => write("tuesday"))
+    deployWith({ proxy: reader({ ...on("worker1"), replicas: 2 }) })
+    deployWith({ proxy })
+    cluster.failTask(cluster.running("shop_proxy")[0])
+    cluster.run("1m")
+    expect([days("app"), days("proxy")]).toEqual([["worker1: tuesday"], ["worker1: tuesday"]])
+  })
+
   it("waits if it is a writer that no node suits together with the owner", () => {
     const { days, deployWith, waiting, patch } = shop()
     patch("worker1")
