@@ -1,12 +1,17 @@
 // Counts the replicas that serve, and decides how many of them a drain may stop.
 
+import type { Millis } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
 import { defaultUpdateConfig, modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { isForVolume, isMove } from "../../core/model/history.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
-import { isDesiredRunning, isServing } from "../tasks.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { isDesiredRunning, isServing, newestOf } from "../tasks.ts"
 
 /** How many replicas a drain leaves serving: a majority, unless `parallelism` allows more to be down. */
 export function replicasToKeep({ Spec }: Service): number {
@@ -27,6 +32,23 @@ export function serves(reader: Reader, task: Task): boolean {
 /** Whether a drain has to count the service's other replicas before it stops this task. */
 export const isPaced = (reader: Reader, service: Service, task: Task): boolean =>
   replicasToKeep(service) > 0 && serves(reader, task) && policyOf(reader).drainsKeepMajority
+
+/**
+ * For how long an update leaves this task serving, because a drain has taken the replicas that its service can spare. A
+ * replacement that has found no node is not waited for.
+ */
+export function updateWait(tx: Transaction, service: Service, task: Task): Millis {
+  if (!isPaced(tx, service, task)) return 0
+  const isComing = (other: Task): boolean =>
+    isDesiredRunning(other) &&
+    other.Status.State !== "running" &&
+    (isForVolume(other.Cause) || (isMove(other.Cause) && other.Status.Err === undefined))
+  const drained = [...tx.all("nodes")].filter(({ Spec }) => Spec.Availability === "drain")
+  const left = drained.flatMap(({ ID }) => tx.find("tasks", "node", ID)).filter((old) => old.ServiceID === service.ID)
+  const newest = newestOf(left.flatMap((old) => tx.find("tasks", "slot", slotKey(old))).filter(isComing))
+  if (newest === undefined || new ReplicaCount(tx, service.ID).canSpare(service, 1)) return 0
+  return Math.max(0, limits.drainHandover_ms - Math.max(0, tx.steadyTime - createdAt(newest)))
+}
 
 /** The slots of one service that serve, and those that may do so later. */
 export class ReplicaCount {

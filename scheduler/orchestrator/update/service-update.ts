@@ -208,7 +208,7 @@ export class ServiceUpdate {
 
   nextWake(): Instant | undefined {
     return this.#active.reduce<Instant | undefined>(
-      (wake, slot) => earliest(wake, slot.phase === "delay" ? slot.until : undefined),
+      (wake, slot) => earliest(wake, "until" in slot ? slot.until : undefined),
       earliest(this.#isOvertime ? undefined : this.#monitorUntil, this.#monitor.nextWake()),
     )
   }

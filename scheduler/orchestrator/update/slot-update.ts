@@ -5,6 +5,7 @@ import { stateRank, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import { updateCause } from "../../causes.ts"
 import { mustStopFirst } from "../../data/sharing.ts"
+import { updateWait } from "../../drains/majority.ts"
 import type { CycleInput } from "../../loop.ts"
 import { isDesiredRunning, newTask, slotOrNodeOf, stopTask } from "../../tasks.ts"
 import { isBeingCopied, wasMoved } from "../../volumes/binding.ts"
@@ -26,8 +27,11 @@ export type SlotUpdate =
   | { readonly phase: "delay"; readonly slot: string; readonly until: Instant }
   /** Waiting until the slot's volumes have been copied. */
   | { readonly phase: "held"; readonly slot: string }
-  /** The old task keeps running while room is found for the new one, and its node pulls the new image. */
-  | { readonly phase: "preparing"; readonly slot: string }
+  /**
+   * The old task keeps running while room is found for the new one, and its node pulls the new image. It also does
+   * `until` a drain's replacements serve.
+   */
+  | { readonly phase: "preparing"; readonly slot: string; readonly until?: Instant }
   | { readonly phase: "done" }
 
 /** The part of a service's update that a slot's update needs. */
@@ -85,6 +89,8 @@ export function startSlot(context: SlotContext, slot: string, wasPreparing = fal
     context.onTaskRejected(rejectReplacement(context.turn, context.service, serving, image))
     return { phase: "done" }
   }
+  const wait_ms = serving && !own.startFirst ? updateWait(tx, context.service, serving) : 0
+  if (wait_ms > 0) return { phase: "preparing", slot, until: context.turn.now + wait_ms }
   return existing ? settleOn(own, slot, updatable, existing) : replace(own, slot, updatable)
 }
 

@@ -3,6 +3,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { hours, minutes, seconds } from "../../../core/instant.ts"
+import { specOf } from "../../../core/store/reader.ts"
 import { renderTask } from "../../../nodes/manager/controlapi/render-task.ts"
 import { isServing } from "../../../scheduler/tasks.ts"
 import { StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
@@ -155,6 +156,41 @@ describe("a drain of members with a volume each", () => {
     world.request({ op: "service.create", spec: { Name: "backup", TaskTemplate: { ContainerSpec } } }).after(10)
     world.availability("node1", "drain").after(1)
     expect([1, 2].map((slot) => world.moveOf(slot)?.To).sort()).toEqual(["node2", "node3"])
+  })
+})
+
+describe("an update beside a drain", () => {
+  const stack = (image: string, placement = {}) => ({ web: { image, deploy: { replicas: 3, placement } } })
+  const spread = (placement = {}) =>
+    new StackWorld(["node1", "node2", "node3"]).deployStack(stack("web:1", placement)).after(10)
+  const updated = (world: StackWorld) =>
+    serving(world).filter((task) => specOf(world.store, task)?.ContainerSpec?.Image?.startsWith("web:2")).length
+
+  it.each(["node1", "node2", "node3"].flatMap((node) => ["drain", "update"].map((first) => [node, first])))(
+    "of %s leaves a majority serving if the %s begins first",
+    (node, first) => {
+      const world = spread()
+      for (const image of ["web:1", "web:2"]) world.behave(image, { start: seconds(20) })
+      const steps = [() => world.availability(node, "drain"), () => world.deployStack(stack("web:2"))]
+      for (const step of first === "drain" ? steps : steps.toReversed()) step().after(5)
+      const counts = Array.from({ length: 150 }, () => serving(world.after(1)).length)
+      expect([Math.min(...counts), updated(world)]).toEqual([2, 3])
+    },
+  )
+
+  it("waits for five minutes at most", () => {
+    const world = spread().behave("web:1", { start: hours(1) })
+    const last = world.runningOf("web").find(({ Slot }) => Slot === 3)?.NodeID ?? ""
+    world.availability(last, "drain").after(5).deployStack(stack("web:2"))
+    expect([updated(world.after(280)), updated(world.after(80))]).toEqual([0, 3])
+  })
+
+  it("does not wait for a replacement that has found no node", () => {
+    const placement = { max_replicas_per_node: 1 }
+    const world = spread(placement)
+    const last = world.runningOf("web").find(({ Slot }) => Slot === 3)?.NodeID ?? ""
+    world.availability(last, "drain").after(5).deployStack(stack("web:2", placement))
+    expect(updated(world.after(60))).toBe(2)
   })
 })
 
