@@ -6,7 +6,7 @@
  * | makes way for another              | the node that was found for it               | no                |
  * | has volumes that are moving        | their target                                 | no                |
  * | must run where its data is         | that node, also for the spec of its update   | yes               |
- * | prefers the node with its data     | that node                                    | for a database    |
+ * | prefers the node with its data     | that node                                    | `needsItsNode`    |
  * | has volumes without a home so far  | the node that it would get now               | no                |
  *
  * Jobs and global services have no claims.
@@ -19,6 +19,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { each, type Work } from "../../core/work.ts"
+import { dataFoldersIn } from "../data/holdings.ts"
 import { localServerOf, rivalsByNode } from "../data/local-servers.ts"
 import { lastNodeOf } from "../data/past-tasks.ts"
 import {
@@ -30,6 +31,7 @@ import {
   requiredVolumes,
   tasksOfMoves,
 } from "../data/whereabouts.ts"
+import { mountingSpec, runsAlone } from "../folders/rules.ts"
 import { isPaused, isUnderWay } from "../orchestrator/update/status.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import type { NodeFacts } from "./node-facts.ts"
@@ -138,7 +140,14 @@ function claimOf(reader: Reader, now: Instant, facts: NodeFacts, task: Task): Ro
   const [preferred] = preferredPlaces(reader, task)
   const info = nodes.get(preferred?.nodeId ?? "")
   if (info?.isOpen && !(preferred?.isShared && hasOtherReplica(reader, info, task)))
-    return on(info.id, { mayDisplace: localServerOf(reader, task) !== undefined && mayStartOn(info.id) })
+    return on(info.id, { mayDisplace: needsItsNode(reader, task) && mayStartOn(info.id) })
   const isNew = requiredVolumes(reader, task).length > 0
   return isNew ? on(facts.ranking(now, request).next()?.id, { isPromised: true }) : undefined
+}
+
+/** Whether a replica is a database, or the only one of a service that keeps data in a host folder. */
+function needsItsNode(reader: Reader, task: Task): boolean {
+  const spec = mountingSpec(reader, task)
+  const keepsFiles = runsAlone(spec) && dataFoldersIn(spec?.TaskTemplate.ContainerSpec?.Mounts).length > 0
+  return keepsFiles || localServerOf(reader, task) !== undefined
 }

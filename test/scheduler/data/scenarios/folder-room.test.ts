@@ -1,20 +1,21 @@
-// docs/reference/volumes.md, "Room beside the data", for a stack's database in a host folder.
+// docs/reference/volumes.md, "Room beside the data", for a stack's service with data in a host folder.
 
 import { describe, expect, it } from "vitest"
 import { Cluster } from "../../../../sim/index.ts"
 
 const reserving = (memory: string) => ({ resources: { reservations: { memory } } })
 
-/** The database and two replicas of "web" run on manager1, which has 8 GiB. Its worker is empty. */
-function shop() {
+const postgres = {
+  image: "postgres:17-alpine",
+  environment: { POSTGRES_PASSWORD: "example" },
+  volumes: ["/srv/db:/var/lib/postgresql/data"],
+}
+
+/** "db" and two replicas of "web" run on manager1, which has 8 GiB. Its worker is empty. */
+function shop(service: object = postgres) {
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 1 })
   function deploy(memory: string): void {
-    const db = {
-      image: "postgres:17-alpine",
-      environment: { POSTGRES_PASSWORD: "example" },
-      volumes: ["/srv/db:/var/lib/postgresql/data"],
-      deploy: reserving(memory),
-    }
+    const db = { ...service, deploy: reserving(memory) }
     const web = { image: "nginx:alpine", deploy: { ...reserving("2G"), replicas: 2 } }
     cluster.deploy({ text: JSON.stringify({ services: { db, web } }) }, "shop")
     cluster.run("1m")
@@ -50,4 +51,10 @@ describe("an update that reserves more for a database in a host folder", () => {
       "completed",
     ])
   })
+})
+
+it("others make way for an application that reserves more, so that it stays with its host folder", () => {
+  const { deploy, hostsOf } = shop({ image: "nginx:alpine", volumes: ["/srv/uploads:/uploads"] })
+  deploy("6G")
+  expect([hostsOf("db"), hostsOf("web").sort()]).toEqual([["manager1"], ["manager1", "worker1"]])
 })
