@@ -14,6 +14,7 @@ import { NodeIndex } from "../../placement/node-index.ts"
 import { Pipeline } from "../../placement/pipeline.ts"
 import { staysOnNode } from "../../placement/returning.ts"
 import { isAskedForRoom } from "../../placement/room-claims.ts"
+import { Verdicts } from "../../placement/waiting.ts"
 import { isDesiredRunning, recordSpec } from "../../tasks.ts"
 import { obstacleToMove } from "../../volumes/move-steps.ts"
 import { hostOf } from "../../volumes/records.ts"
@@ -36,8 +37,10 @@ export function askForRoom(tx: Transaction, service: Service, old: Task): "ready
   const obstacle = obstacleToMove(tx, old)
   if (obstacle === undefined) return "waiting"
   tx.update("tasks", { ...old, Room: undefined })
-  const home = hostOf(tx, nextNodeOf(tx, old))
-  const Detail = `${home} has the task's data, but cannot hold its new reservations or host ports, and ${obstacle}`
+  const nodeId = nextNodeOf(tx, old) ?? ""
+  const home = hostOf(tx, nodeId)
+  const lack = lackOn(tx, { ...old, SpecVersion: service.SpecVersion }, nodeId, old)
+  const Detail = `${home} has the task's data, but cannot hold the new task${lack ? ` (${lack})` : ""}, and ${obstacle}`
   return { Type: "error", Node: home, Detail: shortened(Detail, detail_max) }
 }
 
@@ -69,11 +72,13 @@ export function lacksRoomBeside(tx: Transaction, service: Service, old: Task): b
 
 const isReady = (reader: Reader, nodeId: string): boolean => reader.get("nodes", nodeId)?.Status.State === "ready"
 
+const fitsOn = (...question: Parameters<typeof lackOn>): boolean => lackOn(...question) === undefined
+
 /**
- * Whether a task fits on a node once the task `without` is gone. A node that has yet to register with a new leader
- * counts as ready.
+ * Why a task does not fit on a node once the task `without` is gone. Undefined if it fits. A node that has yet to
+ * register with a new leader counts as ready.
  */
-function fitsOn(reader: Reader, next: Task, nodeId: string, without?: Task): boolean {
+function lackOn(reader: Reader, next: Task, nodeId: string, without?: Task): string | undefined {
   const nodes = new NodeIndex()
   const node = reader.get("nodes", nodeId)
   if (node) nodes.putNode(asRegistered(node))
@@ -81,5 +86,7 @@ function fitsOn(reader: Reader, next: Task, nodeId: string, without?: Task): boo
   for (const task of reader.find("tasks", "node", nodeId))
     if (isDesiredRunning(task) && task.ID !== without?.ID) nodes.updateReservation(reader, task.ID, task)
   const info = nodes.get(nodeId)
-  return info !== undefined && new Pipeline(nodes.requestOf(reader, next)).passes(info)
+  if (info === undefined) return "the node was removed"
+  const verdicts = new Verdicts(new Pipeline(nodes.requestOf(reader, next)), [], info.order + 1)
+  return verdicts.check(info) ? undefined : verdicts.explain()
 }

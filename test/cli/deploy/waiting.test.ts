@@ -91,13 +91,15 @@ it("a volume that only a failed release has had is new when it comes back", asyn
   expect(waitingIn(await shop.deploys())).toBe("cache with /data")
 })
 
-it("an update that waits for a host port names the port, although its service has a volume", async () => {
+it("an update that cannot get a host port beside its volume says so, and keeps the old task", async () => {
   const shop = new Checkout()
   const ports = [{ target: 80, published: 80, mode: "host" }]
   shop.save({ db, web: { ...server, ports } }, { volumes })
   await shop.deploys()
+  const [old] = shop.cluster.running("shop_db")
   shop.save({ db: { ...db, ports }, web: { ...server, ports } }, { volumes })
   const { text } = await shop.run("deploy", "--timeout", "20s")
-  expect(text).toContain("db: host-mode port already in use")
+  expect(text).toContain("cannot hold the new task (host-mode port already in use on 1 node)")
+  expect(shop.cluster.running("shop_db").map(({ ID }) => ID)).toEqual([old?.ID])
   expect(text).not.toContain("waiting for volume")
 })

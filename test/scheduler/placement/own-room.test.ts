@@ -242,7 +242,7 @@ describe("an update that reserves more", () => {
       "paused",
     ])
     const rejected = world.tasks(world.named("data").ID).find(({ Status }) => Status.State === "rejected")
-    expect(rejected?.Status.Err).toContain(`cannot hold its new reservations or host ports, and ${reason}`)
+    expect(rejected?.Status.Err).toContain(`cannot hold the new task (insufficient resources on 1 node), and ${reason}`)
     expect(world.store.get("volumes", "shop_data")?.Stuck).toBeUndefined()
 
     expect(reservedBy(world.exit("data").after(30))).toEqual([2])

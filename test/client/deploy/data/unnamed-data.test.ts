@@ -73,7 +73,7 @@ it("why reports that the volume of an idle job is gone", async () => {
   await shop.does("compose run dump")
   await shop.does("why")
   await shop.does("container prune --force")
-  await shop.does("volume rm shop_dumps")
+  shop.cluster.apply({ type: "engine", host: "manager1", request: { op: "remove-volume", name: "shop_dumps" } })
   shop.cluster.run("1m")
   const cause = "shop_dump cannot start without volume shop_dumps, which is missing on manager1"
   expect(await shop.does("why", 1)).toContain(cause)

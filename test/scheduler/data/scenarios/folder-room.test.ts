@@ -34,7 +34,7 @@ describe("an update that reserves more for a database in a host folder", () => {
     deploy("12G")
     expect(cluster.running("shop_db").map(({ ID }) => ID)).toEqual([old?.ID])
     expect(cluster.tasks("shop_db").find(({ Status }) => Status.State === "rejected")?.Status.Err).toContain(
-      "manager1 has the task's data, but cannot hold its new reservations",
+      "manager1 has the task's data, but cannot hold the new task (insufficient resources on 1 node)",
     )
 
     cluster.failTask(old)
