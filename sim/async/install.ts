@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from "node:module"
+import { format, types } from "node:util"
 import { wrapClocks } from "./clocks.ts"
 import { wrapFetch } from "./fetch.ts"
 import { wrapFiles } from "./files.ts"
@@ -8,11 +9,23 @@ import { wrapTimers } from "./timers.ts"
 import { outside, wrap } from "./zone.ts"
 
 /** Runs printing outside the zone, so that the timers and ports that a test runner uses for it do not affect a tool. */
+function wrapPrinter(owner: object, name: string, textOf: (args: ReadonlyArray<unknown>) => string): void {
+  wrap(owner, name, ({ zone, original }, ...args: Array<unknown>) =>
+    outside(() => {
+      zone.clock.notePrinted?.(textOf(args))
+      return original()
+    }),
+  )
+}
+
 function wrapPrinting(): void {
-  for (const name of ["log", "info", "warn", "error", "debug", "trace", "dir", "table"]) {
-    wrap(console, name, ({ original }) => outside(original))
+  for (const name of ["log", "info", "warn", "error", "debug", "trace"]) {
+    wrapPrinter(console, name, (args) => format(...args))
   }
-  for (const stream of [process.stdout, process.stderr]) wrap(stream, "write", ({ original }) => outside(original))
+  for (const name of ["dir", "table"]) wrapPrinter(console, name, ([value]) => format(value))
+  for (const stream of [process.stdout, process.stderr]) {
+    wrapPrinter(stream, "write", ([chunk]) => String(types.isUint8Array(chunk) ? Buffer.from(chunk) : chunk))
+  }
 }
 
 let isInstalled = false

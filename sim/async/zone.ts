@@ -55,6 +55,8 @@ export interface ZoneClock {
   noteAddon?(name: string): void
   /** Notes that the zone has restarted or cleared a timer of another zone. */
   noteTimerOf?(owner: ZoneClock, how: "restarted" | "cleared"): void
+  /** Notes what the zone has written to the console, standard output or standard error. */
+  notePrinted?(text: string): void
 }
 
 /** Where an HTTP client wants to connect. */

@@ -19,10 +19,19 @@ export interface LockStoreHost {
 /** Accepts a connection, and returns the function that receives its data. "" is the end of the data. */
 export type LockServer = (socket: ClientSocket) => (data: string) => void
 
+/** A key of Redis, or a row or advisory lock of Postgres. */
+export interface StoreEntry {
+  readonly value: string
+  /** Only for a key of Redis. It is infinite if the key has no expiry. */
+  readonly expiresAt?: Instant
+}
+
 /** The data of a Redis or Postgres that runs without a container, and accepts any login. */
 export interface LockStore {
   /** Starts a server on the data. Sessions and cached scripts of earlier ones are gone. */
   start(host: LockStoreHost): LockServer
+  /** What the store holds, by names for people. `nameOf` names a connection's client. Reading changes nothing. */
+  contents(nameOf: (socket: ClientSocket) => string | undefined): ReadonlyMap<string, StoreEntry>
   /** Describes the commands between two offsets in everything that a client has sent on a connection. */
   describeRequest(stream: string, from: number, to: number): string
 }

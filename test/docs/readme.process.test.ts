@@ -90,7 +90,9 @@ describe("the guide to elections", () => {
 
   it("has a lease that passes as it is pasted, and fails as shown if it counts from the reply", async () => {
     expect(await run(lease)).toBe(result)
-    expect(await run(lease.replace("asked + 2800", "performance.now() + 2800"))).toContain(report)
+    const output = await run(lease.replace("asked + 2800", "performance.now() + 2800"))
+    const stateAtEnd = /^the nodes at the end:.*?(?=^as a regression test:)/ms
+    expect(output.replace(stateAtEnd, "")).toContain(report)
   })
 
   it("has an election over UDP that passes as it is pasted, but can have two leaders", async () => {

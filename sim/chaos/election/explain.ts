@@ -1,4 +1,3 @@
-import { inspect } from "node:util"
 import type { Millis } from "../../../core/instant.ts"
 import { foldRepeats } from "../fold-repeats.ts"
 import { offset } from "../property/target.ts"
@@ -6,7 +5,9 @@ import type { Failure } from "../suite.ts"
 import { keyEvents } from "./key-events.ts"
 import { withoutHeaders } from "./news.ts"
 import type { Phase } from "./observer.ts"
+import { describePrinted } from "./printed.ts"
 import type { ElectionOutcome } from "./run.ts"
+import { describeStatus } from "./statuses.ts"
 import { type ElectionSchedule, healthyLatency_ms } from "./steps.ts"
 import { delayOf, type Exchange } from "./traffic.ts"
 
@@ -93,21 +94,23 @@ function listRequests(shown: ReadonlyArray<Exchange>, total: number): ReadonlyAr
 
 const livenessChecks = ["recovery", "failover", "minority", "stability"]
 
+const section = (heading: string, lines: ReadonlyArray<string>): ReadonlyArray<string> =>
+  lines.length === 0 ? [] : [`${heading}:`, ...lines.map((line) => `  ${line}`), ""]
+
 /**
- * Lists each node's status and last messages if a liveness check has failed. The log alone does not show why no node
- * leads.
+ * Lists each node's status. If a liveness check has failed, its last messages follow, since the log alone does not show
+ * why no node leads.
  */
-function listNodes({ kind }: Failure, { nodes }: ElectionOutcome): ReadonlyArray<string> {
-  if (!livenessChecks.includes(kind)) return []
+function listNodes({ kind }: Failure, { nodes }: ElectionOutcome, isTraced: boolean): ReadonlyArray<string> {
+  const hasMessages = livenessChecks.includes(kind)
+  const statuses = nodes.flatMap(({ status }) => status ?? [])
   const lines = nodes.flatMap(({ id, state, status, sent, got }) => {
-    if (state === "down") return [`  ${id} is down`]
-    const belief = status
-      ? inspect(status, { breakLength: Number.POSITIVE_INFINITY, depth: 1 })
-      : "start() has not returned"
-    const messages = [...sent.describe("sent"), ...got.describe("got")]
-    return [`  ${id} is ${state}: ${belief}`, ...messages.map((line) => `      ${line}`)]
+    if (state === "down") return [`${id} is down`]
+    const belief = status ? describeStatus(status, statuses, isTraced) : "start() has not returned"
+    const messages = hasMessages ? [...sent.describe("sent"), ...got.describe("got")] : []
+    return [`${id} is ${state}: ${belief}`, ...messages.map((line) => `    ${line}`)]
   })
-  return ["the nodes at the end, and their last messages:", ...lines, ""]
+  return section(`the nodes at the end${hasMessages ? ", and their last messages" : ""}`, lines)
 }
 
 /** Hints at causes that no step shows. */
@@ -138,8 +141,8 @@ function listHints(
 }
 
 /**
- * The report of a failure: what is wrong, the events that caused it, all that happened, who led when, and the line that
- * repeats it.
+ * The report of a failure: what is wrong, the events that caused it, all that happened, who led when, the state at the
+ * end, and the line that repeats it.
  */
 export function explainElection(
   failure: Failure,
@@ -164,7 +167,9 @@ export function explainElection(
     ...requests.slice(0, requests_max).map((exchange, i) => `  [${i + 1}] ${drawRequest(exchange, failure.at_ms)}`),
     "",
     ...listRequests(requests, stalled.length),
-    ...listNodes(failure, outcome),
+    ...listNodes(failure, outcome, isTraced),
+    ...section("the store at the end, and its last changes", outcome.storeKeys?.describe(isTraced) ?? []),
+    ...section("what the nodes logged", describePrinted(outcome.printed, isTraced)),
     ...listHints(failure, outcome, schedule),
     regressionHeading,
     `  await assertElection(fc, election, { schedule: ${JSON.stringify(schedule)} })`,

@@ -13,6 +13,7 @@ import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
 import { type Folders, ProcessFiles } from "./folders.ts"
 import type { LastMessages } from "./last-messages.ts"
+import type { Printed } from "./printed.ts"
 import { noteTimerUse } from "./sharing.ts"
 import type { Segment, Transmit } from "./sockets/socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
@@ -73,6 +74,7 @@ export interface Surroundings {
   readonly traffic: Traffic
   readonly folders: Folders
   readonly warnings: Warnings
+  readonly printed: Array<Printed>
   /** The IDs of all hosts. */
   readonly ids: ReadonlyArray<string>
   readonly failure: Failure | undefined
@@ -224,6 +226,16 @@ export class NodeProcess implements ZoneClock {
   noteTimerOf(owner: ZoneClock, how: "restarted" | "cleared"): void {
     // Clearing the timer of a dead process changes nothing.
     if (owner instanceof NodeProcess && (how === "restarted" || owner.isAlive)) noteTimerUse(this, owner)
+  }
+
+  notePrinted(text: string): void {
+    const { printed, now, failure } = this.world
+    if (this.isAlive && failure === undefined) printed.push({ at_ms: now, id: this.id, text })
+  }
+
+  /** The time of the run at which the process's wall clock will show `at`, unless it is stepped. */
+  runTimeOf(at: Instant): Millis {
+    return this.world.now + Math.ceil((at - this.now) / this.#host.rate)
   }
 
   /** Fails the run, whatever listeners the node has. */

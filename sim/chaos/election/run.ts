@@ -9,9 +9,11 @@ import { watchExitCode } from "./exit-code.ts"
 import { isolateNodes } from "./globals.ts"
 import { watchNativeCode } from "./native-code.ts"
 import { type NodeEvent, Observer } from "./observer.ts"
+import type { Printed } from "./printed.ts"
 import { currentNode, type Host } from "./process.ts"
 import type { ElectionSpec, NodeView } from "./spec.ts"
 import { type ElectionSchedule, type ElectionStep, needsMessage } from "./steps.ts"
+import type { StoreKeys } from "./store-keys.ts"
 import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
 import { ElectionWorld } from "./world.ts"
@@ -30,6 +32,9 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   readonly hasHadFault: boolean
   /** The requests that stalled or were lost, if the run has failed. */
   readonly stalled: ReadonlyArray<Exchange>
+  readonly printed: ReadonlyArray<Printed>
+  /** What a simulated store holds at the end. */
+  readonly storeKeys: StoreKeys | undefined
   /** The nodes as they were last seen. */
   readonly nodes: ReadonlyArray<NodeView & Pick<Host, "sent" | "got">>
 }
@@ -152,6 +157,8 @@ class Runner {
       hasMetLeader,
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
+      printed: world.printed,
+      storeKeys: world.store?.readKeys(),
       nodes: world.nodes.flatMap(({ sent, got }, i) => {
         const view = this.#observer.nodes[i]
         return view ? [{ ...view, sent, got }] : []

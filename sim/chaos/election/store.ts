@@ -1,7 +1,8 @@
-import type { LockServer, LockStore } from "../../docker/lock-store.ts"
+import type { ClientSocket, LockServer, LockStore } from "../../docker/lock-store.ts"
 import type { NodeProcess, Surroundings } from "./process.ts"
 import { storeAddress } from "./sockets/addresses.ts"
 import type { Segment, Transmit } from "./sockets/socket.ts"
+import { type Author, StoreKeys } from "./store-keys.ts"
 import type { Exchange } from "./traffic.ts"
 
 interface Connection {
@@ -9,6 +10,7 @@ interface Connection {
   readonly receive: (segment: Segment) => void
   /** The server's end, while it is open. */
   session: ((data: string) => void) | undefined
+  socket?: ClientSocket
   /** What the server has written in this event. */
   output: string
   /** What the server has read since it last wrote. */
@@ -20,6 +22,9 @@ interface Connection {
   isReset: boolean
 }
 
+const authorOf = (exchange: Exchange | undefined): Author | undefined =>
+  exchange && { id: exchange.from, describe: exchange.describe }
+
 /**
  * A simulated Redis or Postgres, and the TCP connections to it. Its host's kernel accepts and refuses connections, also
  * while the server is frozen or down.
@@ -29,6 +34,9 @@ export class StoreHost {
   readonly #world: Surroundings
   readonly #open = new Set<Connection>()
   #running: { readonly process: NodeProcess; readonly accept: LockServer } | undefined
+  /** The server's last process, whose clock goes on while it is down. */
+  #clock: NodeProcess | undefined
+  readonly #keys = new StoreKeys()
   #address: { readonly host: string; readonly port: number } | undefined
 
   constructor(data: LockStore, world: Surroundings) {
@@ -43,6 +51,25 @@ export class StoreHost {
       notSimulated: (what) => this.#world.notSimulated(what),
     })
     this.#running = { process, accept }
+    this.#clock = process
+    this.#noteChanges({ id: "the store", describe: () => "it restarted" })
+  }
+
+  readKeys(): StoreKeys {
+    this.#noteChanges()
+    return this.#keys
+  }
+
+  #noteChanges(author?: Author): void {
+    if (this.#clock === undefined) return
+    const nameOf = (socket: ClientSocket) => [...this.#open].find((open) => open.socket === socket)?.client.id
+    this.#keys.update(this.#data.contents(nameOf), this.#world.now, this.#clock, author)
+  }
+
+  /** The request that the server has just answered after a wait, as for a lock. */
+  #resumedRequest(): Author | undefined {
+    const exchange = [...this.#open].find(({ output }) => output !== "")?.unanswered.at(-1)
+    return authorOf(exchange)
   }
 
   stop(): void {
@@ -105,12 +132,13 @@ export class StoreHost {
 
   #accept(connection: Connection, opening: Exchange | undefined): void {
     this.#noteRead(connection, opening)
-    connection.session = this.#running?.accept({
+    connection.socket = {
       send(data) {
         connection.output += data
       },
       close: () => this.#close(connection, "end"),
-    })
+    }
+    connection.session = this.#running?.accept(connection.socket)
     if (connection.session) this.#open.add(connection)
     this.#send(connection, connection.session ? "accept" : "reset")
   }
@@ -118,13 +146,14 @@ export class StoreHost {
   #take(connection: Connection, data: string, exchange?: Exchange): void {
     this.#running?.process.enter(() => {
       if (connection.session) this.#noteRead(connection, exchange)
-      this.#serve(() => connection.session?.(data))
+      this.#serve(() => connection.session?.(data), authorOf(exchange))
     })
   }
 
   /** Runs the server's code, and flushes all connections: one command can cause replies to many clients. */
-  #serve(act: () => void): void {
+  #serve(act: () => void, author?: Author): void {
     act()
+    this.#noteChanges(author ?? this.#resumedRequest())
     for (const connection of this.#open) this.#flush(connection)
   }
 
@@ -142,6 +171,7 @@ export class StoreHost {
     this.#send(connection, how)
     connection.session?.("")
     connection.session = undefined
+    this.#noteChanges({ id: connection.client.id, describe: () => "its connection ended" })
   }
 
   #send(connection: Connection, segment: Segment): void {

@@ -12,7 +12,7 @@ import {
   type SqlOutcome,
   type SqlResult,
 } from "./sql/database.ts"
-import { type LockTable, lockTableOf } from "./sql/locks.ts"
+import { type ClientLocks, type LockTable, lockTableOf } from "./sql/locks.ts"
 import { describePrepared, type Prepared, prepare } from "./sql/prepared.ts"
 import { parseTimeout, timeoutOf } from "./sql/statement-timeout.ts"
 import { typeId, typeWithId } from "./sql/type-ids.ts"
@@ -40,6 +40,7 @@ interface Portal extends Prepared {
 
 /** Sees what clients do. `settings` are those of a client's first message. */
 export interface PostgresObserver {
+  connected(socket: ClientSocket, locks: ClientLocks): void
   loggingIn(login: SqlLogin, settings: ReadonlyMap<string, string>): void
   executed(sql: string, outcome: SqlOutcome, settings: ReadonlyMap<string, string>): void
   /** Something is not simulated. */
@@ -77,6 +78,7 @@ class PostgresClient {
     })
     this.#socket = socket
     this.#server = server
+    observer?.connected(socket, this.#queue.locks)
   }
 
   take(data: string): void {

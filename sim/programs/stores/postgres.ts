@@ -1,7 +1,9 @@
 import type { StreamHost } from "../../docker/engine/containers/application.ts"
-import type { LockStore, LockStoreHost } from "../../docker/lock-store.ts"
+import type { ClientSocket, LockStore, LockStoreHost } from "../../docker/lock-store.ts"
 import { type PostgresObserver, postgresServer } from "../applications/postgres-wire.ts"
 import { addLogin, type SqlLogin, type SqlOutcome } from "../applications/sql/database.ts"
+import type { ClientLocks } from "../applications/sql/locks.ts"
+import { postgresContents } from "./contents.ts"
 import { asContainer, emptyFiles } from "./host.ts"
 import { describePostgresRequest } from "./requests.ts"
 
@@ -18,12 +20,17 @@ const undefinedColumn = "42703"
 
 /** Reports what the simulated Postgres only approximates. An election that relied on it would get a wrong verdict. */
 class Strictness implements PostgresObserver {
+  readonly sessions = new Map<ClientSocket, ClientLocks>()
   readonly #host: LockStoreHost
   readonly #container: StreamHost
 
   constructor(host: LockStoreHost, container: StreamHost) {
     this.#host = host
     this.#container = container
+  }
+
+  connected(socket: ClientSocket, locks: ClientLocks): void {
+    this.sessions.set(socket, locks)
   }
 
   refused(message: string): void {
@@ -53,11 +60,14 @@ class Strictness implements PostgresObserver {
 
 export function createPostgres(): LockStore {
   const files = emptyFiles()
+  let last: { readonly container: StreamHost; readonly observer: Strictness } | undefined
   return {
     describeRequest: describePostgresRequest,
+    contents: (nameOf) => (last ? postgresContents(last.container.host(), last.observer.sessions, nameOf) : new Map()),
     start(host) {
       const container = asContainer(host, files)
-      return postgresServer(container, new Strictness(host, container))
+      last = { container, observer: new Strictness(host, container) }
+      return postgresServer(container, last.observer)
     },
   }
 }

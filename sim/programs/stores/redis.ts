@@ -1,8 +1,10 @@
 import { createHash } from "../../../core/platform/crypto.ts"
+import type { StreamHost } from "../../docker/engine/containers/application.ts"
 import type { LockStore, LockStoreHost } from "../../docker/lock-store.ts"
 import { ok } from "../applications/redis/commands.ts"
 import { type RedisExtension, redisServer } from "../applications/redis/server.ts"
 import type { Reply } from "../protocols/resp.ts"
+import { redisContents } from "./contents.ts"
 import { asContainer, emptyFiles } from "./host.ts"
 import { type CallRedis, compileError, runLua } from "./lua.ts"
 import { newerSyntaxError } from "./lua-dialect.ts"
@@ -13,12 +15,14 @@ type Words = ReadonlyArray<string>
 /** Adds scripts to the simulated Redis, and reports what it cannot answer. */
 class Scripting implements RedisExtension {
   readonly commands = /^(eval|evalsha|script)$/
+  readonly usedDatabases: Set<number>
   readonly #host: LockStoreHost
   /** By their SHA-1. */
   readonly #scripts = new Map<string, string>()
 
-  constructor(host: LockStoreHost) {
+  constructor(host: LockStoreHost, usedDatabases: Set<number>) {
     this.#host = host
+    this.usedDatabases = usedDatabases
   }
 
   refused(error: string): void {
@@ -77,8 +81,14 @@ class Scripting implements RedisExtension {
 
 export function createRedis(): LockStore {
   const files = emptyFiles()
+  const used = new Set<number>()
+  let container: StreamHost | undefined
   return {
     describeRequest: describeRedisRequest,
-    start: (host) => redisServer(asContainer(host, files), new Scripting(host)),
+    contents: () => (container ? redisContents(container.host(), used) : new Map()),
+    start(host) {
+      container = asContainer(host, files)
+      return redisServer(container, new Scripting(host, used))
+    },
   }
 }

@@ -9,6 +9,8 @@ type Words = ReadonlyArray<string>
 /** What the Redis of an election has beyond that of a container. It also accepts any password. */
 export interface RedisExtension {
   readonly commands: RegExp
+  /** The server adds each database in which a key changes. */
+  readonly usedDatabases: Set<number>
   /** `call` runs a command for a script. */
   execute(name: string, args: Words, call: (words: Words) => Reply): Reply
   /** Sees every error reply. */
@@ -94,6 +96,7 @@ class RedisClient {
 
   #run(words: Words): Reply {
     return redisCommand(words, this.#server.host(), this.#database, (database, key) => {
+      this.#extension?.usedDatabases.add(database)
       const name = `${database} ${key}`
       for (const client of this.#clients) if (client.#watched.has(name)) client.#watched.set(name, true)
     })

@@ -57,6 +57,12 @@ export class ClientLocks implements SqlLocks {
     return this.#ofTransaction.size
   }
 
+  /** The names of the exclusive locks that it holds. */
+  get held(): ReadonlyArray<string> {
+    const ofTransaction = [...this.#ofTransaction].flatMap((lock) => /^exclusive (.*)/s.exec(lock)?.[1] ?? [])
+    return [...this.#ofSession.keys(), ...ofTransaction]
+  }
+
   take(
     name: string,
     span: "session" | "transaction" | "instant",
