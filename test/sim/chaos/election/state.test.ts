@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import Redis from "ioredis"
+import { Redis } from "ioredis"
 import { describe, expect, it } from "vitest"
 import { always, assertElection, type ElectionSpec, type ElectionStep } from "../../../../sim/chaos/index.ts"
 import { pg } from "../../../../testbed/elections.ts"
@@ -8,7 +8,7 @@ type Spec = Pick<ElectionSpec, "start" | "store">
 
 /** The lines below a heading in the report of a run that fails after two seconds. */
 async function section(heading: string, given: Spec, steps: Array<ElectionStep> = [], trace = false) {
-  const checks = [always("is early", ({ now }) => now < 2_000)]
+  const checks: ElectionSpec["checks"] = [always("is early", ({ now }) => now < 2_000)]
   const start: Spec["start"] = (node) => {
     setTimeout(() => {}, 2_000)
     return given.start(node)
@@ -99,10 +99,10 @@ describe("the store in a report", () => {
       ),
     ),
   })
-  const withPostgres = (main: (db: pg.Client, id: string) => unknown): Spec => ({
+  const withPostgres = (main: (db: InstanceType<typeof pg.Client>, id: string) => unknown): Spec => ({
     store: "postgres",
     ...running(async (id) => {
-      const db = new pg.Client("postgres://app:hunter22@db/shop").on("error", () => {})
+      const db = new pg.Client({ connectionString: "postgres://app:hunter22@db/shop" }).on("error", () => {})
       await db.connect()
       setTimeout(() => main(db, id), id === "n1" ? 100 : 200)
     }),
