@@ -50,11 +50,6 @@ export function impliedBinding(
   const members = record.Fixed ? ownersAtHome(reader, record, writers) : firstOwners(reader, record, writers)
   if (members.length === 0 && (!record.Fixed || live.some((one) => givesUp(one, live)))) return undefined
 
-  // The earlier writer of a database's volume is its backup, whose start must not leave the database unprotected.
-  const databases = serversAmong(writers)
-  const isAway = (writer: LiveUser): boolean => hasOwnCopy(reader, record, record.Home, writer)
-  if (record.Fixed && !databases.some((one) => members.includes(one)) && databases.some(isAway)) return undefined
-
   const place = record.Fixed ? record.Home : members.flatMap((owner) => nodesUsedBy(reader, owner))[0]
   const apart = writers.filter(
     (writer) =>

@@ -370,15 +370,36 @@ describe("an upgrade from a release that implied nothing", () => {
 describe("a service that joins a volume without a label", () => {
   const other = (deploy: object = {}, mount?: string) => ({ ...app(deploy, mount), image: "other:1" })
 
-  it("takes the protection from an earlier writer if it is a database that has to run elsewhere", () => {
-    const backup = app(on("node1"))
-    const world = new StackWorld().deployStack({ backup }).after(10)
-    world.deployStack({ backup, db: postgres(placed("node.hostname!=node1")) }).after(10)
-    const [home = ""] = nodesOf(world, "db")
-    expect([volumeOf(world)?.Home, nodesOf(world, "backup")]).toEqual([home, ["node1"]])
+  it("leaves the protection with an earlier writer, even if it is a database that has to run elsewhere", () => {
+    const a = app(on("node1"))
+    const world = new StackWorld().deployStack({ a }).after(10)
+    world.deployStack({ a, db: postgres(on("node2")) }).after(10)
+    expect([volumeOf(world)?.Home, nodesOf(world, "db")]).toEqual(["node1", ["node2"]])
 
-    world.down(home)
+    world.request({ op: "service.remove", name: "shop_db" }).after(10)
+    world.deployStack({ a: app() }).after(10).down("node1")
+    expect([volumeOf(world.after(60))?.Home, nodesOf(world, "a")]).toEqual(["node1", []])
+  })
+
+  it.each([
+    ["an application", app(on("node1"))],
+    ["a database", postgres(on("node1"))],
+  ])("waits for its own copy if it is a database that cannot run beside %s, until it has per-node", (_, first) => {
+    const elsewhere = placed("node.hostname!=node1")
+    const world = new StackWorld().join("node3").deployStack({ first }).after(10)
+    world.deployStack({ first, db: postgres(elsewhere) }).after(10)
+    const [own = ""] = nodesOf(world, "db")
+
+    world.availability(own, "drain")
     expect(nodesOf(world.after(60), "db")).toEqual([])
+    expect(JSON.stringify([...world.store.all("tasks")])).toContain(`own copy of volume shop_data on ${own}`)
+    world.availability(own, "active")
+    expect(nodesOf(world.after(60), "db")).toEqual([own])
+
+    world.down(own)
+    expect(nodesOf(world.after(60), "db")).toEqual([])
+    world.deployStack({ first, db: postgres({ ...elsewhere, ...perNode }) })
+    expect(nodesOf(world.after(60), "db")).toHaveLength(1)
   })
 
   it("runs on its own disk if it is a database that is pinned to another node", () => {
