@@ -67,8 +67,18 @@ export const symlink = (target: string, given: Given = {}): Symlink => ({
 export const device = (name: string): Device => ({ type: "device", mode: 0o666, ...attributes, device: name })
 
 /** The components of a path, without empty ones and ".". */
-export const partsOf = (path: string): ReadonlyArray<string> =>
-  path.split("/").filter((part) => part !== "" && part !== ".")
+export function partsOf(path: string): ReadonlyArray<string> {
+  // `split` leaves compiled code, and copies a path that was joined from parts.
+  const parts: Array<string> = []
+  for (let start = 0; start < path.length; ) {
+    const slash = path.indexOf("/", start)
+    const end = slash < 0 ? path.length : slash
+    const part = path.slice(start, end)
+    if (part !== "" && part !== ".") parts.push(part)
+    start = end + 1
+  }
+  return parts
+}
 
 /** A path and all its parent folders, outermost first: "/a/b" gives "/a" and "/a/b". */
 export function pathsTo(path: string): ReadonlyArray<string> {

@@ -6,6 +6,9 @@ export interface AppliedState {
   readonly hash: number
 }
 
+/** The bytes that are being hashed. A new array for each entry would cost more than its hash. */
+let scratch = new Uint8Array(256)
+
 /** The replicated application of simulated members: a hash of all applied entries. */
 export class StateMachine {
   #index: Index = 0
@@ -16,11 +19,12 @@ export class StateMachine {
   }
 
   apply({ index, term, kind, data }: Entry): void {
-    const head = new TextEncoder().encode(`${this.#hash} ${index}@${term} ${kind} `)
-    const all = new Uint8Array(head.length + data.length)
-    all.set(head)
-    all.set(data, head.length)
-    this.#hash = checksum(all)
+    const head = `${this.#hash} ${index}@${term} ${kind} `
+    const length = head.length + data.length
+    if (scratch.length < length) scratch = new Uint8Array(2 * length)
+    for (let i = 0; i < head.length; i++) scratch[i] = head.charCodeAt(i)
+    scratch.set(data, head.length)
+    this.#hash = checksum(scratch.subarray(0, length))
     this.#index = index
   }
 

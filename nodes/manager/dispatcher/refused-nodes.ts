@@ -40,6 +40,8 @@ export class RefusedNodes {
   }
 
   get needsCycle(): boolean {
+    // Every step of a leader asks this.
+    if (this.#asked.size + this.#kept.size === 0) return false
     return this.#givenUp(this.#store).length > 0 || this.#unexplained(this.#store).length > 0
   }
 

@@ -10,13 +10,20 @@ export interface Command {
   readonly action: Action
 }
 
+/** Every member applies an entry's same bytes, and again after each restart. `StateMachine` still hashes them each time. */
+const decoded = new WeakMap<Uint8Array, Command>()
+
+const encoder = new TextEncoder()
+
 export function encodeCommand(command: Command): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify(command))
+  const data = encoder.encode(JSON.stringify(command))
+  decoded.set(data, command)
+  return data
 }
 
 /** Decodes a log entry, or returns undefined if it is not from encodeCommand(). */
 export function decodeCommand(data: Uint8Array): Command | undefined {
-  return data[0] === 0x7b ? JSON.parse(new TextDecoder().decode(data)) : undefined
+  return data[0] === 0x7b ? (decoded.get(data) ?? JSON.parse(new TextDecoder().decode(data))) : undefined
 }
 
 /**

@@ -5,8 +5,9 @@ import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
 import { quorumOf, reachedBy, votersOf } from "../../../nodes/protocol/quorum.ts"
 import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
 import type { Host } from "../../world/host.ts"
+import { Memo } from "../../world/memo.ts"
 import type { World } from "../../world/world.ts"
-import { membersOf } from "../members.ts"
+import { inputsOfMembers, membersOf } from "../members.ts"
 import type { Problem } from "./problem.ts"
 import { containerOf, lastFailedCheck, taskLabel } from "./tasks.ts"
 
@@ -15,8 +16,19 @@ import { containerOf, lastFailedCheck, taskLabel } from "./tasks.ts"
  * The simulation knows what is true on each host, so it can tell when the store has caught up.
  */
 
+const quorumProblems = new WeakMap<World, Memo<Problem | undefined>>()
+
 /** Why no write could commit now. Undefined if the leader can reach a quorum. */
 export function quorumProblem(world: World): Problem | undefined {
+  let memo = quorumProblems.get(world)
+  if (memo === undefined) {
+    memo = new Memo()
+    quorumProblems.set(world, memo)
+  }
+  return memo.get(inputsOfMembers(world), () => findQuorumProblem(world))
+}
+
+function findQuorumProblem(world: World): Problem | undefined {
   const managers = membersOf(world)
   if (managers.length === 0) return { text: "there is no swarm: no host is a manager" }
   const { leader, isLost, problem } = quorumOf({ managers })

@@ -2,7 +2,7 @@ import { type Attributes, type Entry, type Folder, file, folder, partsOf, symlin
 import { wholeData, withAttributes } from "../../../core/files/large-file.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { isCapable } from "../engine/containers/capabilities.ts"
-import { SystemError } from "./error.ts"
+import { type ErrorCode, SystemError } from "./error.ts"
 import type { FileTree } from "./file-tree.ts"
 
 /** A tree, or a part of it, that is seen at a path: a volume, a tmpfs, a folder of the host. */
@@ -81,12 +81,8 @@ export class FileSystem {
 
   /** The entry at a path, or undefined. With `follow`, a link is resolved to its target. */
   find(path: string, follow = true): Entry | undefined {
-    try {
-      return this.#locate(path, follow).entry
-    } catch (error) {
-      if (error instanceof SystemError) return undefined
-      throw error
-    }
+    const found = this.#walk(path, follow)
+    return typeof found === "string" ? undefined : found.entry
   }
 
   /** The entry at a path. Unlike `find`, it throws if there is none. */
@@ -247,26 +243,35 @@ export class FileSystem {
   }
 
   #locate(path: string, follow: boolean): Location {
-    if (path === "" || path.length > path_max) throw new SystemError("ENOENT")
-    const left = [...partsOf(path)].reverse()
-    const mustBeFolder = /\/\.?$/.test(path)
+    const found = this.#walk(path, follow)
+    if (typeof found === "string") throw new SystemError(found)
+    return found
+  }
+
+  /** Returns its error, because every search of PATH has several, and an exception costs more than the search. */
+  #walk(path: string, follow: boolean): Location | ErrorCode {
+    if (path === "" || path.length > path_max) return "ENOENT"
+    const left = partsOf(path).toReversed()
+    const mustBeFolder = path.endsWith("/") || path.endsWith("/.")
     let location = this.#at("/")
     let links = 0
     for (let part = left.pop(); part !== undefined; part = left.pop()) {
-      if (location.entry === undefined) throw new SystemError("ENOENT")
-      if (location.entry.type !== "folder") throw new SystemError("ENOTDIR")
-      const { path } = location
-      const above = path.slice(0, path.lastIndexOf("/"))
-      const next = this.#at(part === ".." ? above || "/" : path === "/" ? `/${part}` : `${path}/${part}`)
+      const { path, mount, inner, entry } = location
+      if (entry === undefined) return "ENOENT"
+      if (entry.type !== "folder") return "ENOTDIR"
+      const to =
+        part === ".." ? path.slice(0, path.lastIndexOf("/")) || "/" : path === "/" ? `/${part}` : `${path}/${part}`
+      const next =
+        part === ".." || this.#mounts.some((one) => one.path === to)
+          ? this.#at(to)
+          : { path: to, mount, inner: `${inner}/${part}`, entry: entry.entries.get(part) }
       if (next.entry?.type === "symlink" && (follow || left.length > 0 || mustBeFolder)) {
-        if (++links > links_max) throw new SystemError("ELOOP")
-        left.push(...[...partsOf(next.entry.target)].reverse())
+        if (++links > links_max) return "ELOOP"
+        left.push(...partsOf(next.entry.target).toReversed())
         if (next.entry.target.startsWith("/")) location = this.#at("/")
       } else location = next
     }
-    if (mustBeFolder && location.entry !== undefined && location.entry.type !== "folder")
-      throw new SystemError("ENOTDIR")
-    return location
+    return mustBeFolder && location.entry !== undefined && location.entry.type !== "folder" ? "ENOTDIR" : location
   }
 
   /** What is at a path without links. */

@@ -3,6 +3,7 @@ import type { Network, NetworkAttachment } from "../../../../core/model/network.
 import type { Service } from "../../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../../core/model/task.ts"
 import type { NetworkRecord } from "../../../../nodes/network/record.ts"
+import { Memo } from "../../../world/memo.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
 
 /**
@@ -87,6 +88,7 @@ export class AddressesFollowed extends AllocatedOnce {
   readonly #since = new Map<string, Instant>()
   /** The first task to which a node has sent at each address. */
   readonly #firstTasks = new Map<string, string>()
+  readonly #stale = new Memo<ReadonlyArray<string>>()
   #hasSeenReuse = false
 
   override get isTested(): boolean {
@@ -94,21 +96,29 @@ export class AddressesFollowed extends AllocatedOnce {
   }
 
   engines({ quorumTime: at, views, store }: ObservedEngines): string | undefined {
-    const stale = new Set<string>()
+    const inputs: Array<unknown> = [store, store.index, views]
+    for (const view of views.values()) inputs.push(view.revision)
+    const stale = this.#stale.get(inputs, () => this.#findStale(views, store))
+    for (const what of stale) {
+      const since = this.#since.get(what) ?? at
+      this.#since.set(what, since)
+      if (at - since > timeout_ms) return `${what} since ${at - since} ms`
+    }
+    for (const what of this.#since.keys()) if (!stale.includes(what)) this.#since.delete(what)
+    return undefined
+  }
+
+  #findStale(views: ObservedEngines["views"], store: ObservedEngines["store"]): ReadonlyArray<string> {
+    const stale: Array<string> = []
     for (const [nodeId, view] of views) {
       if (store.get("nodes", nodeId)?.Status.State !== "ready") continue
       for (const record of view.records.values()) {
         const other = this.#otherHolder(record, store.get("networks", record.networkId)?.Allocation?.IPAM.Config)
         if (other === undefined || record.kind !== "endpoint") continue
-        const what = `node ${nodeId} sends to ${record.address} for task ${record.taskId}, though ${other} has it`
-        stale.add(what)
-        const since = this.#since.get(what) ?? at
-        this.#since.set(what, since)
-        if (at - since > timeout_ms) return `${what} since ${at - since} ms`
+        stale.push(`node ${nodeId} sends to ${record.address} for task ${record.taskId}, though ${other} has it`)
       }
     }
-    for (const what of this.#since.keys()) if (!stale.has(what)) this.#since.delete(what)
-    return undefined
+    return stale
   }
 
   #otherHolder(record: NetworkRecord, [config]: ReadonlyArray<{ readonly Subnet?: string }> = []): string | undefined {

@@ -105,6 +105,7 @@ export class EngineKnownAway implements Checker {
   readonly #since = new Map<string, Instant>()
 
   engines({ quorumTime: at, withoutEngine, store }: ObservedEngines): string | undefined {
+    if (withoutEngine.size + this.#since.size === 0) return undefined
     const present = new Map([...withoutEngine].map(([nodeId, manager]) => [`${nodeId} ${manager}`, nodeId]))
     for (const key of this.#since.keys()) if (!present.has(key)) this.#since.delete(key)
     for (const [key, nodeId] of present) {

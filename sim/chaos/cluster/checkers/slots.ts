@@ -9,6 +9,7 @@ import { specRecordOf } from "../../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../../core/store/store.ts"
 import { slotKey } from "../../../../core/store/tables.ts"
 import { isOfIteration } from "../../../../scheduler/tasks.ts"
+import { Memo } from "../../../world/memo.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
 import { describeSlot, isKept, isWanted } from "./tasks.ts"
 
@@ -97,15 +98,10 @@ export class ContainersPerSlot implements Checker {
   readonly name = "containers per slot"
   isTested = false
   readonly #since = new Map<string, Instant>()
+  readonly #shared = new Memo<ReadonlyMap<string, ReadonlyArray<Task>>>()
 
   engines({ quorumTime: at, running, store }: ObservedEngines): string | undefined {
-    const slots = new Map<string, Array<Task>>()
-    for (const { taskId } of running) {
-      const task = store.get("tasks", taskId)
-      if (!task) continue
-      const key = slotKey(task)
-      slots.set(key, [...(slots.get(key) ?? []), task])
-    }
+    const slots = this.#shared.get([running, store, store.index], () => sharedSlots(running, store))
     const believed = (task: Task) => store.get("nodes", task.NodeID ?? "")?.Status.State === "ready"
     for (const key of this.#since.keys()) if ((slots.get(key)?.length ?? 0) < 2) this.#since.delete(key)
     for (const [key, tasks] of slots) {
@@ -126,6 +122,18 @@ export class ContainersPerSlot implements Checker {
     }
     return undefined
   }
+}
+
+/** The slots that have several running containers, with their tasks. */
+function sharedSlots(running: ObservedEngines["running"], store: ClusterStore): Map<string, ReadonlyArray<Task>> {
+  const slots = new Map<string, Array<Task>>()
+  for (const { taskId } of running) {
+    const task = store.get("tasks", taskId)
+    if (!task) continue
+    const key = slotKey(task)
+    slots.set(key, [...(slots.get(key) ?? []), task])
+  }
+  return new Map([...slots].filter(([, tasks]) => tasks.length > 1))
 }
 
 /**

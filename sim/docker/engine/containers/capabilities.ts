@@ -22,6 +22,7 @@ export const isCapability = (name: string): boolean => name === "ALL" || all.inc
 
 /** The capabilities of root's processes in a container. Source: moby daemon/pkg/oci/caps TweakCapabilities. */
 export function capabilitiesOf({ CapabilityAdd = [], CapabilityDrop = [] }: ContainerSpec): ReadonlySet<string> {
+  if (CapabilityAdd.length + CapabilityDrop.length === 0) return ordinarySet
   const [add, drop] = [CapabilityAdd.map(capabilityName), CapabilityDrop.map(capabilityName)]
   if (add.includes("ALL")) return new Set(all.filter((name) => !drop.includes(name)))
   const kept = drop.includes("ALL") ? [] : ordinary.filter((name) => !drop.includes(name))

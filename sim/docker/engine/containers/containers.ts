@@ -5,9 +5,12 @@ import type { ContainerState, SimulatedContainer } from "./container.ts"
 export class Containers {
   readonly #byId = new Map<string, SimulatedContainer>()
   readonly #names = new Map<string, string>()
+  #list: ReadonlyArray<SimulatedContainer> | undefined
 
+  /** The same array until a container changes. */
   list(): ReadonlyArray<SimulatedContainer> {
-    return [...this.#byId.values()]
+    this.#list ??= [...this.#byId.values()]
+    return this.#list
   }
 
   get(id: string): SimulatedContainer | undefined {
@@ -26,6 +29,7 @@ export class Containers {
 
   add(container: SimulatedContainer): void {
     this.#byId.set(container.Id, container)
+    this.#list = undefined
     this.#names.set(container.Name, container.Id)
   }
 
@@ -34,6 +38,7 @@ export class Containers {
     const container = this.#byId.get(Id)
     const changed = container && { ...container, State: withFields(container.State, state) }
     if (changed) this.#byId.set(Id, changed)
+    this.#list = undefined
     return changed
   }
 
@@ -46,6 +51,7 @@ export class Containers {
 
   remove(container: SimulatedContainer): void {
     this.#byId.delete(container.Id)
+    this.#list = undefined
     this.#names.delete(container.Name)
   }
 }
