@@ -1,4 +1,4 @@
-// A thread of a ThreadPool. It receives a job, and sends back its outcome.
+// A thread of a ThreadPlayer. It receives a job, and sends back its outcome.
 import { parentPort } from "node:worker_threads"
 import { execute, type Job } from "./job.ts"
 

@@ -26,7 +26,7 @@ jobs:
           node-version: 20.20.2
           package-manager-cache: false
       # A failure prints the command that replays it.
-      - run: npm run chaos -- ${{ matrix.suite }} --seed "$FIRST_SEED" --seeds 1000000 --minutes 30
+      - run: npm run chaos -- ${{ matrix.suite }} --seed "$FIRST_SEED" --minutes 30
 
   daemons:
     runs-on: ubuntu-24.04

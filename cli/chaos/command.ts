@@ -11,9 +11,9 @@ export const command = define({
   usage: "[OPTIONS]",
   arity: noArgs,
   flags: {
-    seeds: uint("Number of seeds to run (default 300, or 1 with --seed)"),
-    seed: uint("First seed (default 1)"),
-    minutes: float("Start no new seed after this number of minutes"),
+    seeds: uint("Number of seeds to run (default 300, 1 with --seed, no limit with --minutes)"),
+    seed: uint("First seed (default 1, or a new one with --minutes)"),
+    minutes: float("Run seeds for this number of minutes"),
     steps: commaList("Only run these steps of the seed, as printed by a failure"),
     clients: commaList("Only run these clients of the seed, as printed by a failure"),
     cluster: bool("Test whole clusters instead of Raft groups"),
@@ -22,12 +22,14 @@ export const command = define({
   examples: [
     ["drydock chaos --seeds 1000", "Test 1000 Raft groups; the first failure is minimized and explained"],
     ["drydock chaos --cluster --seeds 500", "Test 500 clusters with deployments, updates, drains and crashes"],
+    ["drydock chaos --cluster --minutes 60", "Test new clusters for an hour, on all cores"],
     ["drydock chaos --seed 42 --log", "Print all events of one run"],
   ],
   async run(cli, { flags, changed }) {
-    // These are the same arguments as `npm run chaos` takes, so that a printed replay works with both.
+    // These are the same arguments as `npm run chaos` takes.
     const { parseArguments } = await import("../../sim/chaos/arguments.ts")
-    const { runChaos } = await import("../../sim/chaos/runner.ts")
+    const { publicSuites } = await import("../../sim/chaos/runner.ts")
+    const { seedsOnThreads } = await import("../../sim/chaos/seed-threads.ts")
     const words = [...changed].flatMap((name) =>
       name in { log: 0, cluster: 0 } ? [] : `--${name}=${textOf(flags, name)}`,
     )
@@ -35,7 +37,9 @@ export const command = define({
       parseArguments(flags.log ? [...words, "--log"] : words),
       (error) => new CliError(error, 125),
     )
-    if (!runChaos({ ...options, cluster: flags.cluster }, ioOf(cli))) throw new CliError("")
+    const suite = flags.cluster ? "cluster" : "raft"
+    const io = { ...ioOf(cli), command: flags.cluster ? "drydock chaos --cluster" : "drydock chaos" }
+    if (!(await publicSuites[suite].run(options, io, seedsOnThreads(suite, options)))) throw new CliError("")
   },
 })
 
@@ -50,7 +54,7 @@ function ioOf(cli: Cli): ChaosIo {
     progress: (progress) => overwrite(progressLine(progress, cli.columns)),
     passed: (account, progress) => print(reportLines(account, progress, cli.columns).join("\n")),
   }
-  return { print, now_ms: () => cli.now(), ...(cli.isTerminal && { display }) }
+  return { print, report: (line) => cli.err(`${line}\n`), now_ms: () => cli.now(), ...(cli.isTerminal && { display }) }
 }
 
 const textOf = (flags: Readonly<Record<string, unknown>>, name: string): string => String(flags[name])

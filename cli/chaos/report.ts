@@ -4,9 +4,10 @@ import type { Account } from "../../sim/chaos/suite.ts"
 
 const number = (value: number): string => value.toLocaleString("en-US")
 
-export function progressLine({ done, seeds, elapsed_ms }: Progress, columns: number): string {
-  const bar = "█".repeat(Math.floor((20 * done) / seeds)).padEnd(20, "░")
-  return `${bar} ${number(done)} of ${number(seeds)} seeds, ${Math.floor(elapsed_ms / 1_000)} s`.slice(0, columns - 1)
+export function progressLine({ done, seeds, elapsed_ms, share }: Progress, columns: number): string {
+  const bar = "█".repeat(Math.floor(20 * share)).padEnd(20, "░")
+  const count = Number.isFinite(seeds) ? `${number(done)} of ${number(seeds)}` : number(done)
+  return `${bar} ${count} seeds, ${Math.floor(elapsed_ms / 1_000)} s`.slice(0, columns - 1)
 }
 
 /** A list with commas, in indented lines that fit. */

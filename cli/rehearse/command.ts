@@ -42,7 +42,7 @@ import type { TestOutcome } from "../../rehearsal/run-test.ts"
 import { start } from "../../rehearsal/scenario.ts"
 import { readSources, type Sources } from "../../rehearsal/sources.ts"
 import { mayBlock } from "../../rehearsal/thread.ts"
-import { ThreadPool } from "../../rehearsal/thread-pool.ts"
+import { ThreadPlayer } from "../../rehearsal/thread-player.ts"
 import { duration } from "../../rehearsal/words.ts"
 import { bool, type FlagValues, list, text, uint } from "../args/flag.ts"
 import type { Cli, Playable } from "../cli.ts"
@@ -186,7 +186,7 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
   if (mayBlock && !hasTests && isSmall(opened))
     return playScenarios(invocation, opened, (await import("../../rehearsal/job.ts")).player)
   const progress = showProgress(cli)
-  const pool = new ThreadPool(progress.update)
+  const pool = new ThreadPlayer(progress.update)
   try {
     return await (hasTests ? playTests : playScenarios)(invocation, opened, pool)
   } finally {

@@ -1,4 +1,4 @@
-import type { Thread } from "../../rehearsal/thread.ts"
+import type { Thread } from "../../sim/threads/pool.ts"
 
 export const mayBlock: boolean = false
 

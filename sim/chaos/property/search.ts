@@ -7,7 +7,7 @@ import { type Check, CheckMisuse } from "./check.ts"
 import type { FastCheck } from "./fast-check.ts"
 import type { RunVerdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
-import { StatusLine } from "./status-line.ts"
+import { describeSpan, StatusLine } from "./status-line.ts"
 
 /**
  * A check failed, or the runs did not test what they should. For a failed check, the message says what is wrong,
@@ -36,9 +36,6 @@ export function askedRuns(fc: FastCheck, { numRuns }: { readonly numRuns?: numbe
 
 /** fast-check's default number of runs. */
 const defaultRuns = 100
-
-const describeSpan = (span: Millis): string =>
-  span < 120_000 ? `${Math.round(span / 1_000)} s` : `${Math.round(span / 60_000)} min`
 
 /** What the runs of one property have found so far. */
 export class Search<Outcome extends RunVerdict> {

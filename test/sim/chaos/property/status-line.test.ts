@@ -25,13 +25,20 @@ it.each([
   ],
   ["adds a line now and then under vitest", false, { FORCE_TTY: "true" }, [`${line(3)}\n`, `${line(13)}\n`]],
   ["sends no escapes to a dumb terminal", true, { TERM: "dumb" }, [`${line(3)}\n`, `${line(13)}\n`]],
-  ["is silent in a pipe", false, {}, []],
-  ["is silent under CI, even with a terminal", true, { CI: "true", FORCE_TTY: "true" }, []],
 ])("a search %s", (_, isTTY, env, expected) => {
   const { search, written, showAt } = watch(isTTY, env)
   showAt(0, 2_999, 3_000, 3_001, 4_000, 13_000)
   search.end()
   expect(written).toEqual(expected)
+})
+
+it.each([
+  ["in a pipe", false, {}],
+  ["under CI, even with a terminal", true, { CI: "true", FORCE_TTY: "true" }],
+])("a search prints a line every half minute %s", (_, isTTY, env) => {
+  const { written, showAt } = watch(isTTY, env)
+  showAt(3_000, 29_999, 30_000, 59_000, 60_000)
+  expect(written).toEqual([`${line(30)}\n`, `${line(60)}\n`])
 })
 
 it("a search estimates the time that is left, and names a failure before it is shrunk", () => {

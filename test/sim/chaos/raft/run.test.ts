@@ -4,7 +4,7 @@ import { parseArguments } from "../../../../sim/chaos/arguments.ts"
 import { drawPlan } from "../../../../sim/chaos/raft/plan.ts"
 import { Registers } from "../../../../sim/chaos/raft/registers.ts"
 import { play, traceOf } from "../../../../sim/chaos/raft/run.ts"
-import { runChaos } from "../../../../sim/chaos/runner.ts"
+import { publicSuites, type SeedPlayer } from "../../../../sim/chaos/runner.ts"
 import { selectParts, shrink } from "../../../../sim/chaos/shrink.ts"
 import type { Failure } from "../../../../sim/chaos/suite.ts"
 
@@ -61,15 +61,15 @@ describe("a failure", () => {
     expect(shrunk.kept.steps).toHaveLength(plan.steps.length)
   })
 
-  it("is reported with its seed, the shrunk schedule, a log, and a command that shows the same again", () => {
+  it("is reported with its seed, the shrunk schedule, a log, and a command that shows the same again", async () => {
     vi.spyOn(Registers.prototype, "get").mockReturnValue(0)
-    const first = print(["--seed", "1"])
+    const first = await print(["--seed", "1"])
     expect(first.ok).toBe(false)
     expect(first.text).toMatch(/^seed 1 fails: linearizability, at \d+ ms/)
     expect(first.text).toMatch(/shrunk in \d+ runs to \d+ of \d+ steps/)
     expect(first.text).toMatch(/\d+ {2}asks for: client/)
     const replay = /replay this: {6}npm run chaos -- (.*)$/m.exec(first.text)?.[1]
-    const again = print((replay ?? "").split(" ").map((word) => (word === '""' ? "" : word)))
+    const again = await print((replay ?? "").split(" ").map((word) => (word === '""' ? "" : word)))
     const verdict = (text: string) => text.split("\n").findLast((line) => line.startsWith("linearizability"))
     expect(verdict(again.text)).toBe(verdict(first.text))
   })
@@ -92,26 +92,44 @@ describe("the command line", () => {
     )
   })
 
-  it("starts no further seed after its time limit", () => {
+  it("runs from a new seed with --minutes, and limits the seeds only with --seeds", () => {
+    const parsed = (...words: string[]) => Result.getOrThrow(parseArguments(["--minutes", "1", ...words]))
+    expect(parsed("--seed", "5")).toMatchObject({ seed: 5, seeds: Number.POSITIVE_INFINITY, isNewSeed: false })
+    expect(parsed("--seeds", "7")).toMatchObject({ seeds: 7, isNewSeed: true })
+    expect(new Set([parsed().seed, parsed().seed, parsed().seed]).size).toBeGreaterThan(1)
+  })
+
+  it("goes on until the time is up, and prints its first seed, and its progress every half minute", async () => {
     let now_ms = 0
-    const lines: string[] = []
-    const options = { seed: 1, seeds: 50, minutes: 1, log: false }
-    const ok = runChaos(options, {
-      print: (line) => lines.push(line),
-      now_ms: () => {
-        now_ms += 25_000
-        return now_ms
-      },
-    })
-    expect(ok).toBe(true)
-    expect(lines.join()).toMatch(/^no violation\. .* runs 2,/)
+    const [lines, reports]: [string[], string[]] = [[], []]
+    const { figures } = publicSuites.raft.playSeed(1)
+    async function next() {
+      now_ms += 20_000
+      return { failure: undefined, figures }
+    }
+    const options = { seed: 9, isNewSeed: true, seeds: Number.POSITIVE_INFINITY, minutes: 2, log: false }
+    const io = { print: lines.push.bind(lines), report: reports.push.bind(reports), now_ms: () => now_ms }
+    expect(await publicSuites.raft.run(options, io, { next, close: async () => {} })).toBe(true)
+    expect(lines).toEqual(["first seed: 9", expect.stringMatching(/^no violation\. .* runs 6,/)])
+    expect(reports).toEqual([
+      "drydock: seed 11, no failure in 2 seeds so far (40 s)",
+      "drydock: seed 13, no failure in 4 seeds so far (80 s)",
+    ])
+  })
+
+  it("reports a failure that was played ahead as it does its own, and stops the player first", async () => {
+    vi.spyOn(Registers.prototype, "get").mockReturnValue(0)
+    const close = vi.fn(async () => {})
+    let seed = 1
+    const next = async () => structuredClone(publicSuites.raft.playSeed(seed++))
+    expect(await print(["--seeds", "9"], { next, close })).toEqual(await print(["--seeds", "9"]))
+    expect(close).toHaveBeenCalled()
   })
 })
 
-function print(words: ReadonlyArray<string>): { readonly ok: boolean; readonly text: string } {
-  const options = parseArguments(words)
-  if (Result.isFailure(options)) throw new Error(options.failure)
+async function print(words: ReadonlyArray<string>, player?: SeedPlayer) {
   const lines: string[] = []
-  const ok = runChaos(options.success, { print: (line) => lines.push(line), now_ms: () => 0 })
+  const io = { print: lines.push.bind(lines), report: () => {}, now_ms: () => 0 }
+  const ok = await publicSuites.raft.run(Result.getOrThrow(parseArguments(words)), io, player)
   return { ok, text: lines.join("\n") }
 }

@@ -1,0 +1,10 @@
+import { Worker } from "node:worker_threads"
+import type { StartThread } from "./pool.ts"
+
+/** Threads of Node that run `file`, which answers each message with one of its own. */
+export const workersOf =
+  (file: URL): StartThread =>
+  (done, failed) => {
+    const worker = new Worker(file).on("message", done).on("error", failed)
+    return { post: (job) => worker.postMessage(job), end: () => worker.terminate() }
+  }
