@@ -132,12 +132,13 @@ export async function assertElection<Message>(
   }
 }
 
-const onlyInStorms = Object.fromEntries(
-  ["flap", "hide", "postpone"].map((name) => [
+const onlyInStorms = Object.fromEntries([
+  ...["flap", "hide", "postpone"].map((name) => [
     name,
     `Only storms without a store draw "${name}", and they need "duel", "crash" or "isolate" in faults.`,
   ]),
-)
+  ["blackout", 'Only storms without a store draw "blackout", and they need "disk" in faults.'],
+])
 
 const notStarted =
   "no node's start() has returned, so the election was not tested. It may wait for something outside virtual time, " +

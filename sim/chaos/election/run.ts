@@ -192,8 +192,21 @@ class Runner {
     }
     // "hide" and "postpone" wait for an election that is already under way.
     const isNear = this.#armed.every((step) => step.do === "hide" || step.do === "postpone")
+    await this.#awaitSuccession()
     await this.#pass((isNear ? 2 : steady_timeouts) * this.#spec.timeout_ms, () => this.#armed.length === 0)
     for (const step of this.#armed.splice(0)) this.#skip(step, `no "${step.host}" event came`)
+  }
+
+  /** Waits for the events of steps with `untilNext`. Each needs an election, so the limit begins again after each. */
+  async #awaitSuccession(): Promise<void> {
+    for (
+      let left = Number.POSITIVE_INFINITY;
+      this.#armed.length < left && this.#armed.some((step) => step.untilNext);
+    ) {
+      left = this.#armed.length
+      await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0)
+      await this.#pass(steady_timeouts * this.#spec.timeout_ms, () => this.#armed.length < left)
+    }
   }
 
   async #recover(): Promise<void> {

@@ -21,6 +21,9 @@ export const nodes_max = 15
 /** The longest that a message takes between two hosts of a data centre. */
 export const healthyLatency_ms: Millis = 2
 
+/** The latency of healthy links in a run. It stays far below a short timeout. */
+export const fastLatency_ms = (timeout_ms: Millis): Millis => Math.min(healthyLatency_ms, Math.ceil(0.005 * timeout_ms))
+
 /** The default time from SIGTERM to SIGKILL, as in `docker stop`. */
 export const defaultGrace_ms: Millis = 10_000
 
@@ -50,6 +53,7 @@ type StepName =
   | "flap"
   | "hide"
   | "postpone"
+  | "blackout"
 
 /**
  * A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop", "late-replies" and
@@ -72,6 +76,8 @@ export interface ElectionStep {
   readonly host?: string
   /** How long the fault is delayed after `at_ms`, or after the event that `host` waits for. */
   readonly after_ms?: Millis
+  /** Whether the fault ends early, when the next step with this flag begins. */
+  readonly untilNext?: boolean
   /** The second node of a "cut", "split", "duel" or "postpone". */
   readonly other?: string
   readonly step_ms?: Millis
@@ -222,6 +228,7 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     fields: ["host", "other"],
     describe: ({ host, other }) => `messages from ${other} to ${host} wait for its next term, at most`,
   },
+  blackout: { kind: "crash", fields: ["host"], describe: ({ host }) => `the other nodes restart, and ${host} is down` },
 }
 
 const kindsOfMessages = new Set<ElectionFault>(["partition", "link", "late-replies"])
@@ -247,6 +254,7 @@ export function describeStep(step: ElectionStep): string {
   if (step.do === "reset" || stepTable[step.do].kind === "stop") return what
   if (step.for_ms === 0 && (step.do === "crash" || step.do === "outage")) return `${step.host ?? "the store"} restarts`
   if (step.for_ms === 0 && step.do === "vanish") return `${step.host} loses power, and restarts`
+  if (step.untilNext) return `${what} for up to ${step.for_ms} ms`
   return Number.isFinite(step.for_ms) ? `${what} for ${step.for_ms} ms` : `${what} from now on`
 }
 
@@ -288,7 +296,7 @@ export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup):
     fields: Object.fromEntries(stepTable[name].fields.map((key) => [key, known[key]])),
   })
   const rows = Object.fromEntries(stepNames(setup).map((name) => [name, row(name)]))
-  const timing = { at_ms: millis, for_ms: millis, after_ms: optional(millis) }
+  const timing = { at_ms: millis, for_ms: millis, after_ms: optional(millis), untilNext: optional(flag) }
 
   for (const [i, step] of schedule.steps.entries()) checkAction(rows, "do", step, `step ${i + 1}`, {}, timing)
 }

@@ -1,10 +1,12 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { protocol as epochs } from "../../../../bench/elections/protocols/epochs.ts"
+import { protocol as raftLog } from "../../../../bench/elections/protocols/raft-log.ts"
 import { protocol as redisLock } from "../../../../bench/elections/protocols/redis-lock.ts"
 import { raft } from "../../../../bench/elections/raft.ts"
 import { overSend, overTcp, overUdp } from "../../../../bench/elections/transports.ts"
 import { News } from "../../../../sim/chaos/election/news.ts"
+import { runElection } from "../../../../sim/chaos/election/run.ts"
 import { electionSchedules } from "../../../../sim/chaos/election/schedules.ts"
 import { setupOf } from "../../../../sim/chaos/election/spec.ts"
 import { checkElectionSchedule } from "../../../../sim/chaos/election/steps.ts"
@@ -49,6 +51,26 @@ describe("the default faults", () => {
   it("find a lock whose token is drawn before it is taken", async () => {
     const election = redisLock.election("draws its token before it has the lock")
     await expect(assertElection(withoutShrinking, election, { seed: 1, numRuns: 300 })).rejects.toThrow(/^fencing: /)
+  })
+})
+
+describe("leaders that are deposed in a row", () => {
+  it.each(raftLog.bugs)("show a Raft that %s", async (bug) => {
+    const search = assertElection(withoutShrinking, raftLog.election(bug), { seed: 1, numRuns: 300 })
+    await expect(search).rejects.toThrow(/^a committed entry is never lost/)
+  })
+
+  it("do not harm a correct Raft with a log", async () => {
+    const { summary } = await assertElection(fc, raftLog.election(), { seed: 1, numRuns: 30 })
+    expect(summary).toMatch(/^Passed /)
+  })
+
+  it("each stay away until the next is deposed, however many there are", async () => {
+    const step = { at_ms: 0, do: "isolate", host: "elected", after_ms: 600, for_ms: 60_000, untilNext: true } as const
+    const steps = [{ ...step, host: "leader" }, ...Array.from({ length: 7 }, () => step)]
+    const schedule = { seed: 1, size: 3, latency_ms: 2, drift: 0, origin: "leader", steps } as const
+    const { log, skipped } = await runElection(raftLog.election(), schedule)
+    expect([skipped, log.filter((line) => /the isolate of n. ends/.test(line)).length]).toEqual([0, 7])
   })
 })
 
