@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { perform } from "../../../../sim/actions/table.ts"
 import { pickActions } from "../../../../sim/chaos/cluster/operation.ts"
 import { drawPlan } from "../../../../sim/chaos/cluster/plan.ts"
@@ -6,6 +6,7 @@ import { clusterSuite, runPlan } from "../../../../sim/chaos/cluster/run.ts"
 import { Cluster } from "../../../../sim/cluster/cluster.ts"
 import { digestOf } from "../../../../sim/session/digest.ts"
 import { type Input, inputOf } from "../../../../sim/world/input.ts"
+import { Memo } from "../../../../sim/world/memo.ts"
 import { randomRuns } from "../../../support/runs.ts"
 
 /** DRYDOCK_SEEDS: how many seeds; DRYDOCK_SEED: the first of them. */
@@ -22,6 +23,14 @@ describe("whole clusters under random faults", () => {
     }
     // What never happens is not tested.
     expect(leaderships).toBeGreaterThan(seeds)
+  })
+
+  it("give the checks the same facts, whether those are remembered or read again", () => {
+    Memo.isChecked = true
+    onTestFinished(() => {
+      Memo.isChecked = false
+    })
+    for (let seed = 1; seed <= 8; seed++) expect(runPlan(clusterSuite.draw(seed)).failure).toBeUndefined()
   })
 
   it("do not report a node as stuck that was cut off until every manager it knew was removed by force", () => {
