@@ -67,7 +67,7 @@ function successionsOf(
     after_ms: fc.constantFrom(...theme.reigns.map(span)),
     // The shorter one lets a leader return while its successor still works.
     for_ms: fc.constantFrom(span(6), span(6), span(1.5)),
-    other: fc.nat({ max: Math.max(...sizes) - 1 }),
+    other: fc.integer({ min: 0, max: Math.max(...sizes) - 1 }),
   })
   // In a small cluster, one copy decides.
   const smallest = Math.min(...sizes)
