@@ -1,10 +1,8 @@
-import { minutes } from "../../../core/instant.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { ConvergenceError, TimeoutError } from "../../cluster/errors.ts"
 import { type Check, CheckMisuse } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
-
-const settling_ms_max = minutes(5)
+import { settling_ms_max } from "./settling.ts"
 
 /** The option `afterRun`, as the last check of a run. It follows the test of failover, whichever other checks there are. */
 export function afterRunCheck(afterRun: (cluster: Cluster) => unknown): Check {

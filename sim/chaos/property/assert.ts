@@ -21,12 +21,14 @@ import {
   type RunVerdict,
   runOptionNames,
   runSchedule,
+  surveyPlacement,
   withAfterRun,
 } from "./run-schedule.ts"
 import type { Schedule, WrittenSchedule } from "./schedule.ts"
 import { inContext } from "./schedule-arbitrary.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "./search.ts"
 import { withoutDefaults } from "./short-schedule.ts"
+import { describeStayedDown, type StayedDown } from "./stayed-down.ts"
 import { type ChaosRun, offset } from "./target.ts"
 
 export interface PropertyOptions extends Pick<RunOptions, (typeof runOptionNames)[number]> {
@@ -81,7 +83,14 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
   const effects: Array<Effect> = []
   const hosts = new Set<string>()
   const hitHosts = new Set<string>()
-  const tour = options.setup && new HostTour(options.orchestrator ?? options.as)
+  const stayedDown: Array<StayedDown> = []
+  const tour =
+    options.setup &&
+    new HostTour({
+      orchestrator: options.orchestrator ?? options.as,
+      limit_ms: Math.max(...all.map(({ limit_ms = 0 }) => limit_ms)),
+      survey: (settings) => surveyPlacement(settings, ofRuns),
+    })
   const drawn = inContext(fc, schedules, { keepsMembers: !fitsAnyMembers, listed, tour })
   const numRuns = askedRuns(fc, options)
   const enoughRuns = ({ target }: S): number | undefined =>
@@ -96,6 +105,7 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
     if (outcome.run instanceof ClusterTarget) {
       for (const { name } of outcome.run.cluster.world.hosts) hosts.add(name)
       for (const name of outcome.run.hitHosts) hitHosts.add(name)
+      stayedDown.push(...outcome.run.stayedDown)
     }
     return outcome
   })
@@ -110,6 +120,7 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
     }
     const passed = [
       describePass(all, runs, counts),
+      ...describeStayedDown(stayedDown),
       ...describeSpared(hosts, hitHosts),
       ...describeOrchestrator(policy, checks),
     ]

@@ -92,7 +92,14 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
   }
 
   for (const [i, step] of schedule.steps.entries()) {
-    checkAction(rows, "do", step, `step ${i + 1}`, { hosts }, { wait_ms: millis, ...timing })
+    checkAction(
+      rows,
+      "do",
+      step,
+      `step ${i + 1}`,
+      { hosts },
+      { wait_ms: millis, settleAfter_ms: optional(millis), ...timing },
+    )
     checkEnding(step, clusterEnding(step), `step ${i + 1}`)
   }
 }

@@ -15,6 +15,8 @@ export interface Watcher {
   finish?(runUntil: RunUntil): string | undefined
   /** Called after all checks have finished. It may disturb the cluster, because `event` is no longer called. */
   last?(runUntil: RunUntil): string | undefined
+  /** Whether the check is timing a problem against its `limit_ms` now. A lost host stays away meanwhile. */
+  isTiming?(): boolean
   /** For `sometimes`: whether this run reached the case. */
   wasReached?(): boolean
 }
@@ -37,6 +39,8 @@ export interface Check<Run extends TimedRun = ChaosRun> {
   readonly fitsAnyMembers?: true
   /** Whether the check asks for `ClusterSchedule.failover`. */
   readonly failover?: true
+  /** The longest time that the check lets a problem last while faults go on. */
+  readonly limit_ms?: Millis
   /** Checkers that see every step of every member of a Raft group. */
   readonly raftCheckers?: () => ReadonlyArray<Checker>
   readonly rule?: Rule<Run>
@@ -74,17 +78,19 @@ export function checkList(method: string, checks: ReadonlyArray<Pick<Check, "nam
   }
 }
 
-/** How long `always` and `sometimes` go on looking after all faults have ended. */
+/** The least time for which `always` and `sometimes` go on looking after all faults have ended. */
 const recovery_ms = 5_000
 
+/** Ends all faults, and lets time pass until the target has settled, or `isDecided`. */
 export function watchRecovery(target: Target, runUntil: RunUntil, isDecided: () => boolean): void {
   target.heal(runUntil)
   runUntil(isDecided, Math.max(0, (target.healedAt ?? target.now) + recovery_ms - target.now))
+  target.settle?.(runUntil, isDecided)
 }
 
 /**
- * Checks that the condition holds after every event from the first step (see `fromStart`) until at least 5 s after all
- * faults have ended.
+ * Checks that the condition holds after every event from the first step (see `fromStart`) until all faults have
+ * ended and the cluster has settled, and for at least 5 s after the faults.
  */
 export function always<Run extends TimedRun = ChaosRun>(name: string, condition: Condition<Run>): Check<Run> {
   checkArguments(name, condition)

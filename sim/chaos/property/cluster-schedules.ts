@@ -11,13 +11,13 @@ import { checkCount, checkOptions, type ScheduleOptions } from "./arbitraries.ts
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
 import { effectOf } from "./effects.ts"
 import type { FastCheck } from "./fast-check.ts"
-import type { HostTour } from "./host-tour.ts"
+import { type HostTour, named } from "./host-tour.ts"
 import { withLostAnswers } from "./lost-answers.ts"
 import { operatorDraws } from "./operator-steps.ts"
-import type { Step } from "./player.ts"
+import type { Draft, Step } from "./player.ts"
 import { drawReleaseHistory } from "./release-histories.ts"
-import type { ClusterAction, ClusterSchedule, ClusterStep } from "./schedule.ts"
-import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
+import type { ClusterAction, ClusterSchedule, ClusterSettings, ClusterStep } from "./schedule.ts"
+import { draftArbitrary } from "./schedule-arbitrary.ts"
 
 export interface ClusterScheduleOptions extends ScheduleOptions {
   /**
@@ -29,7 +29,7 @@ export interface ClusterScheduleOptions extends ScheduleOptions {
   readonly workers?: number
   /**
    * The longest wait that is drawn. Default: "2s", or with workers "20s". With a `setup`, the first runs also lose each
-   * host for as long as it takes to be `Down`.
+   * host until the cluster has settled without it.
    */
   readonly maxWait?: Duration
   /**
@@ -37,8 +37,6 @@ export interface ClusterScheduleOptions extends ScheduleOptions {
    */
   readonly fromStart?: boolean
 }
-
-type Settings = Omit<ClusterSchedule, "steps">
 
 /** Schedules of faults and concurrent writers for a whole cluster. They shrink to fewer and simpler steps. */
 export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions = {}): Arbitrary<ClusterSchedule> {
@@ -75,8 +73,6 @@ const singleSteps = 12
 /** The default of `maxSteps` if routines follow the single steps. */
 const stepsWithRoutines = 30
 
-const named = (role: string, length: number): Array<string> => Array.from({ length }, (_, i) => `${role}${i + 1}`)
-
 /** How often a run without a fault is drawn again. The options may allow no fault at all. */
 const redraws_max = 8
 
@@ -88,24 +84,23 @@ function drawWithFault(
   options: ClusterScheduleOptions,
   maxWait_ms: Millis,
   tour: HostTour | undefined,
-): Draft<Settings, ClusterAction> {
+): Draft<ClusterSettings, ClusterAction> {
   let run = drawRun(random, options, maxWait_ms)
   for (let redraws = 0; redraws < redraws_max && !run.steps.some(isFault); redraws++)
     run = drawRun(random, options, maxWait_ms)
   // Routines are drawn last, so that listing them changes nothing else that a seed draws.
   const draft = { settings: run.settings, steps: [...run.steps, ...run.drawRoutines()] }
 
-  const hosts = [...named("manager", draft.settings.managers), ...named("worker", draft.settings.workers)]
-  const limit_ms = options.maxWait === undefined ? Number.POSITIVE_INFINITY : maxWait_ms
-  const loss = tour?.drawLoss(random, hosts, options.faults ?? faultKinds, limit_ms)
-  if (loss === undefined) return draft
-  const room = Math.min(draft.steps.length, (options.maxSteps ?? Math.max(singleSteps, draft.steps.length)) - 1)
-  // A user's filter may count the steps of a kind, so each refused draft is followed by a shorter one.
-  return { ...draft, steps: [loss, ...draft.steps.slice(0, tour?.wasRefused ? random.int(room + 1) : room)] }
+  if (tour === undefined) return draft
+  return tour.addLoss(random, draft, {
+    faults: options.faults ?? faultKinds,
+    maxWait_ms: options.maxWait === undefined ? Number.POSITIVE_INFINITY : maxWait_ms,
+    room: Math.min(draft.steps.length, (options.maxSteps ?? Math.max(singleSteps, draft.steps.length)) - 1),
+  })
 }
 
 /** A run's single steps, and a function that draws the routines after them. */
-type SingleSteps = Draft<Settings, ClusterAction> & { drawRoutines(): ReadonlyArray<Step<ClusterAction>> }
+type SingleSteps = Draft<ClusterSettings, ClusterAction> & { drawRoutines(): ReadonlyArray<Step<ClusterAction>> }
 
 function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Millis): SingleSteps {
   const { workers = 0, faults = faultKinds, maxSteps = singleSteps } = options
@@ -142,7 +137,7 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
   if (lasts) steps.push({ action: { do: "partial-partition", ...drawPartition(random, managers) }, wait_ms: 0 })
 
   const seed = random.int(1_000_000)
-  const settings: Settings = {
+  const settings: ClusterSettings = {
     target: "cluster",
     seed,
     managers: managers.length,

@@ -10,6 +10,7 @@ import type { AnyRows } from "../../actions/row.ts"
 import { clusterEnding, clusterRows, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
 import { quorumProblem, unusableNodes } from "../../cluster/convergence/hosts.ts"
+import { excuseFailures } from "../../cluster/convergence/services.ts"
 import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
 import type { ClusterOptions } from "../../cluster/options.ts"
@@ -42,7 +43,9 @@ import {
   requireMajority,
 } from "./progress.ts"
 import type { ClusterAction, ClusterSchedule } from "./schedule.ts"
+import { Settling, settling_ms_max, settlingPoll_ms } from "./settling.ts"
 import { SharedList } from "./shared-list.ts"
+import { type StayedDown, watchLoss } from "./stayed-down.ts"
 import { StepNames } from "./step-names.ts"
 import { type ClusterRun, lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
 
@@ -79,6 +82,8 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly effects = new Effects()
   /** The hosts that a fault has hit. */
   readonly hitHosts = new Set<string>()
+  /** The services that stayed down during the steps with `settleAfter_ms`. */
+  readonly stayedDown: Array<StayedDown> = []
   /** The requests that the operator's steps have sent to the managers. */
   readonly requests: Array<OperatorRequest> = []
   healedAt: Millis | undefined
@@ -98,6 +103,8 @@ export class ClusterTarget implements Target, ClusterRun {
   #skippedSteps = 0
   #failovers = 0
   #hasServices = false
+  /** Whether the cluster has settled since all faults ended. */
+  #hasSettled = false
   #writeAt: Millis = Number.POSITIVE_INFINITY
   #writes = 0
   readonly #names: StepNames
@@ -275,7 +282,7 @@ export class ClusterTarget implements Target, ClusterRun {
     return missing
   }
 
-  play(runUntil: RunUntil): void {
+  play(runUntil: RunUntil, isTiming: () => boolean): void {
     const { network, steps, writeEvery_ms, fromStart } = this.#schedule
     if (network) this.cluster.apply({ type: "conditions", ...network })
     if (writeEvery_ms !== undefined && !fromStart) {
@@ -328,6 +335,18 @@ export class ClusterTarget implements Target, ClusterRun {
         due.forEach(carryOut)
       },
       end: (ending) => this.#faults.end(ending).forEach(carryOut),
+      watchSettling: (action) => {
+        const settling = new Settling(this.cluster)
+        const losses = hostsOf(this.#aim(action, undefined)).map((host) => watchLoss(this.cluster.world, host))
+        return {
+          poll_ms: settlingPoll_ms,
+          isSettled: () => settling.look() && !isTiming(),
+          finish: () => {
+            this.stayedDown.push(...losses.flatMap((findDown) => findDown()))
+            excuseFailures(this.cluster.world)
+          },
+        }
+      },
     }
     playSteps(
       steps.map((step) => ({ ...step, action: step })),
@@ -352,6 +371,16 @@ export class ClusterTarget implements Target, ClusterRun {
     if (this.isHealed) return
     this.#endAllFaults(runUntil)
     this.healedAt = this.now
+  }
+
+  settle(runUntil: RunUntil, isDone: () => boolean): void {
+    // Several checks may wait for this.
+    const end = (this.healedAt ?? this.now) + settling_ms_max
+    const settling = new Settling(this.cluster)
+    while (!this.#hasSettled && this.now < end) {
+      this.#hasSettled = settling.look()
+      if (this.#hasSettled || runUntil(isDone, settlingPoll_ms)) return
+    }
   }
 
   catchUp(runUntil: RunUntil): string | undefined {

@@ -14,9 +14,32 @@ export interface StepTiming {
   readonly for_ms?: Millis
 }
 
-export interface Step<Action> extends StepTiming {
+export interface EarlyEnd {
+  /**
+   * After this time, the step's wait and its `for_ms` end as soon as the cluster has settled, and no check is timing an
+   * outage.
+   */
+  readonly settleAfter_ms?: Millis
+}
+
+/** Watches a cluster during the wait of a step with `settleAfter_ms`. */
+export interface SettlingWatch {
+  /** The time between two calls of `isSettled`. */
+  readonly poll_ms: Millis
+  isSettled(): boolean
+  /** Called when the wait is over, before the fault ends. */
+  finish(): void
+}
+
+export interface Step<Action> extends StepTiming, EarlyEnd {
   readonly action: Action
   readonly wait_ms: Millis
+}
+
+/** A schedule before its steps get the form of their target. */
+export interface Draft<Settings, Action> {
+  readonly settings: Settings
+  readonly steps: ReadonlyArray<Step<Action>>
 }
 
 /** The operations with which `playSteps` acts on a cluster or on a Raft group. */
@@ -34,6 +57,8 @@ export interface Stage<Action> {
   end(ending: Action): void
   /** The action that ends the fault of `action`. */
   ending(action: Action): Action | undefined
+  /** Begins to watch, just before the action is performed. */
+  watchSettling?(action: Action): SettlingWatch
 }
 
 /** Runs steps. It puts nothing on the world's queue, because a recording counts that queue's events. */
@@ -58,15 +83,39 @@ export function playSteps<Action>(steps: ReadonlyArray<Step<Action>>, stage: Sta
     return member
   }
 
-  for (const { action, on, for_ms, wait_ms } of steps) {
+  function passUntilSettled(watch: SettlingWatch, least_ms: Millis, most_ms: Millis): void {
+    const began = stage.now()
+    const end = began + most_ms
+    let isSettled = false
+    // `pass` would end the fault at the last moment, before `finish` has seen its effects.
+    while (!isSettled && stage.now() + watch.poll_ms < end) {
+      pass(watch.poll_ms)
+      isSettled = watch.isSettled() && stage.now() >= began + least_ms
+    }
+    watch.finish()
+    if (!isSettled) pass(end - stage.now())
+  }
+
+  for (const { action, on, for_ms, wait_ms, settleAfter_ms } of steps) {
     const member = on && waitFor(on)
     const aimed = on || for_ms !== undefined ? stage.aim(action, member) : action
+    const watch = settleAfter_ms === undefined ? undefined : stage.watchSettling?.(aimed)
     stage.perform(aimed, member !== undefined)
     const ending = stage.ending(aimed)
-    if (for_ms !== undefined && ending !== undefined) {
-      endings.push({ at: stage.now() + for_ms, action: ending })
+    const own = for_ms !== undefined && ending !== undefined ? { at: stage.now() + for_ms, action: ending } : undefined
+    if (own) {
+      endings.push(own)
       endings.sort((a, b) => a.at - b.at)
     }
-    pass(wait_ms)
+    if (watch === undefined) {
+      pass(wait_ms)
+      continue
+    }
+
+    passUntilSettled(watch, settleAfter_ms ?? 0, wait_ms)
+    if (own && endings.includes(own)) {
+      endings.splice(endings.indexOf(own), 1)
+      stage.end(own.action)
+    }
   }
 }

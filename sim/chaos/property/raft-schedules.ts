@@ -19,8 +19,9 @@ import { checkCount, checkOptions, type ScheduleOptions } from "./arbitraries.ts
 import { behaviourFields } from "./behaviour-fields.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
 import type { FastCheck } from "./fast-check.ts"
+import type { Draft } from "./player.ts"
 import type { RaftAction, RaftSchedule } from "./schedule.ts"
-import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
+import { draftArbitrary } from "./schedule-arbitrary.ts"
 import { defaultClient } from "./short-schedule.ts"
 
 /** The options of `raftSchedules`. Each run draws those that are left out. */

@@ -43,11 +43,16 @@ function trafficCheck(
     return problem && `${problem} (${Object.keys(report.failures).join(", ")})`
   }
 
+  // A longer gap between two good responses is an outage, even if its requests have yet to time out.
+  const gap_ms = Math.max(1_000, 2_000 / (options?.rate ?? Number.POSITIVE_INFINITY))
+
   return {
     name,
+    limit_ms: allowedOutage_ms,
     watch({ cluster }, target) {
       if (cluster === undefined) throw new CheckMisuse(`"${name}" is for schedules of whole clusters`)
       let traffic: Traffic | undefined
+      let lastGood = { count: 0, at: cluster.now }
       return {
         begin(runUntil) {
           try {
@@ -56,7 +61,12 @@ function trafficCheck(
             throw cause instanceof TypeError ? new CheckMisuse(cause.message, { cause }) : cause
           }
         },
-        event: () => traffic && judge(traffic.report(), false),
+        event() {
+          const report = traffic?.report()
+          if (report && report.good > lastGood.count) lastGood = { count: report.good, at: cluster.now }
+          return report && judge(report, false)
+        },
+        isTiming: () => cluster.now - lastGood.at > gap_ms,
         finish(runUntil) {
           watchRecovery(target, runUntil, () => false)
 

@@ -11,10 +11,12 @@ import { afterRunCheck } from "./after-run.ts"
 import { type Check, CheckMisuse, checkList } from "./check.ts"
 import { checkSchedule } from "./check-schedule.ts"
 import { ClusterTarget, type ClusterTargetOptions, clusterOptionNames } from "./cluster-target.ts"
+import type { Placement } from "./host-tour.ts"
 import { CheckFailed, Judge } from "./judge.ts"
 import { RaftTarget } from "./raft-target.ts"
-import type { ClusterSchedule, WrittenSchedule } from "./schedule.ts"
+import type { ClusterSchedule, ClusterSettings, WrittenSchedule } from "./schedule.ts"
 import { withDefaults } from "./short-schedule.ts"
+import { hostsByService } from "./stayed-down.ts"
 import type { ChaosRun, ClusterRun, RunUntil, Target } from "./target.ts"
 
 /** What the checks of a schedule can read. */
@@ -87,6 +89,20 @@ export function runSchedule<S extends WrittenSchedule>(
   }
 }
 
+/** Sets up a cluster as a run with these settings would, and returns what runs where. */
+export function surveyPlacement(settings: ClusterSettings, options: RunOptions): Placement {
+  const { trace: _, observeInput: __, observeRaft: ___, ...unobserved } = options
+  const target = new ClusterTarget({ ...settings, steps: [] }, unobserved)
+  const judge = new Judge(target)
+  target.queue.maxEvents = options.maxEvents ?? defaultMaxEvents + 2_000 * settings.workers
+  try {
+    target.prepare((condition, within) => judge.runUntil(condition, within))
+  } catch {
+    // The first run fails in the same way, and reports it.
+  }
+  return { leader: target.cluster.leader(), services: [...hostsByService(target.cluster.world).values()] }
+}
+
 export type RunVerdict = Pick<RunResult<WrittenSchedule>, "failure" | "reached">
 
 /** Runs the target's schedule, and the checks after every event. */
@@ -126,7 +142,7 @@ export function runChecks<Run extends ChaosRun>(
     for (const { watcher } of watchers) watcher.begin?.(runUntil)
     judge.hooks = [...earlyHooks, ...hooks("event")]
     judge.watchAllEvents()
-    target.play(runUntil)
+    target.play(runUntil, () => watchers.some(({ watcher }) => watcher.isTiming?.()))
     if (!hasOwnConditions) failOver()
     conclude("finish")
 

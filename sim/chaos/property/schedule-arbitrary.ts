@@ -4,13 +4,7 @@ import { Random } from "../../../core/random.ts"
 import { type Attempts, removableParts, resumeAttempts } from "../shrink.ts"
 import { type FastCheck, shrunkValues } from "./fast-check.ts"
 import type { HostTour } from "./host-tour.ts"
-import type { Step } from "./player.ts"
-
-/** A schedule before its steps get the form of their target. */
-export interface Draft<Settings, Action> {
-  readonly settings: Settings
-  readonly steps: ReadonlyArray<Step<Action>>
-}
+import type { Draft, Step } from "./player.ts"
 
 type Steps<Action> = ReadonlyArray<Step<Action>>
 
@@ -33,7 +27,8 @@ function simplerSteps<Action>(steps: Steps<Action>): Attempts<Steps<Action>> {
     const { for_ms, ...lasting } = step
     if (on) simpler.push(() => steps.with(i, untriggered))
     if (for_ms !== undefined) simpler.push(() => steps.with(i, lasting))
-    if (step.wait_ms > 0) simpler.push(() => steps.with(i, { ...step, wait_ms: 0 }))
+    const { settleAfter_ms: _, ...fixed } = step
+    if (step.wait_ms > 0) simpler.push(() => steps.with(i, { ...fixed, wait_ms: 0 }))
   }
   return simpler
 }

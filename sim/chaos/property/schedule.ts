@@ -8,7 +8,7 @@ import type { NetworkFaults } from "../../world/input.ts"
 import type { Operation } from "../cluster/operation.ts"
 import type { ClientPlan } from "../raft/client.ts"
 import type { RaftPlan } from "../raft/plan.ts"
-import type { StepTiming } from "./player.ts"
+import type { EarlyEnd, StepTiming } from "./player.ts"
 import type { PartialPartition } from "./progress.ts"
 
 /** Something that happens to a whole cluster. */
@@ -21,7 +21,7 @@ export type ClusterAction =
   | { readonly do: "operation"; readonly operation: Operation }
 
 /** An action, and the virtual time until the next one. */
-export type ClusterStep = ClusterAction & StepTiming & { readonly wait_ms: Millis }
+export type ClusterStep = ClusterAction & StepTiming & EarlyEnd & { readonly wait_ms: Millis }
 
 /** One run on a whole cluster, as plain JSON. It determines everything that happens. */
 export interface ClusterSchedule {
@@ -58,6 +58,9 @@ export interface ClusterSchedule {
   readonly fromStart?: boolean
   readonly steps: ReadonlyArray<ClusterStep>
 }
+
+/** A cluster's schedule without its steps. */
+export type ClusterSettings = Omit<ClusterSchedule, "steps">
 
 /** Something that happens to a Raft group. `rate`: the speed of the minority's clocks. */
 export type RaftAction =

@@ -49,8 +49,10 @@ export interface Target extends ChaosRun {
   endCoverage?(): void
   /** Lets time pass until the first step can come. */
   prepare(runUntil: RunUntil): void
-  /** Runs the schedule's steps. */
-  play(runUntil: RunUntil): void
+  /** Runs the schedule's steps. `isTiming`: whether a check is timing a problem against its limit. */
+  play(runUntil: RunUntil, isTiming: () => boolean): void
+  /** Lets time pass until the cluster has settled, or `isDone`. */
+  settle?(runUntil: RunUntil, isDone: () => boolean): void
   /** Called between two events. */
   afterEvent(): void
   /** Ends every fault. Later calls do nothing. */

@@ -42,6 +42,12 @@ function findQuorumProblem(world: World): Problem | undefined {
   return { text: `${believer.name} leads, but reaches only ${reach} managers` }
 }
 
+/** Whether enough managers are up and connected to elect a leader. */
+export function mayElect(world: World): boolean {
+  const managers = membersOf(world)
+  return managers.length > 0 && !quorumOf({ managers }).isLost
+}
+
 /** The names of the running members that cannot exchange messages with a leader that has its quorum. */
 export function cutFromLeader(world: World): ReadonlyArray<string> {
   const leader = world.leader()
@@ -106,7 +112,7 @@ function isChangingRole(leader: Host, node: Node, working: Host | undefined): bo
 }
 
 /** Why a host cannot run tasks for this leader. Undefined if it can. */
-function outageOf(world: World, leader: Host, host: Host): string | undefined {
+export function outageOf(world: World, leader: Host, host: Host): string | undefined {
   if (!host.running) return "is switched off"
   if (host.conditions.isFrozen) return "is frozen"
   if (host.node?.state === "locked") return "is locked"

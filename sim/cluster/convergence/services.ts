@@ -30,7 +30,7 @@ function perEntry<A>(
  * A service's condition, without the probation of crash loops. Tests set the hosts' clocks, so `verifiedAt` measures
  * that by the world's time instead.
  */
-const conditionOf = perEntry(
+export const conditionOf = perEntry(
   (store, service): ServiceCondition<Task> => complete(conditionIn(store, service, Number.POSITIVE_INFINITY)),
 )
 
@@ -59,6 +59,17 @@ function runningSince(world: World, task: Task): Instant {
   return firstSeen.get(task.Status) ?? Math.max(reported, started ? fromRfc3339(started) : 0)
 }
 
+/** The IDs of the tasks whose failures say nothing about their programs. */
+const excused = new WeakMap<World, ReadonlySet<string>>()
+
+/**
+ * Keeps the present tasks from counting as a crash loop. Call it when a long fault ends: clients that kept failing
+ * without their database need no probation once it is back.
+ */
+export function excuseFailures(world: World): void {
+  excused.set(world, new Set(Array.from(world.bestStore()?.all("tasks") ?? [], ({ ID }) => ID)))
+}
+
 /** When the youngest task of the service will have run for the time that `stack deploy` watches it. */
 export function verifiedAt(world: World, store: ClusterStore, service: Service): Instant {
   // In a large cluster a task's status report is held back, and then has to travel.
@@ -66,7 +77,9 @@ export function verifiedAt(world: World, store: ClusterStore, service: Service):
   let latest = 0
   for (const slot of conditionOf(store, service).slots) {
     if (slot.state !== "running") continue
-    latest = Math.max(latest, runningSince(world, slot.task) + Math.max(news_ms, timeToProve(service, slot)))
+    const failures = slot.failures.filter(({ ID }) => !excused.get(world)?.has(ID))
+    const watch_ms = Math.max(news_ms, timeToProve(service, { ...slot, failures }))
+    latest = Math.max(latest, runningSince(world, slot.task) + watch_ms)
   }
   return latest
 }

@@ -6,7 +6,10 @@ import {
   type ClusterRun,
   type ClusterSchedule,
   clusterSchedules,
+  eventually,
+  outageAtMost,
   type PropertyOptions,
+  runSchedule,
 } from "../../../../sim/chaos/index.ts"
 import { HostTour } from "../../../../sim/chaos/property/host-tour.ts"
 import { inContext } from "../../../../sim/chaos/property/schedule-arbitrary.ts"
@@ -19,14 +22,23 @@ const oneCrash = clusterSchedules(fc, { workers: 3, faults: ["crash"], maxSteps:
   ({ steps }) => steps.filter((step) => step.do === "crash" || step.do === "stop").length <= 1,
 )
 
+const placement = { leader: "manager2", services: [["worker1", "worker2"], ["worker3"]] }
+
 const drawn = (schedules: fc.Arbitrary<ClusterSchedule>, seed: number, numRuns = 10) =>
-  fc.sample(inContext(fc, schedules, { keepsMembers: true, listed: new Set(), tour: new HostTour("drydock") }), {
-    seed,
-    numRuns,
-  })
+  fc.sample(
+    inContext(fc, schedules, {
+      keepsMembers: true,
+      listed: new Set(),
+      tour: new HostTour({ survey: () => placement }),
+    }),
+    {
+      seed,
+      numRuns,
+    },
+  )
 
 const lostFirst = (runs: Array<ClusterSchedule>): Array<string> =>
-  runs.flatMap(({ steps: [first] }) => (first && "host" in first && first.for_ms === 20_000 && first.host) || [])
+  runs.flatMap(({ steps: [first] }) => (first && "host" in first && first.settleAfter_ms && first.host) || [])
 
 const pinnedTo = (host: string): PropertyOptions => ({
   numRuns: 10,
@@ -95,4 +107,134 @@ it("runs without a fault are rare, and the only ones if no fault is allowed", ()
 
   expect(fc.sample(oneCrash, { seed: 1, numRuns: 1_000 }).filter((run) => !hasFault(run)).length).toBeLessThan(10)
   expect(fc.sample(clusterSchedules(fc, { faults: [] }), { seed: 1, numRuns: 10 }).filter(hasFault)).toEqual([])
+})
+
+const deploying =
+  (services: object) =>
+  (cluster: Cluster): void => {
+    cluster.deploy({ text: JSON.stringify({ services, volumes: { data: {} } }) }, "shop")
+    cluster.converge()
+  }
+
+const nginx = (deploy: object = {}, more: object = {}) => ({
+  image: "nginx:1.27",
+  deploy: { placement: { constraints: ["node.role == worker"] }, ...deploy },
+  ...more,
+})
+const large = { resources: { reservations: { memory: "5G" } } }
+const database = {
+  ...nginx(),
+  image: "postgres:17",
+  environment: { POSTGRES_PASSWORD: "secret" },
+  volumes: ["data:/var/lib/postgresql/data"],
+}
+const lossOnly = clusterSchedules(fc, { managers: 1, workers: 2, faults: ["crash"], maxSteps: 1 })
+const converges = eventually<ClusterRun>("it converges", ({ cluster }) => cluster.converged())
+
+it("the host of a single replica is lost first, then the leader, and both with the settings that placed them", () => {
+  fc.assert(
+    fc.property(fc.integer(), (seed) => {
+      const runs = drawn(oneCrash, seed, 6)
+
+      expect(lostFirst(runs).slice(0, 2)).toEqual(["worker3", "manager2"])
+      expect(new Set(runs.slice(0, 4).map(({ seed }) => seed)).size).toBe(1)
+    }),
+  )
+})
+
+it.each([1, 2, 3, 4, 5])("the first run loses a single replica wherever the setup has placed it (seed %i)", (seed) => {
+  const runs = always<ClusterRun>("a replica runs", ({ cluster }) => cluster.running("shop_web").length >= 1)
+
+  expect(() => assertProperty(fc, oneCrash, [runs], { setup: deploying({ web: nginx() }), seed, numRuns: 1 })).toThrow(
+    /^a replica runs/,
+  )
+})
+
+it("a host stays away for longer than an outage may last, even beyond the time for settling", () => {
+  const setup = deploying({ web: nginx(large, { ports: ["8080:80"] }), search: nginx(large) })
+  const outage = outageAtMost("http://manager1:8080/", "6m", { rate: 0.2 })
+
+  expect(() => assertProperty(fc, lossOnly, [outage], { setup, seed: 1, numRuns: 2 })).toThrow(
+    /was down for more than 360000 ms.*shrunk to 1 step/s,
+  )
+})
+
+it("a host stays away until a slow replacement runs, and then returns", () => {
+  const slow = nginx({ restart_policy: { delay: "90s" } })
+  let away_ms = 0
+  let lostAt: number | undefined
+  const notes = always<ClusterRun>("notes the time", ({ cluster, now }) => {
+    if (cluster.world.hosts.every(({ running }) => running)) return true
+    lostAt ??= now
+    away_ms = now - lostAt
+    return true
+  })
+
+  assertProperty(fc, lossOnly, [notes], { setup: deploying({ web: slow }), seed: 1, numRuns: 1 })
+
+  expect(away_ms).toBeGreaterThan(90_000)
+  expect(away_ms).toBeLessThan(130_000)
+})
+
+it("a filter that refuses long faults gets short losses", () => {
+  const short = oneCrash.filter(({ steps }) => steps.every(({ for_ms = 0 }) => for_ms <= 30_000))
+
+  expect(lostFirst(drawn(short, 1, 6)).sort()).toEqual(hosts)
+})
+
+it.each([
+  ["it waits for its data", { app: database }],
+  ["no other node has room for it", { app: nginx(large), other: nginx(large) }],
+  ["no other node meets its constraints", { app: nginx({ placement: { constraints: ["node.hostname == worker2"] } }) }],
+  ["the managers have no quorum", { app: nginx({ placement: { constraints: ["node.role == manager"] } }) }],
+  ["its restart policy allows no new task", { app: nginx({ restart_policy: { condition: "none" } }) }],
+])("the summary names a service that stayed down because %s", (reason, services) => {
+  const checks = reason.includes("restart policy") ? [always("anything", () => true)] : [converges]
+
+  const { summary } = assertProperty(fc, lossOnly, checks, { setup: deploying(services), seed: 1, numRuns: 3 })
+
+  expect(summary).toMatch(new RegExp(` Without [^.]+, shop_app stayed down: ${reason}\\. `))
+})
+
+it("a client that keeps failing while its database waits for its data has converged soon after that is back", () => {
+  const healthcheck = { test: "pg_isready -h db", interval: "15s" }
+  const onManager = { placement: { constraints: ["node.role == manager"] } }
+  const api = { image: "postgres:17", command: "sleep infinity", healthcheck, deploy: onManager }
+  const steps = [{ do: "crash", host: "worker1", settleAfter_ms: 20_000, wait_ms: 300_000 }] as const
+  const schedule = { target: "cluster", seed: 1, managers: 1, workers: 1, steps } as const
+
+  const { failure, run } = runSchedule(schedule, [converges], { setup: deploying({ db: database, api }) })
+
+  expect(run.cluster.tasks("shop_api").filter(({ Status }) => Status.State === "failed").length).toBeGreaterThan(1)
+  expect(failure).toBeUndefined()
+})
+
+it("the summary names no service that has failed over", () => {
+  const setup = deploying({ web: nginx(), agent: nginx({ mode: "global" }) })
+
+  expect(assertProperty(fc, lossOnly, [converges], { setup, seed: 1, numRuns: 3 }).summary).not.toContain("stayed down")
+})
+
+it("always goes on until the replacement runs, however long after the faults that is", () => {
+  const setup = deploying({ web: nginx({ restart_policy: { delay: "40s" } }) })
+  const steps = [{ do: "exit", service: "shop_web", wait_ms: 0 }] as const
+  const stays = always<ClusterRun>(
+    "no other task runs",
+    ({ cluster }) => cluster.running("shop_web").length === 0 || cluster.tasks("shop_web").length === 1,
+  )
+
+  const { failure } = runSchedule({ target: "cluster", seed: 1, managers: 1, workers: 1, steps }, [stays], { setup })
+
+  expect(failure?.kind).toBe("no other task runs")
+})
+
+it.each([
+  ["a crash loop", { do: "deploy-stack", stack: "shop", version: 1, broken: "shop_web", wait_ms: 0 }],
+  ["a task without a node", { do: "drain", host: "worker1", wait_ms: 0 }],
+] as const)("always does not wait five minutes for %s", (_, step) => {
+  const schedule = { target: "cluster", seed: 1, managers: 1, workers: 1, steps: [step] } as const
+
+  const { run } = runSchedule(schedule, [always("anything", () => true)], { setup: deploying({ web: nginx() }) })
+
+  expect(run.now - (run.healedAt ?? 0)).toBeLessThan(150_000)
 })
