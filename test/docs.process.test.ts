@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process"
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
+import { transformSync } from "rolldown/utils"
 import { describe, expect, it } from "vitest"
 import { Cluster } from "../sim/index.ts"
 import { bundledDependencies } from "./manifests.ts"
@@ -97,7 +98,7 @@ describe("the documentation", () => {
 
 // The tests in docs/getting-started/testing.md, run as they stand there; their `it` is this file's.
 const examples = readFileSync("docs/getting-started/testing.md", "utf8").match(/^it\(.*?^\}\)$/gms) ?? []
-const body = examples.join("\n")
+const body = transformSync("examples.ts", examples.join("\n")).code
 describe("the examples in docs/getting-started/testing.md", () => {
   new Function("Cluster", "expect", "it", body)(Cluster, expect, it)
 })

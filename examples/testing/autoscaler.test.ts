@@ -2,7 +2,7 @@
 import { AsyncCluster } from "drydock/sim/async"
 import * as fc from "fast-check"
 import { expect, it, onTestFinished } from "vitest"
-import { autoscale } from "./autoscaler.ts"
+import { autoscale } from "./autoscaler.js"
 
 const managers = ["manager1", "manager2", "manager3"]
 const stack = "services: { web: { image: nginx:1.27 } }"

@@ -1,7 +1,7 @@
 import { assertElection, type ElectionNode, sometimes } from "drydock/chaos"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { lease, store } from "./lease.ts"
+import { lease, store } from "./lease.js"
 import { type Message, vote } from "./vote.js"
 
 it("the vote has one winner per term, and survives the loss of a minority", async () => {

@@ -8,6 +8,20 @@ function deploy(cluster: Cluster, env: Record<string, string> = {}): void {
   cluster.converge()
 }
 
+/** At most one host crashes. */
+const oneCrash = clusterSchedules(fc, { workers: 3, faults: ["crash"], maxSteps: 6 }).filter(
+  ({ steps }) => steps.filter((step) => step.do === "crash" || step.do === "stop").length <= 1,
+)
+
+const checks = () => [
+  always<ClusterRun>("a replica runs", ({ cluster }) => cluster.running("shop_web").length >= 1),
+  eventually<ClusterRun>("both replicas run", ({ cluster }) => cluster.converged()),
+]
+
+it("serves whichever host crashes", async () => {
+  await assertProperty(fc, oneCrash, checks(), { setup: deploy, numRuns: 10 })
+})
+
 it("replaces the task of a worker that crashes", () => {
   const cluster = new Cluster({ seed: 1, managers: 3, workers: 3 })
   deploy(cluster)
@@ -27,20 +41,6 @@ it("replaces a task that hangs", () => {
   cluster.converge({ within: "3m" })
 
   expect(cluster.running("shop_web").map(({ ID }) => ID)).not.toContain(task?.ID)
-})
-
-/** At most one host crashes. */
-const oneCrash = clusterSchedules(fc, { workers: 3, faults: ["crash"], maxSteps: 6 }).filter(
-  ({ steps }) => steps.filter((step) => step.do === "crash" || step.do === "stop").length <= 1,
-)
-
-const checks = () => [
-  always<ClusterRun>("a replica runs", ({ cluster }) => cluster.running("shop_web").length >= 1),
-  eventually<ClusterRun>("both replicas run", ({ cluster }) => cluster.converged()),
-]
-
-it("serves whichever host crashes", async () => {
-  await assertProperty(fc, oneCrash, checks(), { setup: deploy, numRuns: 10 })
 })
 
 it("finds a planted bug: the stack is pinned to one worker", async () => {

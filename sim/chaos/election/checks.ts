@@ -1,5 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
-import { CheckMisuse, holds } from "../property/check.ts"
+import { AwaitedCondition, CheckMisuse, holds } from "../property/check.ts"
 import { fencingError } from "./fencing.ts"
 import type { Observer } from "./observer.ts"
 import type { ElectionSpec } from "./spec.ts"
@@ -14,6 +14,7 @@ export class EventChecks {
   readonly reached = new Set<string>()
   /** The `eventually` checks that have not held yet, with their time limits. */
   readonly pending = new Map<{ readonly name: string }, Millis>()
+  readonly #awaited = new Map<object, AwaitedCondition<Observer>>()
   readonly #spec: ElectionSpec
   readonly #world: ElectionWorld
   readonly #run: Observer
@@ -38,6 +39,7 @@ export class EventChecks {
     for (const check of this.#spec.checks) {
       if (typeof check === "string" || check.rule?.kind !== "eventually") continue
       this.pending.set(check, this.#run.now + check.rule.within)
+      this.#awaited.set(check, new AwaitedCondition(check.name, check.rule.condition))
       this.#lookAfter(check.rule.within)
     }
   }
@@ -62,11 +64,10 @@ export class EventChecks {
       try {
         if (rule.kind === "always" && !isTrue()) this.#world.fail(name, "it does not hold")
         if (rule.kind === "sometimes" && !this.reached.has(name) && isTrue()) this.reached.add(name)
-        if (rule.kind !== "eventually" || deadline === undefined) continue
-        if (isTrue()) this.pending.delete(check)
-        else if (this.#run.now >= deadline) {
-          this.#world.fail(name, `it did not hold within ${rule.within} ms after all faults had ended`)
-        }
+        const awaited = this.#awaited.get(check)
+        if (rule.kind !== "eventually" || deadline === undefined || awaited === undefined) continue
+        if (awaited.holds(this.#run)) this.pending.delete(check)
+        else if (this.#run.now >= deadline) this.#world.fail(name, awaited.describeMiss(rule.within))
       } catch (error) {
         if (error instanceof CheckMisuse) throw error
         // An assertion in a user's condition fails that check.

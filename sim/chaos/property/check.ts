@@ -1,6 +1,8 @@
 import type { Millis } from "../../../core/instant.ts"
 import { checkOptionNames, type Duration, shown, toMillis } from "../../cluster/arguments.ts"
-import type { Checker } from "../../raft/observation.ts"
+import { type Checker, SafetyViolation } from "../../raft/observation.ts"
+import { EventLimitError } from "../../time/event-queue.ts"
+import { OrchestrationViolation } from "../cluster/observation.ts"
 import type { ChaosRun, RunUntil, Target } from "./target.ts"
 
 /** One check during one run. Its methods return what is wrong, or undefined. */
@@ -65,6 +67,39 @@ export function holds<Run>(name: string, condition: Condition<Run>, run: Run): b
  */
 export class CheckMisuse extends TypeError {}
 
+/** The condition of an `eventually` in one run. If it throws, as `fetch` does while a port refuses, it does not hold yet. */
+export class AwaitedCondition<Run> {
+  readonly #name: string
+  readonly #condition: Condition<Run>
+  #lastError: string | undefined
+
+  constructor(name: string, condition: Condition<Run>) {
+    this.#name = name
+    this.#condition = condition
+  }
+
+  holds(run: Run): boolean {
+    try {
+      return holds(this.#name, this.#condition, run)
+    } catch (error) {
+      if (endsRun(error)) throw error
+      this.#lastError = error instanceof Error ? error.message : String(error)
+      return false
+    }
+  }
+
+  /** The failure, once the time is up. */
+  describeMiss(within: Millis): string {
+    const missed = `it did not hold within ${within} ms after all faults had ended`
+    return this.#lastError === undefined ? missed : `${missed}. Its last error: ${this.#lastError}`
+  }
+}
+
+/** Whether an error is a mistake in the test, or a finding of the simulation that has passed through a condition. */
+const endsRun = (error: unknown): boolean =>
+  [CheckMisuse, SafetyViolation, OrchestrationViolation, EventLimitError].some((kind) => error instanceof kind) ||
+  (error instanceof Error && error.name === "InvariantViolation")
+
 export function checkArguments(name: string, condition: unknown): void {
   if (typeof name !== "string" || typeof condition !== "function") {
     throw new TypeError("a check takes a name and a function that returns true or false")
@@ -111,7 +146,7 @@ export function always<Run extends TimedRun = ChaosRun>(name: string, condition:
 
 /**
  * Ends all faults after the last step, and checks that the condition then holds at some moment `within` the time.
- * Default: a minute.
+ * Default: a minute. A condition that throws does not hold yet.
  */
 export function eventually<Run extends TimedRun = ChaosRun>(
   name: string,
@@ -127,17 +162,18 @@ export function eventually<Run extends TimedRun = ChaosRun>(
     watch(run, target) {
       let healedAt: Millis | undefined
       let isMet = false
+      const awaited = new AwaitedCondition(name, condition)
       // Other checks may let time pass after the healing, so this one looks at every event itself.
       const event = (): undefined => {
         healedAt ??= target.healedAt
         const isDue = healedAt !== undefined && !isMet && run.now <= healedAt + within
-        if (isDue && holds(name, condition, run)) isMet = true
+        if (isDue && awaited.holds(run)) isMet = true
       }
       const finish = (runUntil: RunUntil): string | undefined => {
         target.heal(runUntil)
         event()
         runUntil(() => isMet, Math.max(0, (healedAt ?? run.now) + within - run.now))
-        return isMet ? undefined : `it did not hold within ${within} ms after all faults had ended`
+        return isMet ? undefined : awaited.describeMiss(within)
       }
       return { event, finish }
     },

@@ -7,8 +7,10 @@ import {
   always,
   assertElection,
   type ElectionNode,
+  type ElectionRun,
   type ElectionSpec,
   type ElectionStep,
+  eventually,
 } from "../../../../sim/chaos/index.ts"
 
 const play = (spec: ElectionSpec, ...steps: Array<ElectionStep>) =>
@@ -28,6 +30,16 @@ const lateLeader = (delay_ms: number, main: (node: ElectionNode) => unknown = ()
     main(node)
     return () => ({ leads })
   },
+})
+
+it("eventually goes on waiting while its condition throws, and then quotes the last error", async () => {
+  const leads = eventually<ElectionRun>("n1 leads", (run) => {
+    if (run.leaders.length === 0) throw new Error("no leader yet")
+    return true
+  })
+
+  await play({ ...lateLeader(30_000), checks: [leads] })
+  await expect(play({ ...lateLeader(600_000), checks: [leads] })).rejects.toThrow("Its last error: no leader yet")
 })
 
 describe("a search", () => {
