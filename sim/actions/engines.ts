@@ -19,7 +19,7 @@ import { flag, host, integer, number, oneOf, optional, text } from "./fields.ts"
 /** Selects the running containers that match every field given. */
 interface OnContainers extends Partial<OnHost> {
   readonly service?: string
-  /** A container's name, the start of its ID, or its service. */
+  /** A container's name, the start of its ID, its replica ("shop_web.2") or its service. */
   readonly container?: string
 }
 
@@ -48,13 +48,16 @@ const onContainers = {
   needsOneOf: ["host", "service", "container"],
 }
 
+/** The name of a task's container without the task's ID, such as "shop_web.2". Other names stay as they are. */
+export const replicaOf = (name: string): string => name.replace(/^(.+\.\w+)\.[a-z\d]{25}$/, "$1")
+
 function strike(world: World, where: OnContainers, fault: (containerId: string) => EngineFault): Planned {
   const { host, service, container = "" } = where
   const inputs: Array<Input> = []
   for (const { name, engine } of world.hosts.filter(({ name }) => name === (host ?? name))) {
     for (const { Id, Name, Request, State } of engine.containers()) {
       const owner = Request.labels["com.docker.swarm.service.name"]
-      const isNamed = Name === container || owner === container || Id.startsWith(container)
+      const isNamed = [Name, replicaOf(Name), owner].includes(container) || Id.startsWith(container)
       if (isUp(State) && isNamed && owner === (service ?? owner)) inputs.push(inject(name, fault(Id)))
     }
   }

@@ -138,6 +138,10 @@ function describeOrchestrator(policy: Policy | undefined, checks: ReadonlyArray<
   return [`The orchestrator was ${orchestratorNames[policy.orchestrator]}.`, ...(leftOut.length > 0 ? [gaps] : [])]
 }
 
+/** Replaces the numbers in a failed schedule with the names that they have selected in its run. */
+const withNamesOf = <S extends Steps>(run: ChaosRun, schedule: S): S =>
+  run instanceof ClusterTarget ? { ...schedule, steps: run.namedSteps } : schedule
+
 /** Adds the run's orchestrator to a failed schedule, so that it fails again without the option `orchestrator`. */
 function withOrchestrator<S extends Steps>(schedule: S, run: ChaosRun): S {
   const { orchestrator = "drydock" } = policyOfRun(run) ?? {}
@@ -198,7 +202,7 @@ export function searchSchedules<S extends Steps>(
     const [shrunk] = details.counterexample ?? []
     if (shrunk === undefined || search.failed === undefined)
       return { runs: details.numRuns, reached: search.conclude(details) }
-    const schedule = withOrchestrator(shrunk, search.failed.run)
+    const schedule = withOrchestrator(withNamesOf(search.failed.run, shrunk), search.failed.run)
     const again = play(schedule)
     const heading = describeShrinking(schedule.steps.length, details)
     if (again.failure === undefined) {

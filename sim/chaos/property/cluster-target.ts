@@ -30,7 +30,7 @@ import { type Effect, Effects, effectOf } from "./effects.ts"
 import { hasFaults, IdleSteps, isNeedless } from "./idle-steps.ts"
 import { hostsOf, LastingFaults } from "./lasting-faults.ts"
 import { ManagerMonitor } from "./manager-monitor.ts"
-import { withNames } from "./operator-steps.ts"
+import { selectedNames, withNames } from "./operator-steps.ts"
 import { playSteps, type Stage } from "./player.ts"
 import {
   awaitCatchUp,
@@ -108,6 +108,8 @@ export class ClusterTarget implements Target, ClusterRun {
   #writeAt: Millis = Number.POSITIVE_INFINITY
   #writes = 0
   readonly #names: StepNames
+  /** For each step that has run, the fields in which names have replaced numbers. */
+  readonly #selected: Array<object> = []
   readonly #list: SharedList
   readonly #hasClients: boolean
   /** The writes that were acknowledged before the last read began. */
@@ -178,6 +180,14 @@ export class ClusterTarget implements Target, ClusterRun {
   /** The steps without those that were skipped or refused, or had no fault to end. */
   get changingSteps(): ReadonlyArray<string> {
     return this.steps.filter((line) => !this.#idle.has(line))
+  }
+
+  /**
+   * The schedule's steps with the names that their numbers have selected, so that they mean the same in a stack with other
+   * services. Steps that have not run keep their numbers.
+   */
+  get namedSteps(): ClusterSchedule["steps"] {
+    return this.#schedule.steps.map((step, i) => ({ ...step, ...this.#selected[i] }))
   }
 
   get isHealed(): boolean {
@@ -321,6 +331,7 @@ export class ClusterTarget implements Target, ClusterRun {
       ending: (action) => (Object.values(action).includes("leader") ? undefined : clusterEnding(action)),
       perform: (action, isTriggered) => {
         this.#names.checkContainer(action)
+        this.#selected.push(selectedNames(this.cluster.world, action))
         const aimed = this.#aim(action, undefined)
         const due = this.#faults.begin(aimed)
         this.#effect = effectOf(action.do, (clusterRows as AnyRows)[action.do]?.kind, isTriggered)

@@ -1,12 +1,15 @@
 // Steps that change what the user has deployed. They are drawn before the setup runs, so they select by number.
 import type { Service } from "../../../core/model/service.ts"
 import type { Random } from "../../../core/random.ts"
+import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
 import { nth } from "../../actions/cluster-row.ts"
+import { replicaOf } from "../../actions/engines.ts"
 import type { FaultKind } from "../../actions/row.ts"
 import { baseRelease } from "../../actions/stacks.ts"
 import type { Action } from "../../actions/table.ts"
 import type { World } from "../../world/world.ts"
 import { choose } from "./draw-steps.ts"
+import type { ClusterAction } from "./schedule.ts"
 
 /** Whether a stack, service or container is given as "#0", "#1" and so on. */
 export const isNumbered = (name: string | undefined): name is `#${number}` => /^#\d+$/.test(name ?? "")
@@ -102,11 +105,51 @@ export function withNames(world: World, action: Action): Action {
   }
 
   if ("container" in action && isNumbered(action.container)) {
-    const names = world.hosts
-      .flatMap(({ engine }) => engine.containers())
-      .filter(({ State, Request }) => State.Status === "running" && Request.labels["com.docker.swarm.task.id"])
-      .map(({ Name }) => Name)
-    return { ...action, container: select(names, action.container) }
+    const running = world.hosts.flatMap(({ name: host, engine }) =>
+      engine
+        .containers()
+        .filter(({ State, Request }) => State.Status === "running" && Request.labels[taskIdLabel])
+        .map(({ Name, Request }) => ({ host, Name, labels: Request.labels })),
+    )
+    const name = select(
+      running.map(({ Name }) => Name),
+      action.container,
+    )
+    return { ...action, ...(lastingName(running, name, action.host) ?? { container: name }) }
   }
   return action
+}
+
+/** The fields that `withNames` changes in a step. */
+export function selectedNames(world: World, step: ClusterAction): object {
+  if (!("stack" in step || "service" in step || "container" in step)) return {}
+  const written: Readonly<Record<string, unknown>> = { ...step }
+  return Object.fromEntries(Object.entries(withNames(world, step)).filter(([key, value]) => written[key] !== value))
+}
+
+interface RunningContainer {
+  readonly host: string
+  readonly Name: string
+  readonly labels: Readonly<Record<string, string>>
+}
+
+/**
+ * A name for a container that does not depend on its task's ID, which changes with the stack: its replica, such as
+ * "shop_web.2", or for a global service the service and the host. Undefined if that would match another container too.
+ */
+function lastingName(
+  running: ReadonlyArray<RunningContainer>,
+  name: string,
+  givenHost: string | undefined,
+): { readonly container: string; readonly host?: string } | undefined {
+  const chosen = running.find(({ Name }) => Name === name)
+  if (chosen === undefined) return undefined
+  const replica = replicaOf(name)
+  if (running.some((other) => other !== chosen && replicaOf(other.Name) === replica)) return undefined
+
+  const service = chosen.labels["com.docker.swarm.service.name"]
+  const isGlobal = replica === `${service}.${chosen.labels["com.docker.swarm.node.id"]}`
+  return isGlobal && service && givenHost === undefined
+    ? { container: service, host: chosen.host }
+    : { container: replica }
 }

@@ -1,5 +1,6 @@
 import type { Service } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
+import { replicaOf } from "../../actions/engines.ts"
 import type { World } from "../../world/world.ts"
 import { CheckMisuse } from "./check.ts"
 import { isNumbered } from "./operator-steps.ts"
@@ -72,6 +73,7 @@ export class StepNames {
     const containers = this.#world.hosts.flatMap(({ engine }) => engine.containers())
     return (
       this.#services.some(({ Spec }) => Spec.Name === name) ||
+      containers.some(({ Name }) => replicaOf(Name) === name) ||
       containers.some(({ Id, Name }) => Name === name || Id.startsWith(name))
     )
   }
