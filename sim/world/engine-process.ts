@@ -77,6 +77,7 @@ export class EngineProcess {
   stop(runs: boolean): void {
     if (this.#away !== undefined) return
     this.#driver.stop()
+    this.flush()
     const left = this.#engine.durable()
     this.#away = { left, runs }
     this.#engine = this.#options.restore(left, runs)
@@ -116,6 +117,11 @@ export class EngineProcess {
           : { op: "fault", fault: { kind: "exit", containerId, exitCode } }
       this.input({ type: "request", request, number: clients.expect(exited) })
     }
+  }
+
+  /** Lets each server save its data, as its stop signal would. */
+  flush(): void {
+    if (this.#away === undefined) this.#engine.flush()
   }
 
   /** Ends the process for good, because the host is off. */

@@ -308,7 +308,7 @@ export class Host {
 
   /**
    * Stops the host. On Drydock, a manager that leads hands over first, for as long as `timeout` allows. Without
-   * `clean`, its containers then lose their power.
+   * `clean`, its servers then save their data, and its containers lose their power.
    */
   stop(timeout: Millis, clean?: CleanStop): void {
     if (!this.#world.policy.announcesStop) {
@@ -352,6 +352,7 @@ export class Host {
     if (this.#life.state === "exiting") this.#life.startsAgain = false
     const running = this.#running
     if (running === undefined) return
+    if (this.#world.policy.announcesStop) running.engine.flush()
     // An engine that hangs or is down cannot signal anything.
     if (clean === undefined || !this.hasEngine || this.conditions.isFrozen) {
       this.crash()

@@ -97,6 +97,7 @@ export class SimulatedRunner {
 
   stop(): void {
     this.#driver.stop()
+    this.engine.flush()
     this.#file.save(this.engine, true)
   }
 }

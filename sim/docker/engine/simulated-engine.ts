@@ -429,6 +429,11 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#runtime.healthLog(containerId)
   }
 
+  /** Lets each server save its data. Call it before an orderly stop that sends no signals. */
+  flush(): void {
+    this.#runtime.flush()
+  }
+
   /** The files of a container, with what is mounted there. */
   files(container: SimulatedContainer): FileSystem {
     const kernel = this.#runtime.kernel(container.Id)

@@ -10,6 +10,12 @@ const shellImage = (repository: string, shell: string, size: number): ImageBehav
 
 const entrypoint = ["docker-entrypoint.sh"]
 
+const redisSettings = { Entrypoint: entrypoint, Cmd: ["redis-server"], WorkingDir: "/data" }
+
+/** What differs in an image's version. Since 8.6, Redis declares no volume. */
+export const versionChanges = (familiarName: string): Partial<ImageBehaviour> | undefined =>
+  /^redis:(8\.([6-9]|\d\d)|9|\d\d)\b/.test(familiarName) ? { settings: redisSettings } : undefined
+
 /** The images whose behaviour is well known. Most others exist too, and run until they are stopped. */
 export const wellKnownImages: ReadonlyArray<ImageBehaviour> = [
   shellImage("busybox", "sh", 4_260_000),
@@ -38,7 +44,7 @@ export const wellKnownImages: ReadonlyArray<ImageBehaviour> = [
     stopExitCode: 0,
     banner: "* Ready to accept connections tcp",
     ports: [6379],
-    settings: { Entrypoint: entrypoint, Cmd: ["redis-server"], WorkingDir: "/data", Volumes: { "/data": {} } },
+    settings: { ...redisSettings, Volumes: { "/data": {} } },
   },
   {
     repository: "postgres",

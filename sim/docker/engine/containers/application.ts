@@ -5,7 +5,7 @@ import type { AppRequest, AppResponse } from "../../http/request.ts"
 import type { Socket } from "../../kernel/socket.ts"
 import type { NetworkSandbox } from "../networks/sandbox.ts"
 
-/** The container that an application runs in. All of the application's state is in its files. */
+/** The container that an application runs in. What outlasts a run is in its files. */
 export interface AppHost {
   /** The wall clock of the container's host. */
   readonly now: Instant
@@ -17,6 +17,7 @@ export interface AppHost {
   readonly network: NetworkSandbox | undefined
   /** Identifies this run of the container, for state that a restart loses. */
   readonly run?: object | undefined
+  readonly server?: ServerRun | undefined
   /** Writes a line to the container's log. */
   readonly log?: (line: string) => void
 }
@@ -30,6 +31,14 @@ export interface StreamHost {
   /** The command lines of the container's processes, one after the other. */
   readonly argv: () => ReadonlyArray<string>
   readonly after: (delay_ms: Millis, act: () => void) => void
+}
+
+/** One run of a server's container. */
+export interface ServerRun extends StreamHost {
+  /** When the run began, by the `monotonic` clock. */
+  readonly since: Instant
+  /** Sets what the server does when it is stopped, but not when it is killed or its host loses power. */
+  readonly onShutdown: (act: () => void) => void
 }
 
 /** Accepts a connection, and returns the function that receives its data. "" is the end of the data. */

@@ -46,6 +46,8 @@ export class ContainerRun {
   console: Console | undefined
   /** The application's server, from the first connection on, and the connections that end with it. */
   server: { readonly accept: Acceptor; readonly sockets: Set<Socket> } | undefined
+  /** What the application does at a clean shutdown, such as saving its data. */
+  shutDown: (() => void) | undefined
   /** When a client outside the container last tried to connect to it. */
   askedAt: Instant = Number.NEGATIVE_INFINITY
   /** When the container's kernel runs next. */

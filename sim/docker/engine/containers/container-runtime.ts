@@ -215,6 +215,7 @@ export class ContainerRuntime {
     const run = this.#runs.get(id)
     if (container === undefined || run === undefined) return
 
+    if (cleanExitCodes.includes(how.exitCode) && !run.isHung) run.shutDown?.()
     this.#runs.delete(id)
     run.kernel?.halt()
     for (const socket of run.server?.sockets ?? []) socket.close()
@@ -266,6 +267,11 @@ export class ContainerRuntime {
       ...(run.manuallyStopped && { wasStopped: true }),
       ...(run.isKilled && !run.manuallyStopped && { wasKilled: true }),
     })
+  }
+
+  /** Lets each server save its data, as it does when it is stopped. */
+  flush(): void {
+    for (const run of this.#runs.values()) if (!run.isHung) run.shutDown?.()
   }
 
   /** Sets whether a container hangs. It then accepts no connections, and its health checks time out. */
@@ -480,6 +486,8 @@ export class ContainerRuntime {
   }
 }
 
+/** The exit codes of a server that has handled SIGINT or SIGTERM. */
+const cleanExitCodes = [0, 130, 143]
 /** The time from a write to a socket until its reader in another container runs. */
 const packet_ms = 1
 /** Limit of kernel steps when a container is replayed. */

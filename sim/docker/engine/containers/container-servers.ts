@@ -11,7 +11,7 @@ import { listenerAt, localSandbox, networkOwner, publisherOf } from "../networks
 import { withOverlays } from "../networks/overlay-sandbox.ts"
 import type { ConnectToHost, NetworkSandbox, Server } from "../networks/sandbox.ts"
 import { pairOf } from "../options.ts"
-import { type AppHost, type Application, type StreamServer, text } from "./application.ts"
+import { type AppHost, type Application, type ServerRun, type StreamServer, text } from "./application.ts"
 import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.ts"
 import type { ContainerRun, RuntimeEvent } from "./container-run.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
@@ -183,16 +183,7 @@ export class ContainerServers {
   }
 
   #open(container: SimulatedContainer, run: ContainerRun, protocol: StreamServer): Socket {
-    const { Command = [], Args = [] } = container.Request.spec.ContainerSpec ?? {}
-    run.server ??= {
-      sockets: new Set(),
-      accept: protocol({
-        host: () => this.#hostOf(container),
-        argv: () => [...(run.kernel?.processes.flatMap(({ argv }) => argv) ?? []), ...Command, ...Args],
-        after: (delay_ms, act) =>
-          this.#engine.after(delay_ms, { kind: "call", act, id: container.Id, run: run.number }),
-      }),
-    }
+    run.server ??= { sockets: new Set(), accept: protocol(this.#serverOf(container, run)) }
     const { sockets, accept } = run.server
     const [client, socket] = Socket.pair()
     const take = accept(socket)
@@ -205,8 +196,22 @@ export class ContainerServers {
     return client
   }
 
+  #serverOf(container: SimulatedContainer, run: ContainerRun): ServerRun {
+    const { Command = [], Args = [] } = container.Request.spec.ContainerSpec ?? {}
+    return {
+      host: () => this.#hostOf(container),
+      argv: () => [...(run.kernel?.processes.flatMap(({ argv }) => argv) ?? []), ...Command, ...Args],
+      after: (delay_ms, act) => this.#engine.after(delay_ms, { kind: "call", act, id: container.Id, run: run.number }),
+      since: run.since,
+      onShutdown: (act) => {
+        run.shutDown = act
+      },
+    }
+  }
+
   #hostOf(container: SimulatedContainer): AppHost {
     const { clock, wallOffset, files } = this.#engine
+    const run = this.#engine.runtime.run(container.Id)
     return {
       now: clock() + (wallOffset?.() ?? 0),
       monotonic: clock(),
@@ -214,11 +219,12 @@ export class ContainerServers {
       env: new Map([...contentsOf(baseOf(container)).env.map(pairOf), ...envOf(container)]),
       files: files(container),
       network: this.sandbox(container),
-      run: this.#engine.runtime.run(container.Id),
+      run,
+      server: run && this.#serverOf(container, run),
       log: (line) => {
-        const run = this.#engine.runtime.run(container.Id)?.number
+        const number = this.#engine.runtime.run(container.Id)?.number
         const print = { stream: "stderr", data: `${line}\n` } as const
-        if (run !== undefined) this.#engine.after(0, { kind: "print", print, id: container.Id, run })
+        if (number !== undefined) this.#engine.after(0, { kind: "print", print, id: container.Id, run: number })
       },
     }
   }

@@ -32,7 +32,9 @@ export function ignoredSettings(process: Process, args: ReadonlyArray<string>): 
   const options = args.flatMap((word, at) => (args[at - 1] === "-c" || /^-(?!c$)/.test(word) ? word : []))
   const lines = settingsOf(process, args).match(/^[a-z][\w-]*/gim) ?? []
   const names = [...options, ...lines].map((word) => word.replace(/=.*/s, ""))
-  return [...new Set(names)].filter((name) => !/^-*(port|[pP]\d*|requirepass|daemonize|config(_file)?)$/.test(name))
+  return [...new Set(names)].filter(
+    (name) => !/^-*(port|[pP]\d*|requirepass|save|appendonly|daemonize|config(_file)?)$/.test(name),
+  )
 }
 
 /** The configured port, if it overrides the image's default. */

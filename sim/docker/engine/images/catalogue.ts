@@ -1,6 +1,6 @@
 import { closestMatch } from "../../../../core/edit-distance.ts"
 import { familiarName, repositoryOf } from "../../../../core/image-name.ts"
-import { wellKnownImages } from "../../images/configs.ts"
+import { versionChanges, wellKnownImages } from "../../images/configs.ts"
 import { remember } from "../remember.ts"
 import { catalogueImage } from "./catalogue-image.ts"
 import type { SimulatedImage } from "./image.ts"
@@ -36,7 +36,11 @@ export class ImageCatalogue {
 
   behaviour(image: string): ImageBehaviour {
     const repository = repositoryOf(image)
-    const ordinary = { repository, exists: !repository.startsWith("nosuch/"), ...this.#known.get(repository) }
+    const known = this.#known.get(repository)
+    // Settings that a user has given apply to every version.
+    const changes =
+      wellKnownImages.some(({ settings }) => settings === known?.settings) && versionChanges(familiarName(image))
+    const ordinary = { repository, exists: !repository.startsWith("nosuch/"), ...known, ...changes }
     const release = this.#known.get(familiarName(image))
     return release ? { ...ordinary, ...release, repository } : ordinary
   }

@@ -3,6 +3,7 @@ import { SystemError } from "../../../docker/files/error.ts"
 import type { Reply } from "../../protocols/resp.ts"
 import { patternExpression } from "../../shell/pattern.ts"
 import { Keyspace, type MapType, RedisError } from "./keyspace.ts"
+import { databases, snapshotsOf } from "./persistence.ts"
 
 /** Its parameters without a default are the arguments that it needs. It takes more only if `tails` says so. */
 type Command = (db: Keyspace, ...args: Array<string>) => Reply
@@ -152,8 +153,11 @@ const commands: Readonly<Record<string, Command>> = {
   // Clients try this feature of Redis Enterprise when they connect.
   client: (_, action = "") =>
     /^maint_/i.test(action) ? { error: `ERR unknown subcommand '${action}'. Try CLIENT HELP.` } : ok,
-  save: () => ok,
-  bgsave: () => ({ status: "Background saving started" }),
+  save: (db) => done(db.snapshots?.save()),
+  bgsave(db) {
+    db.snapshots?.save()
+    return { status: "Background saving started" }
+  },
   dbsize: (db) => db.keys().length,
   flushdb: (db) => done(db.keys().map((key) => db.delete(key))),
   keys,
@@ -225,7 +229,6 @@ const commands: Readonly<Record<string, Command>> = {
   zremrangebyscore: removeByScore,
 }
 
-export const databases = 16
 /** What may follow the arguments that a command needs: any words, pairs of words, or these options. */
 const tails: ReadonlyArray<readonly [commands: RegExp, tail: "any" | "pairs" | RegExp]> = [
   [/^(ping|exists|del|unlink|mget|[lr]push|hmget|hdel|sadd|srem|zrem|zrangebyscore|flushdb)$/, "any"],
@@ -269,8 +272,11 @@ export function redisCommand(
   touched?: (database: number, key: string) => void,
 ): Reply {
   const name = given.toLowerCase()
-  if (name === "flushall")
-    return done(Array.from({ length: databases }, (_, at) => redisCommand(["flushdb"], host, at, touched)))
+  if (name === "flushall") {
+    for (let at = 0; at < databases; at++) redisCommand(["flushdb"], host, at, touched)
+    snapshotsOf(host)?.saveIfConfigured()
+    return ok
+  }
   const refusal = commandError([given, ...args])
   if (refusal) return { error: refusal }
   try {

@@ -1,5 +1,7 @@
 import type { Instant } from "../../../../core/instant.ts"
 import { type AppHost, keep, recall } from "../../../docker/engine/containers/application.ts"
+import type { FileSystem } from "../../../docker/files/file-system.ts"
+import { pathsOf, type Snapshots, snapshotsOf } from "./persistence.ts"
 
 /** Hashes, sets and sorted sets are all members with a text: a value, nothing, a score. */
 export type MapType = "hash" | "set" | "zset"
@@ -16,32 +18,35 @@ const full = "OOM command not allowed when used memory > 'maxmemory'."
 const mapOf = <A>(stored: unknown): Map<string, A> =>
   new Map(typeof stored === "object" && stored !== null ? Object.entries(stored) : [])
 
-/** One database of a Redis, for one command. It is kept in /data, so it lasts as long as that volume. */
+/** One database of a Redis, for one command. It is kept in memory, or with `appendonly` in /data. */
 export class Keyspace {
   readonly now: Instant
   /** The keys that this command has changed, or found expired. */
   readonly touched = new Set<string>()
-  readonly #host: AppHost
+  readonly snapshots: Snapshots | undefined
+  readonly #files: FileSystem
   readonly #paths: readonly [values: string, expiries: string]
   readonly #values: Map<string, Value>
   readonly #expiries: Map<string, Instant>
   #isChanged = false
 
   constructor(host: AppHost, index: number) {
-    this.#host = host
+    this.snapshots = snapshotsOf(host)
+    this.#files = this.snapshots?.memory ?? host.files
     this.now = host.now
-    this.#paths = [`/data/dump${index || ""}.json`, `/data/expiries${index || ""}.json`]
-    this.#values = mapOf(recall(host.files, this.#paths[0]))
-    this.#expiries = mapOf(recall(host.files, this.#paths[1]))
+    this.#paths = pathsOf(index)
+    this.#values = mapOf(recall(this.#files, this.#paths[0]))
+    this.#expiries = mapOf(recall(this.#files, this.#paths[1]))
     for (const [key, at] of this.#expiries) if (at <= this.now) this.delete(key)
   }
 
   save(): void {
     if (!this.#isChanged) return
-    const { files } = this.#host
+    const files = this.#files
     const [values, expiries] = this.#paths
     keep(files, values, Object.fromEntries(this.#values))
     if (this.#expiries.size > 0 || files.find(expiries)) keep(files, expiries, Object.fromEntries(this.#expiries))
+    this.snapshots?.noteChanges(this.touched.size)
   }
 
   keys(): ReadonlyArray<string> {

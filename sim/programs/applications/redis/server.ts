@@ -1,8 +1,10 @@
 import { type Application, type StreamHost, text } from "../../../docker/engine/containers/application.ts"
 import type { ClientSocket, LockServer } from "../../../docker/lock-store.ts"
 import { formatResp, parseResp, type Reply } from "../../protocols/resp.ts"
-import { commandError, databases, ok, redisCommand } from "./commands.ts"
+import { commandError, ok, redisCommand } from "./commands.ts"
+import { databases } from "./persistence.ts"
 import { formatResp3 } from "./resp3.ts"
+import { settingOf } from "./settings.ts"
 
 type Words = ReadonlyArray<string>
 
@@ -23,20 +25,6 @@ const received_max = 16 * 2 ** 20
 const usualSettings: ReadonlyMap<string, string> = new Map(
   Object.entries({ maxmemory: "0", "maxmemory-policy": "noeviction", appendonly: "no", dir: "/data", databases: "16" }),
 )
-
-/** From the server's command line, else from the file that this names. */
-function settingOf(server: StreamHost, name: string): string | undefined {
-  const argv = server.argv()
-  if (argv.includes(`--${name}`)) return argv[argv.indexOf(`--${name}`) + 1]
-  const path = argv.find((word) => /^\/\S*\.conf$/.test(word))
-  const entry = path === undefined ? undefined : server.host().files.find(path)
-  const lines = entry?.type === "file" && entry.data.includes(name) ? entry.data.split("\n") : []
-  return lines
-    .findLast((line) => line.startsWith(`${name} `))
-    ?.slice(name.length)
-    .trim()
-    .replace(/^(["'])(.*)\1$/, "$2")
-}
 
 /** One connection to a Redis: its database, password, transaction, subscriptions and blocking pop. */
 class RedisClient {
