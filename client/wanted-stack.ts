@@ -1,7 +1,7 @@
 import type { StackSpecs } from "../compose/index.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
+import { shownChange } from "../nodes/diagnosis/redacted-specs.ts"
 import type { ShownStep, WantedStack } from "../nodes/protocol/release.ts"
-import { shownChange } from "./redacted-specs.ts"
 
 /** A converted stack as the planner takes it. */
 export const wantedStack = (specs: StackSpecs): WantedStack => ({

@@ -34,7 +34,10 @@ export function clusterHealth(
       : [],
   )
   const failures = [
-    ...tally(degraded, "service"),
+    ...tally(
+      degraded.toSorted((a, b) => Number(b === "down") - Number(a === "down")),
+      "service",
+    ),
     // Drained and paused nodes are no problem: somebody has asked for that.
     ...tally(
       nodes.filter(({ level }) => level === "bad").map(({ outage, state }) => outage ?? state),

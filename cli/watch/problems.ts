@@ -1,4 +1,4 @@
-import { evidenceOf, type Problem, quotedLines } from "../../nodes/protocol/problem.ts"
+import { evidenceOf, type Problem, quotationsOf } from "../../nodes/protocol/problem.ts"
 import { withShortImages } from "../format/short-images.ts"
 import type { Glyphs } from "./glyphs.ts"
 import { listRow, titleStyle, windowStart } from "./table.ts"
@@ -41,7 +41,7 @@ function linesOf(problem: Problem, form: Form, width: number, glyphs: Glyphs): P
 
   const level = levelOf(problem)
   const label = (text: string): Line => [span(`  ${text}`, { fg: "faint" })]
-  const evidence = evidenceOf(problem).slice(0, Math.min(form.quotes, Math.max(1, quotedLines(problem).length)))
+  const evidence = evidenceOf(problem).slice(0, Math.min(form.quotes, Math.max(1, quotationsOf(problem).length)))
   const command = form.hasCommand ? problem.Repair?.Command : undefined
   return [
     ...part([span(`${glyphs.health[level]} `, { fg: level })], withShortImages(problem.Cause), form.cause, {

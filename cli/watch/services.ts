@@ -17,7 +17,7 @@ import { isNodeDown } from "../../scheduler/condition/in-store.ts"
 import { withShortImages } from "../format/short-images.ts"
 import type { Colour } from "./colours.ts"
 import type { Glyphs } from "./glyphs.ts"
-import { type Condition, hasHealthCheck, shownCondition } from "./service-condition.ts"
+import { type Condition, failingCheckState, hasHealthCheck, shownCondition } from "./service-condition.ts"
 import { countTasks, type TaskCounts } from "./task-counts.ts"
 import { printable } from "./width.ts"
 import { withoutDigest } from "./words.ts"
@@ -110,6 +110,10 @@ function imageText({ Spec }: Service, earlier: ReadonlySet<string> | undefined, 
   const images = [...(earlier ?? []), Spec.TaskTemplate.ContainerSpec?.Image ?? ""]
   return withShortImages([...new Set(images.map(withoutDigest))].join(` ${glyphs.arrow} `))
 }
+
+/** Whether a service has nothing wrong, or has a replica that still serves. A check is up only while it passes. */
+export const isUp = ({ condition, done, mode }: ServiceRow): boolean =>
+  condition.level === "good" || (done > 0 && condition.state !== failingCheckState && !mode.endsWith("job"))
 
 const urgency: Readonly<Record<Condition["level"], number>> = { bad: 0, warn: 1, good: 2 }
 

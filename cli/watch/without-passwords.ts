@@ -1,4 +1,4 @@
-import { redactedSpec } from "../../client/redacted-specs.ts"
+import { redactedSpec } from "../../nodes/diagnosis/redacted-specs.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 
 /** Returns the status with `***` in place of the passwords in its services' specs. */

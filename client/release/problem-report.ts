@@ -1,5 +1,5 @@
 import { shownLine, shownText } from "../../core/shown-text.ts"
-import { type Problem, quotedLines, remediesOf } from "../../nodes/protocol/problem.ts"
+import { evidenceOf, type Problem, remediesOf } from "../../nodes/protocol/problem.ts"
 import type { Caller } from "../caller.ts"
 import { quoteLog, readQuotes } from "../problems/last-lines.ts"
 
@@ -7,9 +7,9 @@ export const indented = (lines: ReadonlyArray<string>): string => lines.map((lin
 
 /** The lines below a problem's cause: its evidence, the end of its task's log, and what to do. */
 export async function bodyOf(caller: Pick<Caller, "engine">, problem: Problem): Promise<string> {
-  const news = problem.Witnesses ? quotedLines(await readQuotes(caller.engine, problem)) : []
+  const news = problem.Witnesses ? await readQuotes(caller.engine, problem) : {}
   return (
-    indented([...news, ...problem.Evidence]) +
+    indented(evidenceOf({ ...problem, ...news })) +
     (await logOf(caller, problem.CrashedTask)) +
     indented(remediesOf(problem))
   )

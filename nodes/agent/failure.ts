@@ -10,6 +10,7 @@ import { Redactor } from "../../core/redaction/redactor.ts"
 import { settingOf } from "../../core/redaction/settings.ts"
 import { valuesOfSecret, valuesOfSetting } from "../../core/redaction/values.ts"
 import { shortened } from "../../core/shown-text.ts"
+import type { FailedCheck } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 
 /** The parts of an assignment that can contain secrets. */
@@ -25,6 +26,13 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
     .replace(/\s+/g, " ")
     .trim()
   return line === "" ? { Type: type } : { Type: type, Detail: shortened(line, detail_max) }
+}
+
+/** The failure of a health check, with its output and exit code. The code is all that a silent `curl -fs` leaves. */
+export function failureOfCheck({ exitCode, output }: FailedCheck, assignment: Secrets | undefined): Incident {
+  const { Type, Detail = "no output" } = failureWithDetail("unhealthy", output, assignment)
+  const code = exitCode > 0 ? ` (exit code ${exitCode})` : ""
+  return { Type, Detail: shortened(Detail, detail_max - code.length) + code }
 }
 
 /**

@@ -36,7 +36,7 @@ import {
   stopCommand,
 } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
-import { engineErrorWithoutSecrets, failureWithDetail } from "./failure.ts"
+import { engineErrorWithoutSecrets, failureOfCheck, failureWithDetail } from "./failure.ts"
 import { importEndOf } from "./first-import.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import type { Demand } from "./open-pulls.ts"
@@ -394,7 +394,8 @@ export class TaskController implements LocalTask {
         break
       case "stop":
         this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode, isRevived: false })
-        if (this.isUnhealthy && reply.failedCheck) this.#explain("unhealthy", reply.failedCheck)
+        if (this.isUnhealthy && reply.failedCheck)
+          this.#progress.failure = failureOfCheck(reply.failedCheck, this.#assignment)
         if (this.isUnhealthy) this.#noteGap(reply.gap)
         break
       case "fence":

@@ -6,18 +6,18 @@ import { each, type Work } from "../../core/work.ts"
 import { withAllDependencies } from "../../scheduler/dependencies/needed.ts"
 import { serviceNamed } from "../../scheduler/volumes/users.ts"
 import type { Problem } from "../protocol/problem.ts"
+import { withoutClients } from "./clients.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
 import { outagesBehind } from "./outages.ts"
 
 /**
  * Relates problems by `depends_on`. A service that only waits is added to the problem of the service that it waits for.
- * The crash of a service with a broken dependency is listed after that dependency's problem.
+ * So is one that crashes while a service that it needs is down. After a lesser problem of a dependency, the crash is
+ * listed on its own.
  */
-export function* withDependencies(
-  { reader }: ClusterFacts,
-  known: ReadonlyArray<Problem>,
-): Work<ReadonlyArray<Problem>> {
-  const problems = [...known, ...(yield* outagesBehind(reader, known))]
+export function* withDependencies(facts: ClusterFacts, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
+  const { reader } = facts
+  const problems = yield* withoutClients(facts, [...known, ...(yield* outagesBehind(reader, known))])
   const causes = new Map<string, string>()
   for (const { ID, Services } of problems.toReversed()) for (const name of Services) causes.set(name, ID)
   const byId = new Map(problems.map((problem) => [problem.ID, afterItsDependency(reader, problem, causes)]))
@@ -48,7 +48,7 @@ export function awaitedBy(reader: Reader, { Hold }: Service): ReadonlySet<string
 }
 
 /**
- * Blames a crash on a broken dependency, if there is one. While its database is down, a program's crash says nothing
+ * Blames a crash on a broken dependency, if there is one. While its database fails, a program's crash says nothing
  * about its release.
  */
 function afterItsDependency(reader: Reader, problem: Problem, causes: ReadonlyMap<string, string>): Problem {

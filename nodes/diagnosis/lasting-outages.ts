@@ -22,6 +22,7 @@ import { releasesOf } from "../manager/stacks/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { awaitedBy, depthOf } from "./dependencies.ts"
 import { about, type ClusterFacts, clockStepsOf, ofService } from "./facts.ts"
+import { healthCheckOf } from "./health-check.ts"
 import { isSlowStart } from "./services.ts"
 import { witnessesAmong } from "./witnesses.ts"
 
@@ -146,7 +147,7 @@ function wantedSince(reader: Reader, service: Service): Instant {
   return fromRfc3339(revisions[lastPause + 1]?.Deploy.At ?? service.CreatedAt)
 }
 
-type Obstacle = Pick<Problem, "Cause" | "Advice" | "Witnesses">
+type Obstacle = Pick<Problem, "Cause" | "Advice" | "Witnesses" | "HealthCheck">
 
 function obstacleOf(reader: Reader, service: Service, task: Task | undefined): Obstacle {
   if (service.Hold && !service.Hold.Serving) {
@@ -170,6 +171,7 @@ function obstacleOf(reader: Reader, service: Service, task: Task | undefined): O
     return {
       Cause: `its ${PostStart.length > 0 ? "post_start hook or its " : ""}health check has not succeeded on ${host}`,
       Witnesses: witnessesAmong(reader, [task]),
+      ...healthCheckOf(reader, specOf(reader, task) ?? service.Spec.TaskTemplate),
       Advice: "find what its container waits for. If it is only slow, raise healthcheck.start_period",
     }
   if (State === "preparing" || (State === "ready" && PreStart.length > 0))

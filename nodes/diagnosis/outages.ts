@@ -10,12 +10,14 @@ import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import { serviceNamed } from "../../scheduler/volumes/users.ts"
 import { releasesOf } from "../manager/stacks/records.ts"
 import type { Problem } from "../protocol/problem.ts"
+import { callsOf } from "./calls.ts"
 import { about, ofService } from "./facts.ts"
 
 /**
  * Finds the services that are down behind failing checks and crashes. A service without a running task is no problem
  * while it merely starts, or if somebody has stopped it. It becomes one when a check fails, or a service that needs it
- * crashes. Without `depends_on`, only a service that is being rolled back is assumed to be needed.
+ * crashes. It needs those in its `depends_on`, those that it calls if they are meant to run, and any service of its
+ * stack that is being rolled back.
  */
 export function* outagesBehind(reader: Reader, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const explained = new Set(known.flatMap(({ Level, Services }) => (Level === "failure" ? Services : [])))
@@ -30,7 +32,7 @@ export function* outagesBehind(reader: Reader, known: ReadonlyArray<Problem>): W
       outages.push({
         ...about("task", ofService(service), outage),
         Cause: `${service.Spec.Name} is down: ${reason}`,
-        Evidence: [`${Subject.Name} fails meanwhile`],
+        Evidence: [failsMeanwhile(Subject.Name)],
         Advice,
       })
     }
@@ -38,17 +40,21 @@ export function* outagesBehind(reader: Reader, known: ReadonlyArray<Problem>): W
   return outages
 }
 
+export const failsMeanwhile = (service: string): string => `${service} fails meanwhile`
+
 const outage = "outage"
 
 export const isOutage = ({ ID }: Problem): boolean => ID.endsWith(` ${outage}`)
 
-function neededBy(reader: Reader, { Spec }: Service): ReadonlyArray<Service> {
+function neededBy(reader: Reader, victim: Service): ReadonlyArray<Service> {
+  const { Spec } = victim
   const required = dependenciesOf(Spec).filter(({ Optional }) => !Optional)
   const stack = stackNameOf(Spec)
   const neighbours = stack === undefined ? [] : reader.find("services", "stack", stack)
   if (isCheck(Spec)) return neighbours.filter((service) => isMeantToRun(reader, service))
   return [
     ...required.flatMap(({ Service }) => serviceNamed(reader, Service) ?? []),
+    ...callsOf(reader, victim).flatMap(({ service }) => (isMeantToRun(reader, service) ? [service] : [])),
     ...neighbours.filter((service) => isRollingBack(reader, service)),
   ]
 }

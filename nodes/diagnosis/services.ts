@@ -5,6 +5,7 @@ import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { kindOf, kindRules } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
+import { specOf } from "../../core/store/reader.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { hasServingVersion } from "../../scheduler/current-task.ts"
@@ -27,6 +28,7 @@ import {
 } from "./facts.ts"
 import { failingService } from "./failures.ts"
 import { examineFolderWait, heldStarts } from "./folders.ts"
+import { healthCheckOf } from "./health-check.ts"
 import { composeCommandFor, jobProblems } from "./jobs.ts"
 import { examinePlacement } from "./placement.ts"
 import type { Room } from "./room.ts"
@@ -126,6 +128,7 @@ export function* sparedReplicas(facts: ClusterFacts, service: Service): Work<Rea
       Level: "warning",
       Nodes: [NodeID],
       Cause: `${taskName(facts.reader, task)} is unhealthy and gets no requests`,
+      ...healthCheckOf(facts.reader, specOf(facts.reader, task) ?? service.Spec.TaskTemplate),
       Evidence: ["it was not stopped, because a command of 'exec' was running in it"],
       Advice:
         "let the command finish. Then, or after an hour, its health check has its retries again. A deploy or a drain does not wait",

@@ -12,6 +12,7 @@ import { hostOf } from "../../scheduler/volumes/records.ts"
 import { describeIncident } from "../manager/history/words.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { knownErrorOf } from "./engine-errors.ts"
+import { adviceForHealth, healthCheckOf } from "./health-check.ts"
 import { secretsIn } from "./log-lines.ts"
 
 /** Why a task has ended. Docker's swarm reports some causes only in its error. */
@@ -30,7 +31,7 @@ export function describeEnd(
   service: Service,
   incident: Incident,
   task: Task | undefined,
-): Pick<Problem, "Cause" | "Evidence" | "Advice" | "CrashedTask"> {
+): Pick<Problem, "Cause" | "Evidence" | "Advice" | "CrashedTask" | "HealthCheck"> {
   const spec = (task && specOf(reader, task)) ?? service.Spec.TaskTemplate
   // The last line of a program that was killed explains nothing.
   const hasLog =
@@ -41,9 +42,9 @@ export function describeEnd(
   const isWithheld = hasLog && secretsIn(reader, spec) === undefined
   const { Cause, Evidence } = causeOf(incident, spec)
   const wasStopped = incident.Type === "exit" && incident.ExitCode === 0 && task?.Status.WasStopped
-  const advice = wasStopped
-    ? "it was stopped through the engine, as by 'docker stop'. Deploy again to start it"
-    : adviceFor(incident, spec, service.Spec)
+  const wasUnhealthy = incident.Type === "unhealthy"
+  let advice = wasUnhealthy ? adviceForHealth(reader, service, spec, task) : adviceFor(incident, spec, service.Spec)
+  if (wasStopped) advice = "it was stopped through the engine, as by 'docker stop'. Deploy again to start it"
 
   return {
     Cause,
@@ -53,6 +54,7 @@ export function describeEnd(
       ...(task ? [describeTask(reader, service, task, incident)] : []),
     ],
     ...(hasLog && !isWithheld && { CrashedTask: task.ID }),
+    ...(wasUnhealthy && healthCheckOf(reader, spec)),
     Advice: incident.Gap ? "try it on a real engine, where it may well work" : advice,
   }
 }
@@ -100,8 +102,6 @@ function adviceFor(
       return known ?? "correct the image's name and tag, or push it"
     case "error":
       return known ?? "correct the setting that the engine's error names"
-    case "unhealthy":
-      return "make healthcheck.test pass. If the program starts slowly, raise healthcheck.start_period"
     case "out-of-memory":
       return Resources?.Limits?.MemoryBytes
         ? "raise deploy.resources.limits.memory, or make the program use less"

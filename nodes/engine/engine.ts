@@ -202,9 +202,9 @@ export type EngineReply =
       readonly ports?: ReadonlyArray<PortConfig>
     }
   /**
-   * The reply to `stop`. `failedCheck` is the output of the last health check before the stop, if that check failed.
+   * The reply to `stop`. `failedCheck` is the last health check before the stop, if that check failed.
    */
-  | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
+  | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: FailedCheck; readonly gap?: string }
   | { readonly op: "fence"; readonly isRunning: boolean }
   | { readonly op: "remove" }
   /** The reply to `health`: the output and exit code of the last failed health check that the engine still has. */
@@ -228,6 +228,12 @@ export type EngineReply =
   | { readonly op: "logs"; readonly isCut?: true }
   | { readonly op: "logs-pause" }
   | { readonly op: "logs-stop" }
+
+/** A health check that has failed. Its exit code is -1 if it timed out, or could not be started. */
+export interface FailedCheck {
+  readonly exitCode: number
+  readonly output: string
+}
 
 /** One run of a container's health check. */
 export interface HealthRun {

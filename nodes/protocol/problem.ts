@@ -33,6 +33,8 @@ export interface Problem {
   readonly MayStillServe?: true
   /** The IDs of further nodes that are involved. */
   readonly Nodes?: ReadonlyArray<string>
+  /** The command of a health check that has failed, without passwords. */
+  readonly HealthCheck?: string
   /** The ID of a task whose log may say more, and can be shown. */
   readonly CrashedTask?: string
   /**
@@ -107,7 +109,15 @@ export const quotedLines = ({ LastLine, FinalLine, LoggedErrors = [] }: Quotes):
   ...LoggedErrors,
 ]
 
-export const evidenceOf = (problem: Problem): ReadonlyArray<string> => [...quotedLines(problem), ...problem.Evidence]
+export const describeHealthCheck = (command: string): string => `its health check: ${command}`
+
+/** What is quoted from a service itself: its health check's command, and then lines of logs. */
+export const quotationsOf = (problem: Problem): ReadonlyArray<string> => [
+  ...(problem.HealthCheck === undefined ? [] : [describeHealthCheck(problem.HealthCheck)]),
+  ...quotedLines(problem),
+]
+
+export const evidenceOf = (problem: Problem): ReadonlyArray<string> => [...quotationsOf(problem), ...problem.Evidence]
 
 export const describeLastResort = ({ Loses, Command }: NonNullable<Problem["LastResort"]>): string =>
   `last resort, which loses ${Loses}: ${Command}`

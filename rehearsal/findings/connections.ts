@@ -1,7 +1,8 @@
 // Findings about how connections between services behave over time.
 
+import { commandOf } from "../../core/model/container-texts.ts"
 import { remedies } from "../../sim/assumptions/remedies.ts"
-import { commandOf, settingsOf } from "../stack/known-images.ts"
+import { settingsOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { labelsOf } from "../stack/traefik.ts"
 import { fault, faultRule, them } from "./rule.ts"

@@ -1,10 +1,10 @@
 // Findings about the step from the deployed version to this one.
 
 import { repositoryOf } from "../../core/image-name.ts"
+import { variableOf } from "../../core/model/container-texts.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { tagOf, versionOf } from "../../sim/docker/images/look-up.ts"
 import { outcomeOf } from "../outcome.ts"
-import { variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { mountName, shownPath } from "../stack/storage.ts"
 import { fault, faultRule, type Subject, them } from "./rule.ts"

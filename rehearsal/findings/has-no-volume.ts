@@ -1,6 +1,7 @@
+import { commandOf } from "../../core/model/container-texts.ts"
 import { hasUnnamedData } from "../../core/model/data/servers.ts"
 import { remedies } from "../../sim/assumptions/remedies.ts"
-import { commandOf, runsServer } from "../stack/known-images.ts"
+import { runsServer } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { writableMounts } from "../stack/storage.ts"
 import { type Draft, edit, namesOf, type Rule, replacement, seenIn, verb } from "./rule.ts"

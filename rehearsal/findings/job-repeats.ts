@@ -1,5 +1,6 @@
+import { commandOf } from "../../core/model/container-texts.ts"
 import { modeOf } from "../../core/model/index.ts"
-import { commandOf, runsClient } from "../stack/known-images.ts"
+import { runsClient } from "../stack/known-images.ts"
 import { isJob } from "../stack/profile.ts"
 import { runsOnce } from "../stack/roles.ts"
 import { namesOf, type Rule } from "./rule.ts"

@@ -1,7 +1,7 @@
 // A service's addresses, together with what the simulation found at them.
-import { type Address, withoutTasks } from "../stack/addresses.ts"
+import { type Address, withoutTasks } from "../../core/model/addresses.ts"
+import { variableOf } from "../../core/model/container-texts.ts"
 import { hostNamesOf } from "../stack/calls.ts"
-import { variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import type { Link, Links } from "../wiring.ts"
 import { type Draft, replacement, type Subject } from "./rule.ts"

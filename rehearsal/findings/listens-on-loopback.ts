@@ -1,5 +1,6 @@
+import { commandOf } from "../../core/model/container-texts.ts"
 import { remedies } from "../../sim/assumptions/remedies.ts"
-import { commandOf, settingsOf } from "../stack/known-images.ts"
+import { settingsOf } from "../stack/known-images.ts"
 import { sharesNetwork } from "../stack/profile.ts"
 import { fault, faultRule, replacement, them } from "./rule.ts"
 

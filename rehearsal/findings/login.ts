@@ -1,5 +1,6 @@
 // Compares what a client sends to a database with what the database's image sets up at its first start.
-import { commandOf, settingsOf, variableOf } from "../stack/known-images.ts"
+import { commandOf, variableOf } from "../../core/model/container-texts.ts"
+import { settingsOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { usedBy } from "./links.ts"
 import { fault, type Subject, type Symptom, them, type Words } from "./rule.ts"

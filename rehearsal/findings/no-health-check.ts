@@ -1,6 +1,6 @@
+import { variableOf } from "../../core/model/container-texts.ts"
 import { remedies } from "../../sim/assumptions/remedies.ts"
 import { healthcheckFor } from "../stack/healthcheck.ts"
-import { variableOf } from "../stack/known-images.ts"
 import { hasOwnSettings } from "../stack/storage.ts"
 import { edit, loss, namesOf, type Proposal, type Rule, type Subject, seenIn, verb } from "./rule.ts"
 import { rollback } from "./updates.ts"

@@ -1,5 +1,6 @@
+import { checkOf } from "../../core/model/container-texts.ts"
 import type { Removal } from "../../sim/docker/images/facts.ts"
-import { checkOf, programsIn, settingsOf } from "../stack/known-images.ts"
+import { programsIn, settingsOf } from "../stack/known-images.ts"
 import { hasSettingsFile } from "../stack/traefik.ts"
 import { namesOf, type Rule, replacement } from "./rule.ts"
 

@@ -2,9 +2,10 @@
 
 import { variablesOf } from "../../compose/index.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { checkOf, commandOf, variableOf } from "../../core/model/container-texts.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { missingClients, tagOf } from "../../sim/docker/images/look-up.ts"
-import { checkOf, commandOf, programsIn, settingsOf, variableOf } from "../stack/known-images.ts"
+import { programsIn, settingsOf } from "../stack/known-images.ts"
 import { nginxErrors } from "../stack/nginx.ts"
 import { loginFaults } from "./login.ts"
 import { fault, faultRule, replacement, them } from "./rule.ts"

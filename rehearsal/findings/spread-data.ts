@@ -1,5 +1,5 @@
 import { joined } from "../../core/counted.ts"
-import { commandOf } from "../stack/known-images.ts"
+import { commandOf } from "../../core/model/container-texts.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { isStore } from "../stack/roles.ts"
 import { boundData, hasOwnSettings, mountName } from "../stack/storage.ts"

@@ -1,9 +1,10 @@
 // Finds ports on which nothing listens. The simulation has connected to each from inside its caller: see ../wiring.ts.
 
 import { joined } from "../../core/counted.ts"
+import { checkOf, variableOf } from "../../core/model/container-texts.ts"
 import { remedies } from "../../sim/assumptions/remedies.ts"
 import { madeUpPorts } from "../../sim/assumptions/variables.ts"
-import { checkOf, settingsOf, variableOf } from "../stack/known-images.ts"
+import { settingsOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { type UsedPort, usedPortsOf } from "../stack/used-ports.ts"
 import { linksOf, usedBy } from "./links.ts"

@@ -1,6 +1,6 @@
 import { descope, type StackSpecs } from "../../compose/index.ts"
+import { addressesOf, withoutTasks } from "../../core/model/addresses.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { addressesOf, withoutTasks } from "./addresses.ts"
 import { takesNoRequests } from "./roles.ts"
 
 /** The services that each service needs in order to respond. */

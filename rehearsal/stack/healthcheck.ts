@@ -1,5 +1,6 @@
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { commandOf, knownOf, variableOf } from "./known-images.ts"
+import { commandOf, variableOf } from "../../core/model/container-texts.ts"
+import { knownOf } from "./known-images.ts"
 
 /** A health check as a stack file has it. */
 export type HealthcheckEntry = Readonly<Record<"test" | "interval" | "timeout" | "start_period", string>>

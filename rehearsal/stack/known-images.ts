@@ -1,17 +1,10 @@
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { commandOf } from "../../core/model/container-texts.ts"
 import type { KnownImage } from "../../sim/docker/images/facts.ts"
 import { factsOf, wellKnownName } from "../../sim/docker/images/look-up.ts"
 
-export const commandOf = ({ Command = [], Args = [] }: ContainerSpec): string => [...Command, ...Args].join(" ")
-
-/** The command of a container's health check, or "" if it has none. */
-export const checkOf = ({ Healthcheck }: ContainerSpec): string => (Healthcheck?.Test ?? []).slice(1).join(" ")
-
 /** A container's command and its variables, one per line. */
 export const settingsOf = (spec: ContainerSpec): string => [commandOf(spec), ...(spec.Env ?? [])].join("\n")
-
-export const variableOf = ({ Env = [] }: ContainerSpec, name: string): string | undefined =>
-  Env.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1)
 
 const beforeProgram =
   /^(["'\s]|(\S*\/)?(ba|da|a)?sh -\w*c\s|(exec|do|then|else|until|while|if|!|timeout \d+|\w+=\S*)\s)+/

@@ -1,6 +1,7 @@
 // The TCP ports on which a service's server listens.
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { commandOf, knownOf } from "./known-images.ts"
+import { commandOf } from "../../core/model/container-texts.ts"
+import { knownOf } from "./known-images.ts"
 import type { ServiceSource } from "./source.ts"
 import { hasOwnSettings } from "./storage.ts"
 

@@ -1,6 +1,6 @@
 import { repositoryOf } from "../../core/image-name.ts"
+import { commandOf } from "../../core/model/container-texts.ts"
 import { userland } from "../../sim/docker/userland.ts"
-import { commandOf } from "./known-images.ts"
 import type { ServiceProfile } from "./profile.ts"
 
 /** The configuration errors at which the official nginx exits, each with the service's key that mounts the file. */

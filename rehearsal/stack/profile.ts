@@ -3,13 +3,14 @@ import { descope, type Project, type SourceFile, type StackSpecs } from "../../c
 import { repositoryOf } from "../../core/image-name.ts"
 import { minutes, nanosToMillis } from "../../core/instant.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { commandOf } from "../../core/model/container-texts.ts"
 import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { isOnlyOn } from "../../sim/assumptions/constraints.ts"
 import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
 import type { KnownImage } from "../../sim/docker/images/facts.ts"
 import { type Calls, guessCalls, networksOf } from "./calls.ts"
-import { commandOf, knownOf, mayRunClient, runsClient, runsServer } from "./known-images.ts"
+import { knownOf, mayRunClient, runsClient, runsServer } from "./known-images.ts"
 import { type Listener, listenerOf } from "./listener.ts"
 import {
   isApplication,

@@ -2,7 +2,8 @@
 
 import { repositoryOf } from "../../core/image-name.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { commandOf, programsIn } from "./known-images.ts"
+import { commandOf } from "../../core/model/container-texts.ts"
+import { programsIn } from "./known-images.ts"
 
 const anyOf = (words: string): RegExp => new RegExp(`(\\b|_)(${words})(\\b|_|\\d)`, "i")
 

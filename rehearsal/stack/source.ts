@@ -12,12 +12,12 @@ import { itemsOf } from "../../compose/spec/nodes.ts"
 import { addressOfPort } from "../../compose/stack/ports.ts"
 import { withSlashes } from "../../core/client-path.ts"
 import { cleanPath } from "../../core/go/path.ts"
+import { type Address, addressesOf, type ContainerFile } from "../../core/model/addresses.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { readdirSync } from "../../core/platform/files.ts"
 import { type Template, templatesIn } from "../../sim/assumptions/variables.ts"
 import { composeNamesOf } from "../../sim/cluster/ignored-names.ts"
-import { type Address, addressesOf, type ContainerFile } from "./addresses.ts"
 import { hostNamesOf } from "./calls.ts"
 
 export interface ServiceSource {

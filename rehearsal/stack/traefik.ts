@@ -1,7 +1,7 @@
 // Reads from Traefik's options where it looks for routes.
 
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { commandOf } from "./known-images.ts"
+import { commandOf } from "../../core/model/container-texts.ts"
 import type { ServiceProfile } from "./profile.ts"
 
 export const isTraefik = ({ Image = "" }: ContainerSpec): boolean => /(^|\/)traefik([:@]|$)/.test(Image)

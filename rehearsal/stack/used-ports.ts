@@ -1,7 +1,8 @@
 // Finds the container ports that a service's labels, health check and published ports expect to be open.
 
+import { checkOf, variableOf } from "../../core/model/container-texts.ts"
 import { madeUpPorts } from "../../sim/assumptions/variables.ts"
-import { checkOf, programsIn, variableOf } from "./known-images.ts"
+import { programsIn } from "./known-images.ts"
 import type { ServiceProfile } from "./profile.ts"
 import { isTraefik, labelsOf } from "./traefik.ts"
 

@@ -9,11 +9,14 @@ import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { listReader } from "../../core/store/list-reader.ts"
-import type { Reader } from "../../core/store/reader.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
+import { cannotFail, healthCheckOf } from "../../nodes/diagnosis/health-check.ts"
 import { logLinesRead_max, type Quote, quoteOf, secretsOfTask, textOf } from "../../nodes/diagnosis/log-lines.ts"
 import { abandonmentOf, isWell, stateOf, taskName } from "../../nodes/manager/history/why-task.ts"
 import { sentence } from "../../nodes/protocol/history.ts"
+import { describeHealthCheck } from "../../nodes/protocol/problem.ts"
+import { isReady } from "../../scheduler/condition/readiness.ts"
 import { isDesiredRunning, latestOf } from "../../scheduler/tasks.ts"
 import { fixOf } from "../assumptions/remedies.ts"
 import { containerOf, containerRuns, lastFailedCheck } from "../cluster/convergence/tasks.ts"
@@ -137,12 +140,19 @@ class Path {
     if (task) yield* this.#state(task)
     if (host && container && state === "refused" && isUp(container.State) && (!task || isDesiredRunning(task)))
       yield* this.#whyClosed(host, container, hop.server?.port)
+    const check = task && isReady(task) && this.#checkOf(task)
+    if (check && cannotFail(check)) yield `its health check cannot fail: ${check}`
     const line = this.#quote(hop, state === "open").Line
     if (line) yield `it logs: ${line}`
 
     const next = state === "open" && hops < hops_max ? this.#nextOf(hop) : undefined
     if (next) return yield* this.#fromInside(name, service && stackNameOf(service.Spec), next, hops + 1)
     if (service && this.#serving(service).length === 0) yield* this.#cause(service)
+  }
+
+  #checkOf(task: Task): string | undefined {
+    const spec = specOf(this.#store, task)
+    return spec && healthCheckOf(this.#store, spec).HealthCheck
   }
 
   *#whyClosed({ engine }: Host, container: SimulatedContainer, port: number | undefined): Lines {
@@ -218,6 +228,8 @@ class Path {
     else yield state
     const check = host && isDesiredRunning(task) && lastFailedCheck(host, task)
     if (check) yield `it ${check}`
+    const command = check && this.#checkOf(task)
+    if (command) yield describeHealthCheck(command)
     const interval = host && task.Status.State === "starting" && containerOf(host, task)?.Healthcheck?.Interval
     if (interval) yield `its health check has the interval ${formatDuration(BigInt(interval))}`
     yield* abandonmentOf(this.#store, task).map((statement) => sentence(statement))

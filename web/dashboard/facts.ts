@@ -2,7 +2,7 @@ import { clusterViewOf } from "../../cli/watch/cluster-view.ts"
 import { unicodeGlyphs } from "../../cli/watch/glyphs.ts"
 import type { ClusterHealth } from "../../cli/watch/health.ts"
 import { type NodeRow, nodeGlyph, troubledNodesFirst } from "../../cli/watch/node-rows.ts"
-import { problemsFirst, type ServiceRow } from "../../cli/watch/services.ts"
+import { isUp, problemsFirst, type ServiceRow } from "../../cli/watch/services.ts"
 import { clock, staleHealth, zoneName } from "../../cli/watch/title.ts"
 import type { Level } from "../../cli/watch/words.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
@@ -49,7 +49,7 @@ export function dashboardFacts(status: ClusterStatus): Facts {
     readyCount: nodes.filter(({ state }) => state === "ready").length,
     services: problemsFirst(services).slice(0, shown_max.rows),
     serviceCount: services.length,
-    upCount: services.filter(({ condition }) => condition.level === "good").length,
+    upCount: services.filter(isUp).length,
     events: events.slice(0, shown_max.events).map(({ at, level, text }) => ({ time: clock(at), level, text })),
   }
 }

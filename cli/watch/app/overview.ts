@@ -1,6 +1,7 @@
 import type { LatestEvent } from "../latest-events.ts"
 import { shareRows } from "../picture.ts"
 import { problemsHeading, problemsHeight, problemsList } from "../problems.ts"
+import { isUp } from "../services.ts"
 import { listing, titleStyle } from "../table.ts"
 import { beside, blank, type Line, type Picture, type Style, span, withHeight, wrap } from "../text.ts"
 import { clock } from "../title.ts"
@@ -124,9 +125,9 @@ function servicesPanel(state: State, { cluster, glyphs }: Model, items: Readonly
   const offset = items.length - rows.length
   const { index, first } = selectionOf(state, items)
   const hasSelection = index >= offset
-  const good = cluster.services.filter(({ condition }) => condition.level === "good").length
+  const upCount = cluster.services.filter(isUp).length
   return {
-    title: `Services: ${good} of ${cluster.services.length} up`,
+    title: `Services: ${upCount} of ${cluster.services.length} up`,
     hasSelection,
     preferred: 1 + Math.max(1, rows.length),
     draw(width, height) {

@@ -404,7 +404,8 @@ export class Commands {
         // stopping.
         const checks = State.Health?.Log ?? []
         const check = checks.findLast(({ End }) => Date.parse(End) <= askedAt) ?? checks[0]
-        const failed = check !== undefined && check.ExitCode !== 0 && { failedCheck: check.Output }
+        const failed = check !== undefined &&
+          check.ExitCode !== 0 && { failedCheck: { exitCode: check.ExitCode, output: check.Output } }
         answer({ op: "stop", exitCode: State.ExitCode, ...failed })
         this.#emitAll(events)
       }),

@@ -130,7 +130,9 @@ export function describeReplacement(
   from: string | undefined,
   to: string | undefined,
 ): string {
-  if (typeof cause === "number" || to === undefined) return `${task} was replaced${to ? ` on ${to}` : ""}`
+  // A new task without a node may still be waiting for one.
+  if (to === undefined) return `${task} had to be replaced`
+  if (typeof cause === "number") return `${task} was replaced on ${to}`
   // "Restarted" needs no node, because the cause that follows it names the node.
   return to === from ? `${task} was restarted` : `${task} moved to ${to}`
 }

@@ -63,18 +63,27 @@ describe("a service that does not work is degraded or down at every moment, come
     const { cluster, screen, view } = running()
     cluster.deploy({ text: `services: { bad: { image: busybox, ${keys} } }` }, "z")
     cluster.run("60s")
-    const state = keys.includes("condition: none") ? "down" : "degraded"
+    // A program that crashes runs for a while in between.
+    const state = (): string => (view().services.find(({ name }) => name === "z_bad")?.done ? "degraded" : "down")
     for (let second = 0; second < 12; second++) {
       cluster.run("1s")
-      expect(view().health.text).toBe(`1 service ${state}`)
+      expect(view().health.text).toBe(`1 service ${state()}`)
     }
     const lines = screen(160, 50)
-    expect(lines[lines.findIndex((line) => line.includes("SERVICES")) + 1]).toMatch(new RegExp(`z_bad .* ${state}`))
+    expect(lines[lines.findIndex((line) => line.includes("SERVICES")) + 1]).toMatch(new RegExp(`z_bad .* ${state()}`))
     expect(view().services.find(({ name }) => name === "z_bad")?.condition.reason).toMatch(reason)
   })
 })
 
 describe("the first view", () => {
+  it("counts a service as up while one of its replicas serves", () => {
+    const { cluster, screen } = running()
+    const deploy = "deploy: { replicas: 9, placement: { max_replicas_per_node: 1 } }"
+    cluster.deploy({ text: `services: { app: { image: nginx, ${deploy} } }` }, "b")
+    cluster.run("30s")
+    expect(screen(160, 50).join("\n")).toMatch(/Services: 2 of 2 up[\s\S]*b_app +5\/9 +degraded/)
+  })
+
   it("gives crashed, cut off, drained and paused nodes their own symbols and words, without colour or Unicode", () => {
     const { cluster, screen } = running(5)
     cluster.crash("worker1")
@@ -116,9 +125,7 @@ describe("the first view", () => {
     const check = 'healthcheck: { test: "echo no database; false", interval: 2s, retries: 2 }'
     cluster.deploy({ text: `services: { app: { image: nginx, ${check} } }` }, "b")
     cluster.run("30s")
-    expect(screen(160, 50).join("\n")).toMatch(
-      /b_app .*failed its health check.*no database[\s\S]*b_app +0\/1 +degraded/,
-    )
+    expect(screen(160, 50).join("\n")).toMatch(/b_app .*failed its health check.*no database[\s\S]*b_app +0\/1 +down/)
     expect(screen(160, 50, "cluster", ["right", "enter"]).join("\n")).toMatch(/! b_app.1 .*complete .*no database/)
   })
 

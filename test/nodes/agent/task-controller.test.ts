@@ -281,7 +281,10 @@ describe("a command that fails is repeated after a second", () => {
 })
 
 describe("the report of a task that has ended", () => {
-  const sick = () => taskWith().answers("stop", { exitCode: 137, failedCheck: "refused", gap: "no curl" }).runs()
+  const sick = () =>
+    taskWith()
+      .answers("stop", { exitCode: 137, failedCheck: { exitCode: 7, output: "refused" }, gap: "no curl" })
+      .runs()
   const vanishes = (task: DrivenTask) => {
     task.controller.vanished(0)
     return task
@@ -311,7 +314,7 @@ describe("the report of a task that has ended", () => {
       () => sick().turns("unhealthy").turns("healthy"),
       {
         Err: "task: non-zero exit (137): dockerexec: unhealthy container",
-        Failure: { Type: "unhealthy", Detail: "refused" },
+        Failure: { Type: "unhealthy", Detail: "refused (exit code 7)" },
         Gap: "no curl",
       },
     ],

@@ -45,7 +45,7 @@ describe("a new service has one problem, and no command, if its container", () =
     [
       "is unhealthy",
       { ...exits(137), failure: { Type: "unhealthy", Detail: "no db" } },
-      /health check on \w+: no db.*start_period/,
+      /health check on \w+: no db.*no longer passed.*healthcheck.timeout/,
     ],
     [
       "exceeds its limit",
@@ -158,7 +158,7 @@ describe("the list of problems, root causes first, after", () => {
     ],
     [
       "a crash of a service whose database has no node",
-      ["placement shop_db: db", "dependency shop_app: app"],
+      ["placement shop_db: db app"],
       (world) => {
         world.deployStack({ db: app(on("node2")), app: app(on("node1"), "app:1", needsDb) }).after(600)
         world.availability("node2", "drain")
@@ -167,7 +167,7 @@ describe("the list of problems, root causes first, after", () => {
     ],
     [
       "a crash of a service whose database is scaled to 0, and of one that needs the first",
-      ["task shop_db: db", "dependency shop_mid: mid", "dependency shop_app: app"],
+      ["task shop_db: db mid app"],
       (world) => {
         const chain = { db: app(), mid: app({}, "app:1", needsDb), app: app({}, "app:1", { depends_on: ["mid"] }) }
         world.deployStack(chain).after(600).setReplicas("db", 0).after(1).exit("mid").exit("app").after(1)
@@ -175,7 +175,10 @@ describe("the list of problems, root causes first, after", () => {
     ],
     ...[needsDb, {}].map((more): readonly [string, ReadonlyArray<string>, Story] => [
       `a crash of a service with ${JSON.stringify(more)} while a database is rolled back`,
-      ["task shop_db: db", `${more === needsDb ? "dependency" : "task"} shop_app: app`, "warning: release shop_db: db"],
+      [
+        ...(more === needsDb ? ["task shop_db: db app"] : ["task shop_db: db", "task shop_app: app"]),
+        "warning: release shop_db: db",
+      ],
       (world) => {
         const db = app({ update_config: { failure_action: "rollback" } }, "db:1")
         world.deployStack({ db, app: app({}, "app:1", more) }).after(600)

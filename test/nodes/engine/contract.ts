@@ -438,7 +438,7 @@ export function engineContract(name: string, options: ContractOptions): void {
         },
       })
       expect(await engine.ask({ op: "stop", containerId, grace_ms: 0 })).toMatchObject({
-        reply: { failedCheck: "no page\n" },
+        reply: { failedCheck: { exitCode: 1, output: "no page\n" } },
       })
     })
 

@@ -1,4 +1,5 @@
 import type { Instant, Millis } from "../../../../core/instant.ts"
+import type { FailedCheck } from "../../../../nodes/engine/engine.ts"
 import { Console } from "../../kernel/console.ts"
 import type { Kernel } from "../../kernel/kernel.ts"
 import type { Process } from "../../kernel/process.ts"
@@ -36,8 +37,8 @@ export class ContainerRun {
   readonly probe: HealthProbe | undefined
   /** The stop commands that wait for the end of this run. */
   readonly stops: Array<number> = []
-  /** The output of the last health check before the first stop command, if that check failed. */
-  failedCheck: string | undefined
+  /** The last health check before the first stop command, if that check failed. */
+  failedCheck: FailedCheck | undefined
   /** Whether the container was stopped through the engine's API. */
   manuallyStopped = false
   /** Whether `docker kill` has killed the container, after which no restart policy applies. */

@@ -163,7 +163,8 @@ export class ContainerRuntime {
     const run = this.#runs.get(id)
     if (run === undefined) return false
     const check = run.probe?.log.at(-1)
-    if (run.stops.length === 0 && check !== undefined && check.ExitCode !== 0) run.failedCheck = check.Output
+    if (run.stops.length === 0 && check !== undefined && check.ExitCode !== 0)
+      run.failedCheck = { exitCode: check.ExitCode, output: check.Output }
     run.stops.push(command)
     // A paused process cannot handle the signal.
     if (run.paused) this.unpause(now, id)

@@ -53,7 +53,7 @@ export function gapOf(run: ContainerRun, readLog: () => ReadonlyArray<LogEntry>)
     return notice && errorLabel.test(notice) ? notice : undefined
   }
   if (failedCheck !== undefined)
-    return gapOfCheck(failedCheck) ?? (missingProgram.test(failedCheck) ? undefined : errorInLog())
+    return gapOfCheck(failedCheck.output) ?? (missingProgram.test(failedCheck.output) ? undefined : errorInLog())
 
   if (stops.length > 0 || outcome === undefined || outcome.exitCode >= 128) return undefined
   // After `main().catch(console.error)`, a server exits with 0.

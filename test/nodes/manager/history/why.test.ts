@@ -69,7 +69,7 @@ describe("why a task was replaced", () => {
     const lines = why(cluster, "s_web")
     expect(lines[0]).toBe("s_web has 0 of 1 task running")
     expect(lines.find((line) => line.startsWith("s_web.1"))).toMatch(
-      /failed its health check on \w+: no login with \*\*\* at pg:\/\/me:\*\*\*@db \(\d+ times\)$/,
+      /failed its health check on \w+: no login with \*\*\* at pg:\/\/me:\*\*\*@db \(exit code 1\) \(\d+ times\)$/,
     )
     expect(history(cluster, "s_web")).toHaveLength(2)
   })

@@ -54,6 +54,13 @@ it("names the proxy that keeps an old address, with its log and the task that ha
   expect(report).not.toContain("nothing")
 })
 
+it("says that the health check of a task that fails requests cannot fail", () => {
+  const healthcheck = { test: "curl -fs http://localhost/ || true", interval: "1s" }
+  const setup = (cluster: Cluster) => withProxy(cluster, "return 503;", {}, { healthcheck })
+
+  expect(reportOf([wait], { setup })).toContain("its health check cannot fail: curl -fs http://localhost/ || true")
+})
+
 it("names the task that refused because it starts slowly and has no health check", () => {
   const services = { web: { ...web, image: "acme/web:1", deploy: { update_config: { order: "start-first" } } } }
   const images = { "acme/web": { startup: "12s", ports: [80] } }

@@ -1,6 +1,6 @@
 // Finds the network addresses in a service's variables, command, health check and config files.
-import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { checkOf, commandOf, variableOf } from "./known-images.ts"
+import type { ContainerSpec } from "./container-spec.ts"
+import { checkOf, commandOf, variableOf } from "./container-texts.ts"
 
 export interface Address {
   readonly host: string
@@ -26,6 +26,9 @@ export interface Address {
   /** The credentials for this address. Reports never show them. */
   readonly login?: { readonly user: string; readonly password: string }
 }
+
+/** The DNS names of services. */
+type Names = Pick<ReadonlySet<string>, "has">
 
 /** A config file, as the container sees it. */
 export interface ContainerFile {
@@ -102,7 +105,7 @@ type Found = Pick<Address, "host" | "port" | "scheme" | "isSure">
  */
 function addressesIn(
   text: string,
-  names: ReadonlySet<string>,
+  names: Names,
   isHost: (hasPort: boolean, isAfterOption: boolean) => boolean = () => false,
 ): ReadonlyArray<Found> {
   return wordsIn(text).flatMap((word, i, words) => {
@@ -120,7 +123,7 @@ function addressesIn(
   })
 }
 
-function addressesInVariable(pair: string, spec: ContainerSpec, names: ReadonlySet<string>): ReadonlyArray<Address> {
+function addressesInVariable(pair: string, spec: ContainerSpec, names: Names): ReadonlyArray<Address> {
   const [, name = "", value = ""] = /^([\w.-]+)=(.*)$/s.exec(pair) ?? []
   if (plainVariable.test(name) && /^[\w-]*$/.test(value)) return []
   const isStore = storeVariable.test(name)
@@ -160,7 +163,7 @@ function addressesInVariable(pair: string, spec: ContainerSpec, names: ReadonlyS
   })
 }
 
-function addressesInFile({ path, key, text }: ContainerFile, names: ReadonlySet<string>): ReadonlyArray<Address> {
+function addressesInFile({ path, key, text }: ContainerFile, names: Names): ReadonlyArray<Address> {
   const groups = [...text.matchAll(/\bupstream\s+([\w.-]+)/g)].map(([, name]) => name)
   return text.split(/[\n;{}]/).flatMap((line) => {
     const isProxied = proxyDirective.test(line)
@@ -179,7 +182,7 @@ function addressesInFile({ path, key, text }: ContainerFile, names: ReadonlySet<
  */
 export function addressesOf(
   spec: ContainerSpec,
-  names: ReadonlySet<string>,
+  names: Names,
   files: ReadonlyArray<ContainerFile> = [],
 ): ReadonlyArray<Address> {
   const inCommand = (text: string, key: string, where: string): ReadonlyArray<Address> =>

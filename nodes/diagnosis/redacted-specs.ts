@@ -1,17 +1,17 @@
 // Specs of services and their changes, with `***` in place of passwords.
 
-import { hooksLabel } from "../core/model/labels/values/hooks.ts"
-import type { ServiceSpec } from "../core/model/service.ts"
-import { secretsInCommands } from "../core/redaction/commands.ts"
-import { isSecretArgument, secretArgumentsIn } from "../core/redaction/flags.ts"
-import { hideSecrets } from "../core/redaction/hide.ts"
-import { masked, type Span } from "../core/redaction/mask.ts"
-import { isHostSetting, isRevision } from "../core/redaction/public-settings.ts"
-import { Redactor } from "../core/redaction/redactor.ts"
-import type { Setting } from "../core/redaction/settings.ts"
-import { isHiddenName } from "../core/secret-name.ts"
-import { secretsOf } from "../nodes/agent/failure.ts"
-import type { Change } from "../scheduler/spec-diff.ts"
+import { hooksLabel } from "../../core/model/labels/values/hooks.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { secretsInCommands } from "../../core/redaction/commands.ts"
+import { isSecretArgument, secretArgumentsIn } from "../../core/redaction/flags.ts"
+import { hideSecrets } from "../../core/redaction/hide.ts"
+import { masked, type Span } from "../../core/redaction/mask.ts"
+import { isHostSetting, isRevision } from "../../core/redaction/public-settings.ts"
+import { Redactor } from "../../core/redaction/redactor.ts"
+import type { Setting } from "../../core/redaction/settings.ts"
+import { isHiddenName } from "../../core/secret-name.ts"
+import type { Change } from "../../scheduler/spec-diff.ts"
+import { secretsOf } from "../agent/failure.ts"
 
 /**
  * The fields whose texts a user chooses freely. Names and images stay as they are, even if a password happens to be
