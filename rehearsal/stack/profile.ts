@@ -8,6 +8,7 @@ import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../core/mode
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { isOnlyOn } from "../../sim/assumptions/constraints.ts"
 import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
+import { unmountedFolder } from "../../sim/docker/images/data-folder.ts"
 import type { KnownImage } from "../../sim/docker/images/facts.ts"
 import { type Calls, guessCalls, networksOf } from "./calls.ts"
 import { knownOf, mayRunClient, runsClient, runsServer } from "./known-images.ts"
@@ -29,7 +30,7 @@ import {
   staysUp,
 } from "./roles.ts"
 import { noSource, type ServiceSource } from "./source.ts"
-import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
+import { localVolumesOf, mayUseOtherFolder, type WritableMount, writableMounts } from "./storage.ts"
 
 /** A stack, and what is declared or guessed about its programs. */
 export interface DescribedStack {
@@ -232,7 +233,9 @@ export function profilesOf(
       state: hasState && !isStateless ? "stateful" : isStateless || known.state === "none" ? "stateless" : "unknown",
       isSaidStateless: isStateless,
       unmountedData:
-        isStateless || isClientJob || isOneShot(name, container) ? undefined : unmountedFolder(container, folders),
+        isStateless || isClientJob || isOneShot(name, container) || mayUseOtherFolder(container)
+          ? undefined
+          : unmountedFolder(container, folders),
       hasHealthcheck,
       mayHaveHealthcheck: !hasHealthcheck && known.hasCheck !== false && !told.some(({ healthcheck }) => healthcheck),
       hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),

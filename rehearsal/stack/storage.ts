@@ -1,10 +1,12 @@
 import { descope, namespaceLabel } from "../../compose/index.ts"
 import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
+import { databaseTable } from "../../core/model/data/database-table.ts"
+import { isWithin } from "../../core/model/data/databases.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { storeOf } from "../../scheduler/data/holdings.ts"
 import { unsetFolder } from "../../sim/assumptions/variables.ts"
-import { knownOf, savesNothing, settingsOf } from "./known-images.ts"
+import { knownOf, savesNothing, settingsOf, variableOf } from "./known-images.ts"
 
 /** A mount that a service can write to. */
 export interface WritableMount {
@@ -136,7 +138,7 @@ export const pathName = (path: string): string => path.replace(unsetFolder, () =
 
 /** Like `pathName`, but relative if the path is in the folder of the stack's files. */
 export const shownPath = (path: string, workingDir: string | undefined): string =>
-  workingDir && isIn(withSlashes(path), withSlashes(workingDir))
+  workingDir && isWithin(withSlashes(path), withSlashes(workingDir))
     ? `.${withSlashes(path).slice(workingDir.length)}`
     : pathName(path)
 
@@ -152,8 +154,9 @@ export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: Cont
     ({ Source = "", Target = "" }) => !system.test(Source) && (settings.test(Target) || /config/.test(Target)),
   )
 
-/** The data folders of well-known databases, whatever the image is called. */
-const databaseFolder = /^\/(var\/lib\/(postgresql(\/data)?|mysql)|data\/db)$/
+/** Whether a mount point is a known database's, whatever the image is called. Many programs use /data and /config. */
+const isDatabaseFolder = (target: string): boolean =>
+  !/^\/(data|config)$/.test(target) && databaseTable.some(({ folders }) => folders.test(target))
 
 /**
  * The source of the bind mount in which a database keeps its data, if other hosts are unlikely to share that folder.
@@ -162,7 +165,7 @@ export function boundData(spec: ContainerSpec): string | undefined {
   const { data, state } = knownOf(spec)
   const isData = (target: string): boolean =>
     target === data ||
-    databaseFolder.test(target) ||
+    isDatabaseFolder(target) ||
     (data === undefined && state === "own" && /^\/(data|bitnami\/.*)$/.test(target))
   const mount = spec.Mounts?.find((one) => kindOf(one) === "folder" && isData((one.Target ?? "").replace(/\/$/, "")))
   return mount && isOfOneHost(mount) ? mount.Source : undefined
@@ -189,36 +192,16 @@ const pathOf = ({ Source = "", VolumeOptions }: Mount): string => VolumeOptions?
 /** Whether a mount is a folder whose path does not suggest that hosts share it. */
 const isOfOneHost = (mount: Mount): boolean => kindOf(mount) === "folder" && !mayBeShared(pathOf(mount))
 
-const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`)
-
-/** The folder in which a server keeps its data, if no mount keeps it. `folders` are those that its image names. */
-export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<string>): string | undefined {
-  const { needsExactMount, hasFixedData } = knownOf(spec)
-  const [first] = folders
-  if (
-    first === undefined ||
-    spec.Mounts?.some((mount) => useOf(mount).kind === "tmpfs" && folders.includes(mount.Target ?? ""))
+/** Whether a server's own settings may point it to one of its mounts, instead of its image's data folder. */
+export function mayUseOtherFolder(spec: ContainerSpec): boolean {
+  const { data = "", hasFixedData } = knownOf(spec)
+  if (variableOf(spec, "PGDATA") !== undefined) return false
+  const named = (settingsOf(spec).match(/(?<![\w./-])\/[\w./-]*/g) ?? []).filter(
+    (path) => !data || !isWithin(path, data),
   )
-    return undefined
-  const mounts = writableMounts(spec, "").map((mount) => ({ ...mount, target: mount.target.replace(/\/$/, "") }))
-  // For some images, a mount above the data folder does not keep the data, because the image's own volume hides it.
-  const keeps = (target: string, path: string): boolean =>
-    isIn(path, target) && !(needsExactMount && target !== first && isIn(first, target) && isIn(path, first))
-  const own = spec.Env?.map((pair) => /^PGDATA=(\/.*?)\/?$/.exec(pair)?.[1]).find(Boolean)
-  if (own !== undefined && first.includes("postgresql"))
-    return mounts.some(({ kind, target }) => kind !== "anonymous" && keeps(target, own)) ? undefined : own
-  // A mount exactly at the data folder counts, even if it is read-only or its path does not look like data.
-  if (spec.Mounts?.some((one) => kindOf(one) !== "anonymous" && one.Target?.replace(/\/$/, "") === first))
-    return undefined
-  const told = settingsOf(spec).match(/(?<![\w./-])\/[\w./-]*/g) ?? []
-  const isPart = (target: string, folder: string): boolean =>
-    needsExactMount ? /^\/\d+(\/docker)?$/.test(target.replace(folder, "")) : target.startsWith(folder)
-  const isMounted = mounts.some(
+  return writableMounts(spec, "").some(
     ({ target, isData }) =>
       isData &&
-      ((hasOwnSettings(spec) && !hasFixedData) ||
-        [...folders, ...told].some((path) => keeps(target, path)) ||
-        folders.some((folder) => isPart(target, folder))),
+      ((hasOwnSettings(spec) && !hasFixedData) || named.some((path) => isWithin(path, target.replace(/\/$/, "")))),
   )
-  return isMounted ? undefined : first
 }

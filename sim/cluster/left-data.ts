@@ -2,7 +2,6 @@
 // its data. A test that only waits for convergence would miss that.
 
 import { joined } from "../../core/counted.ts"
-import { chosenFolder, isWithin, rowOfImage } from "../../core/model/data/databases.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -12,6 +11,7 @@ import { followsOthers } from "../../scheduler/volumes/starts.ts"
 import { liveUsers } from "../../scheduler/volumes/users.ts"
 import { remedies } from "../assumptions/remedies.ts"
 import type { SimulatedContainer } from "../docker/engine/containers/container.ts"
+import { unmountedFolder } from "../docker/images/data-folder.ts"
 import { factsOf } from "../docker/images/look-up.ts"
 import type { World } from "../world/world.ts"
 import { serviceNameOf } from "./placeholders.ts"
@@ -97,7 +97,7 @@ function watchUnmountedData(world: World): void {
   world.listen(({ name, engine }, { Action, Actor }) => {
     const container = Action === "start" ? engine.container(Actor.ID) : undefined
     const service = container && serviceNameOf(container)
-    const folder = container && service !== undefined ? unmountedFolderOf(container) : undefined
+    const folder = container && service !== undefined ? lostFolderOf(container) : undefined
     if (container === undefined || service === undefined || folder === undefined) return
 
     const key = `${container.Request.labels["com.docker.swarm.service.id"]} ${container.Name.split(".").at(-2)}`
@@ -113,21 +113,9 @@ function watchUnmountedData(world: World): void {
 }
 
 /** The folder with a database server's data, if the next container of its replica will not get it. */
-function unmountedFolderOf({ Argv, Defaults, Request }: SimulatedContainer): string | undefined {
+function lostFolderOf({ Argv, Defaults, Request }: SimulatedContainer): string | undefined {
   const spec = Request.spec.ContainerSpec ?? {}
   if (Argv.length > 0 || !keepsData(spec.Image)) return undefined
-  const row = rowOfImage(spec.Image ?? "")
-  const folder =
-    (row && chosenFolder(row, spec)) ?? factsOf(spec.Image ?? "").data ?? Object.keys(Defaults?.Volumes ?? {})[0]
-  if (folder === undefined) return undefined
-
-  // The image's own volume at the folder hides a mount above it.
-  const uses = (spec.Mounts ?? []).map((mount) => useOf(mount))
-  const [deepest] = uses
-    .filter(({ target }) => isWithin(folder, target))
-    .sort((a, b) => b.target.length - a.target.length)
-  const isKept =
-    deepest?.kind === "tmpfs" ||
-    uses.some((use) => use.mount.Source && (use === deepest || isWithin(use.target, folder)))
-  return isKept ? undefined : folder
+  const { data } = factsOf(spec.Image ?? "")
+  return unmountedFolder(spec, data === undefined ? Object.keys(Defaults?.Volumes ?? {}).slice(0, 1) : [data])
 }

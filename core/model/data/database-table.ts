@@ -1,10 +1,14 @@
-// The known databases. databases.ts and servers.ts answer questions from this table.
+// The known databases. The scheduler asks databases.ts and servers.ts, and simulations derive their facts from this table.
 
 export interface DatabaseRow {
   /** The name of the database's family. Servers of one family use the same files. */
   readonly family: string
-  /** Matches the names of the database's images, without a tag. */
-  readonly images: RegExp
+  /** The port to which clients connect. */
+  readonly port?: number
+  /** Set if the servers can form a cluster. */
+  readonly canCluster?: true
+  /** A pattern for the names of the database's images, without a publisher or a tag. */
+  readonly images: string
   /** The mount points that hold its data. Folders for dumps, logs and settings are not among them. */
   readonly folders: RegExp
   /**
@@ -26,6 +30,7 @@ export interface DatabaseRow {
 
 const mysql = {
   family: "mysql",
+  port: 3306,
   flag: /--datadir/,
   servers: /^(mysqld|mariadbd)([-_]safe)?$/,
   clients: /^(mysql|mariadb)(-?(admin|dump|pump|check|import|binlog|sh|backup))?$|^(maria|xtra)backup$|^mydumper$/,
@@ -38,7 +43,8 @@ const mysql = {
 export const databaseTable: ReadonlyArray<DatabaseRow> = [
   {
     family: "postgres",
-    images: /(^|\/)(postgres|postgresql|postgis|pgvector|pgvecto-rs|timescaledb|timescaledb-ha)$/,
+    port: 5432,
+    images: "postgres|postgresql|postgis|pgvector|pgvecto-rs|timescaledb|timescaledb-ha",
     folders:
       /^\/(var\/lib|bitnami)\/postgresql(\/\d+)?(\/(data|pgdata|docker|main))*$|^\/home\/postgres\/pgdata(\/data)?$/,
     recognizedAt: /^\/var\/lib\/postgresql(\/|$)/,
@@ -51,20 +57,21 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     ...mysql,
-    images: /(^|\/)linuxserver\/mariadb$/,
+    images: "linuxserver/mariadb",
     folders: /^\/config(\/databases)?$/,
     directories: ["/config/databases"],
   },
   {
     ...mysql,
-    images: /(^|\/)(mysql|mysql-server|mariadb|percona|percona-server)$/,
+    images: "mysql|mysql-server|mariadb|percona|percona-server",
     folders: /^\/(var\/lib|bitnami)\/(mysql|mariadb)(\/data)?$/,
     recognizedAt: /^\/var\/lib\/mysql(\/|$)/,
     directories: ["/bitnami/mysql/data", "/bitnami/mariadb/data"],
   },
   {
     family: "mssql",
-    images: /(^|\/)mssql\/(rhel\/)?server$/,
+    port: 1433,
+    images: "mssql/(rhel/)?server",
     folders: /^\/var\/opt\/mssql(\/data)?$/,
     recognizedAt: /^\/var\/opt\/mssql(\/|$)/,
     directories: ["/var/opt/mssql/data"],
@@ -73,7 +80,8 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "mongo",
-    images: /(^|\/)(mongo|mongodb|mongodb-community-server|percona-server-mongodb)$/,
+    port: 27017,
+    images: "mongo|mongodb|mongodb-community-server|percona-server-mongodb",
     folders: /^\/data\/db$|^\/(var\/lib|bitnami)\/mongodb(\/data)?$/,
     directories: ["/bitnami/mongodb/data"],
     flag: /--dbpath/,
@@ -82,7 +90,8 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "redis",
-    images: /(^|\/)(redis|redis-stack|redis-stack-server|valkey|keydb)$/,
+    port: 6379,
+    images: "redis|redis-stack|redis-stack-server|valkey|keydb",
     folders: /^\/data$|^\/(var\/lib|bitnami)\/(redis|valkey)(\/data)?$/,
     directories: ["/bitnami/redis/data", "/bitnami/valkey/data"],
     flag: /--dir/,
@@ -92,7 +101,9 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "rabbitmq",
-    images: /(^|\/)rabbitmq$/,
+    port: 5672,
+    canCluster: true,
+    images: "rabbitmq",
     folders: /^\/(var\/lib|bitnami)\/rabbitmq(\/data|\/mnesia)?$/,
     directories: ["/var/lib/rabbitmq/mnesia", "/bitnami/rabbitmq/mnesia"],
     variable: "RABBITMQ_MNESIA_DIR",
@@ -101,7 +112,9 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "kafka",
-    images: /(^|\/)(kafka|cp-kafka)$/,
+    port: 9092,
+    canCluster: true,
+    images: "kafka|cp-kafka",
     folders: /^\/(var\/lib|bitnami)\/kafka(\/data)?$/,
     directories: ["/var/lib/kafka/data", "/bitnami/kafka/data"],
     variable: "KAFKA_LOG_DIRS",
@@ -110,7 +123,8 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "zookeeper",
-    images: /(^|\/)zookeeper$/,
+    canCluster: true,
+    images: "zookeeper",
     folders: /^\/data$|^\/(var\/lib|bitnami)\/zookeeper(\/data)?$/,
     variable: "ZOO_DATA_DIR",
     servers: /^zkServer\.sh$/,
@@ -118,7 +132,8 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "etcd",
-    images: /(^|\/)etcd$/,
+    canCluster: true,
+    images: "etcd",
     folders: /^\/etcd-data$|^\/(var\/lib|bitnami)\/etcd(\/data)?$/,
     variable: "ETCD_DATA_DIR",
     flag: /--data-dir/,
@@ -127,7 +142,9 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "elasticsearch",
-    images: /(^|\/)(elasticsearch|opensearch)$/,
+    port: 9200,
+    canCluster: true,
+    images: "elasticsearch|opensearch",
     folders: /^\/usr\/share\/(elastic|open)search\/data$|^\/(var\/lib|bitnami)\/elasticsearch(\/data)?$/,
     variable: "path.data",
     flag: /-Epath\.data/,
@@ -136,7 +153,7 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "meilisearch",
-    images: /(^|\/)meilisearch$/,
+    images: "meilisearch",
     folders: /^\/meili_data$/,
     variable: "MEILI_DB_PATH",
     flag: /--db-path/,
@@ -144,21 +161,23 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "solr",
-    images: /(^|\/)solr$/,
+    canCluster: true,
+    images: "solr",
     folders: /^\/var\/solr(\/data)?$/,
     directories: ["/var/solr/data"],
     servers: /^solr-(foreground|precreate|create|demo)$/,
   },
   {
     family: "clickhouse",
-    images: /(^|\/)(clickhouse|clickhouse-server)$/,
+    canCluster: true,
+    images: "clickhouse|clickhouse-server",
     folders: /^\/(var\/lib|bitnami)\/clickhouse(\/data)?$/,
     servers: /^clickhouse-server$/,
     clients: /^clickhouse-(client|backup)$/,
   },
   {
     family: "influxdb",
-    images: /(^|\/)influxdb$/,
+    images: "influxdb",
     folders: /^\/(var\/lib|bitnami)\/influxdb\d?(\/data)?$/,
     flag: /--data-dir/,
     servers: /^influxd$/,
@@ -166,7 +185,7 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "prometheus",
-    images: /(^|\/)prometheus$/,
+    images: "prometheus",
     folders: /^\/prometheus(\/data)?$/,
     flag: /--storage\.tsdb\.path/,
     servers: /^prometheus$/,
@@ -174,15 +193,17 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "cassandra",
-    images: /(^|\/)cassandra$/,
+    canCluster: true,
+    images: "cassandra",
     folders: /^\/(var\/lib|bitnami)\/cassandra(\/data)?$/,
     servers: /^cassandra$/,
     clients: /^(cqlsh|nodetool)$/,
   },
-  { family: "couchdb", images: /(^|\/)couchdb$/, folders: /^\/opt\/couchdb\/data$/, servers: /^couchdb$/ },
+  { family: "couchdb", canCluster: true, images: "couchdb", folders: /^\/opt\/couchdb\/data$/, servers: /^couchdb$/ },
   {
     family: "cockroach",
-    images: /(^|\/)cockroach$/,
+    canCluster: true,
+    images: "cockroach",
     folders: /^\/cockroach\/cockroach-data$/,
     flag: /--store(?:=path)?/,
     // The entrypoint of CockroachDB's image takes these words as subcommands.
@@ -191,7 +212,7 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "neo4j",
-    images: /(^|\/)neo4j$/,
+    images: "neo4j",
     folders: /^\/data$/,
     servers: /^neo4j$/,
     clients: /^cypher-shell$/,

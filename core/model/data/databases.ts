@@ -21,9 +21,11 @@ export function imageNameOf({ Labels, TaskTemplate }: ServiceSpec): string {
   return isShipped(image) ? (Labels?.[imageNameLabel] ?? "") : image
 }
 
+const imagePatterns = databaseTable.map(({ images }) => new RegExp(`(^|/)(${images})$`))
+
 export function rowOfImage(image: string): DatabaseRow | undefined {
   const repository = repositoryOf(image)
-  return databaseTable.find(({ images }) => images.test(repository))
+  return databaseTable[imagePatterns.findIndex((pattern) => pattern.test(repository))]
 }
 
 /** The known database that is recognized by one of these writable mount points, if any. */

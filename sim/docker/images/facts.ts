@@ -1,6 +1,7 @@
 // How the servers of particular images behave. Callers ask for facts (look-up.ts), not for names.
 
 import { type Millis, seconds } from "../../../core/instant.ts"
+import { databaseTable } from "../../../core/model/data/database-table.ts"
 import { builtOnPostgres } from "./table.ts"
 
 /** What is known about an image. A fact that is left out is unknown, not false. */
@@ -101,6 +102,10 @@ export interface Row extends KnownImage {
 }
 
 const anyMaker = (names: string): RegExp => new RegExp(`^(?!.*plugin)(.*[/_-])?(${names})$`)
+const ofFamily = (families: string): RegExp =>
+  anyMaker(
+    databaseTable.flatMap(({ family, images }) => (families.split("|").includes(family) ? images : [])).join("|"),
+  )
 const named = (names: string): RegExp => new RegExp(`(^|/)(${names})$`)
 const removal = (version: string, key: Removal["key"], name: string, instead: string, pattern: RegExp): Removal => ({
   version,
@@ -141,17 +146,18 @@ const both = ["curl", "wget"]
 // biome-ignore format: one row for each line
 export const factRows: ReadonlyArray<Row> = [
   // These rows apply to any publisher's image.
-  { images: anyMaker("neo4j|influxdb|dragonfly|mosquitto|activemq|openldap|opentsdb|nats-streaming|prometheus|loki|registry|jenkins|gitea|portainer"), state: "own" },
-  { images: anyMaker("couchdb|cassandra|scylla|clickhouse(-server)?|solr|nats|redpanda|zookeeper|consul|vault|alertmanager|galera|patroni|cluster"), state: "replicated" },
-  { images: anyMaker("minio|etcd|cockroach"), state: "replicated", needsPeers: true },
-  { images: anyMaker("kafka"), state: "replicated", needsPeers: true, clientPort: 9092 },
-  { images: anyMaker("postgres|postgresql|pgvector|postgis|timescaledb"), state: "own", clientPort: 5432, formatParts: 1, refusesOldData: true },
-  { images: anyMaker("mysql|mariadb|percona"), state: "own", clientPort: 3306, formatParts: 2 },
-  { images: anyMaker("mongo|mongodb"), state: "own", clientPort: 27017, formatParts: 2 },
-  { images: anyMaker("redis|valkey"), state: "own", clientPort: 6379, savesTo: /^\/(data|bitnami.*)\/?$/ },
-  { images: anyMaker("rabbitmq"), state: "replicated", clientPort: 5672, formatParts: 1, savesTo: /^\/(bitnami.*|var\/lib\/rabbitmq)\/?$/ },
-  { images: anyMaker("elasticsearch|opensearch"), state: "replicated", clientPort: 9200, formatParts: 1 },
-  { images: /redis|valkey|dragonfly|memcached|nats/, role: "cache" },
+  ...databaseTable.map(({ images, port, canCluster }): Row => ({ images: anyMaker(images), state: canCluster ? "replicated" : "own", ...(port && { clientPort: port }) })),
+  { images: ofFamily("etcd|cockroach|kafka"), needsPeers: true },
+  { images: ofFamily("postgres"), formatParts: 1, refusesOldData: true },
+  { images: ofFamily("mysql|mongo"), formatParts: 2 },
+  { images: ofFamily("redis"), savesTo: /^\/(data|bitnami.*)\/?$/ },
+  { images: ofFamily("rabbitmq"), formatParts: 1, savesTo: /^\/(bitnami.*|var\/lib\/rabbitmq)\/?$/ },
+  { images: ofFamily("elasticsearch"), formatParts: 1 },
+  // Other servers with state. The scheduler does not guard their folders against a second server.
+  { images: anyMaker("dragonfly|mosquitto|activemq|openldap|opentsdb|nats-streaming|loki|registry|jenkins|gitea|portainer"), state: "own" },
+  { images: anyMaker("scylla|nats|redpanda|consul|vault|alertmanager|galera|patroni|cluster"), state: "replicated" },
+  { images: anyMaker("minio"), state: "replicated", needsPeers: true },
+  { images: /redis|valkey|keydb|dragonfly|memcached|nats/, role: "cache" },
   { images: named("traefik|caddy|haproxy"), role: "proxy" },
   { images: named("traefik|caddy|haproxy"), command: /acme/i, state: "own" },
   { images: named("swarm-cronjob|shepherd|gantry|visualizer|docker-flow-swarm-listener|swarmpit|swarm-cd"), role: "swarm tool" },
@@ -190,8 +196,8 @@ export const factRows: ReadonlyArray<Row> = [
   { images: "influxdb", since: [2], data: "/var/lib/influxdb2" },
   { images: "neo4j", data: "/data", formatParts: 1 },
   { images: "qdrant/qdrant", state: "own", data: "/qdrant/storage", lacks: both },
-  { images: "getmeili/meilisearch", state: "own", data: "/meili_data", formatParts: 2, refusesOldData: true },
-  { images: "mssql/server", state: "own", data: "/var/opt/mssql", clientPort: 1433, memory_min: 1_900, formatParts: 1, uid: 10001, needs: { name: "ACCEPT_EULA", pattern: /^ACCEPT_EULA=/m } },
+  { images: "getmeili/meilisearch", data: "/meili_data", formatParts: 2, refusesOldData: true },
+  { images: "mssql/server", data: "/var/opt/mssql", memory_min: 1_900, formatParts: 1, uid: 10001, needs: { name: "ACCEPT_EULA", pattern: /^ACCEPT_EULA=/m } },
   { images: "elasticsearch", data: "/usr/share/elasticsearch/data", memory_min: 512, startup_ms: seconds(20), uid: 1000 },
   { images: "elasticsearch", before: [8], protectedBy: /security.enabled=true/ },
   { images: "opensearchproject/opensearch", data: "/usr/share/opensearch/data", memory_min: 512, uid: 1000 },
