@@ -20,7 +20,7 @@ export interface ApiRange {
   readonly minApiVersion: string
 }
 
-/** The API range of each Docker release that changed it, newest first. */
+/** The API range of each Docker release that changed it, newest first. Simulated engines have nothing after 1.55. */
 const ranges: ReadonlyArray<readonly [release: string, range: ApiRange]> = [
   ["29.6", { apiVersion: "1.55", minApiVersion: "1.40" }],
   ["29.3", { apiVersion: "1.54", minApiVersion: "1.40" }],

@@ -2,8 +2,8 @@ import * as Context from "effect/Context"
 import { compareVersions } from "../../../core/api-version.ts"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 
-/** The highest supported API version, that of Docker 29.7. */
-export const highestApiVersion = "1.55"
+/** The highest supported API version, that of Docker 29.10. What 1.56 and 1.57 add is the engine's to answer. */
+export const highestApiVersion = "1.57"
 
 /** The default range of API versions, that of Docker 28.5. An engine may report another. */
 export const apiVersion = "1.51"

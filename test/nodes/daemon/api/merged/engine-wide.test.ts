@@ -35,6 +35,7 @@ describe("engine requests that the daemon adapts to the swarm", () => {
     const url = decodeURIComponent(request.url ?? "")
     asked.push(`${request.method} ${url}`)
     response.setHeader("Content-Type", "application/json")
+    response.setHeader("Api-Version", "1.58")
     const answers: ReadonlyArray<readonly [RegExp, unknown]> = [
       [/^\/networks\/prune/, { NetworksDeleted: ["br"] }],
       [/^\/networks\/create/, { Id: "made" }],
@@ -45,6 +46,7 @@ describe("engine requests that the daemon adapts to the swarm", () => {
     ]
     response.end(JSON.stringify(answers.find(([path]) => path.test(url) || path.test(asked.at(-1) ?? ""))?.[1] ?? {}))
   })
+  const state = new EngineState({ socketPath })
   const world = new World()
   let url = ""
 
@@ -53,14 +55,14 @@ describe("engine requests that the daemon adapts to the swarm", () => {
     world.addNode("m1", "manager")
     const gateway = {
       request: (request: Parameters<World["ask"]>[0]) => Effect.suspend(() => fromAnswer(world.ask(request))),
-      local: () => localView(world),
+      local: () => ({ ...localView(world), apiVersion: state.info.apiVersion }),
       events: new EventLog(),
       logs: () => Stream.empty,
       swarm: noSwarm,
     }
     const served = serveApi({
       gateway,
-      engine: new EngineState({ socketPath }),
+      engine: state,
       listenOn: [{ type: "tcp", host: "127.0.0.1", port: 0 }],
       hosts: [],
     })
@@ -94,6 +96,13 @@ describe("engine requests that the daemon adapts to the swarm", () => {
     expect(asked.at(-1)).toMatch(/^GET \/v1\.40\/containers\/json\?.*"network":\["net1","bridge1"\]/)
     await http(url, "GET", `/containers/json?${filtered({ network: ["own"] })}`)
     expect(asked.at(-1)).toContain('"network":["own","own.net1"]')
+  })
+
+  it("a newer engine is served up to API 1.57, and gets the filter that 1.56 has added", async () => {
+    await http(url, "GET", "/_ping")
+    await http(url, "GET", `/v1.57/containers/json?${filtered({ annotation: ["a=b"] })}`)
+    expect(asked.at(-1)).toMatch(/^GET \/v1\.57\/containers\/json\?.*"annotation":\["a=b"\]/)
+    expect(await http(url, "GET", "/v1.58/containers/json")).toMatchObject({ status: 400 })
   })
 
   it("an is-task filter that is not a boolean is refused", async () => {
