@@ -1,12 +1,13 @@
 import { descope, namespaceLabel } from "../../compose/index.ts"
 import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
+import { variableOf } from "../../core/model/container-texts.ts"
 import { databaseTable } from "../../core/model/data/database-table.ts"
 import { isWithin } from "../../core/model/data/databases.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { storeOf } from "../../scheduler/data/holdings.ts"
 import { unsetFolder } from "../../sim/assumptions/variables.ts"
-import { knownOf, savesNothing, settingsOf, variableOf } from "./known-images.ts"
+import { knownOf, savesNothing, settingsOf } from "./known-images.ts"
 
 /** A mount that a service can write to. */
 export interface WritableMount {
