@@ -16,7 +16,8 @@ const drydock = (args: string[], host: string) => node([main, ...args], host)
 async function node(args: string[], host = ""): Promise<string> {
   const env = { ...process.env, DOCKER_HOST: host, NO_COLOR: "1", FORCE_TTY: "" }
   const { stdout, stderr } = await runProgram(process.execPath, args, { env })
-  return stdout + stderr
+  // How often a search prints its progress depends on the machine.
+  return stdout + stderr.replace(/^drydock: run \d+.*\n/gm, "")
 }
 
 /** Asks a published port as the demo's listener does. The port itself may be taken on this machine. */
