@@ -106,7 +106,7 @@ const ends: ReadonlyArray<End> = [
       State: "failed",
       Message: "starting",
       Err: "task: non-zero exit (137): dockerexec: unhealthy container",
-      Failure: { Type: "unhealthy" },
+      Failure: { Type: "unhealthy", Detail: "no output (exit code 1)" },
     },
     exitCode: 137,
   },
