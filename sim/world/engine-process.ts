@@ -77,7 +77,7 @@ export class EngineProcess {
   stop(runs: boolean): void {
     if (this.#away !== undefined) return
     this.#driver.stop()
-    this.flush()
+    if (!runs) this.flush()
     const left = this.#engine.durable()
     this.#away = { left, runs }
     this.#engine = this.#options.restore(left, runs)
@@ -121,7 +121,7 @@ export class EngineProcess {
 
   /** Lets each server save its data, as its stop signal would. */
   flush(): void {
-    if (this.#away === undefined) this.#engine.flush()
+    this.#engine.flush()
   }
 
   /** Ends the process for good, because the host is off. */

@@ -18,6 +18,7 @@ import { type Layer, layerBetween } from "../files/layer.ts"
 import type { Kernel } from "../kernel/kernel.ts"
 import type { HostAccess } from "../kernel/system.ts"
 import { AgentConnection, type CommandDue } from "./agent-connection.ts"
+import type { ServerProcess } from "./containers/application.ts"
 import { afterCrash, type SimulatedContainer } from "./containers/container.ts"
 import { containerFiles } from "./containers/container-kernel.ts"
 import { ContainerLifecycle } from "./containers/container-lifecycle.ts"
@@ -75,6 +76,8 @@ export interface DurableEngine {
   readonly outputs: ReadonlyMap<string, ReadonlyArray<LogEntry>>
   readonly files?: StoredFiles
   readonly plugins?: ReadonlyArray<InstalledPlugin>
+  /** For a live restore within one simulation, by the IDs of containers. No file has them. */
+  readonly processes?: ReadonlyMap<string, ServerProcess>
 }
 
 export interface SimulatedEngineOptions {
@@ -244,7 +247,10 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       const { Status } = container.State
       const now = options.liveRestore ? container : afterCrash(container, at)
       this.#containers.add(now)
-      if (options.liveRestore && Status === "running") this.#runtime.resume(options.now, container)
+      if (options.liveRestore && Status === "running") {
+        this.#runtime.resume(options.now, container)
+        this.servers.resume(container, restored?.processes?.get(container.Id))
+      }
       // `docker stop` lasts only until the engine's next start, unless the policy is `unless-stopped`.
       const returns = Status === "exited" && container.Settings?.RestartPolicy?.Name === "always"
       const isDue = Status === "restarting" || (!options.liveRestore && (Status === "running" || returns))
@@ -288,6 +294,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       outputs: this.#logs.stored(),
       files: this.#disks.stored(),
       plugins: this.plugins(),
+      processes: this.#runtime.processes(),
     }
   }
 

@@ -4,7 +4,7 @@ import { isQuestion } from "../../docker/engine/options.ts"
 import type { Process, Program, Run } from "../../docker/kernel/process.ts"
 import { hasStore, writeStore } from "../applications/mongo/store.ts"
 import type { Dialect } from "../applications/sql/catalog.ts"
-import { createCatalog, InitScripts, scripts } from "../applications/sql/database.ts"
+import { createCatalog, InitScripts, scripts, shutDown } from "../applications/sql/database.ts"
 import { initialising } from "../applications/sql/server.ts"
 import { tool } from "../tools/tool.ts"
 import { httpd } from "./httpd.ts"
@@ -74,6 +74,7 @@ const sqlFirstStart = (dialect: Dialect): FirstStart =>
       yield* process.write(`${all.log.splice(0).join("\n")}\n`)
       if (!isRight) return dialect === "postgres" ? 3 : 1
     }
+    shutDown(host, dialect)
     return 0
   }
 

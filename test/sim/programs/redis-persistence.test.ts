@@ -1,4 +1,4 @@
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
 
 function start(store: object) {
@@ -56,4 +56,37 @@ it.each([
   const [container] = cluster.world.hosts[0]?.engine.containers() ?? []
 
   expect(Object.keys(container?.Defaults?.Volumes ?? {})).toHaveLength(volumes)
+})
+
+describe.each([
+  ["engine-hangs", "recover-engine"],
+  ["kill-daemon", "thaw"],
+] as const)("a Redis whose container runs on through %s", (fault, recovery) => {
+  function outlast(options: string) {
+    const running = start({ image: "redis:7", command: `redis-server ${options}`, volumes: ["data:/data"] })
+    running.redis("set a 1")
+    running.cluster.act({ do: fault, host: "manager1" })
+    running.cluster.run("2s")
+    running.cluster.act({ do: recovery, host: "manager1" })
+    running.cluster.run("30s")
+    return running
+  }
+
+  it("keeps its keys in memory", () => {
+    expect(outlast("--save ''").redis("get a")).toBe("1")
+  })
+
+  it.each<[keyof typeof ends, string, string]>([
+    ["SIGKILL", "", ""],
+    ["SIGKILL", "--save 20 1", "a"],
+    ["SIGTERM", "", "a"],
+  ])("and then gets %s, with the options %j, keeps the keys %j", (end, options, kept) => {
+    const running = outlast(options)
+
+    ends[end](running)
+    running.cluster.run("10s")
+    running.cluster.converge()
+
+    expect(running.redis("keys '*'")).toBe(kept)
+  })
 })

@@ -37,8 +37,15 @@ export interface StreamHost {
 export interface ServerRun extends StreamHost {
   /** When the run began, by the `monotonic` clock. */
   readonly since: Instant
-  /** Sets what the server does when it is stopped, but not when it is killed or its host loses power. */
-  readonly onShutdown: (act: () => void) => void
+  readonly process: ServerProcess
+}
+
+/** A server's process. It outlasts a restart of the engine if its container runs on, as under live-restore. */
+export interface ServerProcess {
+  /** Called when the server is stopped, but not when it is killed or its host loses power. */
+  onShutdown?: () => void
+  /** Called when a new engine has taken the container over. The old engine's files and timers no longer work. */
+  onResume?: (run: ServerRun) => void
 }
 
 /** Accepts a connection, and returns the function that receives its data. "" is the end of the data. */

@@ -6,7 +6,7 @@ import type { Process } from "../../kernel/process.ts"
 import { signalNumber } from "../../kernel/signals.ts"
 import type { Socket } from "../../kernel/socket.ts"
 import { userland } from "../../userland.ts"
-import type { Acceptor } from "./application.ts"
+import type { Acceptor, ServerProcess } from "./application.ts"
 import type { ExitOutcome, SimulatedContainer } from "./container.ts"
 import { shownCommand } from "./container.ts"
 import { bootKernel, type KernelEnvironment, startProcess } from "./container-kernel.ts"
@@ -47,8 +47,7 @@ export class ContainerRun {
   console: Console | undefined
   /** The application's server, from the first connection on, and the connections that end with it. */
   server: { readonly accept: Acceptor; readonly sockets: Set<Socket> } | undefined
-  /** What the application does at a clean shutdown, such as saving its data. */
-  shutDown: (() => void) | undefined
+  process: ServerProcess = {}
   /** When a client outside the container last tried to connect to it. */
   askedAt: Instant = Number.NEGATIVE_INFINITY
   /** When the container's kernel runs next. */

@@ -7,6 +7,7 @@ import type { Kernel } from "../../kernel/kernel.ts"
 import { signalNumber, signals } from "../../kernel/signals.ts"
 import type { LatencyModel } from "../latency-model.ts"
 import type { Outbox } from "../outbox.ts"
+import type { ServerProcess } from "./application.ts"
 import { type ExitOutcome, restartDelay, type SimulatedContainer, shouldRestart } from "./container.ts"
 import { type KernelEnvironment, missingUser } from "./container-kernel.ts"
 import type { ContainerLogs } from "./container-logs.ts"
@@ -216,7 +217,7 @@ export class ContainerRuntime {
     const run = this.#runs.get(id)
     if (container === undefined || run === undefined) return
 
-    if (cleanExitCodes.includes(how.exitCode) && !run.isHung) run.shutDown?.()
+    if (cleanExitCodes.includes(how.exitCode) && !run.isHung) run.process.onShutdown?.()
     this.#runs.delete(id)
     run.kernel?.halt()
     for (const socket of run.server?.sockets ?? []) socket.close()
@@ -270,9 +271,14 @@ export class ContainerRuntime {
     })
   }
 
+  /** The processes of the running containers, by their IDs. */
+  processes(): ReadonlyMap<string, ServerProcess> {
+    return new Map(Array.from(this.#runs, ([id, { process }]) => [id, process]))
+  }
+
   /** Lets each server save its data, as it does when it is stopped. */
   flush(): void {
-    for (const run of this.#runs.values()) if (!run.isHung) run.shutDown?.()
+    for (const run of this.#runs.values()) if (!run.isHung) run.process.onShutdown?.()
   }
 
   /** Sets whether a container hangs. It then accepts no connections, and its health checks time out. */

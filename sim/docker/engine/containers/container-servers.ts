@@ -11,7 +11,14 @@ import { listenerAt, localSandbox, networkOwner, publisherOf } from "../networks
 import { withOverlays } from "../networks/overlay-sandbox.ts"
 import type { ConnectToHost, NetworkSandbox, Server } from "../networks/sandbox.ts"
 import { pairOf } from "../options.ts"
-import { type AppHost, type Application, type ServerRun, type StreamServer, text } from "./application.ts"
+import {
+  type AppHost,
+  type Application,
+  type ServerProcess,
+  type ServerRun,
+  type StreamServer,
+  text,
+} from "./application.ts"
 import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.ts"
 import type { ContainerRun, RuntimeEvent } from "./container-run.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
@@ -203,10 +210,16 @@ export class ContainerServers {
       argv: () => [...(run.kernel?.processes.flatMap(({ argv }) => argv) ?? []), ...Command, ...Args],
       after: (delay_ms, act) => this.#engine.after(delay_ms, { kind: "call", act, id: container.Id, run: run.number }),
       since: run.since,
-      onShutdown: (act) => {
-        run.shutDown = act
-      },
+      process: run.process,
     }
+  }
+
+  /** Gives a container that has run on without an engine the server's process that it had. */
+  resume(container: SimulatedContainer, process: ServerProcess | undefined): void {
+    const run = this.#engine.runtime.run(container.Id)
+    if (run === undefined || process === undefined) return
+    run.process = process
+    process.onResume?.(this.#serverOf(container, run))
   }
 
   #hostOf(container: SimulatedContainer): AppHost {

@@ -1,5 +1,11 @@
 import { type Instant, seconds } from "../../../../core/instant.ts"
-import { type AppHost, keep, recall, type ServerRun } from "../../../docker/engine/containers/application.ts"
+import {
+  type AppHost,
+  keep,
+  recall,
+  type ServerProcess,
+  type ServerRun,
+} from "../../../docker/engine/containers/application.ts"
 import { SystemError } from "../../../docker/files/error.ts"
 import { FileSystem } from "../../../docker/files/file-system.ts"
 import { FileTree } from "../../../docker/files/file-tree.ts"
@@ -28,7 +34,7 @@ const cron_ms = 100
  */
 export class Snapshots {
   readonly memory = new FileSystem([{ path: "/", tree: new FileTree() }], () => 0)
-  readonly #run: ServerRun
+  #run: ServerRun
   readonly #points: ReadonlyArray<SavePoint>
   #changes = 0
   #savedAt: Instant
@@ -39,7 +45,11 @@ export class Snapshots {
     this.#points = savePointsOf(run)
     this.#savedAt = run.since
     copyKeys(run.host().files, this.memory)
-    run.onShutdown(() => this.saveIfConfigured())
+    run.process.onShutdown = () => this.saveIfConfigured()
+    run.process.onResume = (resumed) => {
+      this.#run = resumed
+      if (this.#dueAt !== undefined) this.#schedule(this.#dueAt)
+    }
   }
 
   /** Takes a snapshot. Throws a SystemError if /data cannot be written. */
@@ -67,9 +77,12 @@ export class Snapshots {
     if (count === 0 || waits.length === 0) return
 
     const dueAt = Math.max(this.#savedAt + Math.min(...waits), this.#now + cron_ms)
-    if (this.#dueAt !== undefined && this.#dueAt <= dueAt) return
+    if (this.#dueAt === undefined || dueAt < this.#dueAt) this.#schedule(dueAt)
+  }
+
+  #schedule(dueAt: Instant): void {
     this.#dueAt = dueAt
-    this.#run.after(dueAt - this.#now, () => {
+    this.#run.after(Math.max(0, dueAt - this.#now), () => {
       if (this.#dueAt === dueAt) this.saveIfConfigured()
     })
   }
@@ -80,14 +93,14 @@ export class Snapshots {
   }
 }
 
-const byRun = new WeakMap<object, Snapshots | undefined>()
+const byProcess = new WeakMap<ServerProcess, Snapshots | undefined>()
 
 /** Undefined if every change is written to /data at once: with `appendonly`, and in the store of an election. */
-export function snapshotsOf({ run, server }: AppHost): Snapshots | undefined {
-  if (run === undefined || server === undefined) return undefined
-  if (!byRun.has(run)) {
+export function snapshotsOf({ server }: AppHost): Snapshots | undefined {
+  if (server === undefined) return undefined
+  if (!byProcess.has(server.process)) {
     const isLogged = settingOf(server, "appendonly")?.toLowerCase() === "yes"
-    byRun.set(run, isLogged ? undefined : new Snapshots(server))
+    byProcess.set(server.process, isLogged ? undefined : new Snapshots(server))
   }
-  return byRun.get(run)
+  return byProcess.get(server.process)
 }

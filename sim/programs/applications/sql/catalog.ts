@@ -30,6 +30,8 @@ export interface TableColumn extends Column {
   isRequired?: boolean
   /** The last number that it gave out, if it numbers its rows. */
   serial?: number
+  /** In PostgreSQL, the number after which it goes on if the server crashes. */
+  logged?: number | undefined
   /** An expression, as it was written. */
   default?: string
 }
@@ -46,6 +48,8 @@ export interface ForeignKey {
 
 export interface Table {
   readonly name: string
+  /** Whether it has MySQL's engine MEMORY. */
+  isInMemory?: true
   references?: ReadonlyArray<ForeignKey>
   /** The first columns of MySQL's indexes that are not unique. */
   indexed?: ReadonlyArray<string>
@@ -68,6 +72,8 @@ export interface Catalog {
   databases: ReadonlyArray<Database>
   /** The tables, databases and users in statements that init scripts have skipped. */
   skipped?: ReadonlyArray<string>
+  /** The start of the run that has written it, if the end of that run loses anything. */
+  runSince?: number
 }
 
 /** What a transaction has done to a table: changed its rows, or created, altered or dropped it. */

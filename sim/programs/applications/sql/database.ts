@@ -1,11 +1,13 @@
 import { editDistance } from "../../../../core/edit-distance.ts"
-import { keep, recall } from "../../../docker/engine/containers/application.ts"
+import { keep, recall, type ServerRun } from "../../../docker/engine/containers/application.ts"
+import { SystemError } from "../../../docker/files/error.ts"
 import type { FileSystem } from "../../../docker/files/file-system.ts"
 import type { Catalog, Column, Dialect, SqlConnection, SqlFailure, SqlLocks, SqlSession, Value } from "./catalog.ts"
 import { SqlError, warn } from "./catalog.ts"
 import { withInserts } from "./copy.ts"
 import { checkSyntax, type Syntax } from "./grammar.ts"
 import { LockWait } from "./locks.ts"
+import { checkpoint, noteRun, restart } from "./restart.ts"
 import { noteSkipped, skippedReads, withSkipped } from "./skipped.ts"
 import { splitStatements, Tokens } from "./tokens.ts"
 import { abort, endTransaction, executeInTransaction } from "./transactions.ts"
@@ -16,6 +18,8 @@ export interface SqlHost {
   readonly env: ReadonlyMap<string, string>
   readonly now?: number
   readonly log?: (line: string) => void
+  /** Undefined for init scripts, and in the store of an election. */
+  readonly server?: ServerRun | undefined
   /** Those of the client that asks. */
   readonly locks?: SqlLocks
 }
@@ -210,6 +214,7 @@ export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<strin
   const all = new InitScripts(host, dialect)
   all.isIncomplete = true
   for (const name of all.names) all.run(name, false)
+  shutDown(host, dialect)
   return all.log
 }
 
@@ -218,7 +223,35 @@ const isCatalog = (value: unknown): value is Catalog => Object(value).format ===
 export function catalogOf(host: SqlHost, dialect: Dialect): Catalog {
   initialise(host, dialect)
   const stored = recall(host.files, catalogPath(host, dialect))
-  return isCatalog(stored) ? stored : { format: 1, users: [], databases: [] }
+  if (!isCatalog(stored)) return { format: 1, users: [], databases: [] }
+  if (host.server && stored.runSince !== undefined && stored.runSince !== host.server.since) restart(stored)
+  return stored
+}
+
+function keepCatalog(host: SqlHost, dialect: Dialect, catalog: Catalog): void {
+  const { files, server } = host
+  if (server) noteRun(catalog, server.since)
+  keep(files, catalogPath(host, dialect), catalog)
+  if (server && dialect === "postgres" && catalog.runSince !== undefined) checkpointAtShutdown(server)
+}
+
+function checkpointAtShutdown(server: ServerRun): void {
+  server.process.onShutdown = () => shutDown(server.host(), "postgres")
+  server.process.onResume = checkpointAtShutdown
+}
+
+/** Stops a server cleanly, as the image's entrypoint also does after its init scripts. */
+export function shutDown(host: SqlHost, dialect: Dialect): void {
+  try {
+    const catalog = recall(host.files, catalogPath(host, dialect))
+    if (!isCatalog(catalog)) return
+    checkpoint(catalog)
+    restart(catalog)
+    keep(host.files, catalogPath(host, dialect), catalog)
+  } catch (error) {
+    // Without a checkpoint, the next run recovers as from a crash.
+    if (!(error instanceof SystemError)) throw error
+  }
 }
 
 export function sessionOf(
@@ -336,7 +369,7 @@ export function runSql(
 
   const hasChanged = session.hasCommitted || results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag))
   // An INSERT that fails has used up its numbers.
-  if (hasChanged || /\b(setval|insert)\b/i.test(sql)) keep(host.files, catalogPath(host, dialect), session.catalog)
+  if (hasChanged || /\b(setval|insert)\b/i.test(sql)) keepCatalog(host, dialect, session.catalog)
   const warnings = [...session.warnings]
   for (const text of warnings) host.log?.(`WARNING:  ${text}`)
   // Only for the client: the log has already named the skipped statements.

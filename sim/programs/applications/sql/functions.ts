@@ -68,7 +68,7 @@ export function setSequence([sequence, value = null, isCalled]: Row, session: Sq
   for (const { name, columns } of databaseOf(session).tables)
     for (const column of columns)
       if (unqualified(sequence) === `${name}_${column.name}_seq`)
-        column.serial = Number(value) - Number(isCalled === false)
+        Object.assign(column, { serial: Number(value) - Number(isCalled === false), logged: undefined })
   return value
 }
 

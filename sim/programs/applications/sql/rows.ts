@@ -4,6 +4,7 @@ import { inKeyOrder } from "./changes.ts"
 import { type Expression, inferParameter, type ScopeColumn } from "./expression.ts"
 import { withReferences } from "./foreign-keys.ts"
 import { asSuccessor, idOf, lock, rowLocker, targetRows } from "./isolation.ts"
+import { nextNumber } from "./restart.ts"
 import { parserOf, readOutputs, readTable, scopeOf, select } from "./select.ts"
 import { Tokens } from "./tokens.ts"
 import { cast, rowKey } from "./values.ts"
@@ -13,7 +14,7 @@ export const compile = (text: string, session: SqlSession, table?: Table): Expre
   parserOf(new Tokens(text, session.dialect), session, table && scopeOf(table)).operand()
 
 export const defaultOf = (column: TableColumn, session: SqlSession): Value =>
-  column.serial === undefined ? compile(column.default ?? "null", session).of([]) : ++column.serial
+  column.serial === undefined ? compile(column.default ?? "null", session).of([]) : nextNumber(column, session.dialect)
 
 /** Converts the values of a row, and checks its constraints. Errors: SqlError. */
 export function rowChecker(table: Table, session: SqlSession): (row: Row) => Row {

@@ -82,13 +82,14 @@ function dump(_: Tokens, session: SqlSession): Relation {
       `ALTER TABLE ${quoted(name)} ADD CONSTRAINT ${quoted(key.name)} FOREIGN KEY ${names(key.columns)} REFERENCES ${quoted(key.table)} ${names(key.targets)} ON DELETE ${key.onDelete?.toUpperCase() ?? "NO ACTION"}${key.onUpdate ? ` ON UPDATE ${key.onUpdate.toUpperCase()}` : ""}`,
     ]),
   )
-  const rows = tables.flatMap(({ name, columns, keys, rows, checks = [] }) => {
+  const rows = tables.flatMap(({ name, columns, keys, rows, checks = [], isInMemory }) => {
     const constraints = keys.map(
       (key) => `${key.name.endsWith("_pkey") ? "PRIMARY KEY" : "UNIQUE"} (${key.columns.map(quoted).join(", ")})`,
     )
     constraints.push(...checks.map((check) => `CONSTRAINT ${quoted(check.name)} CHECK ${check.condition}`))
+    const engine = isInMemory ? " ENGINE=MEMORY" : ""
     return [
-      [`CREATE TABLE ${quoted(name)} (${[...columns.map(definition), ...constraints].join(", ")})`],
+      [`CREATE TABLE ${quoted(name)} (${[...columns.map(definition), ...constraints].join(", ")})${engine}`],
       ...rows.map((row) => [`INSERT INTO ${quoted(name)} VALUES (${row.map(literal).join(", ")})`]),
     ]
   })

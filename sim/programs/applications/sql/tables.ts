@@ -150,6 +150,19 @@ function readNextNumber(tokens: Tokens, { columns }: Table): void {
   for (const column of columns) if (column.serial !== undefined) column.serial = Math.max(column.serial, last)
 }
 
+const memoryEngines = ["engine = memory", "engine memory", "engine = heap", "engine heap"]
+
+function readOptions(tokens: Tokens, session: SqlSession, table: Table): void {
+  while (tokens.next) {
+    passOver(tokens, session, "auto_increment", ...memoryEngines)
+    if (tokens.take("auto_increment")) readNextNumber(tokens, table)
+    else if (tokens.take(...memoryEngines)) {
+      table.isInMemory = true
+      warn(session, "ENGINE = MEMORY: the table still takes part in transactions")
+    }
+  }
+}
+
 export function createTable(tokens: Tokens, session: SqlSession): undefined {
   const mayExist = tokens.take("if not exists")
   const { database, name, table: found } = readTableName(tokens, session)
@@ -160,8 +173,7 @@ export function createTable(tokens: Tokens, session: SqlSession): undefined {
   tokens.group(() => readDefinition(tokens, session, table))
   if (tokens.sees("create") || tokens.sees("insert")) throw new SqlError("syntax", tokens.next?.source)
   completeTable(table, session)
-  passOver(tokens, session, "auto_increment")
-  if (tokens.take("auto_increment")) readNextNumber(tokens, table)
+  readOptions(tokens, session, table)
   if (!found) database.tables = [...database.tables, table]
 }
 
@@ -290,7 +302,10 @@ export function truncate(tokens: Tokens, session: SqlSession): undefined {
   if (others.length === 0) checkUnreferenced(session, [...emptied])
   for (const table of emptied) {
     table.rows = []
-    if (restarts || session.dialect === "mysql") for (const column of table.columns) column.serial &&= 0
+    for (const column of restarts || session.dialect === "mysql" ? table.columns : []) {
+      column.serial &&= 0
+      delete column.logged
+    }
     for (const child of others) if (child.references?.some((key) => key.table === table.name)) emptied.add(child)
   }
 }

@@ -114,9 +114,9 @@ function keepSerials({ catalog }: SqlSession, { changes }: Transaction, after: C
   for (const [id, { columns }] of tablesOf(after)) {
     const change = changes.get(id)
     const table = change?.kind === "table" ? change.table : committed.get(id)
-    columns.forEach(({ serial }, at) => {
+    columns.forEach(({ serial, logged }, at) => {
       const column = table?.columns[at]
-      if (column && serial !== undefined) column.serial = serial
+      if (column && serial !== undefined) Object.assign(column, { serial, logged })
     })
   }
 }
