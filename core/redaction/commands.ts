@@ -9,9 +9,13 @@ import { valuesOfSecret, valuesOfSetting } from "./values.ts"
 /** Patterns for the passwords of clients whose flags have no telling name. */
 const clientPasswords: ReadonlyArray<RegExp> = [
   /\b(?:mysql|mariadb)[\w-]* [^;|&\n]{0,300}?(?<=\s)-p["']?([^\s"']+)/g,
-  /\b(?:redis|valkey|keydb)-cli [^;|&\n]{0,300}?(?<=\s)-a ["']?([^\s"']+)/g,
-  /\bmongo(?:sh|dump|restore)? [^;|&\n]{0,300}?(?<=\s)-p ["']?([^\s"']+)/g,
-  /\bcurl [^;|&\n]{0,300}?(?<=\s)(?:-u|--user) ["']?[^\s:]*:([^\s"']+)/g,
+  /\b(?:redis|valkey|keydb)-cli [^;|&\n]{0,300}?(?<=\s)(?:-a|auth|AUTH) ["']?([^\s"']+)/g,
+  /\b(?:echo|printf) (?:-\w+ )?["']AUTH ([^\s"'\\]+)/g,
+  /\b(?:mongo(?:sh|dump|restore)?|cypher-shell|cqlsh|rabbitmqadmin) [^;|&\n]{0,300}?(?<=\s)-p ["']?([^\s"']+)/g,
+  /\b(?:sqlcmd|mosquitto_[ps]ub) [^;|&\n]{0,300}?(?<=\s)-P ?["']?([^\s"']+)/g,
+  /\bldap[a-z]+ [^;|&\n]{0,300}?(?<=\s)-w ?["']?([^\s"']+)/g,
+  /\bsqlplus (?:-\w+ ){0,5}["']?\w+\/([^\s"'@]+)/g,
+  /\bcurl [^;|&\n]{0,300}?(?<=\s)(?:-[fgikLNsSv46]*[uU] ?|--(?:proxy-)?user )["']?[^\s:]*:([^\s"']+)/g,
 ]
 
 /** Whether a flag's value only says where the secret is: a variable, a shell's substitution or a file. */

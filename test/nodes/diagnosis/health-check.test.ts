@@ -39,6 +39,17 @@ it.each([
   [["CMD-SHELL", "curl -f http://me:tulip-1@localhost/"], "curl -f http://me:***@localhost/"],
   [["CMD-SHELL", "curl -fH 'Authorization: Bearer tulip-1' localhost"], "curl -fH 'Authorization: ***"],
   [["CMD-SHELL", "probe from-a-variable\n\x1b[2J|| exit 1"], "probe *** || exit 1"],
+  [["CMD-SHELL", "curl -fsu me:tulip-1 localhost"], "curl -fsu me:*** localhost"],
+  [["CMD", "curl", "-f", "-ume:tulip-1", "localhost"], "curl -f -ume:*** localhost"],
+  [["CMD", "curl", "--proxy-user", "me:tulip-1", "localhost"], "curl --proxy-user me:*** localhost"],
+  [["CMD-SHELL", "/opt/mssql-tools/bin/sqlcmd -U sa -P 'tulip-1'"], "/opt/mssql-tools/bin/sqlcmd -U sa -P '***'"],
+  [["CMD-SHELL", "mosquitto_sub -p 1883 -u me -P tulip-1"], "mosquitto_sub -p 1883 -u me -P ***"],
+  [["CMD-SHELL", "cypher-shell -u neo4j -p tulip-1"], "cypher-shell -u neo4j -p ***"],
+  [["CMD-SHELL", "cqlsh -u me -p tulip-1"], "cqlsh -u me -p ***"],
+  [["CMD-SHELL", "ldapwhoami -x -w tulip-1"], "ldapwhoami -x -w ***"],
+  [["CMD-SHELL", "sqlplus -s me/tulip-1@localhost"], "sqlplus -s me/***@localhost"],
+  [["CMD-SHELL", "redis-cli auth tulip-1"], "redis-cli auth ***"],
+  [["CMD-SHELL", "echo 'AUTH tulip-1' | nc localhost 6379"], "echo 'AUTH ***' | nc localhost 6379"],
   [["NONE"], undefined],
 ])("the health check %j is shown as %j", (Test, shown) => {
   const ContainerSpec = { Env: ["DB_PASSWORD=from-a-variable"], Healthcheck: { Test } }
