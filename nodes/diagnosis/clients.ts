@@ -16,7 +16,7 @@ import { recordsOfService } from "../manager/history/records.ts"
 import { describeHealthCheck, type Problem } from "../protocol/problem.ts"
 import { callsOf } from "./calls.ts"
 import { about, type ClusterFacts, isOutOfAction, ofService } from "./facts.ts"
-import { failsMeanwhile, isOutage } from "./outages.ts"
+import { failsMeanwhile } from "./outages.ts"
 import { incidentOf } from "./task-end.ts"
 
 const working_ms_min = minutes(1)
@@ -72,8 +72,9 @@ function withClient(root: Problem, client: Problem, { server, task }: Link): Pro
     `${Cause}. It needs ${server.Spec.Name}`,
     ...(HealthCheck === undefined ? [] : [describeHealthCheck(HealthCheck)]),
   ]
-  // An outage has no evidence of its own, so the client's log must show whether it is the cause.
-  const witness = isOutage(root) && CrashedTask && { Service: Subject.Name, Task: CrashedTask, Since: task.CreatedAt }
+  // Only the client's log can show that it has a fault of its own. The log of a server that has crashed takes its place.
+  const witness = !root.CrashedTask &&
+    CrashedTask && { Service: Subject.Name, Task: CrashedTask, Since: task.CreatedAt }
   return {
     ...root,
     Services: [...new Set([...root.Services, Subject.Name])],

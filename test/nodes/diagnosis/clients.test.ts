@@ -51,6 +51,11 @@ describe("the crash of a service whose database is down", () => {
     expect(summaryOf(loseDatabase(world).exit("app").after(1))).toEqual(merged)
   })
 
+  it("keeps its log as a witness, which shows if it has a fault of its own", () => {
+    const problems = problemsOf(loseDatabase(shop()).exit("app").after(1))
+    expect(problems).toMatchObject([{ Subject: { Name: "shop_db" }, Witnesses: [{ Service: "shop_app" }] }])
+  })
+
   it("keeps its log as a witness if the database was only scaled to 0", () => {
     const problems = problemsOf(shop().setReplicas("db", 0).after(1).exit("app").after(1))
     expect(problems).toMatchObject([
