@@ -1,4 +1,6 @@
+import { escapeSequence } from "../../../core/escape-sequence.ts"
 import type { Millis } from "../../../core/instant.ts"
+import { shownText } from "../../../core/shown-text.ts"
 import { checkOptionNames, type Duration, shown, toMillis } from "../../cluster/arguments.ts"
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
 import { EventLimitError } from "../../time/event-queue.ts"
@@ -79,6 +81,8 @@ export class AwaitedCondition<Run> {
   }
 
   holds(run: Run): boolean {
+    // An error from before the condition could answer would send the reader to the wrong cause.
+    this.#lastError = undefined
     try {
       return holds(this.#name, this.#condition, run)
     } catch (error) {
@@ -91,7 +95,8 @@ export class AwaitedCondition<Run> {
   /** The failure, once the time is up. */
   describeMiss(within: Millis): string {
     const missed = `it did not hold within ${within} ms after all faults had ended`
-    return this.#lastError === undefined ? missed : `${missed}. Its last error: ${this.#lastError}`
+    if (this.#lastError === undefined) return missed
+    return `${missed}. Its last error: ${shownText(this.#lastError.replace(new RegExp(escapeSequence, "g"), ""))}`
   }
 }
 

@@ -9,6 +9,9 @@ import type { RunVerdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
 import { describeSpan, StatusLine } from "./status-line.ts"
 
+/** A search that would take longer has a `numRuns` that it is not meant to reach, because a time limit ends it. */
+const estimate_ms_max: Millis = 24 * 3_600_000
+
 /**
  * A check failed, or the runs did not test what they should. For a failed check, the message says what is wrong,
  * describes the shrunk schedule, and says how to run it again.
@@ -102,8 +105,9 @@ export class Search<Outcome extends RunVerdict> {
     if (this.failed)
       return `run ${run} fails "${this.failed.failure.kind}"; shrinking, attempt ${this.#runs - this.#passed} (${elapsed})`
 
-    if (run > this.#expectedRuns) return `run ${run}, no failure so far (${elapsed})`
     const left_ms = (elapsed_ms / this.#passed) * (this.#expectedRuns - this.#passed)
+    const isOpenEnded = this.#passed > 0 && left_ms > estimate_ms_max
+    if (run > this.#expectedRuns || isOpenEnded) return `run ${run}, no failure so far (${elapsed})`
     const left = Number.isFinite(left_ms) ? `, about ${describeSpan(left_ms)} left` : ""
     return `run ${run} of ${this.#expectedRuns}, no failure so far (${elapsed}${left})`
   }

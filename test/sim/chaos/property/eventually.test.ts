@@ -30,3 +30,19 @@ it("eventually refuses a condition that returns no boolean at once", () => {
 
   expect(() => runSchedule(schedule, [forgetful], { setup })).toThrow("must return true or false")
 })
+
+it("eventually does not quote an error from before its condition could answer", () => {
+  const isTeapot = eventually<ClusterRun>("it is a teapot", ({ cluster }) => {
+    return cluster.fetch("http://localhost:8080/").status === 418
+  })
+
+  expect(runSchedule(schedule, [isTeapot], { setup }).failure?.what).toMatch(/after all faults had ended$/)
+})
+
+it("eventually quotes an error without its colours and other terminal escapes", () => {
+  const throws = eventually("it serves", () => {
+    throw new Error("\x1b[31mrefused\x1b[39m\x1b[2J\x07")
+  })
+
+  expect(runSchedule(schedule, [throws], { setup }).failure?.what).toMatch(/Its last error: refused\\u0007$/)
+})

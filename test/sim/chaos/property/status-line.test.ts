@@ -54,6 +54,13 @@ it("a search estimates the time that is left, and names a failure before it is s
   ])
 })
 
+it("a search that would take more than a day gives no estimate, because a time limit is to end it", () => {
+  const { search, written, showAt } = watch(true, {})
+  search.record({ failure: undefined, reached: [] })
+  showAt(900_000)
+  expect(written).toEqual([`${erase}drydock: run 2, no failure so far (15 min)`])
+})
+
 it("the line does not wrap in a narrow terminal", () => {
   const { written, showAt } = watch(true, {}, 15)
   showAt(3_000)
