@@ -63,6 +63,8 @@ export interface VolumeUser {
    * share a volume keep sharing it.
    */
   readonly IsLater?: true | undefined
+  /** For a database that could not run at the home: the node with its data. It starts on no other copy. */
+  readonly OwnCopy?: string | undefined
   /** For an owner: the slot that stays with the data if the service is scaled up. */
   readonly OwnSlot?: number | undefined
   /** The node on which the service's task last used the volume. */

@@ -27,7 +27,7 @@ import { folderWaitReason, rivalWaitReason } from "../folders/advice.ts"
 import { localFoldersOf } from "../folders/local-folders.ts"
 import { mayMeetHolder } from "../folders/network-storage.ts"
 import { mountingSpec, runsAlone } from "../folders/rules.ts"
-import { barredNodes } from "../volumes/barred-copies.ts"
+import { barredNodes, ownCopiesOf } from "../volumes/barred-copies.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import type { NodeFacts } from "./node-facts.ts"
 import type { NodeIndex } from "./node-index.ts"
@@ -101,6 +101,8 @@ export function destinationOf(search: Search, facts: Facts, task: Task, isGroupU
   const info =
     preferred && free.includes(preferred) ? preferred : facts.ranking(now, { ...request, preferences: [] }, free).next()
   if (info) return { type: "node", info }
+  const paused = pausedNode(reader, facts, task, ownCopiesOf(reader, task)[0]?.nodeId)
+  if (paused && !isTaken(paused)) return { type: "node", info: paused }
   return passing[0] ? waitAt(passing[0]) : { type: "anywhere" }
 }
 
@@ -256,10 +258,15 @@ export class Returning {
   }
 }
 
-/** The paused node with a folder that a task must have. The task restarts there, because it can run nowhere else. */
-function pausedNodeWithFiles(reader: Reader, { nodes }: NodeFacts, task: Task): NodeInfo | undefined {
+/** The paused node with a folder that a task must have. */
+function pausedNodeWithFiles(reader: Reader, facts: NodeFacts, task: Task): NodeInfo | undefined {
   const [row] = whereabouts(reader, task, { store: "folder", strength: "must" })
-  const info = nodes.get(row?.nodes[0] ?? "")
+  return pausedNode(reader, facts, task, row?.nodes[0])
+}
+
+/** The node with a task's data, if it is paused. The task restarts there, because it can run nowhere else. */
+function pausedNode(reader: Reader, { nodes }: NodeFacts, task: Task, nodeId = ""): NodeInfo | undefined {
+  const info = nodes.get(nodeId)
   if (info?.node?.Spec.Availability !== "pause" || !policyOf(reader).guardsStackData) return undefined
   const fits = new Pipeline({ ...nodes.requestOf(reader, task), returnsHome: true }).passes(info)
   return fits && !isKeptFrom(reader, task, info.id) ? info : undefined

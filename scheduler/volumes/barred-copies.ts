@@ -1,15 +1,17 @@
 // Keeps tasks that are not bound to a protected volume off the copies that they must not start on.
 
-import { serverOfService } from "../../core/model/data/servers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { soleSlotOf } from "../data/sole-server.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
-import { type Binding, bindingOf } from "./binding.ts"
+import { nodeArgument } from "./advice.ts"
+import { bindingOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { hostOf, isBeforeStop } from "./records.ts"
-import { type LiveUser, liveUsers, serversAmong } from "./users.ts"
+import { userOf } from "./starts.ts"
+import type { LiveUser } from "./users.ts"
 
 /**
  * The nodes on which a task must not start, by ID, each with the reason. A single task gets no copy that a move has left
@@ -20,34 +22,44 @@ export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, str
   const barred = new Map<string, string>()
   for (const { name, label, isShared, isWritable } of claimsOfTask(reader, task)) {
     const record = reader.get("volumes", name)
-    if (!record?.Fixed || label === "per-node") continue
-    const binding = bindingOf(reader, record)
-    if (!binding.isImplied) continue
+    if (!record?.Fixed || label === "per-node" || !bindingOf(reader, record).isImplied) continue
     const { Home, Copies, Move } = record
 
     for (const { Node } of isShared ? [] : Copies.filter(({ Kind }) => Kind === "kept")) {
       const fact = `waiting for volume ${name} on ${hostOf(reader, Home)}, because the copy on ${hostOf(reader, Node)} is outdated`
       barred.set(Node, `${fact}; to use that copy, give the service the label ${volumeLabel}=per-node`)
     }
-    const own = isShared || !isWritable ? undefined : nodeOfDatabaseApart(reader, record, binding, task)
-    if (own !== undefined) {
-      const fact = `waiting for the database's own copy of volume ${name} on ${hostOf(reader, own)}`
-      const reason = `${fact}; to start without that data, give the service the label ${volumeLabel}=per-node`
-      for (const { ID } of reader.all("nodes")) if (ID !== own) barred.set(ID, reason)
-    }
     if (!isWritable || Move?.To === undefined || Move.State === "waiting") continue
     const reason = `waiting for volume ${name} to move from ${hostOf(reader, Move.From)} to ${hostOf(reader, Move.To)}`
     for (const nodeId of isBeforeStop(Move) ? [Move.To] : [Move.From, Move.To]) barred.set(nodeId, reason)
   }
+
+  for (const { record, nodeId } of ownCopiesOf(reader, task)) {
+    const host = hostOf(reader, nodeId)
+    const isUnowned = bindingOf(reader, record).owners.length === 0 && reader.get("nodes", nodeId)
+    const reason = [
+      `waiting for the database's own copy of volume ${record.ID} on ${host}`,
+      ...(isUnowned
+        ? [`to let it move with the database, run 'drydock volume use ${record.ID} ${nodeArgument(reader, nodeId)}'`]
+        : []),
+      `to start without that data, give the service the label ${volumeLabel}=per-node`,
+    ].join("; ")
+    for (const { ID } of reader.all("nodes")) if (ID !== nodeId) barred.set(ID, reason)
+  }
   return barred
 }
 
-/** The node on which the task's database has its data, if that is another copy of the volume than the home's. */
-function nodeOfDatabaseApart(reader: Reader, record: VolumeRecord, { bound }: Binding, task: Task): string | undefined {
-  const isOfTask = ({ service }: LiveUser): boolean => service.ID === task.ServiceID
-  if (bound.some(isOfTask)) return undefined
-  const [server] = serversAmong(liveUsers(reader, record).filter(isOfTask))
-  return server?.user.HasRun && serverOfService(server.service.Spec)?.isCertain ? server.user.Node : undefined
+/** The volumes of which the task's database has a copy of its own, each with its node. Further replicas have none. */
+export function ownCopiesOf(
+  reader: Reader,
+  task: Task,
+): ReadonlyArray<{ readonly record: VolumeRecord; readonly nodeId: string }> {
+  const service = reader.get("services", task.ServiceID)
+  return claimsOfTask(reader, task).flatMap(({ name, label, isShared }) => {
+    const record = reader.get("volumes", name)
+    const nodeId = record?.Fixed && label !== "per-node" ? userOf(record, service)?.OwnCopy : undefined
+    return record && nodeId && (!isShared || soleSlotOf(reader, service) === task.Slot) ? { record, nodeId } : []
+  })
 }
 
 /** The tasks on a node of an owner's other replicas, which mount the volume's name without being bound to its home. */

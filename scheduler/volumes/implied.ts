@@ -22,6 +22,7 @@ import {
   acceptOneNode,
   acceptsNode,
   hasFinished,
+  isApart,
   isLongRunning,
   isSpread,
   type LiveUser,
@@ -116,6 +117,7 @@ const givesUp = (one: LiveUser, live: ReadonlyArray<LiveUser>): boolean =>
 /** Whether a user has run on another node than `place`, on a copy that no move has left behind. */
 function hasOwnCopy(reader: Reader, record: VolumeRecord, place: string | undefined, user: LiveUser): boolean {
   if (place === undefined || isAtHome(record, user)) return false
+  if (isApart(record, user)) return true
   return nodesUsedBy(reader, user).some((nodeId) => {
     const { Kind, Age } = copyOn(record, nodeId) ?? {}
     // A copy with an age has a mark, so it has been the volume's data. It is a user's own only if that has written to it.

@@ -89,6 +89,10 @@ export const protects = (policy: VolumePolicy | undefined): boolean => policy ==
  */
 export const isSpread = ({ claim, slot }: LiveUser): boolean => claim.isShared && slot === undefined
 
+/** Whether a user is a database whose data is in another copy than the home's. No policy binds it. */
+export const isApart = ({ Fixed, Home }: VolumeRecord, { user }: LiveUser): boolean =>
+  Fixed === true && (user.OwnCopy ?? Home) !== Home
+
 /** Whether a user is a service whose tasks are restarted, and neither a job nor a check. */
 export const isLongRunning = ({ service: { Spec } }: LiveUser): boolean =>
   !isJobMode(modeOf(Spec)) && !isCheck(Spec) && Spec.TaskTemplate.RestartPolicy?.Condition !== "none"
