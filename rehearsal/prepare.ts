@@ -32,7 +32,7 @@ export async function prepare(
   const as = targetOf(flags.as)
   const swarm = flags.like || swarmNamedIn(sources)
   if (flags.offline && swarm !== undefined && !isSnapshotFile(swarm))
-    throw new CliError(`--offline cannot query ${swarm}: save it with 'drydock snapshot', and pass that file to --like`)
+    throw new CliError(`--offline cannot query ${swarm}. Save it with 'drydock snapshot', and pass that file to --like`)
   const { like, engine, lists } = swarm === undefined ? {} : await snapshotFrom(caller, swarm)
   const read =
     sources.stack.length === 0 && like

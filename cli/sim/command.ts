@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
-import { orchestratorOf } from "../../rehearsal/stack/orchestrator.ts"
+import { orchestratorOf } from "../../rehearsal/snapshot/orchestrator.ts"
 import { guessedNodes } from "../../sim/assumptions/capacity.ts"
 import { worldOf } from "../../sim/assumptions/nodes.ts"
 import { bool, float, text, uint } from "../args/flag.ts"

@@ -12,6 +12,7 @@ import { Availability, type Node, Role } from "../../core/model/node.ts"
 import { type Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { drydockVersion } from "../../core/version.ts"
+import { orchestratorOf } from "./orchestrator.ts"
 import { harmlessLabels, ownLabels, withoutSecrets } from "./without-secrets.ts"
 import { withoutShipments } from "./without-shipments.ts"
 
@@ -20,6 +21,8 @@ import { withoutShipments } from "./without-shipments.ts"
  * what is known to be harmless.
  */
 export const Snapshot = Schema.Struct({
+  /** Absent before 0.15.0: see `orchestratorOf`. */
+  orchestrator: Schema.optionalKey(Schema.Literals(["drydock", "swarm"])),
   nodes: Schema.Array(
     Schema.Struct({
       name: Schema.String,
@@ -85,6 +88,9 @@ function described({ nodes, networks, secrets, configs, services, tasks = [] }: 
       nodes.flatMap((node) => (running.has(`${ID} ${node.ID}`) ? node.Description.Hostname : [])),
     ])
   return {
+    orchestrator: orchestratorOf({
+      nodes: nodes.map(({ Description }) => ({ labels: Description.Engine.Labels ?? {} })),
+    }),
     nodes: nodes.map(({ Spec, Description: { Hostname, Resources, Engine } }) => ({
       name: Hostname,
       role: Spec.Role,

@@ -1,13 +1,6 @@
 // Decides which orchestrator runs a stack, if the user has not said so.
 
 import { mappingOf, type Node, nodeAt } from "../../compose/document.ts"
-import type { Orchestrator } from "../../core/model/differences.ts"
-import { ignoresLabels, offerLabels } from "../../core/model/labels/values/offer.ts"
-import type { Snapshot } from "../snapshot/snapshot.ts"
-
-/** The orchestrator of the swarm in a snapshot. Drydock's nodes name their features in an engine label. */
-export const orchestratorOf = ({ nodes }: Snapshot): Orchestrator =>
-  nodes.every(({ labels }) => (labels?.[offerLabels.features] ?? ignoresLabels) === ignoresLabels) ? "swarm" : "drydock"
 
 /** The keys of a service that Drydock runs on a cluster, and Docker's swarm does not. */
 const drydockKeys = ["pre_start", "post_start", "pre_stop"]

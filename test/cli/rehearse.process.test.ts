@@ -246,6 +246,7 @@ x-rehearsal: { accept: [{ finding: unbounded-logs, service: "*", reason: set in 
       "nor the output of --json",
     ],
     ["a live swarm offline", ["rehearse", "--offline", "--like", "nix", "web.yml"], "--offline cannot query"],
+    ["a socket offline", ["rehearse", "--offline", "--like", "unix:///dev", "web.yml"], "with 'drydock snapshot'"],
     ["to fix standard input", ["rehearse", "--fix", "-"], "--fix cannot write to standard input"],
     ["to explain what no rule finds", ["rehearse", "--explain", "nix"], "update-hangs"],
     ["no file", ["rehearse", "--offline"], "needs a stack file"],

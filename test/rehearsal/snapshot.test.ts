@@ -1,7 +1,8 @@
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import { drydockVersion } from "../../core/version.ts"
-import { openRehearsal } from "../../rehearsal/open.ts"
+import { openRehearsal, openSnapshot } from "../../rehearsal/open.ts"
 import { runOptions } from "../../rehearsal/play.ts"
 import { Rehearsal } from "../../rehearsal/rehearsal.ts"
 import { leftOut } from "../../rehearsal/snapshot/left-out.ts"
@@ -19,12 +20,12 @@ secrets: { key: { external: true } }
 `
 
 /** What the API of a swarm with this stack lists; an engine's own networks are among it. */
-function lists() {
+function lists(as?: Orchestrator) {
   const nodes = [
     { name: "alpha", role: "manager" as const, nodeLabels: { disk: "ssd" }, availability: "drain" as const },
   ]
   const specs = readStack({ text: stack }, "shop").specs
-  const { cluster } = new Rehearsal({ seed: 1, nodes: [...nodes, { name: "beta", role: "worker" }], stack: specs })
+  const { cluster } = new Rehearsal({ seed: 1, as, nodes: [...nodes, { name: "beta", role: "worker" }], stack: specs })
   const list = (op: "network.list" | "secret.list" | "config.list") => cluster.request({ op, filters: {} }) as never
   const listed = { networks: list("network.list"), secrets: list("secret.list"), configs: list("config.list") }
   return { specs, lists: { ...listed, nodes: cluster.nodes(), services: cluster.services() } }
@@ -41,6 +42,17 @@ it("a snapshot of a swarm has its nodes and services, and none of its secrets", 
   const web = snapshot.services.find(({ Name }) => Name === "shop_web")
   expect(web?.TaskTemplate.ContainerSpec?.Env).toEqual(["DB=db", "TOKEN="])
   expect(snapshot.secrets).toEqual(["key"])
+})
+
+it.each(["drydock", "swarm"] as const)("a snapshot of a cluster that runs %s is rehearsed on that", (as) => {
+  const like = Result.getOrThrow(readSnapshot(snapshotText(snapshotOf(lists(as).lists))))
+  expect(openSnapshot(like).as).toBe(as)
+})
+
+it("a snapshot that 0.14.0 has made of a Drydock cluster is rehearsed on Drydock", () => {
+  const nodes = "[{ name: a, role: manager, labels: { drydock.source-ports: any, drydock.release: 0.14.0 } }]"
+  const text = `{ drydock: 0.14.0, nodes: ${nodes}, networks: [], secrets: [], configs: [], services: [] }`
+  expect(openSnapshot(Result.getOrThrow(readSnapshot(text))).as).toBe("drydock")
 })
 
 it("managers accept the services of a snapshot whose labels carried keys, hooks and dependencies", () => {
