@@ -12,6 +12,7 @@ import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isDesiredRunning, isServing, newestOf } from "../tasks.ts"
+import { reasonOfSurplus } from "../volumes/waiting.ts"
 
 /** How many replicas a drain leaves serving: a majority, unless `parallelism` allows more to be down. */
 export function replicasToKeep({ Spec }: Service): number {
@@ -50,7 +51,7 @@ export function updateWait(tx: Transaction, service: Service, task: Task): Milli
   return Math.max(0, limits.drainHandover_ms - Math.max(0, tx.steadyTime - createdAt(newest)))
 }
 
-/** The slots of one service that serve, and those that may do so later. */
+/** The slots of one service that serve, and those that may do so later. A surplus writer of some data never does. */
 export class ReplicaCount {
   readonly #serving = new Set<string>()
   readonly #coming = new Set<string>()
@@ -77,6 +78,7 @@ export class ReplicaCount {
     if (serves(reader, task)) {
       this.#serving.add(slot)
       this.#coming.delete(slot)
-    } else if (isDesiredRunning(task) && !this.#serving.has(slot)) this.#coming.add(slot)
+    } else if (isDesiredRunning(task) && !this.#serving.has(slot) && !reasonOfSurplus(reader, task))
+      this.#coming.add(slot)
   }
 }

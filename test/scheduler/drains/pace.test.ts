@@ -55,6 +55,16 @@ describe("a drain", () => {
     expect(world.runningOf("web")).toEqual([])
   })
 
+  it.each([
+    ["a database", "postgres:17", volume("set1", "/var/lib/postgresql/data"), {}],
+    ["a labelled volume's owner", "member:1", volume("set1"), { "drydock.volume": "follow" }],
+  ])("does not wait for the further replicas of %s, which may not run", (_, Image, mount, Labels) => {
+    const world = new MemberWorld(1, { Labels, TaskTemplate: { ContainerSpec: { Image, Mounts: [mount] } } })
+    drain(world.setReplicas("set", 2).after(10)).after(1)
+    expect(world.serving).toEqual(["node1"])
+    expect(world.converge(1).after(20).serving).toEqual([])
+  })
+
   it("stops all replicas at once on Docker's swarm", () => {
     expect(left(drain(crowded({ replicas: 3 }).imitateSwarm()))).toBe(0)
   })
