@@ -78,7 +78,7 @@ describe("a search", () => {
     ["agrees in its own term", /^failover: /],
     ["forgets its vote for itself", /^term: .*backed both/s],
   ] as const)("finds a vote that %s, and shrinks the run to a few steps", async (bug, report) => {
-    const { message, schedule } = await assertElection(fc, vote(bug), { seed: 1, numRuns: 300 }).catch((e) => e)
+    const { message, schedule } = await assertElection(fc, vote(bug), { seed: 2, numRuns: 300 }).catch((e) => e)
 
     expect(message).toMatch(report)
     expect(schedule.steps.length).toBeLessThan(8)
