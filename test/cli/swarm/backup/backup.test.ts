@@ -140,7 +140,9 @@ describe("drydock swarm restore", () => {
       const line = `swarm restore --availability pause ${kept}/cluster.backup`
       expect(await drydock(host, line, "drydock test passphrase")).toMatchObject({ code: 0 })
       expect((await drydock(host, "service ls --quiet")).text.trim().split("\n")).toHaveLength(8)
-      const { Events }: { Events: Array<object> } = JSON.parse(readFileSync(`${kept}/history.json`, "utf8"))
+      // Sentences are not stored. This is today's for a replacement that had no node yet.
+      const shown = readFileSync(`${kept}/history.json`, "utf8").replaceAll('was replaced"', 'had to be replaced"')
+      const { Events }: { Events: Array<object> } = JSON.parse(shown)
       const restored = JSON.parse((await drydock(host, "history --json")).text)
       expect(restored.Events.slice(0, Events.length)).toMatchObject(Events)
       expect((await drydock(host, "volume ls --cluster")).text).toMatch(/shop_db-data +follow +worker1/)
