@@ -37,7 +37,8 @@ export function clusterHealth(
     ...tally(
       degraded.toSorted((a, b) => Number(b === "down") - Number(a === "down")),
       "service",
-    ),
+      // Only the first count has the noun, so that 80 columns leave room for the clock.
+    ).map((count, i) => (i === 0 ? count : count.replace(/ services? /, " "))),
     // Drained and paused nodes are no problem: somebody has asked for that.
     ...tally(
       nodes.filter(({ level }) => level === "bad").map(({ outage, state }) => outage ?? state),
