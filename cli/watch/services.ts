@@ -53,21 +53,44 @@ export interface Health {
   readonly unhealthy: number
 }
 
-export function serviceRows(
+/** How a service is doing. The screen, the dashboard and the page's stage all show this. */
+export interface ServiceVerdict extends Pick<ServiceRow, "done" | "desired" | "condition"> {
+  readonly service: Service
+  readonly own: ServiceCondition<Task>
+  /** The worst of its problems. */
+  readonly problem: Problem | undefined
+}
+
+export function serviceVerdicts(
   status: ClusterStatus,
   { conditions }: TaskCounts,
+  problems: ReadonlyArray<Problem>,
+): ReadonlyArray<ServiceVerdict> {
+  const worst = new Map(
+    problems.toReversed().flatMap((problem) => problem.Services.map((name) => [name, problem] as const)),
+  )
+  return Array.from(conditions, ([service, own]) => {
+    const problem = worst.get(service.Spec.Name)
+    return {
+      service,
+      own,
+      problem,
+      ...progressOf(service, own),
+      condition: shownCondition(service, own, status, problem),
+    }
+  })
+}
+
+export function serviceRows(
+  status: ClusterStatus,
+  counts: TaskCounts,
   colours: ReadonlyMap<string, Colour>,
   glyphs: Glyphs,
   problems: ReadonlyArray<Problem>,
 ): ReadonlyArray<ServiceRow> {
-  const worst = new Map(
-    problems.toReversed().flatMap((problem) => problem.Services.map((name) => [name, problem] as const)),
-  )
   const earlier = earlierImages(status)
-  return [...conditions]
-    .map(([service, own]) => {
-      const progress = progressOf(service, own)
-      const condition = shownCondition(service, own, status, worst.get(service.Spec.Name))
+  return serviceVerdicts(status, counts, problems)
+    .map(({ service, own, problem, done, desired, condition }) => {
       const update = updateWords[service.UpdateStatus?.State ?? "completed"]
       return {
         id: service.ID,
@@ -75,12 +98,13 @@ export function serviceRows(
         stack: printable(service.Spec.Labels?.[namespaceLabel] ?? "", glyphs.unicode),
         colour: colours.get(service.ID) ?? "faint",
         mode: modeOf(service.Spec),
-        ...progress,
+        done,
+        desired,
         ports: (service.Endpoint.Ports ?? []).map((port) => portText(port, glyphs)).join(" "),
         image: printable(imageText(service, earlier.get(service.ID), glyphs), glyphs.unicode),
         update,
         stuck: update.includes("paused"),
-        hasProblem: worst.has(service.Spec.Name) && !hasTriggers(service.Spec),
+        hasProblem: problem !== undefined && !hasTriggers(service.Spec),
         health: healthOf(service, own),
         ...(checkKindOf(service.Spec) === "watching" && { isPassing: checkStateOf(service, own).state === "passed" }),
         condition: { ...condition, reason: printable(withShortImages(condition.reason), glyphs.unicode) },

@@ -31,6 +31,7 @@ import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
 import { DataPlane } from "../docker/engine/networks/data-plane.ts"
 import type { Server } from "../docker/engine/networks/sandbox.ts"
 import { type DurableEngine, SimulatedEngine } from "../docker/engine/simulated-engine.ts"
+import type { FileUse } from "../docker/files/disks.ts"
 import { serverOf } from "../docker/http/stream.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
@@ -73,6 +74,7 @@ export interface HostEnvironment {
   readonly observeRaft: ((host: Host, ...seen: Parameters<RaftObserver>) => void) | undefined
   /** Receives an engine's events about its containers. */
   readonly hear: (host: Host, message: EngineMessage) => void
+  readonly observeFiles: (host: Host, use: FileUse) => void
   readonly hosts: () => ReadonlyArray<Host>
   readonly images: ReadonlyArray<ImageBehaviour>
   readonly rules: TaskRules
@@ -609,6 +611,7 @@ export class Host {
       view: () => this.view,
       connectToHost: (address, port) => this.dataPlane.connectToHost(address, port),
       machine: (name, port) => this.#machine(name, port),
+      observeFiles: (use) => this.#world.observeFiles(this, use),
       ...(restored && { restored, liveRestore }),
     })
   }

@@ -12,6 +12,7 @@ import { SharedEntries } from "../disk/shared-entries.ts"
 import { MemoryBudget } from "../docker/engine/containers/memory-budget.ts"
 import type { HostSize } from "../docker/engine/description.ts"
 import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
+import type { FileUse } from "../docker/files/disks.ts"
 import { Network } from "../network/network.ts"
 import { OutsideClients } from "../ports/outside-clients.ts"
 import { EventQueue } from "../time/event-queue.ts"
@@ -94,6 +95,7 @@ export class World {
   tryPort: ((port: number) => Promise<string | undefined>) | undefined
   readonly #observers = new Set<(host: Host, output: ManagerOutput) => void>()
   readonly #listeners = new Set<(host: Host, message: EngineMessage) => void>()
+  readonly #fileObservers = new Set<(host: Host, use: FileUse) => void>()
   readonly #hosts: Array<Host> = []
   readonly #byName = new Map<string, Host>()
   readonly #byAddr = new Map<string, Host>()
@@ -154,6 +156,9 @@ export class World {
       observeRaft: options.observeRaft,
       hear: (host, message) => {
         for (const listener of this.#listeners) listener(host, message)
+      },
+      observeFiles: (host, use) => {
+        for (const observer of this.#fileObservers) observer(host, use)
       },
     }
 
@@ -222,6 +227,12 @@ export class World {
   listen(listener: (host: Host, message: EngineMessage) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
+  }
+
+  /** Observes what every container does with files. Returns a function that stops it. */
+  observeFiles(observer: (host: Host, use: FileUse) => void): () => void {
+    this.#fileObservers.add(observer)
+    return () => this.#fileObservers.delete(observer)
   }
 
   /** Adds a host that is switched off, and belongs to no swarm yet. */

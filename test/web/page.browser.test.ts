@@ -242,6 +242,34 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     expect(await page.getByRole("log").innerText()).not.toContain("already in use")
   })
 
+  it("counts what was done in a step before a reload, and then sends every letter to the prompt", async () => {
+    const page = await open("#lesson=storage", ".lesson")
+    await page.locator(".lesson .command").first().click()
+    await printed(page, "Downloaded newer image")
+    await idle(page)
+    await page.reload()
+    await idle(page)
+    await page.keyboard.type("for i in 1; do docker run --rm busybox ls /list; done\n")
+    await done(page)
+    expect(await page.locator("header").isVisible()).toBe(true)
+  })
+
+  it("runs the steps before a link's without Next, and stops them at ctrl-C", async () => {
+    const page = await open("#lesson=lost-leader&step=6", ".lesson")
+    await page.getByText("Running the steps before step 6").waitFor()
+    await click(page, "Pause")
+    expect(await page.getByRole("button", { name: "Next" }).isDisabled()).toBe(true)
+    await field(page).press("Control+c")
+    await page.getByText("Running the steps").waitFor({ state: "detached" })
+    expect(await page.getByRole("button", { name: "Next" }).isDisabled()).toBe(false)
+  })
+
+  it("shows a job that has completed as the terminal screen does", async () => {
+    const page = await open()
+    await type(page, "docker service create -d --name once --mode replicated-job busybox true")
+    await page.locator(".services li:not(.short)").getByText("once 1/1 complete").waitFor()
+  })
+
   it("shows the election on a phone, when a lesson's command crashes the leader", async () => {
     const phone = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true }
     const page = await open("#lesson=lost-leader&step=2", ".lesson", phone)

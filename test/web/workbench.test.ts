@@ -4,16 +4,8 @@ import { afterAll, describe, expect, it, onTestFailed } from "vitest"
 import { Cluster } from "../../sim/index.ts"
 import { readLink } from "../../sim/session/read-link.ts"
 import { pictureOf } from "../../web/cluster/cluster-picture.ts"
-import {
-  afterCommand,
-  beginStep,
-  clusterOf,
-  goalOf,
-  goesOnAt,
-  isDone,
-  leaveStep,
-  readLesson,
-} from "../../web/lessons/lesson.ts"
+import { narration } from "../../web/cluster/narration.ts"
+import { beginStep, clusterOf, goalOf, goesOnAt, isDone, leaveStep, readLesson } from "../../web/lessons/lesson.ts"
 import { contents } from "../../web/page/contents.ts"
 import { until } from "../support/eventually.ts"
 import { misses } from "./lessons/misses.ts"
@@ -27,7 +19,7 @@ const deploy = "docker stack deploy -d -c docker-stack.yml shop"
 
 async function holds(until: string, { workbench, scene }: Visit): Promise<boolean> {
   await workbench.setGoal({ at: -1, until })
-  return scene().reached === -1
+  return scene().verdict?.isReached === true
 }
 
 async function shop(): Promise<Visit> {
@@ -65,10 +57,7 @@ describe("a lesson", () => {
         : shop())
       let progress = beginStep(0, scene())
       onTestFailed(() => console.log(name, progress, printed()))
-      const run = async (line: string) => {
-        await enter(line.replace("sleep 1", "sleep 0.1"))
-        progress = afterCommand(progress, line)
-      }
+      const run = (line: string) => enter(line.replace("sleep 1", "sleep 0.1"))
       for (const [at, step] of lesson.steps.entries()) {
         expect(step.text.join("")).not.toBe("")
         progress = beginStep(at, scene(), leaveStep(lesson, scene(), progress))
@@ -121,10 +110,13 @@ describe("a lesson", () => {
   })
 
   it("completes a step only by its command, not by an earlier state or an echo of it", async () => {
-    const { scene } = await visit({})
+    const { scene, workbench, enter } = await visit({})
     const lesson = readLesson("a", "# A\n\n## B\n\n    docker node ls\n\nUntil: a manager leads\n")
-    const after = (line: string) => isDone(lesson, { ...scene(), reached: 0 }, afterCommand({ at: 0 }, line))
-    expect(["", "echo docker node ls", "docker node ls"].map(after)).toEqual([false, false, true])
+    await workbench.setGoal(goalOf(lesson, { at: 0 }))
+    for (const line of ["", "echo docker node ls", "docker --help", "docker node ls"]) {
+      await enter(line)
+      expect(isDone(lesson, scene(), { at: 0 }), line).toBe(line === "docker node ls")
+    }
   })
 })
 
@@ -134,6 +126,15 @@ it("a link goes on with a lesson's visit only where no command has to be done on
   expect([3, 4].map((at) => goesOnAt(at, { at: 2, attempts: { 2: finished } }))).toEqual([true, false])
   expect(goesOnAt(3, { at: 2, attempts: { 2: finished, 3: finished } })).toBe(false)
   expect([undefined, 4].map((at) => goesOnAt(at, { at: 2, goal: 4 }))).toEqual([false, false])
+})
+
+it("the stage shows a job, and a service that has ended for good, as complete", async () => {
+  const { enter, scene } = await visit({})
+  await enter("docker service create -d --name job --mode replicated-job busybox true")
+  await enter("docker service create -d --name once --restart-condition none busybox true")
+  await until(() => scene().services.filter(({ state }) => state === "complete").length === 2)
+  expect(scene().services).toMatchObject([0, 1].map(() => ({ done: 1, desired: 1, level: "good" })))
+  expect(narration(scene())).not.toContain("task")
 })
 
 describe("the shell", () => {

@@ -81,7 +81,7 @@ export function ClusterView(source: ClusterSource) {
   const title = lesson?.title ?? (run ? "Try anything: nothing leaves your browser." : "Your cluster")
   if (present === undefined || opened === undefined || (present.facts && real === undefined))
     return (
-      <Frame title={title}>
+      <Frame hasTerminal title={title}>
         <main class="sentence">{run ? "Starting the machines …" : "Connecting to the cluster …"}</main>
       </Frame>
     )
@@ -115,7 +115,7 @@ export function ClusterView(source: ClusterSource) {
     enter(`drydock rehearse --as drydock ${stackFile}`)
   }
   return (
-    <Frame title={title} tools={tools}>
+    <Frame hasTerminal title={title} tools={tools}>
       <main class={`cluster ${scene.managers.length > 0 ? "" : "no-swarm"} ${lesson ? "taught" : ""}`}>
         <section class="stage" aria-label="The cluster">
           {warning && (

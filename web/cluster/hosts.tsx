@@ -141,9 +141,10 @@ function Tasks({ host: { tasks, availability }, named_max, isTerse }: TasksProps
 
 const Services = memo(({ services }: { readonly services: ReadonlyArray<ServiceView> }) => (
   <ul class="services" aria-label="Services">
-    {services.map(({ name, running, wanted }) => (
-      <li key={name} class={running < wanted ? "short" : ""}>
-        {name} {running}/{wanted}
+    {services.map(({ name, done, desired, level, state }) => (
+      <li key={name} class={level === "good" ? "" : "short"}>
+        {name} {done}/{desired}
+        {state !== "running" && ` ${state}`}
       </li>
     ))}
   </ul>

@@ -61,9 +61,9 @@ function concernOf(leader: ManagerView, scene: Scene): string | undefined {
 }
 
 function missingTasks({ services }: Scene): string | undefined {
-  const [first, ...others] = services.filter(({ running, wanted }) => running < wanted)
+  const [first, ...others] = services.filter(({ level, done, desired }) => level !== "good" && done < desired)
   if (first === undefined) return undefined
   return others.length === 0
-    ? `${first.name} has ${first.running} of ${counted(first.wanted, "task")} running.`
+    ? `${first.name} has ${first.done} of ${counted(first.desired, "task")} running.`
     : `Tasks are not running yet in ${others.length + 1} services.`
 }

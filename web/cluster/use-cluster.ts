@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import type { Found } from "../../cli/cli.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { Run } from "../../sim/session/run.ts"
-import { afterCommand, type Lesson, leaveStep, type Progress } from "../lessons/lesson.ts"
+import { type Lesson, leaveStep, type Progress } from "../lessons/lesson.ts"
 import { keepOffline } from "../page/offline.ts"
 import type { Files } from "../platform/files.ts"
 import { WorkbenchClient } from "../simulation/client.ts"
@@ -80,6 +80,8 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
     client.on("found", setFound)
     client.on("profile", (profile) => Object.assign(kept, { profile }))
     client.on("done", ({ entries, acts }) => Object.assign(kept, { entries: [...kept.entries, ...entries], acts }))
+    // The steps that a link has asked for cannot be finished without the commands that were dropped.
+    commandLine.onInterrupt = () => setProgress((before) => ({ ...before, goal: undefined }))
     const open = async () => {
       void client.call("write", visit.files)
       void client.call("setProfile", kept.profile)
@@ -91,7 +93,6 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
       })
       setOpened(fidelity === "same" && visit.isRedone ? "redone" : fidelity)
       if (deploys) await commandLine.deploy(deployLine)
-      commandLine.onEnd = (line) => setProgress((before) => afterCommand(before, line))
     }
     open().catch(setOpened)
     window.onpagehide = window.onhashchange = () => keep.current()
@@ -106,7 +107,7 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
 
   const isRunning =
     scene !== undefined &&
-    (!deploys || (scene.services.length > 0 && scene.services.every(({ running, wanted }) => running >= wanted)))
+    (!deploys || (scene.services.length > 0 && scene.services.every(({ done, desired }) => done >= desired)))
   useEffect(() => {
     // Until the example runs, the network is for what that needs.
     if (isRunning && visit.run) void client.call("prepare").then(keepOffline)

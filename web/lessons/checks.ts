@@ -1,19 +1,19 @@
+import { familiarName } from "../../core/image-name.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ManagerView } from "../../nodes/protocol/status.ts"
 import { leaderOf } from "../cluster/narration.ts"
 import type { HostView, Scene, ServiceView } from "../simulation/scene.ts"
 import { engineSentences } from "./engine-checks.ts"
-import type { Evidence, Sentence } from "./evidence.ts"
-
-export type Check = (evidence: Evidence) => boolean
+import type { Evidence, Matcher, Sentence } from "./evidence.ts"
+import { pastSentences } from "./past-checks.ts"
 
 /** One that reaches no majority leads nobody. */
 const leader = ({ managers }: Scene): string | undefined => quorumOf({ managers }).leader?.name
 
 const hostsUp = ({ hosts }: Scene): ReadonlyArray<HostView> => hosts.filter(({ isDown }) => !isDown)
 const hostNamed = (scene: Scene, name = ""): HostView | undefined => hostsUp(scene).find((host) => host.name === name)
-const isComplete = ({ running, wanted }: ServiceView): boolean => running === wanted && wanted > 0
+const isComplete = ({ done, desired }: ServiceView): boolean => done === desired && desired > 0
 
 /** But for an entry that is on its way. */
 function logsAgree({ managers }: Scene): boolean {
@@ -60,7 +60,7 @@ const swarmSentences: ReadonlyArray<Sentence> = [
     /^(\d+) managers? (?:is|are) down$/,
     ({ managers }, count) => managers.filter(({ running }) => !running).length === Number(count),
   ],
-  [/^all machines are up$/, ({ hosts }) => hosts.every(({ isDown }) => !isDown)],
+  [/^all managers are up$/, ({ managers }) => managers.every(({ running }) => running)],
   [/^(\S+) is down$/, ({ hosts }, name) => hosts.some((host) => host.name === name && host.isDown)],
   [
     /^(\S+) is (?:drained|empty)$/,
@@ -69,12 +69,17 @@ const swarmSentences: ReadonlyArray<Sentence> = [
   [
     /^(\S+) runs (\d+) tasks?$/,
     ({ services }, name, count) =>
-      services.some((one) => one.name === name && isComplete(one) && one.wanted === Number(count)),
+      services.some((one) => one.name === name && isComplete(one) && one.desired === Number(count)),
   ],
   [/^all services run$/, ({ services }) => services.length > 0 && services.every(isComplete)],
   [
     /^all services but (\S+) run$/,
     ({ services }, name) => services.every((one) => one.name === name || isComplete(one)),
+  ],
+  [
+    /^the service (\S+) has the image (\S+)$/,
+    ({ services }, name, image = "") =>
+      services.some((one) => one.name === name && familiarName(one.image) === familiarName(image)),
   ],
   [/^the stack (\S+) runs$/, stackRuns],
   [
@@ -89,26 +94,28 @@ const swarmSentences: ReadonlyArray<Sentence> = [
     /^the swarm has a network (\S+)$/,
     ({ world }, name) => [...(world.bestStore()?.all("networks") ?? [])].some(({ Spec }) => Spec.Name === name),
   ],
-  [
-    /^you have listed the nodes$/,
-    ({ activity }) => activity.calls.some(({ line, status }) => status === 200 && /^GET \/nodes(\?|$)/.test(line)),
-  ],
-  [
-    /^the swarm has refused to change a service$/,
-    ({ activity }) => activity.calls.some(({ line, status }) => status >= 500 && /^\w+ \/services\//.test(line)),
-  ],
 ]
 
 const sentences = [...swarmSentences, ...engineSentences]
 
-/** The check of sentences that are joined by ", and ". Throws if nobody knows how to check one of them. */
-export function checkOf(text: string): Check {
-  const checks = text.split(", and ").map((sentence): Check => {
-    for (const [form, holds] of sentences) {
-      const words = form.exec(sentence)?.slice(1)
-      if (words) return (evidence) => holds(evidence, ...words)
-    }
-    throw new Error(`this cannot be checked: ${sentence}`)
-  })
-  return (evidence) => checks.every((check) => check(evidence))
+/** What a goal asks for. */
+export interface Checks {
+  readonly present: ReadonlyArray<(now: Evidence) => boolean>
+  /** By sentence. */
+  readonly past: ReadonlyMap<string, ReadonlyArray<Matcher>>
+}
+
+/** The checks of sentences that are joined by ", and ". Throws if nobody knows how to check one of them. */
+export function checksOf(text: string): Checks {
+  const present: Array<(now: Evidence) => boolean> = []
+  const past = new Map<string, ReadonlyArray<Matcher>>()
+  for (const sentence of text.split(", and ")) {
+    const wordsIn = (form: RegExp): ReadonlyArray<string> => form.exec(sentence)?.slice(1) ?? []
+    const state = sentences.find(([form]) => form.test(sentence))
+    const happened = pastSentences.find(([form]) => form.test(sentence))
+    if (state) present.push((now) => state[1](now, ...wordsIn(state[0])))
+    else if (happened) past.set(sentence, happened[1](...wordsIn(happened[0])))
+    else throw new Error(`this cannot be checked: ${sentence}`)
+  }
+  return { present, past }
 }

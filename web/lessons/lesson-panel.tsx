@@ -84,11 +84,11 @@ export function LessonPanel(props: LessonPanelProps) {
         <span class={done && !isBehind ? "until done" : "until"} role="status">
           {isBehind ? `Running the steps before step ${goal + 1} …` : `${done ? "Done:" : "Until"} ${step.until}`}
         </span>
-        <button type="button" disabled={at === 0} onClick={() => go(at - 1)}>
+        <button type="button" disabled={at === 0 || isBehind} onClick={() => go(at - 1)}>
           Back
         </button>
         {at + 1 < steps.length ? (
-          <button type="button" class={done ? "main" : ""} onClick={() => go(at + 1)}>
+          <button type="button" class={done && !isBehind ? "main" : ""} disabled={isBehind} onClick={() => go(at + 1)}>
             Next
           </button>
         ) : (

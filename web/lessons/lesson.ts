@@ -1,6 +1,6 @@
 import { leaderOf } from "../cluster/narration.ts"
 import type { Files } from "../platform/files.ts"
-import type { Scene } from "../simulation/scene.ts"
+import type { Scene, Tally } from "../simulation/scene.ts"
 
 /** A lesson on simulated hosts, as a file of `texts/` has it. */
 export interface Lesson {
@@ -41,14 +41,14 @@ export interface Progress {
 interface Attempt {
   /** Who led, or believed so, when the step first began. */
   readonly formerLeader?: string | undefined
-  /** A command has gone to the cluster. */
-  readonly hasActed?: boolean
+  /** What had happened when the learner left the step or the page. */
+  readonly tally?: Tally | undefined
   /** The step was done when the learner left it. It stays so, whatever later steps do to the cluster. */
   readonly isFinished?: boolean
 }
 
 /** What the cluster is judged by in a step. */
-export interface Goal extends Pick<Attempt, "formerLeader">, Pick<LessonStep, "until"> {
+export interface Goal extends Pick<Attempt, "formerLeader" | "tally">, Pick<LessonStep, "until"> {
   readonly at: number
 }
 
@@ -91,14 +91,13 @@ function readStep(part: string): LessonStep {
   }
 }
 
-const withAttempt = (progress: Progress, change: Attempt): Progress => ({
-  ...progress,
-  attempts: { ...progress.attempts, [progress.at]: { ...progress.attempts?.[progress.at], ...change } },
-})
-
-/** Notes whether the current step is done, before the learner leaves it or the page. */
-export const leaveStep = (lesson: Lesson, scene: Scene, progress: Progress): Progress =>
-  withAttempt(progress, { isFinished: isDone(lesson, scene, progress) })
+/** Notes how far the current step has come, before the learner leaves it or the page. */
+export function leaveStep(lesson: Lesson, scene: Scene, progress: Progress): Progress {
+  const { at, attempts } = progress
+  const tally = scene.verdict?.at === at ? scene.verdict.tally : attempts?.[at]?.tally
+  const attempt = { ...attempts?.[at], tally, isFinished: isDone(lesson, scene, progress) }
+  return { ...progress, attempts: { ...attempts, [at]: attempt } }
+}
 
 /** Goes to a step. One that was begun before goes on where it was left. */
 export const beginStep = (at: number, { managers }: Scene, { attempts }: Progress = { at }): Progress => ({
@@ -106,11 +105,12 @@ export const beginStep = (at: number, { managers }: Scene, { attempts }: Progres
   attempts: { [at]: { formerLeader: leaderOf(managers)?.name }, ...attempts },
 })
 
-export const goalOf = ({ steps }: Lesson, { at, attempts }: Progress): Goal => ({
-  at,
-  until: steps[at]?.until ?? "",
-  formerLeader: attempts?.[at]?.formerLeader,
-})
+/** The goal of the current step. One with commands is not done by a state that the learner has found there. */
+export function goalOf({ steps }: Lesson, { at, attempts }: Progress): Goal {
+  const { until = "", commands = [] } = steps[at] ?? {}
+  const { formerLeader, tally } = attempts?.[at] ?? {}
+  return { at, until: commands.length > 0 ? `${until}, and the cluster has had a request` : until, formerLeader, tally }
+}
 
 /** Where a learner is whose link names this step or a later one. */
 export const progressTo = (at: number, before: Progress = { at: 0 }): Progress =>
@@ -126,15 +126,8 @@ export function goesOnAt(at: number | undefined, before: Progress = { at: 0 }): 
   return goal <= before.at && (at === undefined || at === before.at || isNext)
 }
 
-/** Only what goes to the cluster counts: `echo` proves nothing. */
-export const afterCommand = (progress: Progress, line: string): Progress =>
-  /(^|[;&|(]|\bdo|\buntil)\s*(sudo +|\w+=\S* +)*(docker|docker-compose|drydock|curl|wget) /m.test(line)
-    ? withAttempt(progress, { hasActed: true })
-    : progress
-
-/** Whether what a step asks for is so now, after the learner has done something. A step without commands watches what the one before has caused. */
-export function isDone({ steps }: Lesson, { reached }: Scene, { at, attempts = {} }: Progress): boolean {
-  const { hasActed, isFinished } = attempts[at] ?? {}
-  const isCaused = steps[at]?.commands.length === 0 && attempts[at - 1]?.isFinished
-  return Boolean(isFinished || ((hasActed || isCaused) && reached === at))
+/** Whether what a step asks for is so now. A step without commands watches what the one before has caused. */
+export function isDone({ steps }: Lesson, { verdict }: Scene, { at, attempts = {} }: Progress): boolean {
+  const hasCause = steps[at]?.commands.length !== 0 || attempts[at - 1]?.isFinished === true
+  return attempts[at]?.isFinished === true || (hasCause && verdict?.at === at && verdict.isReached)
 }

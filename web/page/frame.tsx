@@ -38,13 +38,16 @@ interface FrameProps {
   readonly title: string
   /** Shown in the page instead of the title. Such a page is no lesson: it has no menu and no presentation mode. */
   readonly heading?: string
+  /** All letters go to the terminal, so none is a shortcut. */
+  readonly hasTerminal?: boolean
   readonly tools?: ComponentChildren
   readonly children: ComponentChildren
 }
 
 /** What is around every view of the page. */
-export function Frame({ title, heading, tools, children }: FrameProps) {
-  useKeys(heading ? {} : { f: () => present(!root.classList.contains("presenting")), Escape: () => present(false) })
+export function Frame({ title, heading, hasTerminal, tools, children }: FrameProps) {
+  const toggle = () => present(!root.classList.contains("presenting"))
+  useKeys(heading ? {} : { ...(!hasTerminal && { f: toggle }), Escape: () => present(false) })
   useEffect(() => {
     document.title = `${title} · Drydock`
     document.onfullscreenchange = () => document.fullscreenElement ?? present(false)
@@ -65,7 +68,7 @@ export function Frame({ title, heading, tools, children }: FrameProps) {
         </button>
         {!heading && (
           <button type="button" class="wide" onClick={() => present(true)}>
-            Present <kbd>F</kbd>
+            Present {!hasTerminal && <kbd>F</kbd>}
           </button>
         )}
       </header>

@@ -175,7 +175,7 @@ export function asRehearsal(played: Played): string {
     rehearsal === undefined ? `# left out: ${comment(line)}` : rehearsal === "" ? [] : `- ${rehearsal}`,
   )
   const expected = end.services.map(
-    ({ name, running, wanted }) => `${scalar(bare(name))}: ${Number(running)}/${Number(wanted)}`,
+    ({ name, done, desired }) => `${scalar(bare(name))}: ${Number(done)}/${Number(desired)}`,
   )
   return `# Written by drydock ${drydockVersion}.
 cluster: { as: drydock, managers: ${Number(managers)}, workers: ${Number(workers)} }

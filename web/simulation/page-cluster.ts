@@ -34,7 +34,7 @@ export type Fidelity = "same" | "redone" | "other"
 export interface Observer {
   /** Called before a host's API gets a request. The returned function is called with its response. */
   onRequest(host: Host, request: Request): (response: Response) => void
-  onVisit(port: number, request: AppRequest, response: AppResponse): void
+  onVisit(port: number, response: AppResponse): void
 }
 
 /** More would not be told apart on the time line. */
@@ -146,7 +146,7 @@ export class PageCluster {
     const to = resolvePort(this.#session.cluster.world, name, port)
     if (to === undefined) return "no such host"
     const result = await (await import("../../sim/interactive/paced-ports.ts")).fetchPaced(this.#paced, to, request)
-    if (Result.isSuccess(result)) this.observer?.onVisit(port, request, result.success)
+    if (Result.isSuccess(result)) this.observer?.onVisit(port, result.success)
     return result
   }
 

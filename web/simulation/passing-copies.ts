@@ -103,9 +103,9 @@ function stackWith(text: string, services: Played["end"]["services"]): string | 
   try {
     const stack = parseDocument(text, { merge: true })
     const written = Object(stack.toJS()?.services)
-    for (const { name, image, wanted } of services) {
+    for (const { name, image, desired } of services) {
       const path = ["services", bare(name)]
-      if (!stack.hasIn(path)) stack.setIn(path, { image, deploy: { replicas: wanted } })
+      if (!stack.hasIn(path)) stack.setIn(path, { image, deploy: { replicas: desired } })
       else if (untagged(written[bare(name)]?.image) !== untagged(image)) stack.setIn([...path, "image"], image)
     }
     stack.delete("x-rehearsal")

@@ -1,5 +1,7 @@
 import type { Found } from "../../cli/cli.ts"
-import { modeOf, replicasOf } from "../../core/model/index.ts"
+import type { Condition } from "../../cli/watch/service-condition.ts"
+import { type ServiceRow, serviceVerdicts } from "../../cli/watch/services.ts"
+import { countTasks } from "../../cli/watch/task-counts.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../nodes/protocol/status.ts"
@@ -16,8 +18,8 @@ export interface Scene {
   readonly isSlow?: boolean
   /** What a rehearsal has found, and is played now. */
   readonly played?: Found
-  /** The index of the lesson's step, while its goal is reached. */
-  readonly reached?: number
+  /** On the current step of a lesson. */
+  readonly verdict?: Verdict
   /** Why a cluster elsewhere does not answer. */
   readonly trouble?: string
   /** Of a real cluster, for its dashboard. */
@@ -30,6 +32,16 @@ export interface Scene {
   readonly marks: ReadonlyArray<StatusEvent>
   /** Newest first. */
   readonly events: ReadonlyArray<StatusEvent>
+}
+
+/** By each sentence of a goal that is about the past: how many of its happenings have been seen. */
+export type Tally = Readonly<Record<string, number>>
+
+/** How far the cluster is from the goal of step `at`. */
+export interface Verdict {
+  readonly at: number
+  readonly tally: Tally
+  readonly isReached: boolean
 }
 
 export interface HostView {
@@ -51,13 +63,9 @@ export interface TaskView {
   readonly state: string
 }
 
-export interface ServiceView {
-  readonly name: string
+/** A service as `drydock watch` judges it. */
+export interface ServiceView extends Pick<ServiceRow, "name" | "done" | "desired">, Pick<Condition, "level" | "state"> {
   readonly image: string
-  /** On hosts that are up: a swarm takes a while to notice that one is not. */
-  readonly running: number
-  /** The replicas that were asked for. */
-  readonly wanted: number
 }
 
 const shownEvents = 30
@@ -76,15 +84,12 @@ export function sceneOf(
       ? !down.includes(Description.Hostname)
       : Status.State !== "down" && ManagerStatus?.Reachability !== "unreachable"
   const byNode = new Map(nodes.filter(isUp).map(({ ID }): [string, TaskView[]] => [ID, []]))
-  const counts = new Map(services.map(({ ID, Spec }) => [ID, { Spec, running: 0, desired: 0 }]))
+  const names = new Map(services.map(({ ID, Spec }) => [ID, Spec.Name]))
   for (const task of tasks) {
     const { ID, NodeID = "", ServiceID, Status, DesiredState } = task
-    const count = counts.get(ServiceID)
-    if (count === undefined || DesiredState === "remove") continue
-    if (DesiredState === "running") count.desired++
-    if (DesiredState === "running" && Status.State === "running" && byNode.has(NodeID)) count.running++
-    if (present.has(Status.State))
-      byNode.get(NodeID)?.push({ id: ID, name: nameOf(task, count.Spec.Name), state: Status.State })
+    const service = names.get(ServiceID)
+    if (service !== undefined && DesiredState !== "remove" && present.has(Status.State))
+      byNode.get(NodeID)?.push({ id: ID, name: nameOf(task, service), state: Status.State })
   }
   const host = (name: string, kind: HostView["kind"], isDown: boolean, node?: Node): HostView => ({
     name,
@@ -126,12 +131,16 @@ export function sceneOf(
       ),
       ...others,
     ],
-    services: Array.from(counts.values(), ({ Spec, running, desired }) => ({
-      name: Spec.Name,
-      image: Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0] ?? "",
-      running,
-      wanted: modeOf(Spec) === "replicated" ? replicasOf(Spec) : desired,
-    })).sort((a, b) => naturalOrder.compare(a.name, b.name)),
+    services: serviceVerdicts(status, countTasks(status), status.problems)
+      .map(({ service: { Spec }, done, desired, condition: { level, state } }) => ({
+        name: Spec.Name,
+        image: Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0] ?? "",
+        done,
+        desired,
+        level,
+        state,
+      }))
+      .sort((a, b) => naturalOrder.compare(a.name, b.name)),
     marks: events.filter(isMark),
     events: events.slice(-shownEvents).reverse(),
   }

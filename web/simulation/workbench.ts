@@ -65,8 +65,8 @@ export class Workbench {
   readonly #questions = new Map<number, (isYes: boolean) => void>()
   #questionCount = 0
   #isBusy = false
-  #judge: Promise<Judge> | undefined
-  #reached: ((scene: Scene) => number | undefined) | undefined
+  #loadingJudge: Promise<Judge> | undefined
+  #judge: Judge | undefined
   #profile = ""
   #toldDone = { entries: 0, acts: 0 }
   #timer: ReturnType<typeof setInterval> | undefined
@@ -135,14 +135,15 @@ export class Workbench {
   async setGoal(goal: Goal): Promise<void> {
     const { cluster } = this.#seats[0] ?? {}
     if (!(cluster instanceof PageCluster)) return
-    this.#judge ??= import("../lessons/judge.ts").then(({ Judge }) => new Judge(cluster))
-    this.#reached = (await this.#judge).begin(goal)
+    this.#loadingJudge ??= import("../lessons/judge.ts").then(({ Judge }) => new Judge(cluster.simulation.world))
+    this.#judge = cluster.observer = await this.#loadingJudge
+    this.#judge.begin(goal)
     this.#show()
   }
 
   /** Runs a line of the terminal; its exit code. */
   async enter(line: string, columns: number): Promise<number> {
-    const [shell] = await Promise.all([this.#shell(), this.#judge])
+    const [shell] = await Promise.all([this.#shell(), this.#loadingJudge])
     const exitCode = await shell.enter(line, columns, (text) => this.#notify("output", text))
     this.#profile = shell.profile
     this.#notify("profile", this.#profile)
@@ -270,8 +271,8 @@ export class Workbench {
     const { cluster, played, acts } = this.#seat
     const trouble = cluster instanceof PageCluster ? cluster.trouble : failure
     const scene = cluster.scene()
-    const reached = played ? undefined : this.#reached?.(scene)
-    const change = this.#changes.next({ ...scene, speed: scene.speed, played, trouble, reached })
+    const verdict = played ? undefined : this.#judge?.verdict(scene)
+    const change = this.#changes.next({ ...scene, speed: scene.speed, played, trouble, verdict })
     if (change) this.#notify("scene", change)
     this.#isBusy = (change?.hosts?.filter((host) => typeof host !== "string").length ?? 0) > busyHosts_min
     if (played || !(cluster instanceof PageCluster)) return

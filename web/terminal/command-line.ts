@@ -34,7 +34,7 @@ export class CommandLine {
   isReading = false
   columns = 80
   onChange: () => void = () => {}
-  onEnd: (line: string) => void = () => {}
+  onInterrupt: () => void = () => {}
 
   constructor(
     client: Pick<WorkbenchClient, "call" | "on">,
@@ -82,6 +82,7 @@ export class CommandLine {
     this.ahead.length = 0
     if (this.isBusy) void this.#client.call("type", "\x03")
     else this.#begin(`${unfinished}^C`)
+    this.onInterrupt()
     this.onChange()
   }
 
@@ -134,7 +135,6 @@ export class CommandLine {
     this.isBusy = true
     await call().catch(({ message }: Error) => screen.write(`${message}\n`))
     this.isBusy = this.isReading = false
-    this.onEnd(line)
     this.#next()
   }
 

@@ -16,9 +16,9 @@ export function focusPrompt(): void {
   document.querySelector<HTMLElement>(".prompt textarea")?.focus({ preventScroll: true })
 }
 
-/** Whether a key begins a command, although the focus is elsewhere. Space and F are the page's own keys. */
+/** Whether a key begins a command, although the focus is elsewhere. Space is the page's own key. */
 const beginsCommand = ({ key, target, ctrlKey, metaKey, altKey }: KeyboardEvent): boolean =>
-  /^[^ fF]$/.test(key) &&
+  /^[^ ]$/.test(key) &&
   !(ctrlKey || metaKey || altKey) &&
   !(target instanceof Element && target.closest("textarea, select, dialog"))
 

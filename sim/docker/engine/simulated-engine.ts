@@ -12,7 +12,7 @@ import type { ContainerRequest, EngineCommand } from "../../../nodes/engine/engi
 import type { VolumeFiles } from "../../../nodes/engine/project-files/volume-files.ts"
 import type { NetworkView } from "../../../nodes/network/view.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
-import { Disks, type StoredFiles } from "../files/disks.ts"
+import { Disks, type FileUse, type StoredFiles } from "../files/disks.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { type Layer, layerBetween } from "../files/layer.ts"
 import type { Kernel } from "../kernel/kernel.ts"
@@ -117,6 +117,8 @@ export interface SimulatedEngineOptions {
   readonly wallOffset?: () => Millis
   /** When to repeat a health check that has passed. Default: when it is due. */
   readonly postponeCheck?: (due: Instant) => Instant
+  /** Is told what containers do with files. It has no effect on the run. */
+  readonly observeFiles?: (use: FileUse) => void
   /** Whether restored containers have kept running in the meantime. */
   readonly liveRestore?: boolean
 }
@@ -172,7 +174,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     )
     this.#hostname = options.hostname ?? "localhost"
     this.#diskId = restored ? restored.diskId : options.diskId
-    this.#disks = new Disks((id) => this.#images.files(id), restored?.files, budget.files)
+    this.#disks = new Disks((id) => this.#images.files(id), restored?.files, budget.files, options.observeFiles)
     this.#latency = new LatencyModel(options.random, options.latencies)
     const at = toRfc3339(options.now)
     this.#logs = new ContainerLogs(restored?.outputs, budget)

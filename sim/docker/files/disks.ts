@@ -1,6 +1,7 @@
 import { type Folder, folder } from "../../../core/files/entry.ts"
 import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import type { SimulatedContainer } from "../engine/containers/container.ts"
+import type { Mount } from "./file-system.ts"
 import { defaultLimits, FileTree, type TreeLimits } from "./file-tree.ts"
 import type { Quota } from "./quota.ts"
 
@@ -12,19 +13,37 @@ export interface StoredFiles {
   readonly hostFacts?: ReadonlyMap<string, FolderFacts>
 }
 
+/** Whose files a tree has. */
+export type FileOwner = { readonly type: "container" | "host" } | { readonly type: "volume"; readonly name: string }
+
+/** What a container has done with a path of a tree. "discard": it was removed, and its own tree with it. */
+export interface FileUse {
+  readonly action: "read" | "list" | "miss" | "discard"
+  readonly owner: FileOwner
+  readonly tree: FileTree
+  readonly path: string
+}
+
 /** An engine's writable files. The tree of a container or volume is created on first access. */
 export class Disks {
   readonly imageFiles: (id: string) => Folder
   readonly #containers = new Map<string, FileTree>()
   readonly #volumes = new Map<string, FileTree>()
   readonly #limits: TreeLimits
+  readonly #observe: ((use: FileUse) => void) | undefined
   /** The host's own files, which bind mounts show. */
   readonly host: FileTree
   /** The folders that are not on the host's own disk, by path. */
   readonly hostFacts: Map<string, FolderFacts>
 
   /** `imageFiles` returns the files of an image, by its ID. */
-  constructor(imageFiles: (id: string) => Folder, stored?: StoredFiles, quota?: Quota) {
+  constructor(
+    imageFiles: (id: string) => Folder,
+    stored?: StoredFiles,
+    quota?: Quota,
+    observe?: (use: FileUse) => void,
+  ) {
+    this.#observe = observe
     this.#limits = quota ? { ...defaultLimits, quota } : defaultLimits
     this.imageFiles = imageFiles
     this.hostFacts = new Map(stored?.hostFacts)
@@ -46,6 +65,11 @@ export class Disks {
     return this.volume(`${name}/..`)
   }
 
+  /** The fields of a mount that shows a tree to a container, and reports its use. */
+  observed(tree: FileTree, owner: FileOwner): Pick<Mount, "tree" | "observe"> {
+    return { tree, observe: (action, path) => this.#observe?.({ action, owner, tree, path }) }
+  }
+
   /** Restores the stored files that are still in use. */
   restore({ containers, volumes, host }: StoredFiles): void {
     for (const [id, root] of containers) this.#containers.get(id)?.set("", root)
@@ -54,6 +78,8 @@ export class Disks {
   }
 
   removeContainer(id: string): void {
+    const tree = this.#containers.get(id)
+    if (tree) this.#observe?.({ action: "discard", owner: { type: "container" }, tree, path: "" })
     this.#remove(this.#containers, id)
   }
 

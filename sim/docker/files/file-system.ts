@@ -15,6 +15,8 @@ export interface Mount {
   readonly readOnly?: boolean
   /** The mount's options, if it is a tmpfs. */
   readonly tmpfs?: string
+  /** Is told of each file that is read, folder that is listed, and name that is not found, by its path in the tree. */
+  readonly observe?: ((action: "read" | "list" | "miss", path: string) => void) | undefined
 }
 
 export interface User {
@@ -82,7 +84,9 @@ export class FileSystem {
   /** The entry at a path, or undefined. With `follow`, a link is resolved to its target. */
   find(path: string, follow = true): Entry | undefined {
     const found = this.#walk(path, follow)
-    return typeof found === "string" ? undefined : found.entry
+    if (typeof found === "string") return undefined
+    if (found.entry === undefined) found.mount.observe?.("miss", found.inner)
+    return found.entry
   }
 
   /** The entry at a path. Unlike `find`, it throws if there is none. */
@@ -96,17 +100,19 @@ export class FileSystem {
   }
 
   read(path: string): string {
-    const { entry } = this.#existing(path, true)
+    const { entry, mount, inner } = this.#existing(path, true)
     if (entry.type === "folder") throw new SystemError("EISDIR")
     this.#check(entry, 4)
+    mount.observe?.("read", inner)
     return entry.type === "file" ? wholeData(entry) : ""
   }
 
   /** Names and entries of a folder, by name. */
   list(path: string): ReadonlyArray<readonly [name: string, entry: Entry]> {
-    const { entry, path: real } = this.#existing(path, true)
+    const { entry, path: real, mount, inner } = this.#existing(path, true)
     if (entry.type !== "folder") throw new SystemError("ENOTDIR")
     this.#check(entry, 4)
+    mount.observe?.("list", inner)
 
     // What is mounted hides the empty file or folder that is its mount point.
     const entries = new Map(entry.entries)
@@ -191,7 +197,10 @@ export class FileSystem {
   /** Whether the user may read (4), write (2) or execute (1) what is at a path. */
   may(path: string, bits: number): boolean {
     const location = this.#locate(path, true)
-    if (location.entry === undefined) return false
+    if (location.entry === undefined) {
+      location.mount.observe?.("miss", location.inner)
+      return false
+    }
     if (bits & 1 && location.entry.type === "file" && location.mount.tmpfs?.includes("noexec")) return false
     return !(bits & 2 && location.mount.readOnly) && this.#allows(location.entry, bits)
   }
@@ -238,8 +247,9 @@ export class FileSystem {
 
   #existing(path: string, follow: boolean): Location & { readonly entry: Entry } {
     const location = this.#locate(path, follow)
-    if (location.entry === undefined) throw new SystemError("ENOENT")
-    return { ...location, entry: location.entry }
+    if (location.entry !== undefined) return { ...location, entry: location.entry }
+    location.mount.observe?.("miss", location.inner)
+    throw new SystemError("ENOENT")
   }
 
   #locate(path: string, follow: boolean): Location {

@@ -48,7 +48,7 @@ export function fileResponse(files: FileSystem, path: string, defaultType?: stri
   const entry = files.find(path)
   if (entry?.type !== "file") return entry?.type === "folder" ? 301 : 404
   return files.may(path, 4)
-    ? { status: 200, headers: { "Content-Type": contentTypeOf(path, defaultType) }, body: entry.data }
+    ? { status: 200, headers: { "Content-Type": contentTypeOf(path, defaultType) }, body: files.read(path) }
     : 403
 }
 

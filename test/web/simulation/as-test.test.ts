@@ -9,7 +9,7 @@ import { asRehearsal, asTest, type Played, sayingsOf } from "../../../web/simula
 
 const deployed = { texts: [readFileSync("examples/voting-app.yml", "utf8")], env: {} }
 const outcome = { down: ["worker1"], nodes: [], tasks: [] }
-const services = [{ name: "shop_vote", running: 3, wanted: 3 }]
+const services = [{ name: "shop_vote", done: 3, desired: 3 }]
 const played = {
   seed: "a",
   managers: 3,
@@ -69,7 +69,7 @@ it("an untrusted run cannot inject code into the exported test or steps into the
   fc.assert(
     fc.property(given, ({ seed, managers, name, lines }) => {
       const acts = lines.map((line, i) => ({ at: i, line, deployed: { texts: [name], env: { [seed]: name } } }))
-      const end = { now: 60_000, services: [{ name, running: 1, wanted: 1 }] }
+      const end = { now: 60_000, services: [{ name, done: 1, desired: 1 }] }
       const run = { seed, managers, workers: 3, acts, end } as unknown as Played
       const body = asTest(run, { down: [name], nodes: [name], tasks: [name] }).replace(/^import .*$/gm, "")
       const nothing: unknown = new Proxy(() => nothing, {

@@ -56,7 +56,8 @@ export function containerFiles(
   }
   const directory = directoryOf(container)
   if (directory) makePlace(tree, directory, true)
-  return new FileSystem([{ path: "/", tree, readOnly: spec.ReadOnly === true }, ...mounts, ...system], now)
+  const root = { path: "/", ...disks.observed(tree, { type: "container" }), readOnly: spec.ReadOnly === true }
+  return new FileSystem([root, ...mounts, ...system], now)
 }
 
 /** The working directory of a container's first process. */
@@ -103,9 +104,10 @@ function mounted(mount: Mount, container: SimulatedContainer, volumes: Array<str
     const isOld = disks.host.get(text) !== undefined && disks.host.get(bytesOf(text)) === undefined
     const source = isOld ? text : bytesOf(text)
     makePlace(disks.host, source, true)
-    return { path, tree: disks.host, source, readOnly }
+    return { path, ...disks.observed(disks.host, { type: "host" }), source, readOnly }
   }
-  const tree = disks.volume(volumes.shift() ?? "")
+  const name = volumes.shift() ?? ""
+  const tree = disks.volume(name)
   // An empty volume gets what the image has at its path.
   const own = disks.container(container).get(path)
   const root = tree.get("")
@@ -121,7 +123,7 @@ function mounted(mount: Mount, container: SimulatedContainer, volumes: Array<str
     tree.set("", folder(own, new Map(own.entries)))
   return {
     path,
-    tree,
+    ...disks.observed(tree, { type: "volume", name }),
     readOnly,
     ...(mount.VolumeOptions?.Subpath && { source: bytesOf(`/${mount.VolumeOptions.Subpath}`) }),
   }

@@ -1,0 +1,83 @@
+/**
+ * An answer to a step (from 1) of a lesson in `web/lessons/texts/`: the lines that are typed, after the lesson's own commands
+ * for all earlier steps. A line that does not end gets a ctrl-C before the next.
+ */
+type Answer = readonly [lesson: string, step: number, verdict: "right" | "wrong", ...lines: ReadonlyArray<string>]
+
+/** In the place of a line: the page is reloaded. */
+export const reload = "(reload)"
+
+const writeList = "docker run --rm busybox sh -c 'echo buy milk > /list'"
+const writeNotes = "docker run --rm -v notes:/data busybox sh -c 'echo buy milk > /data/list'"
+const fillMemory = "busybox sh -c 'x=x; while true; do x=$x$x; done'"
+const voteDogs = "curl -s -d vote=b localhost:8080"
+
+export const answers: ReadonlyArray<Answer> = [
+  ["containers", 1, "right", "docker pull hello-world", "docker run $(docker images -q hello-world)"],
+  [
+    "containers",
+    2,
+    "right",
+    "docker run -d --name web -p 8080:80 nginx",
+    reload,
+    "until curl -s node1:8080; do sleep 1; done",
+  ],
+  ["containers", 5, "right", `docker run --rm --name eater -m 16m ${fillMemory}`],
+  ["images", 3, "right", "docker history $(docker images -q site)"],
+  ["images", 3, "wrong", "docker images site"],
+  ["registry", 3, "right", "docker -H node2 run -d --name site 10.77.0.11:5000/site:1"],
+  [
+    "registry",
+    3,
+    "wrong",
+    "docker -H node2 build -t node1:5000/site:1 site",
+    "docker -H node2 run -d --name site node1:5000/site:1",
+  ],
+  ["storage", 1, "right", writeList, "docker run --rm busybox ls /list"],
+  ["storage", 1, "right", writeList, reload, "docker run --rm busybox ls /"],
+  ["storage", 1, "right", writeList, "docker run --rm alpine test -f /list"],
+  ["storage", 1, "wrong", writeList, writeList],
+  ["storage", 1, "wrong", writeList, "docker run --rm alpine true"],
+  ["storage", 2, "right", writeNotes, "docker run --rm -v notes:/data -w /data busybox cat list"],
+  ["storage", 2, "right", writeNotes, "docker run -d --name web -v notes:/n nginx", "docker exec web cat /n/list"],
+  ["storage", 2, "right", writeNotes, reload, "docker run --rm -v notes:/data busybox grep milk /data/list"],
+  [
+    "storage",
+    2,
+    "wrong",
+    writeNotes,
+    "docker run --rm busybox sh -c 'mkdir /data; echo a > /data/list; cat /data/list'",
+  ],
+  ["storage", 3, "right", "docker -H node2 run --rm -v notes:/n busybox ls -l /n"],
+  ["storage", 3, "wrong", "docker -H node2 run --rm -v notes:/n busybox touch /n/list"],
+  ["storage", 3, "wrong", "docker -H node2 run --rm -v notes:/n busybox true"],
+  [
+    "storage",
+    4,
+    "right",
+    "docker run -d -p 80:80 -v ./site:/usr/share/nginx/html nginx",
+    "until curl -s localhost; do sleep 1; done",
+  ],
+  ["machines", 3, "right", "drydock machine fail node2 registry-down", "docker -H node2 run --rm alpine:3.20 true"],
+  ["machines", 3, "wrong", "drydock machine fail node2 registry-down", "docker -H node2 pull nginx:alpine"],
+  [
+    "applications",
+    3,
+    "right",
+    voteDogs,
+    "until curl -s localhost:8081 | grep '1 Dogs'; do sleep 1; done",
+    "docker compose stop worker",
+    voteDogs,
+    reload,
+    "curl localhost:8081",
+  ],
+  ["applications", 3, "wrong", voteDogs, "docker compose stop worker", "curl localhost:8081"],
+  ["lost-leader", 1, "wrong", "docker service ls"],
+  ["lost-leader", 1, "wrong", "docker service ps shop_vote"],
+  ["lost-leader", 5, "right", "docker service rm shop_vote"],
+  ["lost-leader", 5, "right", "docker service update --image nginx shop_vote"],
+  ["lost-leader", 5, "right", "docker service create -d nginx"],
+  ["lost-leader", 5, "wrong", "docker service inspect shop_vote"],
+  ["partition", 3, "right", "docker -H $leader network create -d overlay solo"],
+  ["partition", 5, "right", "docker network create -d overlay --attachable duo"],
+]
