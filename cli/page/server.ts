@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net"
 import { pipeline } from "node:stream"
 import { messageOf } from "../../core/thrown.ts"
 import { type Address, connection } from "../../nodes/engine/client/client.ts"
+import type { Run } from "../../sim/session/run.ts"
 import { serveFile } from "./files.ts"
 
 export interface PageServer {
@@ -27,19 +28,21 @@ const wrongToken =
 
 /**
  * Serves the page on loopback, and the engine's API under /api/. The API needs the token, which other pages in this
- * machine's browser do not have.
+ * machine's browser do not have. So does a recording, which the page then shows in place of the cluster.
  *  @example const { url } = await serveCluster("dist/web", { socketPath: "/var/run/docker.sock" }, 0)
  */
 export async function serveCluster(
   folder: string,
   cluster: Address | ClusterSource,
   port: number,
+  recording?: Run,
 ): Promise<PageServer> {
   const token = randomBytes(16).toString("hex")
   const server = createServer((request, response) => {
     if (serveFile(folder, request, response)) return
     if (!request.url?.startsWith("/api/")) response.writeHead(404).end()
     else if (!isSame(String(request.headers["x-drydock-token"] ?? ""), token)) fail(response, wrongToken, 403)
+    else if (recording && request.url === "/api/recording") sendJson(response, recording)
     else if (!("status" in cluster)) passOn(cluster, request, response)
     else answer(cluster, request, response).catch((error: unknown) => fail(response, error))
   })
@@ -48,22 +51,23 @@ export async function serveCluster(
     // The event stream never ends, so the page would keep this process alive.
     server.closeAllConnections()
   }
-  return { url: `http://127.0.0.1:${await listen(server, port)}/#live=${token}`, close }
+  return { url: `http://127.0.0.1:${await listen(server, port)}/#${recording ? "recording" : "live"}=${token}`, close }
 }
 
 async function answer(cluster: ClusterSource, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const isStatus = request.method === "GET" && request.url?.split("?")[0] === "/api/drydock/status"
   if (!isStatus) return passOn(await cluster.address(), request, response)
-  const body = JSON.stringify(await cluster.status())
-  response.writeHead(200, { "Content-Type": "application/json" }).end(body)
+  sendJson(response, await cluster.status())
+}
+
+function sendJson(response: ServerResponse, json: unknown, status = 200): void {
+  const body = JSON.stringify(json)
+  response.writeHead(status, { "Content-Type": "application/json" }).end(body)
 }
 
 function fail(response: ServerResponse, error: unknown, status = 502): void {
   if (response.headersSent) response.destroy()
-  else
-    response
-      .writeHead(status, { "Content-Type": "application/json" })
-      .end(JSON.stringify({ message: messageOf(error) }))
+  else sendJson(response, { message: messageOf(error) }, status)
 }
 
 async function listen(server: Server, port: number): Promise<number> {

@@ -5,7 +5,7 @@ import { addressOf, exactHost, lazyAddress } from "../../client/connection/addre
 import { CliError } from "../../client/errors.ts"
 import { buildInClone } from "../../core/platform/clone.ts"
 import { digestOf } from "../../sim/session/digest.ts"
-import { linkLength_max, runToLink } from "../../sim/session/run-link.ts"
+import type { Run } from "../../sim/session/run.ts"
 import type { Cli } from "../cli.ts"
 import { connectScreen } from "../watch/connection.ts"
 import { playable, recordingIn } from "../watch/replay.ts"
@@ -16,12 +16,12 @@ export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<v
   const folder = fileURLToPath(new URL("../../web", import.meta.url))
   buildInClone("page")
   if (!existsSync(join(folder, "index.html"))) throw new CliError("the page is not built yet: npm run web:build")
-  const link = replay === "" ? undefined : await linkOf(replay)
+  const run = replay === "" ? undefined : await runIn(replay)
   const cluster = await clusterAt(cli)
-  const page = await serveCluster(folder, cluster, port).catch((error: Error) => {
+  const page = await serveCluster(folder, cluster, port, run).catch((error: Error) => {
     throw new CliError(`cannot serve the page: ${error.message}`)
   })
-  cli.out(`${link === undefined ? page.url : `${new URL(page.url).origin}/#${link}`}\n`)
+  cli.out(`${page.url}\n`)
   await new Promise<void>((resolve) => cli.onInterrupt(resolve))
   page.close()
   cluster.close()
@@ -40,10 +40,8 @@ export async function clusterAt(cli: Pick<Cli, "host" | "others" | "tls">): Prom
   }
 }
 
-async function linkOf(path: string): Promise<string> {
+async function runIn(path: string): Promise<Run> {
   const { recording, replay } = await playable(path, recordingIn(path))
   const { options, entries, end } = recording
-  const link = await runToLink({ options, entries, end: { ...end, digest: digestOf(replay.session.cluster) } })
-  if (link.length > linkLength_max) throw new CliError(`${path} is too long for a link: drydock watch --replay ${path}`)
-  return link
+  return { options, entries, end: { ...end, digest: digestOf(replay.session.cluster) } }
 }

@@ -10,7 +10,7 @@ import { ServiceSpec } from "../../core/model/service.ts"
 import { hostsIn, type Input, inputOf } from "../world/input.ts"
 import { isCount, isHostName, optionsOf } from "./check-options.ts"
 import type { Checkpoint } from "./recording.ts"
-import type { Act, Run } from "./run.ts"
+import { type Act, type Difference, lackWords, type Run } from "./run.ts"
 import type { Entry } from "./session.ts"
 import { hasDecisions } from "./sharing/decisions.ts"
 
@@ -29,7 +29,7 @@ export function checkedRun(json: unknown): Run | string {
   const options = optionsOf(json.options, json.program, nodes_max)
   if (Result.isFailure(options)) return options.failure
   const { start } = options.success
-  const { end, from, acts = [] } = json
+  const { end, from, acts = [], differences = [] } = json
   if (json.entries.length > entries_max) return `it has more than ${entries_max} requests`
   const entries: Entry[] = []
   let last = { event: 0, at: start }
@@ -44,12 +44,14 @@ export function checkedRun(json: unknown): Run | string {
   if (from !== undefined && !isCount(from)) return "its start is invalid"
   if (Math.max(end?.at ?? 0, last.at, from ?? 0) - start > span_ms_max) return "it is longer than two days"
   if (!areActs(acts)) return "its commands are invalid"
+  if (!areDifferences(differences)) return "its list of differences is invalid"
   return {
     options: options.success,
     entries,
     ...(end && { end: { event: end.event, at: end.at, digest: end.digest } }),
     ...(from !== undefined && { from }),
     ...(acts.length > 0 && { acts: acts.map(({ at, line }) => ({ at, line })) }),
+    ...(differences.length > 0 && { differences }),
   }
 }
 
@@ -68,6 +70,17 @@ const areActs = (json: unknown): json is ReadonlyArray<Act> =>
   Array.isArray(json) &&
   json.length <= acts_max &&
   json.every((act) => isRecord(act) && isCount(act.at) && typeof act.line === "string" && act.line.length <= line_max)
+
+const isDifference = (json: unknown): json is Difference =>
+  isRecord(json) &&
+  typeof json.name === "string" &&
+  /^[\w.-]{1,300}$/.test(json.name) &&
+  typeof json.works === "boolean" &&
+  Array.isArray(json.lacks) &&
+  json.lacks.every((lack) => typeof lack === "string" && Object.hasOwn(lackWords, lack))
+
+const areDifferences = (json: unknown): json is ReadonlyArray<Difference> =>
+  Array.isArray(json) && json.length <= entries_max && json.every(isDifference)
 
 const specs: Readonly<Record<string, (json: unknown) => boolean>> = {
   service: Schema.is(schemaOf(ServiceSpec)),

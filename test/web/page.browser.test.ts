@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, statSync } from "node:fs"
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
@@ -8,14 +8,14 @@ import { join } from "node:path"
 import { promisify } from "node:util"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { build } from "vite"
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { serveFile } from "../../cli/page/files.ts"
 import { serveCluster } from "../../cli/page/server.ts"
 import { clusterAt } from "../../cli/page/watch.ts"
 import { StateFolder } from "../../cli/up/state.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
-import { runToLink } from "../../sim/session/run-link.ts"
+import { readLink, runToLink } from "../../sim/session/run-link.ts"
 import { loadUntilExampleRuns } from "../../testbed/page-first-load.ts"
 import { faultsOfPage } from "../../tools/page-faults.mjs"
 import { contents } from "../../web/page/contents.ts"
@@ -175,17 +175,70 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await share(page, "Copy run as link")
     const preview = page.getByRole("dialog")
     await preview.getByRole("region", { name: "Commands" }).getByText("CREATE USER app").waitFor()
+    await preview.getByRole("checkbox", { name: "tomato" }).waitFor()
+    await preview.getByRole("checkbox", { name: "foo" }).check()
+    await preview.getByRole("region", { name: "Values" }).getByText("Env: SFTP_USERS=foo:x").waitFor()
     await preview.getByRole("region", { name: "Values" }).getByText("Env: MODE=quiet").waitFor()
-    expect(await preview.innerText()).not.toContain("tomato")
     expect(await preview.getByRole("region", { name: "Values" }).innerText()).toMatch(/Env: MODE.*Aliases: own/s)
     expect(await clipboard(page)).toBe("")
     await click(page, "Copy")
     await until(async () => (await clipboard(page)) !== "")
 
-    const again = await open(new URL(await clipboard(page)).hash)
+    const { hash } = new URL(await clipboard(page))
+    expect(JSON.stringify(await readLink(hash.slice(1)))).toMatch(/^(?!.*tomato).*=foo:/)
+
+    const again = await open(hash)
     await again.getByText("shop_own 1/1").waitFor()
-    expect(await editorOf(again).inputValue()).toMatch(/^# A link has no files/)
+    expect(await editorOf(again).inputValue()).toMatch(/^# A link or recording has no stack file/)
     expect(await again.getByRole("button", { name: "Deploy" }).isDisabled()).toBe(true)
+  })
+
+  it("tells sender and recipient which service a link breaks, and shows a recording of that run as it is", async () => {
+    const page = await open("#lesson=containers", ".lesson")
+    await type(page, "docker swarm init; echo 'events {} http { server { listen 80; } }' | docker config create own -")
+    await type(page, "docker service create -d --name web --config src=own,target=/etc/nginx/nginx.conf nginx")
+    await page.getByText("web 1/1").waitFor()
+    const [download] = await Promise.all([page.waitForEvent("download"), share(page, "Save as recording")])
+    const file = { name: "run.jsonl", mimeType: "text/plain", buffer: readFileSync(await download.path()) }
+    const difference = /^web does not work in the link.* the contents of its configs\.$/
+    await share(page, "Copy run as link")
+    await page.getByRole("dialog").getByRole("alert").getByText(difference).waitFor()
+    await click(page, "Close")
+
+    const again = await open(new URL(await copied(page, "Copy run as link")).hash)
+    await again.getByRole("alert").getByText(difference).waitFor()
+    const [chooser] = await Promise.all([again.waitForEvent("filechooser"), share(again, "Open a recording")])
+    await chooser.setFiles(file)
+    await again.waitForURL(/#recording=/)
+    await again.getByText("web 1/1").waitFor()
+    await again.reload()
+    await type(again, "docker config inspect --pretty own")
+    await printed(again, "listen 80")
+  })
+
+  it("shows the recording that its server has, but only with the token", async () => {
+    const session = new LiveSession({ seed: "own", managers: 1, workers: 0, start: 1_767_225_600_000 })
+    session.converge()
+    session.request({ op: "config.create", spec: { Name: "own", Data: btoa("tomato") } })
+    const run = {
+      options: session.options,
+      entries: session.log.entries,
+      end: { ...session.moment, digest: digestOf(session) },
+    }
+    const served = await serveCluster("dist/web", { socketPath: join(tmpdir(), "drydock-none.sock") }, 0, run)
+    onTestFinished(served.close)
+    const page = await browser.newPage({ serviceWorkers: "block" })
+    await prepare(page)
+    await page.goto(`${served.url}0`)
+    await page.getByRole("alert").getByText("no longer open").waitFor()
+    await page.goto(served.url)
+    await type(page, "docker config inspect --pretty own")
+    await printed(page, "tomato")
+  })
+
+  it("copies a slide with its theme", async () => {
+    const page = await open("?theme=dark#story=election", ".host")
+    expect(await copied(page, "Copy for slides")).toContain("?embed&amp;theme=dark#story=election")
   })
 
   it("keeps the shell's variables over a reload, and steps through the past second by second", async () => {

@@ -251,7 +251,7 @@ describe("the shell", () => {
     expect(await ended).toMatch(/^(?!.*tomato).*Login Succeeded/s)
     expect(await enter("cat ~/.docker/config.json")).toContain(btoa("me:tomato"))
     await enter("docker -H worker1 login -u me -p tomato; docker -H worker1 pull ghcr.io/me/app")
-    const shared = JSON.stringify(await readLink(await workbench.link()))
+    const shared = JSON.stringify(await readLink((await workbench.link()).text))
     expect(shared).toContain("ghcr.io/me/app")
     expect(shared).not.toContain("tomato")
     expect(
@@ -312,7 +312,7 @@ describe("a copied session", () => {
     expect(test + rehearsal).not.toContain("1.29")
     runTest(test)
     expect(() => runTest(test.replace('"TAG":"1.28"', '"TAG":"1.27"'))).toThrow("nginx:1.28")
-    expect(JSON.stringify(await readLink(await workbench.link()))).not.toContain("services:")
+    expect(JSON.stringify(await readLink((await workbench.link()).text))).not.toContain("services:")
   })
 
   it.each([

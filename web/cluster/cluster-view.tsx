@@ -9,6 +9,7 @@ import { storyAddress } from "../page/address.ts"
 import { Frame, Refusal } from "../page/frame.tsx"
 import type { Scene } from "../simulation/scene.ts"
 import { Terminal } from "../terminal/terminal.tsx"
+import { Differences } from "./differences.tsx"
 import { Editor } from "./editor.tsx"
 import { deployLine, stackFile, stackName } from "./example.ts"
 import { Findings, Played } from "./findings.tsx"
@@ -123,6 +124,7 @@ export function ClusterView(source: ClusterSource) {
               {warning}
             </p>
           )}
+          <Differences differences={run?.differences} />
           {present.played && <Played finding={present.played} onBack={play} />}
           <Headline
             scene={scene}

@@ -1,15 +1,9 @@
-import { linkLength_max } from "../../sim/session/read-link.ts"
 import { frameOf, Share, type Shared, sharedCode } from "../page/share.tsx"
 import type { WorkbenchClient } from "../simulation/client.ts"
+import { openRecording } from "./opened-recordings.ts"
 
 /** Gives a run to others: as an address, as a test, as a recording. */
 export function ShareRun({ client, isLesson }: { readonly client: WorkbenchClient; readonly isLesson: boolean }) {
-  const link = async (recording?: string): Promise<string> => {
-    const text = await client.call("link", recording)
-    if (text.length > linkLength_max)
-      throw new Error("This run is too long for a link. A recording of it opens with: drydock watch --replay FILE")
-    return new URL(`#${text}`, location.href).href
-  }
   const more: Readonly<Record<string, () => Promise<Shared>>> = {
     ...(isLesson && {
       "Show QR code of the lesson": () => sharedCode(location.href),
@@ -34,12 +28,12 @@ export function ShareRun({ client, isLesson }: { readonly client: WorkbenchClien
     },
     "Open a recording": async () => {
       const file = await chosenFile()
-      if (file) location.assign(await link(await file.text()))
+      if (file) openRecording(await client.call("readRecording", await file.text()))
       return {}
     },
   }
-  const preview = async (address: string) => (await import("./link-preview.tsx")).previewOf(address)
-  return <Share what="run" link={link} preview={preview} more={more} />
+  const offer = async () => (await import("./link-preview.tsx")).offerLink(client)
+  return <Share what="run" offer={offer} more={more} />
 }
 
 const chosenFile = (): Promise<File | undefined> =>

@@ -52,12 +52,13 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
     const { isWanted, now, entries, acts, profile, edits } = kept
     const isRedone = opened === "redone"
     if (!visit.run || !isWanted || !(isRedone || opened === "same")) return true
-    const { options, program = "" } = visit.run
+    const { options, program = "", differences } = visit.run
     const last = entries.at(-1)?.at ?? options.start
     const run = {
       options,
       entries,
       acts,
+      differences,
       program: isRedone ? program : drydockVersion,
       from: Math.max(last, Math.min(now, last + quiet_ms_max)),
     }

@@ -4,6 +4,7 @@ export type Address =
   /** A story or a lesson. `step`: from 1. */
   | { readonly kind: "chapter"; readonly name: string; readonly step?: number }
   | { readonly kind: "live"; readonly token: string }
+  | { readonly kind: "recording"; readonly key: string }
   | { readonly kind: "run"; readonly link: string }
 
 export function readAddress(hash: string): Address {
@@ -13,6 +14,8 @@ export function readAddress(hash: string): Address {
   const [name, step, token] = [fields.get("story") ?? fields.get("lesson"), fields.get("step"), fields.get("live")]
   if (name !== null) return { kind: "chapter", name, ...(step !== null && { step: Number(step) }) }
   if (token !== null) return { kind: "live", token }
+  const key = fields.get("recording")
+  if (key !== null) return { kind: "recording", key }
   return text === "" ? { kind: "new" } : { kind: "run", link: text }
 }
 

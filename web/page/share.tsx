@@ -11,12 +11,18 @@ export interface Shared {
   readonly next?: { readonly label: string; readonly make: () => Promise<Shared> }
 }
 
+/** An address that is about to be given out. */
+export interface Offer {
+  /** What the user has to see of it first. */
+  readonly preview?: ComponentChildren
+  /** The whole address, as the user has left it. `differing`: the services that end differently for its recipient. */
+  readonly link: () => Promise<{ readonly address: string; readonly differing?: ReadonlyArray<string> | undefined }>
+}
+
 interface ShareProps {
   readonly what: "step" | "run"
-  /** The whole address of what is shown. Throws why there is none. */
-  readonly link: () => Promise<string>
-  /** What the user has to see of an address before it is given out. */
-  readonly preview?: (address: string) => Promise<ComponentChildren>
+  /** Throws why what is shown has no address. */
+  readonly offer: () => Promise<Offer>
   /** Further choices, by their labels. */
   readonly more?: Readonly<Record<string, () => Promise<Shared>>>
 }
@@ -31,25 +37,30 @@ export const sharedCode = async (address: string): Promise<Shared> => ({
 
 /** For slides. */
 export function frameOf(address: string): string {
-  const { href } = Object.assign(new URL(address), { search: "embed" })
+  const theme = document.documentElement.style.colorScheme
+  const { href } = Object.assign(new URL(address), { search: theme ? `embed&theme=${theme}` : "embed" })
   return `<iframe src="${href.replaceAll("&", "&amp;")}" title="Drydock" width="960" height="540" allow="fullscreen"></iframe>`
 }
 
 /** Gives what is shown to others: as an address, as a code for a hall's phones, as a frame for slides. */
-export function Share({ what, link, preview, more }: ShareProps) {
+export function Share({ what, offer, more }: ShareProps) {
   const [{ notice, show, next }, setShared] = useState<Shared>({})
   useEffect(() => {
     const timer = notice && !notice.endsWith("…") ? setTimeout(() => setShared({}), notice_ms) : undefined
     return () => clearTimeout(timer)
   }, [notice])
-  const withLink = (label: string, give: (address: string) => Promise<Shared>) => async (): Promise<Shared> => {
-    const address = await link()
-    return preview ? { show: await preview(address), next: { label, make: () => give(address) } } : give(address)
+  const withLink = (label: string, give: (address: string, seen: string) => Promise<Shared>) => async () => {
+    const { preview, link } = await offer()
+    const make = async (): Promise<Shared> => {
+      const { address, differing } = await link()
+      return give(address, differing ? `this ${what}, except for ${differing.join(", ")}` : `this ${what}`)
+    }
+    return preview ? { show: preview, next: { label, make } } : make()
   }
   const choices: NonNullable<ShareProps["more"]> = {
-    [`Copy ${what} as link`]: withLink("Copy", async (address) => ({
+    [`Copy ${what} as link`]: withLink("Copy", async (address, seen) => ({
       copy: address,
-      notice: `Copied: whoever opens it sees this ${what}`,
+      notice: `Copied: whoever opens it sees ${seen}`,
     })),
     "Show QR code": withLink("Show", sharedCode),
     "Copy for slides": withLink("Copy", async (address) => ({

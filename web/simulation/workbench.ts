@@ -11,6 +11,7 @@ import { deployedFiles } from "../shell/deployed-files.ts"
 import type { Shell } from "../shell/shell.ts"
 import { type ClockSettings, tick_ms } from "./clock.ts"
 import { type Fidelity, PageCluster } from "./page-cluster.ts"
+import type { Link } from "./recordings.ts"
 import { RemoteCluster } from "./remote-cluster.ts"
 import { poll_ms } from "./remote-stage.ts"
 import { type Scene, sceneOf } from "./scene.ts"
@@ -202,12 +203,15 @@ export class Workbench {
     return Status && sceneOf(Status)
   }
 
-  /** A link to the run so far, or to that of a recording, without what is not for others. Throws why a text is no recording. */
-  async link(recording?: string): Promise<string> {
+  /** A link to the run so far, without what is not for others, but with the words that the user has put back. */
+  async link(putBack: ReadonlyArray<string> = []): Promise<Link> {
     await loadRest()
-    const run = recording === undefined ? this.#run : (await import("./recordings.ts")).runOf(recording)
-    if (typeof run === "string") throw new Error(run)
-    return (await import("../../sim/session/run-link.ts")).runToLink(run)
+    return (await import("./recordings.ts")).linkOf(this.#run, putBack)
+  }
+
+  /** The run of a recording, as it is. Throws why a text is no recording. */
+  async readRecording(text: string): Promise<Run> {
+    return (await import("./recordings.ts")).runOf(text)
   }
 
   async recording(): Promise<string> {

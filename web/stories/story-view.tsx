@@ -83,7 +83,10 @@ export function StoryView({ name, story: { title, steps, needs }, step: first }:
   })
 
   return (
-    <PageFrame title={title} tools={<Share what="step" link={async () => location.href} />}>
+    <PageFrame
+      title={title}
+      tools={<Share what="step" offer={async () => ({ link: async () => ({ address: location.href }) })} />}
+    >
       <main ref={main} class={question && asksForMember ? "stage story asking" : "stage story"}>
         <p class={text.length > 150 ? "sentence long" : "sentence"} aria-live="polite">
           {verdict && <b>{verdict} </b>}

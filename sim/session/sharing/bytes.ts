@@ -21,17 +21,6 @@ export function hiddenArchive(base64: string, texts: Texts): string {
   ).toString("base64")
 }
 
-/** The values with secret-looking names in an archive's files, such as `.env`. */
-export function* secretsInArchive(base64: string, isSecretName: (name: string) => boolean): Generator<string> {
-  for (const [, entry] of unpack(Buffer.from(base64, "base64"))) {
-    if (entry.type !== "file") continue
-    for (const [, name = "", value = ""] of entry.data.matchAll(
-      /^\s*(?:export\s+)?([\w.-]+)\s*[=:]\s*["']?([^\s"']+)/gm,
-    ))
-      if (isSecretName(name)) yield value
-  }
-}
-
 /** A login in the form of X-Registry-Auth, with the registry kept and the credentials hidden. */
 export function hiddenLogin(auth: string, texts: Texts): string {
   const login = loginIn(auth)
@@ -44,7 +33,7 @@ export function hiddenLogin(auth: string, texts: Texts): string {
 }
 
 /** The fields of a login; undefined if it cannot be read. */
-export function loginIn(auth: string): Readonly<Record<string, unknown>> | undefined {
+function loginIn(auth: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const json: unknown = JSON.parse(Buffer.from(auth, "base64").toString())
     return typeof json === "object" && json !== null ? { ...json } : undefined

@@ -1,13 +1,10 @@
-import * as Result from "effect/Result"
-import { splitWords } from "../../../core/go/words.ts"
-import { isSecretName } from "../../../core/secret-name.ts"
-import { shellWord } from "../../../core/shell-word.ts"
 import { sha256 } from "../../docker/engine/images/image.ts"
 import type { Input } from "../../world/input.ts"
 import type { SessionOptions } from "../session.ts"
-import { hiddenArchive, hiddenBytes, hiddenLogin, secretsInArchive } from "./bytes.ts"
+import { hiddenArchive, hiddenBytes, hiddenLogin } from "./bytes.ts"
 import { type Decision, inputs } from "./decisions.ts"
-import { secretsIn } from "./known-secrets.ts"
+import { isUsersMap, isVariables, ownWordsIn } from "./own-names.ts"
+import { StandIns } from "./stand-ins.ts"
 import { Texts } from "./texts.ts"
 import { uploadsIn, withArchive } from "./uploads.ts"
 
@@ -21,7 +18,7 @@ export type OwnSecret = "SWMTKN-worker" | "SWMTKN-manager" | "SWMKEY"
 
 /** Removes from a session's options and inputs what must not be shared, according to `decisions.ts`. */
 export class Cleaner {
-  readonly texts = new Texts()
+  readonly texts: Texts
   /**
    * The cleaned data of inputs that are cleaned together: keys that make up a typed line, and the pieces of an archive.
    */
@@ -32,14 +29,9 @@ export class Cleaner {
   /** The contents of secrets and configs, in the order in which they appear. */
   readonly #contents: Array<string> = []
 
-  /** The texts of inputs in which something was hidden, and what they have become. */
-  readonly #changed = new Map<string, string>()
-
-  constructor(given: ReadonlyArray<Input>) {
-    this.texts.know(given.flatMap((input) => [...secretsIn(input)]))
-    const uploads = uploadsIn(given)
-    this.texts.know(uploads.flatMap(({ archive }) => [...secretsInArchive(archive, isSecretName)]))
-    for (const upload of uploads) {
+  constructor(given: ReadonlyArray<Input>, options?: SessionOptions, standIns = new StandIns()) {
+    this.texts = new Texts(ownWordsIn([given, options]), standIns)
+    for (const upload of uploadsIn(given)) {
       const { whole, data } = withArchive(upload, hiddenArchive(upload.archive, this.texts))
       for (const [input, piece] of data) this.#data.set(input, piece)
       this.#digests.set(String(this.#text(upload.id)), sha256(whole))
@@ -73,22 +65,6 @@ export class Cleaner {
     return cleaned as unknown as Input
   }
 
-  /**
-   * Cleans a command that caused some of the inputs. Call it after `input`: a text that is hidden in a request is then
-   * hidden here too, whatever flag it came from. Quotes are removed first, because they change what a text looks like.
-   */
-  commandLine(line: string): string {
-    const words = Result.getOrUndefined(splitWords(line))
-    if (words === undefined) return this.texts.clean(line)
-
-    const changed = [...this.#changed].sort(([a], [b]) => b.length - a.length)
-    const asInRequests = words.map((word) =>
-      changed.reduce((rest, [given, cleaned]) => replacedWhole(rest, given, cleaned), word),
-    )
-    const cleaned = this.texts.cleanWords(asInRequests)
-    return cleaned.every((word, at) => word === words[at]) ? line : cleaned.map(shellWord).join(" ")
-  }
-
   /** Cleans a member of a union by its decisions. Fields without a decision are dropped. */
   #member(value: Json, tag: string, table: Table, own?: OwnSecret): Json {
     const name = String(value[tag])
@@ -98,20 +74,20 @@ export class Cleaner {
       const decision = isObject(decisions) && Object.hasOwn(decisions, field) ? (decisions as Table)[field] : undefined
       if (field === tag) cleaned[field] = name
       else if (decision === undefined || given === undefined || given === null) continue
-      else if (typeof decision === "string") cleaned[field] = this.#decided(decision, given, own)
+      else if (typeof decision === "string") cleaned[field] = this.#decided(decision, given, field, own)
       else if (isObject(given)) cleaned[field] = this.#member(given, "op", decision, own)
     }
     return name === "load-image" ? this.#withDigests(cleaned) : cleaned
   }
 
-  #decided(decision: Decision, value: unknown, own: OwnSecret | undefined): unknown {
+  #decided(decision: Decision, value: unknown, field: string, own: OwnSecret | undefined): unknown {
     switch (decision) {
       case "plain":
         return value
       case "text":
-        return this.#text(value, "", own)
+        return this.#text(value, field, own)
       case "hidden":
-        return typeof value === "string" ? this.#noted(value, this.texts.hide(value)) : undefined
+        return typeof value === "string" ? this.texts.hide(value) : undefined
       case "unlockKey":
         return own ?? this.texts.hide(String(value))
       case "login":
@@ -132,13 +108,18 @@ export class Cleaner {
   /** Cleans the strings in a value, at any depth. `name` is the name of its field. */
   #text(value: unknown, name = "", own?: OwnSecret): unknown {
     if (typeof value === "string") return this.#string(value, name, own)
-    if (Array.isArray(value))
-      return value.every((one) => typeof one === "string")
-        ? this.#words(value)
-        : value.map((one) => this.#text(one, name, own))
+    if (Array.isArray(value)) {
+      const isCommand = !isVariables(name) && value.every((one) => typeof one === "string")
+      return isCommand ? this.texts.cleanArguments(value) : value.map((one) => this.#text(one, name, own))
+    }
     if (!isObject(value)) return value
     const fields = Object.entries(value).filter(([field]) => !leftOut.has(field))
-    return Object.fromEntries(fields.map(([field, one]) => [this.#name(field), this.#text(one, field, own)]))
+    return Object.fromEntries(
+      fields.map(([field, one]) => {
+        const isOfApi = !isUsersMap(name) && /^[A-Za-z_]+$/.test(field)
+        return [isOfApi ? field : this.texts.clean(field), this.#text(one, field, own)]
+      }),
+    )
   }
 
   #string(value: string, name: string, own: OwnSecret | undefined): string {
@@ -148,8 +129,19 @@ export class Cleaner {
     if (name === "token" && own !== undefined) return own
     if (name === "CACert" && /^(-----BEGIN CERTIFICATE-----[\w+/=\s]+-----END CERTIFICATE-----\s*)*$/.test(value))
       return value
-    const isSecret = isSecretName(name) && !references.has(name)
-    return this.#noted(value, isSecret ? this.texts.hide(value) : this.texts.cleanSetting({ name, value }))
+    const [, variable, text = ""] = (isVariables(name) && /^([^=]*)=(.*)$/s.exec(value)) || []
+    if (variable !== undefined) return `${this.texts.clean(variable)}=${this.texts.cleanValue(variable, text)}`
+    return (hasJson.test(name) && this.#json(value)) || this.texts.cleanValue(references.has(name) ? "" : name, value)
+  }
+
+  /** Cleans a text that has an object of the API in JSON, whose fields keep their names. Undefined for any other text. */
+  #json(text: string): string | undefined {
+    try {
+      const json: unknown = JSON.parse(text)
+      return typeof json === "object" ? JSON.stringify(this.#text(json)) : undefined
+    } catch {
+      return undefined
+    }
   }
 
   /**
@@ -161,23 +153,6 @@ export class Cleaner {
     const size = (one: string): number => Buffer.byteLength(one, "base64")
     const variant = this.#contents.filter((other) => size(other) === size(base64)).indexOf(base64)
     return hiddenBytes(base64, fillers[variant % fillers.length])
-  }
-
-  #words(values: ReadonlyArray<string>): ReadonlyArray<string> {
-    return this.texts.cleanWords(values).map((cleaned, at) => this.#noted(values[at] ?? "", cleaned))
-  }
-
-  /** Returns the cleaned text, and remembers it for command lines. */
-  #noted(given: string, cleaned: string): string {
-    if (cleaned !== given) this.#changed.set(given, cleaned)
-    return cleaned
-  }
-
-  /**
-   * Cleans the name of a field. The API's own names are plain words, but those of labels and options may be anything.
-   */
-  #name(name: string): string {
-    return /^[A-Za-z]+$/.test(name) ? name : this.texts.clean(name)
   }
 
   /** Updates the diff IDs in an image's description to those of its cleaned layers. */
@@ -200,12 +175,6 @@ export class Cleaner {
   }
 }
 
-/** Replaces a text wherever it is not a part of a longer word or number. */
-const replacedWhole = (text: string, part: string, replacement: string): string =>
-  text.replaceAll(part, (found, at: number) =>
-    /[A-Za-z0-9]/.test(text.charAt(at - 1) + text.charAt(at + part.length)) ? found : replacement,
-  )
-
 const fillers = "xyzabcdefghijklmnopqrstuvw"
 
 /** The fields that are dropped. A swarm without a given root certificate creates its own. */
@@ -213,6 +182,9 @@ const leftOut: ReadonlySet<string> = new Set(["SigningCACert", "SigningCAKey"])
 
 /** The fields that only refer to a secret. */
 const references: ReadonlySet<string> = new Set(["SecretID", "SecretName"])
+
+/** The fields and labels that may have JSON: an image's description, and Drydock's own labels. */
+const hasJson = /^description$|^(com\.docker|drydock)\./
 
 type Typed = Extract<Input, { readonly type: "engine" }> & { readonly request: { readonly op: "input" } }
 const isTyped = (input: Input): input is Typed => input.type === "engine" && input.request.op === "input"

@@ -7,7 +7,7 @@ import type { Input } from "../../world/input.ts"
  * What is kept of a value when a run is shared:
  *
  * - plain: all of it. Only numbers, booleans and the words of a fixed list can be plain.
- * - text: words that are no secret, in strings at any depth (`words.ts`, `texts.ts`).
+ * - text: the words that are known to be harmless, in strings at any depth (`texts.ts`).
  * - hidden: its length.
  * - archive: of tar archives in base 64, the names and sizes of their files.
  * - login: the registry that an X-Registry-Auth is for.

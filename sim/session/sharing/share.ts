@@ -7,6 +7,8 @@ import { Replay, Sequel } from "../replay.ts"
 import type { Run } from "../run.ts"
 import { Diverged, type Entry, Session, type SessionOptions } from "../session.ts"
 import { Cleaner, type OwnSecret } from "./cleaner.ts"
+import { differencesBetween } from "./differences.ts"
+import type { StandIns } from "./stand-ins.ts"
 
 /** Which of the swarm's own secrets an input contained, and which image it created. */
 interface Fact {
@@ -17,27 +19,35 @@ interface Fact {
 
 /**
  * A run without its secrets, for sharing. What is removed may have affected the run, so the cleaned inputs are applied
- * to a new session. The run of that session is shared, so repeating it gives the same result. If the original run
- * already diverges, the cleaned inputs are shared without that step.
+ * to a new session. The run of that session is shared, so repeating it gives the same result, and it lists what
+ * ends differently from the original. If the original run already diverges, the cleaned inputs are shared without
+ * that step.
  */
-export function sharedRun(run: Run): Run {
+export function sharedRun(run: Run, standIns?: StandIns): Run {
   const { entries, acts, end, from } = run
-  const cleaner = new Cleaner(entries.map(({ input }) => input))
+  const cleaner = new Cleaner(
+    entries.map(({ input }) => input),
+    run.options,
+    standIns,
+  )
   const options = cleaner.options(run.options)
   const cleaned = entries.map((entry) => ({ ...entry, input: cleaner.input(entry.input) }))
-  const sharedActs = acts && { acts: acts.map(({ at, line }) => ({ at, line: cleaner.commandLine(line) })) }
+  const sharedActs = acts && { acts: acts.map(({ at, line }) => ({ at, line: cleaner.texts.clean(line) })) }
   const isSame = (entry: Entry, at: number) => JSON.stringify(entry.input) === JSON.stringify(cleaned[at]?.input)
   if (JSON.stringify(options) === JSON.stringify(run.options) && entries.every(isSame)) return { ...run, ...sharedActs }
-  const facts = factsOf(run)
+  const original = repeated(run)
   // If even the original run diverges here, the effects of cleaning cannot be told apart from that divergence.
-  if (facts === undefined) return { ...run, options, entries: cleaned, ...sharedActs }
-  const session = new CleanSession(options, cleaner, facts)
+  if (original === undefined) return { ...run, options, entries: cleaned, ...sharedActs }
+  const session = new CleanSession(options, cleaner, original.facts)
   const last = end ?? entries.at(-1)
   if (last) new Sequel(session, entries).runUntil(last.at)
+  const sharedEnd = { ...session.moment, digest: digestOf(session.cluster) }
+  const differences = differencesBetween(original.session.world, session.world, cleaner.texts)
   return {
     options,
     entries: session.log.entries,
-    end: { ...session.moment, digest: digestOf(session.cluster) },
+    end: sharedEnd,
+    ...(differences.length > 0 && { differences }),
     ...(from !== undefined && { from }),
     ...sharedActs,
   }
@@ -70,7 +80,7 @@ class CleanSession extends LiveSession {
 }
 
 /** Repeats the original run, and collects the facts of its inputs. Undefined if it diverges here. */
-function factsOf({ options, entries, end }: Run): ReadonlyMap<Input, Fact> | undefined {
+function repeated({ options, entries, end }: Run): { session: Session; facts: ReadonlyMap<Input, Fact> } | undefined {
   const facts = new Map<Input, Fact>()
   const session = new (class extends Session {
     override apply(input: Input, callbacks?: InputCallbacks): boolean {
@@ -89,7 +99,7 @@ function factsOf({ options, entries, end }: Run): ReadonlyMap<Input, Fact> | und
     if (error instanceof Diverged) return undefined
     throw error
   }
-  return end === undefined || end.digest === digestOf(session.cluster) ? facts : undefined
+  return end === undefined || end.digest === digestOf(session.cluster) ? { session, facts } : undefined
 }
 
 function ownSecretOf({ swarm }: Session, input: Input): OwnSecret | undefined {

@@ -1,82 +1,55 @@
-import { secretsInWords } from "../../../core/redaction/commands.ts"
-import { type Setting, settingOf } from "../../../core/redaction/settings.ts"
-import { loginsIn, valuesOfSetting } from "../../../core/redaction/values.ts"
-import { isSecretName } from "../../../core/secret-name.ts"
-import { isDate, isHarmless } from "./words.ts"
+import { isHiddenName } from "../../../core/secret-name.ts"
+import type { StandIns } from "./stand-ins.ts"
+import { isCommonWord } from "./vocabulary.ts"
 
-const word = /[A-Za-z0-9]+/g
+/** Matches a word. Every character beyond ASCII is a letter, and that of `\n` is none. */
+const word = /(?!(?<=\\)[nrt])[A-Za-z\d\u0080-\uffff]+/g
 
-/** Patterns for the places of secrets in a text. Each has two groups: what comes before the secret, and the secret. */
-const places: ReadonlyArray<RegExp> = [
-  // What goes into a secret, a config or a login by a pipe.
-  /()(^[^\n]{0,4000})(?=\|\s{0,9}(?:(?:docker|drydock)\s.{0,200}\b(?:secret|config|login)\b|(?:\S+\s)?chpasswd\b))/gm,
-  // What goes into a secret, a config or a login by a here-string or here-document.
-  /(\b(?:docker|drydock)\s[^\n]{0,200}\b(?:secret|config|login)\b[^\n]{0,200}<<<)([^\n]+)/g,
-  /(\b(?:docker|drydock)\s[^\n]{0,200}\b(?:secret|config|login)\b[^\n]{0,200}<<[^\n]*\n)([\s\S]+)/g,
-  // Passwords that are hashed.
-  /(\b(?:htpasswd|mkpasswd|openssl\s+passwd)\b)([^\n|;&]+)/g,
-  // https://user:password@host
-  /(:\/\/[^\s:/@]*:)([^\s/@]+)(?=@)/g,
-  // -H "Authorization: Bearer ..."
-  /\b((?:proxy-)?authorization["']?\s*:\s*|(?:set-)?cookie["']?\s*:\s*)([^"'\n]+)/gi,
-  // docker login -u me -p ..., mysql -p..., redis-cli -a ..., curl -u me:...
-  /(\b(?:login|mysql\w*|mariadb[\w-]*|redis-cli|sshpass)\b[^|;&\n]{0,200}?\s-[pa]\s?)([^\s-]\S*)/g,
-  /(\bcurl\b[^|;&\n]{0,200}?\s(?:-u|--user)\s?[^\s:]+:)(\S+)/g,
-  // CREATE USER me PASSWORD '...', IDENTIFIED BY "...", also where a shell's script has escaped the quotes.
-  /(\b(?:password|identified\s(?:with\s\w{1,40}\s)?by)\s{1,9}E?[\\"']{0,20}')([^'\n]+)/gi,
-  /(\b(?:password|identified\s(?:with\s\w{1,40}\s)?by)\s{1,9}\\{0,7}")([^"\n]+)/gi,
-  // redis-cli AUTH ...
-  /(\bredis-cli\b[^|;&\n]{0,200}?\sauth\s)([^|;&\n]+)/gi,
-  // Many keys are UUIDs, whose parts are too short to look random.
-  /()(\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b)/gi,
-  // The values of build arguments, in the history of an image.
-  /((?:^|\s)\|\d+ )(.{0,1000}?)(?=\s\/bin\/\w+ )/g,
-]
+/** Matches a whole text that the API would refuse with stand-ins: a date, an IPv6 address or a MAC address. */
+const formatted =
+  /^(\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)?)?|([\da-f]{0,4}:){2,7}[\da-f]{0,4}(\/\d{1,3})?)$/
+
+/** Matches `--long-flag`, and up to four short ones after one dash. What follows `-p` is a password. */
+const flag = /(?<=^|[\s"'=])(--[a-z][a-z._-]*|-(?!p..)[A-Za-z]{1,4}-?)(?=$|[\s"'=;|&)])/dg
 
 /**
  * Matches `--password x`, `PASSWORD=x` and `"password": "x y"`. It consumes the name, and looks ahead for the separator
  * and the value, which may itself be an assignment: `-e PASSWORD=x`.
  */
 const assignment =
-  /(?<=(^|[^\w.-]))([\w.-]{0,100}\w)(?=(["']?\s*[=:]\s*|["']?\s+)(?:"([^"\n]{1,4000})|'([^'\n]{1,4000})|([^\s"'&;|,})]{1,4000})))/g
+  /(?<![\w.-])([\w.-]{0,100}\w)(?=(["']?\s*[=:]\s*|["']?\s+)(?:"([^"\n]{1,4000})|'([^'\n]{1,4000})|([^\s"'&;|,})]{1,4000})))/dg
 
-/** The positions in a text of the values that are assigned to secret-looking names. */
-function* assigned(text: string): Generator<readonly [from: number, to: number]> {
-  for (const {
-    index,
-    1: before = "",
-    2: name = "",
-    3: between = "",
-    4: double,
-    5: single,
-    6: bare = "",
-  } of text.matchAll(assignment)) {
-    if ((between.trim() === "" && !name.startsWith("-")) || !isSecretName(name)) continue
-    const from = index + name.length + between.length
-    const quoted = double ?? single
-    // 'PASSWORD=x y': the quote is before the name.
-    const end = /["']/.test(before) ? text.indexOf(before, from) : -1
-    yield [from, quoted !== undefined ? from + 1 + quoted.length : end > from ? end : from + bare.length]
-  }
+const passwordInUrl = /:\/\/[^\s:/@]*:([^\s/@]+)@/dg
+
+type Range = readonly [from: number, to: number]
+
+const covers = (ranges: ReadonlyArray<Range | undefined>, at: number): boolean =>
+  ranges.some((range) => range !== undefined && range[0] <= at && at < range[1])
+
+/** Whether a value only says where a script finds it: `$PASSWORD` or `$(cat FILE)`. */
+const isReference = (value: string): boolean => /^\$[A-Za-z_{(]/.test(value)
+
+/** Where a text has values under a secret's name. */
+function secretsIn(text: string): ReadonlyArray<Range | undefined> {
+  const named = [...text.matchAll(assignment)]
+    .filter(([, name = "", between = ""]) => isHiddenName(name) && (between.trim() !== "" || name.startsWith("-")))
+    .map(({ indices }) => indices?.[3] ?? indices?.[4] ?? indices?.[5])
+  const inUrls = Array.from(text.matchAll(passwordInUrl), ({ indices }) => indices?.[1])
+  return [...named, ...inUrls].filter((range) => range && !isReference(text.slice(...range)))
 }
 
 /**
- * Replaces possible secrets in texts with masks of the same length. A word always gets the same mask, so that names
- * still refer to the same objects.
+ * Replaces the words of texts that are not known to be harmless, and keeps what is between them. No list of patterns could
+ * find every password, so a word stays only if it is common, a flag, or one of the run's own names.
  */
 export class Texts {
-  readonly #masks = new Map<string, string>()
+  readonly #ownWords: ReadonlySet<string>
+  readonly #standIns: StandIns
   readonly #renamed = new Map<string, string>()
-  /** The known secrets, longest first. */
-  #known: ReadonlyArray<string> = []
 
-  /**
-   * Adds secrets that are then hidden everywhere. Those that are short, or have only letters or only digits, are
-   * skipped: they would hide half of the run.
-   */
-  know(secrets: Iterable<string>): void {
-    const more = [...secrets].filter((secret) => secret.length >= 6 && !/^([A-Za-z]+|\d+)$/.test(secret))
-    this.#known = [...new Set([...this.#known, ...more])].sort((a, b) => b.length - a.length)
+  constructor(ownWords: Iterable<string>, standIns: StandIns) {
+    this.#ownWords = new Set(ownWords)
+    this.#standIns = standIns
   }
 
   /** Replaces a word with another one from now on, because what it named has a new name. */
@@ -84,63 +57,49 @@ export class Texts {
     if (from !== to) this.#renamed.set(from, to)
   }
 
-  /** Hides every word of a text, and keeps the separators. */
+  /** Replaces every word of a text for good: the sender cannot put it back. */
   hide(text: string): string {
-    return text.replace(word, (one) => this.#mask(one))
+    return text.replace(word, (one) => this.#standIns.of(one))
   }
 
-  /** Hides the words of a text that may be secrets. */
+  /** Cleans the value of a variable, a label or a field. Under a secret's name, harmless words are replaced too. */
+  cleanValue(name: string, value: string): string {
+    return isHiddenName(name) ? value.replace(word, (one) => this.#standIns.offer(one)) : this.clean(value)
+  }
+
+  /** Cleans the arguments of a command, of which a flag may name the next one. */
+  cleanArguments(args: ReadonlyArray<string>): ReadonlyArray<string> {
+    return args.map((text, at) => {
+      const name = /^--?[\w.-]+$/.exec(args[at - 1] ?? "")?.[0]
+      return name === undefined || isReference(text) || text.startsWith("--")
+        ? this.clean(text)
+        : this.cleanValue(name, text)
+    })
+  }
+
   clean(text: string): string {
-    if (isDate(text)) return text
-    let cleaned = text
-    for (const secret of this.#known) cleaned = cleaned.replaceAll(secret, (found) => this.hide(found))
-    for (const place of places)
-      cleaned = cleaned.replace(place, (_, before: string, secret: string) => before + this.hide(secret))
-    // Hiding keeps the length, so the positions stay valid.
-    for (const [from, to] of [...assigned(cleaned)])
-      cleaned = cleaned.slice(0, from) + this.hide(cleaned.slice(from, to)) + cleaned.slice(to)
-    return cleaned.replace(word, (one) => this.#renamed.get(one) ?? (isHarmless(one) ? one : this.#mask(one)))
-  }
-
-  /** Cleans the words of a command, or variables, as one text, since a word may make the next one a secret. */
-  cleanWords(words: ReadonlyArray<string>): ReadonlyArray<string> {
-    const named = words.map((value) => {
-      const [, name = "", text = ""] = /^(-*[A-Za-z_][\w.-]*=)(.*)$/s.exec(value) ?? []
-      return name !== "" && isSecretName(name.slice(0, -1)) ? name + this.hide(text) : value
+    if (formatted.test(text)) return text
+    const secrets = secretsIn(text)
+    const flags = Array.from(text.matchAll(flag), ({ indices }) => indices?.[0])
+    return text.replace(word, (one, at: number) => {
+      if (covers(secrets, at)) return this.#standIns.offer(one)
+      if (covers(flags, at)) return one
+      const hasValue = /(^|[\s"'])-[A-Za-z]$/.test(text.slice(Math.max(0, at - 2), at + 1)) && !this.#isHarmless(one)
+      return hasValue ? this.#flagWithValue(one) : this.#cleanWord(one)
     })
-    const all = this.clean(named.join(" "))
-    let at = 0
-    const cleaned = named.map((value) => {
-      const part = all.slice(at, at + value.length)
-      at += value.length + 1
-      return part
-    })
-
-    // What no output may show, a link must not have either.
-    const settings = cleaned.flatMap((value) => [value, ...value.split(/\s+/)]).map(settingOf)
-    const secrets = [...secretsInWords(cleaned), ...settings.flatMap((setting) => [...valuesOfSetting(setting)])]
-    return cleaned.map((value) => this.#without(secrets, value))
   }
 
-  /** Cleans the value of a field or a label. */
-  cleanSetting({ name, value }: Setting): string {
-    const cleaned = this.clean(value)
-    return this.#without([...loginsIn({ name, value: cleaned }), ...secretsInWords([cleaned])], cleaned)
+  /** Cleans the word of `-uroot`, `-p5432` or `-pPASSWORD`. */
+  #flagWithValue(one: string): string {
+    const [letter, value] = [one.charAt(0), one.slice(1)]
+    return letter + (letter === "p" && /\D/.test(value) ? this.#standIns.offer(value) : this.#cleanWord(value))
   }
 
-  #without(secrets: ReadonlyArray<string>, text: string): string {
-    return secrets
-      .toSorted((a, b) => b.length - a.length)
-      .reduce((rest, secret) => rest.replaceAll(secret, (found) => this.hide(found)), text)
+  #cleanWord(one: string): string {
+    return this.#renamed.get(one) ?? (this.#isHarmless(one) ? one : this.#standIns.offer(one))
   }
 
-  #mask(one: string): string {
-    const known = this.#masks.get(one)
-    if (known !== undefined) return known
-    const number = this.#masks.size.toString(36)
-    const mask = one.length > number.length + 1 ? `x${number}`.padEnd(one.length, "x") : "x".repeat(one.length)
-    this.#masks.set(one, mask)
-    this.#masks.set(mask, mask)
-    return mask
+  #isHarmless(one: string): boolean {
+    return this.#ownWords.has(one) || isCommonWord(one)
   }
 }

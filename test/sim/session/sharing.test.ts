@@ -3,16 +3,21 @@ import { describe, expect, it } from "vitest"
 import { file } from "../../../core/files/entry.ts"
 import { defaultClusterSpec } from "../../../core/model/cluster.ts"
 import { pack } from "../../../core/tar/tar.ts"
+import { Cluster } from "../../../sim/index.ts"
 import { digestOf } from "../../../sim/session/digest.ts"
 import { LiveSession } from "../../../sim/session/live-session.ts"
 import { Replay } from "../../../sim/session/replay.ts"
 import type { Run } from "../../../sim/session/run.ts"
+import { describeDifference } from "../../../sim/session/run.ts"
+import { readLink, runToLink } from "../../../sim/session/run-link.ts"
 import { Session } from "../../../sim/session/session.ts"
 import { Cleaner } from "../../../sim/session/sharing/cleaner.ts"
 import { engineRequests, inputs, requests } from "../../../sim/session/sharing/decisions.ts"
 import { sharedRun } from "../../../sim/session/sharing/share.ts"
+import { StandIns } from "../../../sim/session/sharing/stand-ins.ts"
 import type { Input } from "../../../sim/world/input.ts"
 import { defaultStart } from "../../../sim/world/world.ts"
+import { randomRuns } from "../../support/runs.ts"
 
 /** As passwords are made, and as people make them. */
 const secret = fc
@@ -145,6 +150,10 @@ describe("a shared run", () => {
       "printf letmein | docker secret create db -",
       "docker login -u me -p letmein registry",
       "mysql -uroot -pletmein",
+      "define('SMTP_PASSWORD', 'letmein!');",
+      "cypher-shell -p letmein",
+      "sqlcmd -P letmein",
+      "user:letmein:1001",
       "curl -u me:letmein http://web",
       "curl -H 'Authorization: Bearer letmein' http://web",
       "docker service create -e API_KEY=letmein nginx",
@@ -170,6 +179,153 @@ describe("a shared run", () => {
   })
 })
 
+/** The requests with which the library deploys a stack. */
+function deployed(stack: string): ReadonlyArray<Input> {
+  const inputs: Array<Input> = []
+  new Cluster({ seed: 1, managers: 1, workers: 0, observeInput: (input) => inputs.push(input) }).deploy(
+    { text: stack },
+    "shop",
+  )
+  return inputs.filter((input) => input.type === "request")
+}
+
+/** Copies a value, and changes each of its texts in turn: its strings, and the keys of its labels and options. */
+function* withEachText(
+  value: unknown,
+  change: (text: string) => string,
+  field = "",
+): Generator<readonly [unknown, string]> {
+  if (typeof value === "string") yield [change(value), field]
+  if (typeof value !== "object" || value === null) return
+  for (const [key, one] of Object.entries(value)) {
+    if (/^(type|op|host)$/.test(key)) continue
+    if (/^(Labels|Options|Sysctls)$/.test(field)) yield [{ ...value, [change(key)]: one }, field]
+    for (const [changed, at] of withEachText(one, change, Array.isArray(value) ? field : key))
+      yield [Array.isArray(value) ? value.with(Number(key), changed) : { ...value, [key]: changed }, at]
+  }
+}
+
+describe("a made-up password at any position of a stack's text never reaches a link", () => {
+  const requests = deployed(`
+services:
+  db:
+    image: postgres:15-alpine
+    hostname: db.example.org
+    user: "70:70"
+    working_dir: /srv/app
+    entrypoint: [sh, -ec]
+    command: ["mysql -uroot --host=db -p -e 'select 1' && curl https://me@example.org/a?b=c"]
+    environment: { MODE: quiet, CONFIG: "define('A', 'b');", JSON: '{"a": ["b"]}', WHEN: "2026-01-01", ADDRESS: "::1" }
+    labels: { note: a b, drydock.umask: "022" }
+    healthcheck: { test: "pg_isready -U postgres || exit 1" }
+    extra_hosts: ["other:10.0.0.9"]
+    sysctls: { net.core.somaxconn: 1024 }
+    logging: { driver: json-file, options: { tag: db } }
+    volumes: ["data:/var/lib/postgresql/data", "/srv/conf:/conf:ro"]
+    networks: { back: { aliases: [store] } }
+    deploy: { labels: { owner: me }, placement: { constraints: [node.labels.zone == a] } }
+networks: { back: { driver_opts: { encrypted: "" } } }
+volumes: { data: { driver_opts: { type: cifs, o: "username=me,vers=3.0", device: //nas/data } } }
+`)
+  const leaks = (password: string, position: number, around: string): ReadonlyArray<string> => {
+    const insert = (text: string) => {
+      const at = position % (text.length + 1)
+      return text.slice(0, at) + around + password + around + text.slice(at)
+    }
+    return [...withEachText(requests, insert)].flatMap(([changed, field]) => {
+      const inputs = changed as ReadonlyArray<Input>
+      const cleaner = new Cleaner(inputs)
+      return JSON.stringify(inputs.map((input) => cleaner.input(input))).includes(password) ? field : []
+    })
+  }
+
+  it("with capitals, long numbers or other letters, in every text", () => {
+    const password = fc.stringMatching(
+      /^([A-Z]?[a-z]{3,8}([A-Z][a-z]{2,6}|\d{3,6})[a-z]{0,2}|[1-9]{7,12}|[a-z]{3}[äßя][a-z]{3})$/,
+    )
+    const around = fc.constantFrom("", " ", ..."'\":=/@-_.,!$(")
+    fc.assert(
+      fc.property(password, fc.nat(), around, (...given) => void expect(leaks(...given)).toEqual([])),
+      { numRuns: randomRuns(200) },
+    )
+  })
+
+  it("of small letters, in every text but the names of objects, images and variables", () => {
+    const password = fc.stringMatching(/^[a-z]{7,14}\d{0,2}$/)
+    const names = /^(Name|Image|Aliases|Source|Env)$/
+    fc.assert(
+      fc.property(password, fc.nat(), fc.constantFrom(" ", ..."'\":=/@,"), (text, position, around) => {
+        expect(leaks(text, position, around).filter((field) => !names.test(field))).toEqual([])
+        const Env = [`A=b${around}${text}${around}c`]
+        expect(JSON.stringify(cleanedSpec({ Env }))).not.toContain(text)
+      }),
+      { numRuns: randomRuns(100) },
+    )
+  })
+})
+
+function cleanedSpec(ContainerSpec: object, standIns?: StandIns): object {
+  const spec = { Name: "db", TaskTemplate: { ContainerSpec } }
+  const input: Input = { type: "request", host: "manager1", request: { op: "service.create", spec } }
+  return Object(new Cleaner([input], undefined, standIns).input(input)).request.spec.TaskTemplate.ContainerSpec
+}
+
+describe("a stand-in", () => {
+  it.each([
+    ["PGPASSWORD=$POSTGRES_PASSWORD psql -c 'select 1'", "PGPASSWORD=$POSTGRES_PASSWORD psql -c 'select 1'"],
+    ["PGPASSWORD=postgres psql -h db -U postgres", "PGPASSWORD=x0xxxxxx psql -h db -U postgres"],
+    ["mysqladmin ping -uroot -proot --silent", "mysqladmin ping -uroot -px0xx --silent"],
+    ["redis-server --requirepass redis --port 6380", "redis-server --requirepass x0xxx --port 6380"],
+    ["printf 'tiger\\nlion\\n'; sleep 1000000; sleep 1m30s", "printf 'x0xxx\\nx0xx\\n'; sleep 1000001; sleep 1m30s"],
+  ])("replaces only its word in: %s", (script, cleaned) => {
+    expect(cleanedSpec({ Args: ["sh", "-c", script] })).toEqual({ Args: ["sh", "-c", cleaned] })
+  })
+
+  it("is the same for a server and its client, and the sender can put its word back", () => {
+    const spec = { Env: ["DB_PASSWORD=tiger", "MODE=fancy"], Args: ["--url", "redis://:tiger@db", "-a", "tiger"] }
+    const standIns = new StandIns(["fancy"])
+    expect(cleanedSpec(spec, standIns)).toEqual(JSON.parse(JSON.stringify(spec).replaceAll("tiger", "x0xxx")))
+    expect([...standIns.listed.keys()]).toEqual(["tiger", "fancy"])
+  })
+})
+
+describe("a link's list of differences", () => {
+  async function differencesOf(services: object, configs: Readonly<Record<string, string>> = {}, putBack?: string) {
+    const options = { seed: "share", managers: 1, workers: 0, start: defaultStart, strict: true }
+    const session = new LiveSession(options)
+    session.cluster.converge()
+    const ids = Object.entries(configs).map(([Name, text]) => {
+      const ConfigID = session.request({ op: "config.create", spec: { Name, Data: base64(text) } }).ID
+      return { ConfigID, ConfigName: Name, File: { Name: `/etc/nginx/${Name}`, UID: "0", GID: "0", Mode: 0o444 } }
+    })
+    for (const [Name, spec] of Object.entries(services)) {
+      const ContainerSpec = { ...spec, ...(Name === "web" && { Configs: ids }) }
+      session.request({ op: "service.create", spec: { Name, TaskTemplate: { ContainerSpec } } })
+    }
+    const end = { ...session.moment, digest: digestOf(session) }
+    const run = await readLink(
+      await runToLink({ options, entries: session.log.entries, end }, new StandIns(putBack ? [putBack] : [])),
+    )
+    if (typeof run === "string") throw new Error(run)
+    return (run.differences ?? []).map(describeDifference)
+  }
+
+  it("names a service that needs a config's contents, and none whose password was replaced", async () => {
+    const Test = ["CMD-SHELL", "PGPASSWORD=$POSTGRES_PASSWORD psql -U postgres -c 'select 1'"]
+    const db = { Image: "postgres:15", Env: ["POSTGRES_PASSWORD=Plum2031"], Healthcheck: { Test, Interval: 2e9 } }
+    const configs = { "nginx.conf": "events {}\nhttp { server { listen 80; } }\n" }
+    expect(await differencesOf({ db, web: { Image: "nginx" } }, configs)).toEqual([
+      "web does not work in the link, but does in the original run. The link lacks the contents of its configs.",
+    ])
+  })
+
+  it("names a service that needs a replaced word, until that is put back", async () => {
+    const picky = { Image: "busybox", Args: ["sh", "-c", "echo tiger | grep -q ^t && sleep 1d"] }
+    expect(await differencesOf({ picky })).toEqual([expect.stringMatching(/^picky .* lacks some words/)])
+    expect(await differencesOf({ picky }, {}, "tiger")).toEqual([])
+  })
+})
+
 describe("a shared command", () => {
   const sql = "CREATE USER app WITH PASSWORD 'letmein'"
   const quoted = (word: string) => `'${word.replaceAll("'", "'\\''")}'`
@@ -190,7 +346,7 @@ describe("a shared command", () => {
     const input: Input = { type: "request", host: "manager1", request: { op: "service.create", spec } }
     const cleaner = new Cleaner([input])
     expect(JSON.stringify(cleaner.input(input))).not.toContain("letmein")
-    const line = cleaner.commandLine(`docker service create ${words.map(quoted).join(" ")}`)
+    const line = cleaner.texts.clean(`docker service create ${words.map(quoted).join(" ")}`)
     expect(line).toMatch(/^docker service create (?!.*letmein)/)
   })
 
@@ -200,7 +356,7 @@ describe("a shared command", () => {
     const input: Input = { type: "request", host: "manager1", request: { op: "service.create", spec } }
     const cleaner = new Cleaner([input])
     cleaner.input(input)
-    expect(cleaner.commandLine(`docker service create -e ${Env.join(" -e ")} postgres`)).toBe(
+    expect(cleaner.texts.clean(`docker service create -e ${Env.join(" -e ")} postgres`)).toBe(
       "docker service create -e POSTGRES_PASSWORD=x0xxxxxx -e URL=postgres://postgres:x0xxxxxx@db postgres",
     )
   })

@@ -74,7 +74,7 @@ it("a shared run has those images, and nothing of what is in their files", () =>
   const engine = replay.session.world.host("worker1")?.engine
   for (const name of ["committed", "imported"]) {
     const data = engine?.imageFiles(engine.image(name)?.Id ?? "").entries.get("data")
-    const large = data?.type === "folder" ? data.entries.get("large") : undefined
+    const large = data?.type === "folder" ? data.entries.get(cleaner.texts.clean("large")) : undefined
     expect(large?.type === "file" && /^x+$/.test(large.data)).toBe(true)
   }
 })
