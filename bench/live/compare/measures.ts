@@ -1,11 +1,10 @@
-import { execFile } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
-import { promisify } from "node:util"
 import { call } from "../../../testbed/api.ts"
 import { eventually } from "../../../testbed/eventually.ts"
-import { createdId, nodesOf, servicesOf, type TaskView, tasksOf } from "../../../testbed/views.ts"
-import { create, get, type Host, type Member, post, ready, type Subject } from "./subject.ts"
+import { createdId, nodesOf, servicesOf } from "../../../testbed/views.ts"
+import { measureStacks, stacksName } from "./stacks.ts"
+import { command, create, get, type Host, type Member, post, ready, running, type Subject } from "./subject.ts"
 
 interface Measure {
   readonly what: string
@@ -21,7 +20,6 @@ const measures: ReadonlyArray<Measure> = [
     (replicas): Measure => ({ what: createName(replicas), of: (subject) => createAll(subject, replicas) }),
   ),
   { what: "scale 1 to 50", of: scale },
-  { what: "stack of five services", of: stack },
   { what: "drain of 20 tasks", of: drain },
   {
     what: "leader kill -9: longest time without a write",
@@ -44,6 +42,11 @@ export async function measureAll(
   only: string,
   note: (what: string, value: number) => void,
 ): Promise<void> {
+  // The stacks come first, because they need fresh hosts.
+  if (stacksName.includes(only)) {
+    await measureStacks(subject, hosts, note)
+    await clear(subject, hosts)
+  }
   for (const { what, of } of measures.filter((one) => one.what.includes(only))) {
     note(what, await of(subject))
     if (what === createName(50)) {
@@ -65,27 +68,11 @@ async function timed(act: () => Promise<void>): Promise<number> {
   return performance.now() - began
 }
 
-/** Heeds SIGTERM at once. */
-const command = ["sh", "-c", "trap 'exit 0' TERM; sleep 86400 & wait"]
-
 const specOf = (Name: string, Replicas: number) => ({
   Name,
   TaskTemplate: { ContainerSpec: { Image: "busybox:latest", Command: command } },
   Mode: { Replicated: { Replicas } },
 })
-
-/** Until exactly this many tasks run, on nodes that the condition allows. Asked every 40 ms. */
-const running = (subject: Subject, count: number, where: (task: TaskView) => boolean = () => true): Promise<void> =>
-  eventually(
-    `${count} tasks run`,
-    async () => {
-      const filters = encodeURIComponent(JSON.stringify({ "desired-state": ["running"] }))
-      const found = tasksOf(await get(subject.members[0], `/tasks?filters=${filters}`))
-      const there = found.filter((task) => task.Status.State === "running" && where(task))
-      if (there.length !== count) throw new Error(`${there.length} run`)
-    },
-    { every_ms: 40 },
-  )
 
 /** Baseline without any cluster: starts the same containers at once, spread over the engines. */
 export async function engineAlone(
@@ -123,29 +110,6 @@ async function scale(subject: Subject): Promise<number> {
     const service = servicesOf(await get(first, "/services")).find(({ ID }) => ID === id)
     await post(first, `/services/${id}/update?version=${service?.Version.Index}`, specOf("scale", 50))
     await running(subject, 50)
-  })
-}
-
-const composeFile = JSON.stringify({
-  version: "3.8",
-  services: Object.fromEntries(
-    ["vote", "result", "worker", "redis", "db"].map((name) => [
-      name,
-      { image: "busybox:latest", command, networks: ["back"], deploy: { replicas: 2 } },
-    ]),
-  ),
-  networks: { back: {} },
-})
-
-/** The docker CLI included, which both need. */
-async function stack(subject: Subject): Promise<number> {
-  const host = `unix://${subject.members[0]?.socketPath}`
-  const deploying = ["-H", host, "stack", "deploy", "--resolve-image", "never", "-c", "-", "s"]
-  return timed(async () => {
-    const deployed = promisify(execFile)("docker", deploying)
-    deployed.child.stdin?.end(composeFile)
-    await deployed
-    await running(subject, 10)
   })
 }
 

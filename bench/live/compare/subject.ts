@@ -3,7 +3,7 @@ import { answering, LiveCluster, nodeName } from "../../../testbed/cluster.ts"
 import type { Dockerd } from "../../../testbed/dockerd.ts"
 import { eventually, hang_ms } from "../../../testbed/eventually.ts"
 import type { Machine } from "../../../testbed/lan.ts"
-import { idOf, nodesOf, tokensOf } from "../../../testbed/views.ts"
+import { idOf, nodesOf, type TaskView, tasksOf, tokensOf } from "../../../testbed/views.ts"
 
 export interface Host {
   readonly machine: Machine
@@ -70,12 +70,12 @@ export async function swarm(hosts: ReadonlyArray<Host>): Promise<Subject> {
   return { name: "Swarm", members, end }
 }
 
-/** Drydock on the same engines, in the same network namespaces. */
-export async function drydock(hosts: ReadonlyArray<Host>): Promise<Subject> {
+/** Drydock on the same engines, in the same network namespaces. `program` is another release's main.js. */
+export async function drydock(hosts: ReadonlyArray<Host>, program?: string): Promise<Subject> {
   const place = (index: number) => {
     const host = hosts[index]
     if (!host) throw new Error("too few hosts")
-    return { engine: `unix://${host.dockerd.socketPath}`, machine: host.machine }
+    return { engine: `unix://${host.dockerd.socketPath}`, machine: host.machine, ...(program && { program }) }
   }
   const cluster = await LiveCluster.start({ managers, workers, place })
   const members = cluster.nodes.map((node): Member => {
@@ -125,6 +125,26 @@ export const ready = (members: ReadonlyArray<Member>): Promise<void> =>
       if (nodes.length !== members.length) throw new Error(`${nodes.length} nodes`)
     },
     { every_ms: 200 },
+  )
+
+/** The command of all tasks. It exits at once on SIGTERM. */
+export const command = ["sh", "-c", "trap 'exit 0' TERM; sleep 86400 & wait"]
+
+/** Until exactly this many tasks run, on nodes that the condition allows. Asked every 40 ms. */
+export const running = (
+  subject: Subject,
+  count: number,
+  where: (task: TaskView) => boolean = () => true,
+): Promise<void> =>
+  eventually(
+    `${count} tasks run`,
+    async () => {
+      const filters = encodeURIComponent(JSON.stringify({ "desired-state": ["running"] }))
+      const found = tasksOf(await get(subject.members[0], `/tasks?filters=${filters}`))
+      const there = found.filter((task) => task.Status.State === "running" && where(task))
+      if (there.length !== count) throw new Error(`${there.length} run`)
+    },
+    { every_ms: 40 },
   )
 
 export async function get(member: Member | undefined, path: string): Promise<unknown> {
