@@ -45,6 +45,17 @@ export class DockerClient {
     })
   }
 
+  /**
+   * The engine's state in its own swarm, as its ping reports it since Docker 23. Unlike /info, this makes the engine start
+   * no programs.
+   */
+  get swarmState(): Effect.Effect<string | undefined, EngineError> {
+    return Effect.tryPromise({
+      try: async (signal) => (await send(this.#address, { path: "/_ping", signal })).headers.swarm?.toString(),
+      catch: engineError,
+    })
+  }
+
   /** Whether a path in a container is a symbolic link. */
   isLink(containerId: string, path: string): Effect.Effect<boolean, EngineError> {
     const request = { method: "HEAD", path: `/containers/${containerId}/archive`, query: { path } } as const
