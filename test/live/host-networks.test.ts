@@ -32,6 +32,8 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
     writeFileSync(join(shims, "conntrack"), "#!/bin/sh\nexit 127\n", { mode: 0o755 })
     const settings = (index: number) => (index === 1 ? { env: { PATH: `${shims}:${process.env.PATH}` } } : {})
     fleet = await startFleet({ managers: 1, workers: 1, setups: "routed-hosts,small-mtu", settings })
+    for (const host of [0, 1])
+      await eventually("the DNS server runs before any network", async () => (await nameServers(host)).length === 1)
     await swarm("network", "create", "-d", "overlay", "--opt", "com.docker.network.driver.mtu=1400", "front")
     await create("client", ...quick, "--mode", "global", "--network", "front", "nginx:alpine")
   })
@@ -52,6 +54,10 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
   /** A script of this machine's, in a network namespace. */
   const shell = async (file: string, script: string): Promise<string> =>
     (await promisify(execFile)("nsenter", [`--net=${file}`, "sh", "-ec", script])).stdout.trim()
+  const nameServers = async (host: number): Promise<ReadonlyArray<string>> => {
+    const pids = (await promisify(execFile)("ip", ["netns", "pids", engine(host).namespace])).stdout.split("\n")
+    return pids.filter((pid) => readOrEmpty(`/proc/${pid}/cmdline`).includes("names/main.js"))
+  }
   const outside = () => `/run/netns/${fleet.outside.namespace}`
   const virtualIp = async (service: string): Promise<string> =>
     (await swarm("service", "inspect", "-f", "{{(index .Endpoint.VirtualIPs 0).Addr}}", service)).replace(/\/.*/, "")
@@ -227,11 +233,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
   it("DNS names resolve while the daemon is paused or stopped, where no other node could answer", async () => {
     const lookUp = () => inside(0, "queue", "nslookup -type=a queue")
     const found = `Address: ${await virtualIp("queue")}`
-    const servers = async () => {
-      const pids = (await promisify(execFile)("ip", ["netns", "pids", engine(0).namespace])).stdout.split("\n")
-      return pids.filter((pid) => readOrEmpty(`/proc/${pid}/cmdline`).includes("names/main.js"))
-    }
-    const [first] = await servers()
+    const [first] = await nameServers(0)
     node(0).signal("SIGSTOP")
     expect(await lookUp()).toContain(found)
     await node(0).end("SIGTERM")
@@ -244,7 +246,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
       )
       await inside(0, "queue", "nslookup -type=a late")
     })
-    expect(await servers()).toEqual([first])
+    expect(await nameServers(0)).toEqual([first])
     process.kill(Number(first), "SIGKILL")
     await eventually("the server has exited", () => !existsSync(`/proc/${first}/fd/0`))
     await eventually("a new one answers", async () => expect(await lookUp()).toContain(found))

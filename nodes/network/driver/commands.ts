@@ -1,6 +1,6 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
-import { reportUnless } from "../../../core/unexpected.ts"
+import { applyInSession } from "../host/nft-sessions.ts"
 import { runProgram } from "../host/shells.ts"
 
 /** A command of the host's network tools that failed, with its error message. */
@@ -40,24 +40,12 @@ export const hostCommand = (
 export const unlessExited = (error: HostNetworkError): Effect.Effect<void, HostNetworkError> =>
   /\/proc\/\d+\/.*No such (file|process)/.test(error.message) ? Effect.void : Effect.fail(error)
 
-/** Replaces nftables rules in one transaction: all or nothing. */
-export const applyRules = (rules: string, pid?: number): Effect.Effect<void, HostNetworkError> =>
-  hostCommand("nft", ["-f", "-"], { input: rules, ...(pid !== undefined && { pid }) }).pipe(Effect.asVoid)
-
-/** A script that applies the rules for each process, sixteen at a time, and prints those for which it failed. */
-const inEach = `rules=$(cat); for pid; do
-  { printf '%s\\n' "$rules" | nsenter "--net=/proc/$pid/ns/net" nft -f - || echo "$pid"; } 2>/dev/null &
-  n=$((n + 1)); [ $((n % 16)) -gt 0 ] || wait
-done; wait`
-
 /**
- * Applies the same rules in the network namespaces of many processes. Succeeds with the processes for which they
- * failed.
+ * Replaces nftables rules in one transaction: all or nothing. What the namespace's session does not apply gets a run of
+ * its own, which also reports the error.
  */
-export const applyRulesIn = (rules: string, pids: ReadonlyArray<number>): Effect.Effect<ReadonlySet<number>> =>
-  hostCommand("sh", ["-c", inEach, "sh", ...pids.map(String)], { input: rules }).pipe(
-    Effect.map((failed) => new Set(failed.split("\n").filter(Boolean).map(Number))),
-    Effect.catch((error) =>
-      Effect.succeed(reportUnless("cannot change the rules of containers", error) ?? new Set(pids)),
-    ),
-  )
+export const applyRules = (rules: string, pid?: number): Effect.Effect<void, HostNetworkError> =>
+  Effect.gen(function* () {
+    if (yield* Effect.promise(() => applyInSession(rules, pid))) return
+    yield* hostCommand("nft", ["-f", "-"], { input: rules, ...(pid !== undefined && { pid }) })
+  })

@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import type { AttachedContainer } from "../names/names.ts"
 import type { NetworkView } from "../view.ts"
-import { applyRules, applyRulesIn, unlessExited } from "./commands.ts"
+import { applyRules, unlessExited } from "./commands.ts"
 import { cutOffRules, removeCutOffRules } from "./cut-off.ts"
 import type { HostWarnings } from "./host-warnings.ts"
 import type { PendingChanges } from "./pending-changes.ts"
@@ -55,29 +55,15 @@ export class ContainerRules {
 
   #change(containers: ReadonlyArray<AttachedContainer>, { virtualIps, cutOff }: RuleChanges): Effect.Effect<void> {
     const { view } = this.#options
-    const alike = new Map<string, Array<AttachedContainer>>()
-    for (const container of containers) {
-      if (needsNoRules(container)) continue
-      const { networkIds } = container
-      const needsAll = !this.#ruled.has(container) || networkIds.some((id) => cutOff.has(id))
-      const rules = needsAll ? this.#allRules(container) : virtualIpChanges(view, networkIds, virtualIps)
-      if (rules !== "") alike.set(rules, [...(alike.get(rules) ?? []), container])
+    const change = (container: AttachedContainer): Effect.Effect<void> => {
+      const { networkIds, pid } = container
+      if (needsNoRules(container)) return Effect.void
+      if (!this.#ruled.has(container) || networkIds.some((id) => cutOff.has(id))) return this.#give(container)
+      const rules = virtualIpChanges(view, networkIds, virtualIps)
+      // After a failure, the container has exited, or another program has changed its rules. It gets the full set again.
+      return rules === "" ? Effect.void : Effect.catch(applyRules(rules, pid), () => this.#give(container))
     }
-    const apply = ([rules, group]: readonly [string, ReadonlyArray<AttachedContainer>]) =>
-      Effect.gen({ self: this }, function* () {
-        const pids = group.map(({ pid }) => pid)
-        const failed = yield* applyRulesIn(rules, pids)
-        for (const container of group) {
-          if (failed.has(container.pid)) continue
-          this.#ruled.add(container)
-          this.forget(container.id)
-        }
-        // The containers that failed have exited, or another program has changed their rules. They get the full set
-        // again.
-        const rest = group.filter(({ pid }) => failed.has(pid))
-        yield* Effect.forEach(rest, (container) => this.#give(container), { concurrency: 4 })
-      })
-    return Effect.forEach(alike, apply, { discard: true })
+    return Effect.forEach(containers, change, { concurrency: 4, discard: true })
   }
 
   #allRules({ networkIds }: AttachedContainer): string {

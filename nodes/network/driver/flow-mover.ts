@@ -8,7 +8,7 @@ import type { IngressRoute } from "../ingress/routes.ts"
 import type { AttachedContainer } from "../names/names.ts"
 import { engineResolver } from "../names/redirect.ts"
 import type { NetworkView } from "../view.ts"
-import { applyRulesIn, hostCommand } from "./commands.ts"
+import { applyRules, hostCommand, unlessExited } from "./commands.ts"
 import { parseStatistics, readOrEmpty } from "./connection-limits.ts"
 import { portSet } from "./port-ranges.ts"
 import type { HostFeatures } from "./support.ts"
@@ -90,8 +90,10 @@ export class FlowMover {
     for (const address of this.#virtualIpZones.keys())
       if (!view.networks.some((id) => view.serviceAt(id, address))) this.#virtualIpZones.delete(address)
     const zones = [...this.#virtualIpZones].map(([one, zone]) => [`meta l4proto udp ip daddr ${one}`, zone] as const)
-    const pids = affected.map(({ pid }) => pid)
-    return Effect.asVoid(applyRulesIn(zoneRules(zones), pids))
+    const rules = zoneRules(zones)
+    const move = ({ pid }: AttachedContainer): Effect.Effect<void> =>
+      applyRules(rules, pid).pipe(Effect.catch(unlessExited), orReport("cannot move a container's UDP flows"))
+    return Effect.forEach(affected, move, { concurrency: 4, discard: true })
   }
 
   /**

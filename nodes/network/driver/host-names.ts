@@ -56,12 +56,15 @@ export class HostNames {
     })
   }
 
-  /** Starts the server when the node is put on a network, because a container is about to need it. */
+  /**
+   * Starts the server when the node is put on a network, because that takes longer than a container's start. A node is
+   * put on the ingress network as it joins.
+   */
   startEarly(applied: ReadonlyArray<AppliedRecord>): Effect.Effect<void> {
     const isNeeded = applied.some(({ after }) => {
       const isOwn = after?.kind === "peer" && after === ownPeer(this.#view, this.#options.nodeId, after.networkId)
       const network = isOwn ? this.#view.network(after.networkId) : undefined
-      return network !== undefined && !network.Spec.Ingress && nameServerOf(network) !== undefined
+      return network !== undefined && nameServerOf(network) !== undefined
     })
     return isNeeded ? this.service.start : Effect.void
   }

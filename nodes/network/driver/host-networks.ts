@@ -9,6 +9,8 @@ import { bridgesWithoutNat, missingNatAdvice } from "../host/engine-nat.ts"
 import { FirewalldZone } from "../host/firewalld.ts"
 import { HostKeeper } from "../host/keeper.ts"
 import { type HostKernel, hostKernel } from "../host/kernel.ts"
+import { endSession } from "../host/nft-sessions.ts"
+import { startShells } from "../host/shells.ts"
 import type { HostState, WantedHost } from "../host/state.ts"
 import type { HostEvent } from "../host/watch.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
@@ -45,12 +47,15 @@ const limitsCheck_ms = 20_000
  * while a rule is missing.
  */
 const natCheck_ms = 10_000
+/** How long a container counts as starting. The driver is not notified of a start that fails. */
+const start_ms_max = 3_000
 const hostItself = "this host"
 const standbyRules = "the virtual IPs of this host"
 
 export const makeNetworkDriver: (options: NetworkDriverOptions) => Effect.Effect<NetworkDriver, never, Scope.Scope> =
   Effect.fnUntraced(function* (options) {
     const kernel = options.kernel ?? hostKernel(hostPlaces)
+    if (options.kernel === undefined) startShells()
     const networks = new HostNetworks(options, kernel, yield* FiberSet.makeRuntime())
     yield* Effect.addFinalizer(() => Effect.sync(() => networks.close()))
     yield* Effect.forkScoped(keepUp(networks, kernel))
@@ -89,6 +94,8 @@ class HostNetworks implements NetworkDriver, KeptHost {
   /** Networks that no container here needs any more. */
   readonly #unused = new Set<string>()
   readonly #containers = new Map<string, AttachedContainer>()
+  /** When the engine was asked to start each task's container that it has not reported yet. */
+  readonly #starting = new Map<string, number>()
   /** Locks: one for changing devices, and one for applying changes of the view. */
   readonly #devices = Semaphore.makeUnsafe(1)
   readonly #settling = Semaphore.makeUnsafe(1)
@@ -210,8 +217,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     this.#mustRead ||= complete
     this.#pending.note(this.view, applied)
     this.#names.apply(changes, complete, applied, this.#run(this.#settle))
-    // The name server starts early, because it takes longer to start than the first container's network.
-    void this.#run(this.#names.startEarly(applied))
+    if (!this.#hasLeft) void this.#run(this.#names.startEarly(applied))
   }
 
   readonly forward = async (routes: ReadonlyArray<IngressRoute>): Promise<void> => {
@@ -237,13 +243,17 @@ class HostNetworks implements NetworkDriver, KeptHost {
 
   readonly connect = (networkId: string, bridge: string): Effect.Effect<void, HostNetworkError> =>
     Effect.suspend(() => {
+      // Nothing watches a host without networks, so what is known of it may be old.
+      this.#mustRead ||= !this.isUsed
+      this.updatedAt = performance.now()
       this.#unused.delete(networkId)
       this.#bridges.set(networkId, bridge)
       if (ownPeer(this.view, this.#options.nodeId, networkId) === undefined) return Effect.void
       const index = this.#kernel.indexOf(bridge)
       const connect = Effect.gen({ self: this }, function* () {
         const isRecreated = this.#connected.has(networkId) && this.#connected.get(networkId) !== index
-        this.#mustRead ||= index === undefined || this.#connected.get(networkId) !== index
+        this.#mustRead ||= index === undefined || isRecreated
+        if (!this.#mustRead && !this.#connected.has(networkId)) yield* this.#keeper.addBridge(bridge)
         yield* this.#reconcile
         if (!this.#present.has(bridge))
           return yield* new HostNetworkError({ command: "connect", message: `Cannot find device "${bridge}"` })
@@ -297,11 +307,13 @@ class HostNetworks implements NetworkDriver, KeptHost {
       if (!this.#standby.routesFor(taskId, this.#routing) || this.#names.service.isBroken)
         yield* Effect.retry(this.#keep, { times: 1 })
       if (!this.#standby.balancesFor(taskId)) yield* this.#standby.update
+      this.#starting.set(containerId, performance.now())
     })
 
   readonly started = (container: AttachedContainer): Effect.Effect<void> =>
     Effect.gen({ self: this }, function* () {
       this.#containers.set(container.id, container)
+      if (this.#starting.delete(container.id)) this.updatedAt = performance.now()
       const give = Effect.map(this.#rules.give(container), () => {
         if (this.#containers.get(container.id) === container) this.#names.started(container)
         void this.#run(this.#flows.cleanContainer(container))
@@ -320,6 +332,8 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly stopped = (containerId: string): void => {
     const container = this.#containers.get(containerId)
     this.#containers.delete(containerId)
+    this.#starting.delete(containerId)
+    if (container) endSession(container.pid)
     this.#names.stopped(containerId)
     this.#rules.forget(containerId)
     this.#warnings.succeeded(portsOf(containerId))
@@ -365,6 +379,10 @@ class HostNetworks implements NetworkDriver, KeptHost {
     if ((this.#forwarded ?? []).length === 0) return
     const pids = [...this.#containers.values()].filter(this.#ingress.isAttached).map(({ pid }) => pid)
     this.#limits.check(performance.now(), pids, this.#ingress.dividesSourcePorts())
+  }
+
+  get isStarting(): boolean {
+    return [...this.#starting.values()].some((since) => performance.now() < since + start_ms_max)
   }
 
   get isUsed(): boolean {

@@ -16,6 +16,8 @@ export interface KeptHost {
   readonly isDue: boolean
   /** When the host was last updated without being read, by `performance.now()`. */
   readonly updatedAt: number
+  /** Whether the engine is starting a task's container. */
+  readonly isStarting: boolean
   readonly isAffectedBy: (event: HostEvent) => boolean
   readonly repair: Effect.Effect<void>
 }
@@ -24,11 +26,12 @@ const tick_ms = 3_000
 /** How long to wait for further changes, because they come in bursts. */
 const gather_ms = 100
 /**
- * How long after the driver's last update a repair waits, up to `postpone_ms_max` in all. The kernel also reports the
- * driver's own changes, which are frequent while tasks start.
+ * How long after the driver's last update a repair waits. The kernel also reports the driver's own changes, which are
+ * frequent while tasks start.
  */
 const quiet_ms = 700
-const postpone_ms_max = 2_000
+/** The longest that a repair waits for such updates, and for containers that are starting. */
+const postpone_ms_max = 4_000
 /** The least time between two repairs, each of which starts some fifteen programs. */
 const rest_ms = 1_000
 /**
@@ -56,6 +59,7 @@ export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never
       isUrgent = false
       changed.closeUnsafe()
     }
+    const isBusy = (): boolean => host.isStarting || performance.now() < host.updatedAt + quiet_ms
     let watchedSince: number | undefined
     let repairedAt = 0
     const stopWatching = Effect.sync(() => {
@@ -68,15 +72,16 @@ export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never
         continue
       }
       const now = performance.now()
-      if (watchedSince === undefined && watch) {
-        watchedSince = now
-        yield* Effect.forkScoped(Effect.andThen(watch(onEvent), stopWatching))
-      }
       const isWatched = watchedSince !== undefined && repairedAt > watchedSince + subscribe_ms && !hasLegacyIptables()
       if (isWatched && !changed.isOpen() && !host.isDue && now < repairedAt + recheck_ms) continue
 
       do yield* Effect.sleep(gather_ms)
-      while (!isUrgent && performance.now() < Math.min(host.updatedAt + quiet_ms, now + postpone_ms_max))
+      while (!isUrgent && isBusy() && performance.now() < now + postpone_ms_max)
+      // The monitors wait for a quiet moment too, because their forks block the daemon.
+      if (watchedSince === undefined && watch) {
+        watchedSince = performance.now()
+        yield* Effect.forkScoped(Effect.andThen(watch(onEvent), stopWatching))
+      }
       forgetEvents()
       repairedAt = performance.now()
       yield* host.repair

@@ -60,6 +60,20 @@ export class HostKeeper {
     })
 
   /**
+   * Adds a bridge that the engine has just created to the known state, without reading the whole host. If the bridge is
+   * missing, or takes the place of a known one, the next update reads the host.
+   */
+  readonly addBridge = (name: string): Effect.Effect<void, HostNetworkError> =>
+    Effect.gen({ self: this }, function* () {
+      const known = this.#expected
+      this.#expected = undefined
+      if (known === undefined || known.devices.has(name)) return
+      const { devices, hostRoutes } = yield* this.#options.kernel.bridges
+      const bridge = devices.get(name)
+      if (bridge) this.#expected = { ...known, hostRoutes, devices: new Map(known.devices).set(name, bridge) }
+    })
+
+  /**
    * Assumes that a VXLAN device has learnt these MAC addresses at a wrong host, so that the next update removes them.
    */
   distrust(name: string, macs: Iterable<string>): void {

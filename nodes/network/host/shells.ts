@@ -1,5 +1,5 @@
 // A fork blocks the daemon's event loop, and with it Raft and the API, for longer the larger the daemon is. So the
-// host's programs are started by small shells, which stay while commands keep coming.
+// host's programs are started by small shells. A few always stay, and the others while commands keep coming.
 import { spawn } from "node:child_process"
 import { randomUUID } from "node:crypto"
 import { Socket } from "node:net"
@@ -13,6 +13,13 @@ export interface ProgramResult {
 
 const idle_ms_max = 5_000
 const idleShells = new Set<Shell>()
+/** How many shells stay however long they are idle. Each has about 100 kB. */
+const keptShells = 4
+
+/** Starts the shells that stay, so that the first tasks do not wait for their forks. */
+export function startShells(): void {
+  for (let count = idleShells.size; count < keptShells; count++) new Shell().run(["true"], "", () => {})
+}
 
 /** Runs a program with this input. Returns a function that ends it early. */
 export function runProgram(
@@ -81,7 +88,13 @@ class Shell {
     idleShells.delete(this)
     if (!isIdle) return
     idleShells.add(this)
-    this.#expiry = setTimeout(() => this.#kill(), idle_ms_max).unref()
+    this.#expiry = setTimeout(() => idleShells.size > keptShells && this.#retire(), idle_ms_max).unref()
+  }
+
+  /** Lets an idle shell exit. What it has started in the background keeps running. */
+  #retire(): void {
+    idleShells.delete(this)
+    this.#process.stdin?.end()
   }
 
   #kill(): void {

@@ -64,8 +64,10 @@ function redirectResolver(
     ...more,
   ])
   // The redirection comes last, because a redirected query cannot leave the loopback until `route_localnet` is set.
-  const script = `nft 'table ip ${table} { ${guard}; }' && echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet && nft -f -`
-  return Effect.asVoid(hostCommand("sh", ["-c", script], { input: rules, pid }))
+  return applyRules(`table ip ${table} { ${guard}; }`, pid).pipe(
+    Effect.andThen(hostCommand("sh", ["-c", "echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet"], { pid })),
+    Effect.andThen(applyRules(rules, pid)),
+  )
 }
 
 /** Redirects the queries of a container that was created with other name server addresses to the current one. */

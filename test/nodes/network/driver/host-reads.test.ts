@@ -1,14 +1,11 @@
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
-import * as Scope from "effect/Scope"
-import * as TestClock from "effect/testing/TestClock"
-import { expect, it, onTestFinished } from "vitest"
+import { expect, it } from "vitest"
 import { macOf } from "../../../../core/ip.ts"
 import { HostNetworkError } from "../../../../nodes/network/driver/commands.ts"
-import { makeNetworkDriver } from "../../../../nodes/network/driver/host-networks.ts"
 import { ingressRoutes } from "../../../../nodes/network/ingress/routes.ts"
-import { bridgeOf, type Membership, recordsOf, steadyTunnel } from "../host/host-world.ts"
+import { bridgeOf, type Membership, recordsOf } from "../host/host-world.ts"
 import { ModelKernel } from "../host/model-kernel.ts"
+import { modelDriver } from "./model-driver.ts"
 
 const nodes = ["own", "second", "third"].map((nodeId, index) => ({ nodeId, host: index + 2 }))
 const records = (tasks: Membership["tasks"]) =>
@@ -22,32 +19,26 @@ const records = (tasks: Membership["tasks"]) =>
 const refusal = (error: unknown) => Effect.fail(new HostNetworkError({ command: "", message: String(error) }))
 const vxlan = "dv-front0000000"
 
-/** A host with one overlay and a published port. Its clock stands still, so no periodic check helps. */
-async function connectedHost() {
+/** A host without networks. */
+async function freshHost() {
   const kernel = new ModelKernel()
   const counts = { reads: 0, changes: 0 }
   const count = (what: keyof typeof counts) => Effect.sync(() => counts[what]++)
-  const scope = Effect.runSync(Scope.make())
-  onTestFinished(() => Effect.runPromise(Scope.close(scope, Exit.void)))
-  const driver = await makeNetworkDriver({
-    nodeId: "own",
-    kernel: {
-      read: Effect.andThen(count("reads"), kernel.read),
-      change: (change) => Effect.andThen(count("changes"), Effect.catchDefect(kernel.change(change), refusal)),
-      tables: kernel.tables,
-      indexOf: (name) => kernel.indexOf(name),
-    },
-    tunnel: steadyTunnel(),
-    publishAddr: "::",
-    nameServers: [],
-    dataDir: "/nonexistent",
-    features: { hasConntrack: false, hasZones: true },
-    underlay: () => ({ nodeAddresses: [] }),
-    resolver: expect.unreachable,
-    warn: () => {},
-  }).pipe(Effect.provideService(Scope.Scope, scope), Effect.provide(TestClock.layer()), Effect.runPromise)
+  const driver = await modelDriver({
+    read: Effect.andThen(count("reads"), kernel.read),
+    change: (change) => Effect.andThen(count("changes"), Effect.catchDefect(kernel.change(change), refusal)),
+    tables: kernel.tables,
+    bridges: kernel.bridges,
+    indexOf: (name) => kernel.indexOf(name),
+  })
 
   const connect = () => Effect.runPromise(driver.connect("front0000000", bridgeOf("front")))
+  return { driver, kernel, counts, connect }
+}
+
+/** A host with one overlay and a published port. */
+async function connectedHost() {
+  const { driver, kernel, counts, connect } = await freshHost()
   const place = async (nodeId: string, host: number): Promise<void> => {
     driver.apply({ leave: [], drop: [], put: records([{ nodeId, host }]).filter(({ kind }) => kind === "endpoint") })
     await driver.forward(ingressRoutes(driver.view))
@@ -58,7 +49,7 @@ async function connectedHost() {
   kernel.addBridge(bridgeOf("front"), "10.0.1.2/24")
   await connect()
   Object.assign(counts, { reads: 0, changes: 0 })
-  return { kernel, counts, connect, place }
+  return { driver, kernel, counts, connect, place }
 }
 
 it("ten new tasks get their traffic without one read of the host", async () => {
@@ -105,4 +96,35 @@ it("a change that fails on a host that was changed externally is made after a re
   await Effect.runPromise(kernel.change({ program: "ip", lines: ["link del dd-ingress"] }))
   await place("second", 10)
   expect(kernel.neighbours.size).toBe(2)
+})
+
+const vault = recordsOf({
+  front: undefined,
+  vault: { nodes, tasks: [] },
+  ingress: undefined,
+  ports: [],
+  dataPathAddr: "192.0.2.1",
+})
+
+it("a further network is connected without a read of the whole host", async () => {
+  const { driver, kernel, counts } = await connectedHost()
+  driver.apply({ leave: [], drop: [], put: vault })
+  await Effect.runPromise(driver.applied)
+  kernel.addBridge(bridgeOf("vault"), "10.0.2.2/24")
+  counts.reads = 0
+  await Effect.runPromise(driver.connect("vault0000000", bridgeOf("vault")))
+  expect(kernel.devices.get("dv-vault0000000")?.master).toBe(bridgeOf("vault"))
+  expect(kernel.given.get("inet drydock-isolation")).toContain(bridgeOf("vault"))
+  expect(counts.reads).toBe(0)
+})
+
+it("a host that nothing has watched is read before its first network is connected", async () => {
+  const { driver, kernel, connect } = await freshHost()
+  driver.apply({ leave: [], drop: [], put: records([]) }, true)
+  await Effect.runPromise(driver.applied)
+  const foreign = "pref 31998 from 10.0.1.77 lookup 56580"
+  kernel.rules.add(foreign)
+  kernel.addBridge(bridgeOf("front"), "10.0.1.2/24")
+  await connect()
+  expect(kernel.rules).not.toContain(foreign)
 })

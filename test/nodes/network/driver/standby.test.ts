@@ -1,15 +1,13 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
-import * as Scope from "effect/Scope"
-import * as TestClock from "effect/testing/TestClock"
-import { expect, it, onTestFinished } from "vitest"
+import { expect, it } from "vitest"
 import { HostNetworkError } from "../../../../nodes/network/driver/commands.ts"
-import { makeNetworkDriver } from "../../../../nodes/network/driver/host-networks.ts"
 import type { HostChange } from "../../../../nodes/network/host/changes.ts"
 import { type NetworkRecord, noChanges } from "../../../../nodes/network/record.ts"
-import { bridgeOf, recordsOf, steadyTunnel } from "../host/host-world.ts"
+import { bridgeOf, recordsOf } from "../host/host-world.ts"
 import { ModelKernel } from "../host/model-kernel.ts"
+import { modelDriver } from "./model-driver.ts"
 
 const networkId = "front0000000"
 const service = (serviceId: string, host: number): NetworkRecord => ({
@@ -41,20 +39,7 @@ async function hostBeforeStart() {
     yield* nft.latch.await
     if (nft.error) return yield* new HostNetworkError({ command: "nft", message: nft.error })
   })
-  const scope = Effect.runSync(Scope.make())
-  onTestFinished(() => Effect.runPromise(Scope.close(scope, Exit.void)))
-  const driver = await makeNetworkDriver({
-    nodeId: "own",
-    kernel: { read: kernel.read, tables: kernel.tables, change, indexOf: (name) => kernel.indexOf(name) },
-    tunnel: steadyTunnel(),
-    publishAddr: "::",
-    nameServers: [],
-    dataDir: "/nonexistent",
-    features: { hasConntrack: false, hasZones: true },
-    underlay: () => ({ nodeAddresses: [] }),
-    resolver: expect.unreachable,
-    warn: () => {},
-  }).pipe(Effect.provideService(Scope.Scope, scope), Effect.provide(TestClock.layer()), Effect.runPromise)
+  const driver = await modelDriver({ ...kernel, change, indexOf: (name) => kernel.indexOf(name) })
 
   const tell = (...put: ReadonlyArray<NetworkRecord>) => driver.apply({ ...noChanges, put })
   const front = { nodes: [{ nodeId: "own", host: 2 }], tasks: [] }

@@ -70,6 +70,7 @@ export class ModelKernel implements HostKernel {
   hasUnreadChanges = false
 
   readonly read = Effect.sync(() => this.state)
+  readonly bridges = Effect.sync(() => this.state)
   readonly tables = Effect.sync(() => this.state.tables)
 
   readonly change = ({ program, lines }: HostChange): Effect.Effect<void, HostNetworkError> =>

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import fc from "fast-check"
-import { expect, it, vi } from "vitest"
+import { expect, it, onTestFinished, vi } from "vitest"
 import { hostCommand, unlessExited } from "../../../../nodes/network/driver/commands.ts"
 import { type ProgramResult, runProgram } from "../../../../nodes/network/host/shells.ts"
 import { eventually } from "../../../support/eventually.ts"
@@ -8,6 +8,14 @@ import { eventually } from "../../../support/eventually.ts"
 const run = (words: ReadonlyArray<string>, input = ""): Promise<ProgramResult> =>
   new Promise((resolve) => runProgram(words, input, resolve))
 const shellPid = async (): Promise<number> => Number((await run(["sh", "-c", "echo $PPID"])).stdout)
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}
 
 it("arguments, input, both outputs and the status pass unchanged", async () => {
   const text = fc.string({ unit: fc.constantFrom(..."'\"\\\n$`%}; -é🐳a") })
@@ -40,6 +48,22 @@ it.runIf(process.platform === "linux")(
     await expect(apply({ pid: 2 ** 30 })).resolves.toBeUndefined()
   },
 )
+
+it("four idle shells stay, and the others exit without what they have started in the background", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
+  onTestFinished(() => void vi.useRealTimers())
+  const script = "sleep 200 >/dev/null 2>&1 & echo $PPID $!"
+  const results = await Promise.all(Array.from({ length: 7 }, () => run(["sh", "-c", script])))
+  const pidsAt = (index: number) => results.map(({ stdout }) => Number(stdout.split(" ")[index]))
+  onTestFinished(() => {
+    for (const pid of pidsAt(1)) process.kill(pid)
+  })
+  vi.advanceTimersByTime(60_000)
+  vi.useRealTimers()
+
+  await eventually("three have exited", () => expect(pidsAt(0).filter(isAlive)).toHaveLength(4))
+  expect(pidsAt(1).filter(isAlive)).toHaveLength(7)
+})
 
 it("a cancelled program ends with its shell, and has no result", async () => {
   const pid = await shellPid()
