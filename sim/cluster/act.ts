@@ -2,9 +2,9 @@ import * as Result from "effect/Result"
 import { type Answer, type ApiError, outOfSequence } from "../../core/errors.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
+import { planRequested } from "../actions/requested.ts"
 import { noManager } from "../actions/requests.ts"
-import { checkAction } from "../actions/row.ts"
-import { type Action, clusterRows, planAction } from "../actions/table.ts"
+import type { Action } from "../actions/table.ts"
 import type { EngineFault } from "../docker/engine/fault.ts"
 import type { Host } from "../world/host.ts"
 import { hostsIn, type Input, type InputCallbacks } from "../world/input.ts"
@@ -29,9 +29,7 @@ interface Driven {
  */
 export function actInSequence(cluster: Driven, next: () => Action): void {
   for (let attempts = 0; ; attempts++) {
-    const action = next()
-    checkAction(clusterRows, "do", action, "the action")
-    const planned = planAction(cluster.world, action)
+    const planned = planRequested(cluster.world, next())
     if ("skipped" in planned)
       throw planned === noManager ? new TimeoutError(planned.skipped) : new Error(planned.skipped)
     const [refusal] = planned.flatMap((input) => complete(cluster, input) ?? [])

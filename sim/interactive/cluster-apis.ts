@@ -4,13 +4,11 @@ import type { NewSimulatedHost, SimulatedHost, SimulatedTime, Simulation, TimeCh
 import { Said } from "../../nodes/protocol/said.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { ClusterUsage } from "../../nodes/protocol/usage.ts"
-import type { Planned } from "../actions/cluster-row.ts"
-import { failWords, isFailWord } from "../actions/fail-words.ts"
-import { type Action, clusterRows, planAction } from "../actions/table.ts"
+import { planFailure, planRequested } from "../actions/requested.ts"
+import type { Action } from "../actions/table.ts"
 import { statusOf } from "../cluster/status.ts"
 import type { SimulatedGateway } from "../docker/api/local-engine.ts"
 import type { Host } from "../world/host.ts"
-import type { World } from "../world/world.ts"
 import { HostGateways } from "./host-gateways.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 import { PastClusters } from "./past-clusters.ts"
@@ -137,7 +135,7 @@ export class ClusterApis {
   }
 
   #perform(action: Action): Effect.Effect<void, ApiError> {
-    const inputs = planAction(this.#paced.cluster.world, action)
+    const inputs = planRequested(this.#paced.cluster.world, action)
     return Effect.forEach("skipped" in inputs ? [] : inputs, (input) => this.#paced.apply(input), { discard: true })
   }
 
@@ -190,13 +188,4 @@ export class ClusterApis {
       ...(this.#paced.cluster.leader() === host.name ? { Leader: true } : {}),
     }
   }
-}
-
-/** The inputs of `drydock machine fail`, for all running containers, one of them or those of a service. */
-export function planFailure(world: World, host: string, word: string, container?: string): Planned {
-  if (!isFailWord(word))
-    return { skipped: `unknown fault ${JSON.stringify(word)}: must be one of ${Object.keys(failWords).join(", ")}` }
-  const action = { ...failWords[word], host, ...(container !== undefined && { container }) }
-  if (container === undefined || "container" in clusterRows[action.do].fields) return planAction(world, action)
-  return { skipped: `${word} applies to a whole machine, not a container` }
 }

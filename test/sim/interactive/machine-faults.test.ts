@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
+import { planFailure } from "../../../sim/actions/requested.ts"
 import { Cluster } from "../../../sim/index.ts"
-import { planFailure } from "../../../sim/interactive/cluster-apis.ts"
 
 test("a fault targets all containers of a machine, or those selected by name, ID or service", () => {
   const cluster = new Cluster({ seed: "faults", managers: 1, workers: 0 })
