@@ -25,6 +25,8 @@ export interface Signals {
 export interface Found {
   readonly text: string
   readonly detail?: string
+  /** Its line in the stack's file. Undefined for a finding about the whole stack. */
+  readonly line?: number
 }
 
 export interface Playable extends Found {

@@ -89,6 +89,13 @@ export function faultsOfPage() {
   for (const [i, a] of drawn.entries())
     for (const b of drawn.slice(0, i))
       if (a.owner !== b.owner && hasArea(common(a.box, b.box))) faults.add(`"${a.text}" covers "${b.text}"`)
+  for (const tag of document.querySelectorAll(".pointer"))
+    for (const entry of document.querySelectorAll(".entry"))
+      if (
+        entry.parentElement !== tag.parentElement &&
+        hasArea(common(tag.getBoundingClientRect(), entry.getBoundingClientRect()))
+      )
+        faults.add(`"${tag.textContent}" covers another member's log`)
   for (const field of document.querySelectorAll("textarea, select"))
     if (Number.parseFloat(getComputedStyle(field).fontSize) < minimumFor(field) - 0.01)
       faults.add("small letters in a field")

@@ -38,13 +38,13 @@ export async function serveCluster(
   recording?: Run,
 ): Promise<PageServer> {
   const token = randomBytes(16).toString("hex")
+  const answer = "status" in cluster ? answerFrom(cluster) : passOn.bind(undefined, cluster)
   const server = createServer((request, response) => {
     if (serveFile(folder, request, response)) return
     if (!request.url?.startsWith("/api/")) response.writeHead(404).end()
     else if (!isSame(String(request.headers["x-drydock-token"] ?? ""), token)) fail(response, wrongToken, 403)
     else if (recording && request.url === "/api/recording") sendJson(response, recording)
-    else if (!("status" in cluster)) passOn(cluster, request, response)
-    else answer(cluster, request, response).catch((error: unknown) => fail(response, error))
+    else answer(request, response)
   })
   const close = () => {
     server.close()
@@ -54,10 +54,17 @@ export async function serveCluster(
   return { url: `http://127.0.0.1:${await listen(server, port)}/#${recording ? "recording" : "live"}=${token}`, close }
 }
 
-async function answer(cluster: ClusterSource, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const isStatus = request.method === "GET" && request.url?.split("?")[0] === "/api/drydock/status"
-  if (!isStatus) return passOn(await cluster.address(), request, response)
-  sendJson(response, await cluster.status())
+/** Answers with any manager. It keeps the last status, for a page that is loaded while all managers are down. */
+function answerFrom(cluster: ClusterSource): (request: IncomingMessage, response: ServerResponse) => void {
+  let last: unknown
+  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const path = request.method === "GET" ? request.url?.split("?")[0] : undefined
+    if (path === "/api/last-status") return last ? sendJson(response, last) : fail(response, "there is none", 404)
+    if (path !== "/api/drydock/status") return passOn(await cluster.address(), request, response)
+    last = await cluster.status()
+    sendJson(response, last)
+  }
+  return (request, response) => void answer(request, response).catch((error: unknown) => fail(response, error))
 }
 
 function sendJson(response: ServerResponse, json: unknown, status = 200): void {

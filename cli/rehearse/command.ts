@@ -17,7 +17,7 @@ import {
   findingsOnTarget,
 } from "../../rehearsal/baseline.ts"
 import { statementsOf } from "../../rehearsal/finding.ts"
-import { severities } from "../../rehearsal/findings/rule.ts"
+import { severities, wholeStack } from "../../rehearsal/findings/rule.ts"
 import type { Player } from "../../rehearsal/job.ts"
 import { checkLimit } from "../../rehearsal/limits.ts"
 import type { OpenedRehearsal } from "../../rehearsal/open.ts"
@@ -290,5 +290,6 @@ const foundIn = ({ findings }: Report, opened: OpenedRehearsal, seed: string | n
   statementsOf(findings).map(({ text, detail, findings: [finding] }) => {
     const scenario = finding.outcomes[0]?.scenario ?? start
     const record = async () => (await import("../../rehearsal/record.ts")).recordScenario(opened, scenario, seed)
-    return { text, ...(detail && { detail }), record }
+    const hasLine = finding.file !== "" && finding.service !== wholeStack
+    return { text, ...(detail && { detail }), ...(hasLine && { line: finding.position.line }), record }
   })

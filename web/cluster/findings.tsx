@@ -15,10 +15,11 @@ export function Findings({ found, played, onPlay }: FindingsProps) {
     <section class="panel findings" aria-label="Findings">
       <h2>See it happen</h2>
       <ul>
-        {found.map(({ text }, i) => (
+        {found.map(({ text, line }, i) => (
           <li key={text}>
             <button type="button" aria-pressed={text === played?.text} onClick={() => onPlay(i)}>
               {text}
+              {line !== undefined && ` (line ${line})`}
             </button>
           </li>
         ))}

@@ -62,7 +62,7 @@ function Preview({ first, redraft }: PreviewProps) {
       {standIns.size > 0 && (
         <section aria-label="Replaced words">
           <h3>Replaced words: tick those that are no secret</h3>
-          <div class="words">
+          <div class="replaced">
             {Array.from(standIns, ([word, standIn]) => (
               <label key={word}>
                 <input type="checkbox" checked={putBack.includes(word)} onChange={() => toggle(word)} /> {word}

@@ -5,12 +5,7 @@ import type { Handler } from "../../client/connection/request.ts"
 import type { Query } from "../../client/engine-client.ts"
 import { messageOf } from "../../core/thrown.ts"
 import { plannable } from "../../nodes/protocol/plannable.ts"
-
-/** A request that would change a real cluster, and its dry run. */
-export interface Question {
-  readonly title: string
-  readonly lines: ReadonlyArray<DryRunLine>
-}
+import { pruneQuestion, type Question, swarmQuestion } from "./effects.ts"
 
 /** These are sent with POST, but change nothing. */
 const harmless = /^\/(drydock\/plan|containers\/[^/]+\/(wait|resize)|exec\/[^/]+\/resize)$/
@@ -38,8 +33,8 @@ export function guarded(handler: Handler, confirm: (question: Question) => Promi
   let planned: Change | undefined
   let mayPull: Promise<boolean> | undefined
   const ask = async (change: Change, ...notes: ReadonlyArray<string>): Promise<boolean> => {
-    const lines = [...(await dryRunOf(handler, change)), ...notes]
-    return confirm({ title: await titleOf(handler, change), lines })
+    const { title, lines } = await questionOf(handler, change)
+    return confirm({ title, lines: [...lines, ...notes] })
   }
 
   return async (request) => {
@@ -76,6 +71,12 @@ const isDryRun = ({ Path, Query }: Change): boolean =>
 /** The queries may differ: they have the object's version. */
 const isSame = (a: Change, b: Change): boolean =>
   a.Method === b.Method && a.Path === b.Path && JSON.stringify(a.Body) === JSON.stringify(b.Body)
+
+async function questionOf(handler: Handler, change: Change): Promise<Question> {
+  const { Path, Query, Body } = change
+  if (Path === "/swarm/update") return swarmQuestion(engineOf(handler), Query, Body)
+  return pruneQuestion(Path, Query) ?? { title: await titleOf(handler, change), lines: await dryRunOf(handler, change) }
+}
 
 async function dryRunOf(handler: Handler, change: Change): Promise<ReadonlyArray<DryRunLine>> {
   const { Method, Path, Query, Body } = change
@@ -126,7 +127,6 @@ const titles: ReadonlyArray<readonly [form: RegExp, title: string]> = [
   [/^POST \/drydock\/folders\/use$/, "Choose the copy of a host folder?"],
   [/^DELETE \/drydock\/nodes\/[^/]+\/volumes\/([^/]+)$/, "Remove a node's volume $1?"],
   [/^POST \/swarm\/leave$/, "Leave the swarm?"],
-  [/^POST \/swarm\/update$/, "Update the swarm?"],
 ]
 
 /** "Drain node worker1?" */
@@ -138,6 +138,8 @@ async function titleOf(handler: Handler, { Method, Path, Body }: Change): Promis
   const [, kind = "", id = "", verb = ""] = Path.split("/")
   const noun = kind.replace(/s$/, "")
   if (id === "create") return `Create ${noun} ${nameIn({ Spec: Body })}`.trimEnd().concat("?")
+  if (Method === "POST" && kind === "containers" && /^(start|stop|restart|kill|pause|unpause|rename)$/.test(verb))
+    return `${verb.charAt(0).toUpperCase()}${verb.slice(1)} container ${id}?`
   if (Method !== "DELETE" && (verb !== "update" || id === "")) return `Send ${line}?`
   const object = await api.getUnknown(engineOf(handler), `/${kind}/${id}`).catch(() => undefined)
   const [before, after] = [Object(Object(object).Spec), Object(Body)]

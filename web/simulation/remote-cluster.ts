@@ -4,8 +4,8 @@ import { CliError } from "../../client/errors.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { HttpResult } from "../../sim/ports/exchange.ts"
 import { leaderOf } from "../cluster/narration.ts"
+import type { Question } from "../dashboard/effects.ts"
 import type { Facts } from "../dashboard/facts.ts"
-import type { Question } from "../dashboard/guard.ts"
 import { RemoteStage } from "./remote-stage.ts"
 import type { Scene } from "./scene.ts"
 
@@ -32,7 +32,10 @@ export class RemoteCluster {
 
   /** `confirm` is asked before each request that would change a real cluster. */
   static async connect(token: string, confirm: (question: Question) => Promise<boolean>): Promise<RemoteCluster> {
-    const status = await statusOf(handlerOf(token))
+    const handler = handlerOf(token)
+    const status = await statusOf(handler).catch((error: Error) =>
+      statusOf(handler, "/last-status").catch(() => Promise.reject(error)),
+    )
     if (status.simulation) return new RemoteCluster(token, status, undefined)
     const { dashboardFacts } = await import("../dashboard/facts.ts")
     const { guarded } = await import("../dashboard/guard.ts")
@@ -95,8 +98,8 @@ const handlerOf =
     return fetch(target, { method: request.method, headers, signal: request.signal, ...(body?.byteLength && { body }) })
   }
 
-async function statusOf(handler: Handler): Promise<ClusterStatus> {
-  const response = await handler(new Request("/drydock/status?said=1&usage=1")).catch(() => {
+async function statusOf(handler: Handler, path = "/drydock/status?said=1&usage=1"): Promise<ClusterStatus> {
+  const response = await handler(new Request(path)).catch(() => {
     throw new Error("drydock watch --web is not running any more")
   })
   if (!response.ok) {

@@ -2,7 +2,7 @@ import type { Found, Playable } from "../../cli/cli.ts"
 import { requestOf } from "../../client/connection/request.ts"
 import type { SimulatedPast } from "../../nodes/api/backend.ts"
 import type { Act, Run } from "../../sim/session/run.ts"
-import type { Question } from "../dashboard/guard.ts"
+import type { Question } from "../dashboard/effects.ts"
 import type { Judge } from "../lessons/judge.ts"
 import type { Goal } from "../lessons/lesson.ts"
 import { type Files, ownFiles, writeOwnFile } from "../platform/files.ts"
@@ -54,7 +54,7 @@ const before_ms = 7_000
 const busyHosts_min = 8
 const busyTicks = 3
 
-const wordsOf = ({ text, detail }: Found): Found => ({ text, ...(detail && { detail }) })
+const wordsOf = ({ record: _, ...found }: Playable): Found => found
 
 /** All that the page can ask for: a cluster, a shell and files. It runs in a worker; `start` or `connect` comes first. */
 export class Workbench {

@@ -43,11 +43,13 @@ export const Words = ({ member: { role, term, votedFor }, note }: WordsProps) =>
   </span>
 )
 
+const pointerSigns = { tried: "✗", fits: "✓", next: "›" } as const
+
 interface TowerProps {
   readonly member: Member
   readonly rows: ReadonlyArray<Row>
   readonly mark: LogEntry | undefined
-  /** There is no room for a word beside a count. */
+  /** There is no room for a word beside a count or a term. */
   readonly isTerse: boolean
 }
 
@@ -87,15 +89,19 @@ export function Tower({ member, rows, mark, isTerse }: TowerProps) {
         </span>
       )}
       {rows.map(cell)}
-      {nextIndexes.map((index, i) => (
-        <span
-          key={index}
-          class={i + 1 < nextIndexes.length ? "pointer" : "pointer sure"}
-          style={{ "--at": rowsBelow(index) }}
-        >
-          {i + 1 < nextIndexes.length ? "tried" : isMatched ? "fits" : "next"}
-        </span>
-      ))}
+      {nextIndexes.map((index, i) => {
+        const word = i + 1 < nextIndexes.length ? "tried" : isMatched ? "fits" : "next"
+        return (
+          <span
+            key={index}
+            class={`pointer ${word === "tried" ? "" : "sure"} ${isTerse ? "terse" : ""}`}
+            title={word}
+            style={{ "--at": rowsBelow(index) }}
+          >
+            {isTerse ? pointerSigns[word] : word}
+          </span>
+        )
+      })}
     </span>
   )
 }

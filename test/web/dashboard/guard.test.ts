@@ -1,6 +1,7 @@
 import { expect, it } from "vitest"
 import type { Handler } from "../../../client/connection/request.ts"
-import { guarded, type Question } from "../../../web/dashboard/guard.ts"
+import type { Question } from "../../../web/dashboard/effects.ts"
+import { guarded } from "../../../web/dashboard/guard.ts"
 import { ProjectCluster } from "../../cli/stack/project.ts"
 
 it("the dashboard asks once before a release, with its dry run, and not before a preview", async () => {
@@ -48,4 +49,19 @@ it.each([
   const decline = async (question: Question) => questions.push(question) < 0
   await guarded(refuse, decline)(new Request(`http://localhost${path}`, { method }))
   expect(questions.map(({ lines }) => lines)).toEqual([[{ warning }, `${method} ${path}`]])
+})
+
+it.each([
+  ["swarm join-token --rotate worker", "Replace the join token for workers?", /^no worker can join[^\n]*$/],
+  ["swarm update --autolock", "Turn autolock on?", /^a manager that restarts[^\n]*$/],
+  ["swarm ca --rotate --detach", "Rotate the root CA?", /^all nodes get new[^\n]*$/],
+  ["swarm update --task-history-limit 9", "Change the swarm's settings?", /^Orchestration.\w+: 5 → 9$/],
+  ["system prune --force", "Remove stopped containers?", /^this deletes the stopped containers[^\n]*$/],
+])("the dashboard says what would change in: %s", async (command, title, lines) => {
+  const project = new ProjectCluster()
+  const questions: Array<Question> = []
+  project.intercept = (request, send) => guarded(send, async (question) => questions.push(question) < 0)(request)
+  await project.run(...command.split(" "))
+  expect(questions[0]?.title).toBe(title)
+  expect(questions[0]?.lines.map((line) => Object(line).warning ?? line).join("\n")).toMatch(lines)
 })
