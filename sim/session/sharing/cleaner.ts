@@ -116,7 +116,7 @@ export class Cleaner {
     const fields = Object.entries(value).filter(([field]) => !leftOut.has(field))
     return Object.fromEntries(
       fields.map(([field, one]) => {
-        const isOfApi = !isUsersMap(name) && /^[A-Za-z_]+$/.test(field)
+        const isOfApi = !isUsersMap(name) && /^[A-Za-z_]+(\d[A-Za-z]*)?$/.test(field)
         return [isOfApi ? field : this.texts.clean(field), this.#text(one, field, own)]
       }),
     )

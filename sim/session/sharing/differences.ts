@@ -1,5 +1,6 @@
 import { seconds } from "../../../core/instant.ts"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import { useOf } from "../../../core/model/mounts.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { complete } from "../../../core/work.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
@@ -42,7 +43,7 @@ function lacksOf(original: ContainerSpec, shared: ContainerSpec | undefined, isB
   const lacks: Array<Lack> = []
   if (original.Configs?.length) lacks.push("configs")
   if (original.Secrets?.length) lacks.push("secrets")
-  if (isBuilt || original.Mounts?.some(({ Type }) => Type === "bind")) lacks.push("files")
+  if (isBuilt || original.Mounts?.some((mount) => useOf(mount).hostPath !== undefined)) lacks.push("files")
   if (shared && settingsOf(original) !== settingsOf(shared)) lacks.push("words")
   return lacks
 }

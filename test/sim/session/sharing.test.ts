@@ -117,6 +117,12 @@ describe("a shared run", () => {
     expect(new Cleaner([input]).input(input)).toEqual(input)
   })
 
+  it("keeps the names of the API's fields, also those with a digit", () => {
+    const spec = { Name: "back", Driver: "overlay", EnableIPv6: true }
+    const input: Input = { type: "request", host: "manager1", request: { op: "network.create", spec } }
+    expect(new Cleaner([input]).input(input)).toEqual(input)
+  })
+
   it("hides keys that look like IDs, under any name", () => {
     const [key, uuid] = ["5e".repeat(32), "9f86d081-884c-7d65-9a2f-eaa0c55ad015"]
     const ContainerSpec = { Image: "app", Env: [`SEED=${key}`], Args: ["--tenant", uuid] }
