@@ -122,6 +122,8 @@ export const limits = {
   listedFiles: 40_000,
   /** How long an uploaded image waits for its release. The other images of the project may still have to be built. */
   uploadKept_ms: 3_600_000,
+  /** A release that waits for an upload fails if that makes no progress for this long. */
+  uploadSilence_ms: 300_000,
   /**
    * The disk space that shipped layers leave free on a manager, or a quarter of a small disk. It holds a full store's
    * log, rows and two snapshots.

@@ -32,6 +32,8 @@ export interface FleetOptions extends Pick<LanOptions, "links"> {
   readonly engineFlagsAt?: (index: number) => ReadonlyArray<string>
   /** More environment variables of every dockerd. */
   readonly engineEnv?: Readonly<Record<string, string>>
+  /** The same for the dockerd of one host; managers first. */
+  readonly engineEnvAt?: (index: number) => Readonly<Record<string, string>>
   /** Changes the hosts before their daemons begin. */
   readonly prepare?: (engines: ReadonlyArray<Dockerd>, hosts: ReadonlyArray<Machine>, lan: Lan) => Promise<unknown>
   /** What the daemon of a host is told besides its engine; managers first. */
@@ -47,6 +49,7 @@ export async function startFleet({
   engineFlags = [],
   engineFlagsAt = () => [],
   engineEnv,
+  engineEnvAt,
   prepare,
   settings,
 }: FleetOptions): Promise<Fleet> {
@@ -69,9 +72,11 @@ export async function startFleet({
       hosts.map(async (machine, index) => {
         await withSetups[index]?.boot()
         const flags = [...(withSetups[index]?.engineFlags ?? []), ...engineFlags, ...engineFlagsAt(index)]
-        const variables = Object.entries({ ...withSetups[index]?.environment, ...engineEnv }).map((variable) =>
-          variable.join("="),
-        )
+        const variables = Object.entries({
+          ...withSetups[index]?.environment,
+          ...engineEnv,
+          ...engineEnvAt?.(index),
+        }).map((variable) => variable.join("="))
         return await startDockerd({
           machine,
           hostname: nodeName(index, managers),

@@ -12,6 +12,7 @@ import type { DaemonConfig } from "../../nodes/daemon/config.ts"
 import { startDaemon } from "../../nodes/daemon/daemon.ts"
 import type { OpenEngine } from "../../nodes/daemon/engine/engine-runner.ts"
 import { PrivateFileError } from "../../nodes/daemon/files/private-file.ts"
+import { limitHeapGrowth } from "../../nodes/daemon/heap.ts"
 import { effectLogger, type Log, makeLog } from "../../nodes/daemon/logging/log.ts"
 import { storageReason } from "../../nodes/daemon/storage/storage-reason.ts"
 import { withdraw_ms } from "../../nodes/node/graceful-stop.ts"
@@ -39,8 +40,7 @@ const rebuildProgram = new URL("./rebuilder.js", import.meta.url)
 export async function runDaemon(config: DaemonConfig): Promise<void> {
   // Files are private unless they are created with another mode.
   process.umask(0o077)
-  // By default, V8 lets a busy heap grow to four times its live size, and cannot always give that back.
-  setFlagsFromString("--heap-growing-percent=100")
+  limitHeapGrowth()
   // Node 20 optimizes functions so early that the compiler costs more than it saves. Later versions lack this flag.
   if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=1000000")
   const log = makeLog({

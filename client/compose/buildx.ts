@@ -76,7 +76,8 @@ export async function runDockerBuild(caller: BuildxCaller, args: ReadonlyArray<s
 
 interface BuildxCall {
   readonly args: ReadonlyArray<string>
-  readonly input: string
+  /** `isEngines`: whether the builder is the engine's own. */
+  readonly input: (isEngines: boolean) => string
   readonly env: Environment
   /** Whether buildx draws its progress directly on the terminal. */
   readonly isDrawn: boolean
@@ -92,7 +93,7 @@ export const runBuildx = (caller: Caller, { args, input, env, isDrawn }: BuildxC
     })
     signal.addEventListener("abort", () => child.kill("SIGTERM"))
     // Ignore write errors: buildx may exit before it has read all its input.
-    child.stdin?.on("error", () => {}).end(input)
+    child.stdin?.on("error", () => {}).end(input(docker.isEnginesBuilder))
     child.stdout?.setEncoding("utf8").on("data", caller.out)
     const failure: Array<string> = []
     const { write, end } = lineWriter((line) => {

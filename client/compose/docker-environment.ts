@@ -22,6 +22,8 @@ export interface DockerEnvironment {
    * The builder to pass to buildx. Without an explicit one, buildx erases a selection that was made for another engine.
    */
   readonly builder: string
+  /** Whether that is the builder inside the engine. */
+  readonly isEnginesBuilder: boolean
   close(): void
 }
 
@@ -29,6 +31,8 @@ export async function openDockerEnvironment({ host, tls }: Endpoint, env: Env): 
   const current = currentContext(env)
   const context = current && isDeepStrictEqual(findContext(env, current), { host, tls }) ? current : undefined
   const selected = env.BUILDX_BUILDER || selectedBuilder(env, host, context)
+  const other = selected === "default" || selected === context ? undefined : selected
+  const isEnginesBuilder = other === undefined
   // Clear these variables, because they may point to another engine.
   const plain = { ...env, DOCKER_HOST: "", DOCKER_CONTEXT: "", DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
 
@@ -37,12 +41,12 @@ export async function openDockerEnvironment({ host, tls }: Endpoint, env: Env): 
   const close = (): void => relay?.close()
   if (context && !relay) {
     // In a context, the engine's own builder has that context's name, and buildx refuses "default".
-    const builder = selected === undefined || selected === "default" ? context : selected
-    return { env: { ...plain, DOCKER_CONTEXT: context }, builder, close }
+    return { env: { ...plain, DOCKER_CONTEXT: context }, builder: other ?? context, isEnginesBuilder, close }
   }
   return {
     env: { ...(tls && !relay ? env : plain), DOCKER_HOST: relay?.host ?? host },
-    builder: selected === undefined || selected === context ? "default" : selected,
+    builder: other ?? "default",
+    isEnginesBuilder,
     close,
   }
 }

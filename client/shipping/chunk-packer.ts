@@ -1,7 +1,7 @@
 import { promisify } from "node:util"
 import { gzip, gzipSync } from "node:zlib"
 import { limits } from "../../core/limits.ts"
-import { freeBuffer } from "../../core/platform/buffers.ts"
+import { passedThrough } from "../../core/platform/buffers.ts"
 import type { OnChunk } from "./describe.ts"
 
 /** How many chunks are compressed at once. Node has four threads for zlib. */
@@ -46,8 +46,7 @@ export class ChunkPacker {
   async #packAndStore(hash: string, content: Uint8Array, store: Store): Promise<void> {
     const packed = await this.#pack(content)
     await store(hash, packed, content.length)
-    // Without threads the buffer is not freed, because a simulated manager may keep this same buffer.
-    if (this.#usesThreads) freeBuffer(packed)
+    if (this.#usesThreads) passedThrough(content.length)
   }
 
   async #pack(content: Uint8Array): Promise<Uint8Array> {

@@ -1,10 +1,10 @@
 import { limits } from "../../core/limits.ts"
-import type { ImagePart, ShippedLayer } from "../../core/model/shipped-image.ts"
+import { type ImagePart, type ShippedLayer, unreadPrefix } from "../../core/model/shipped-image.ts"
 import { createHash } from "../../core/platform/crypto.ts"
-import { gunzipStream } from "../../core/platform/zlib.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import { hasPieces, type OnPiece, readPieces } from "./patches/pieces.ts"
 import { type Bytes, joined, observed, tarEntries } from "./tar-stream.ts"
+import { unpackStream } from "./zstd.ts"
 
 /** Is called with each chunk. Its bytes are overwritten once the call has finished. */
 export type OnChunk = (hash: string, content: Uint8Array) => void | Promise<void>
@@ -65,7 +65,7 @@ export async function describeLayer(source: Bytes, onChunk: OnChunk, onPiece?: O
 }
 
 /**
- * Cuts a layer's gzip file into chunks as it is. The diff ID comes from its content, not from its manifest: an engine
+ * Cuts a layer's compressed file into chunks as it is. The diff ID comes from its content, not from its manifest: an engine
  * that already has a layer accepts any file for it. `onUnpacked` gets the chunks that its plain archive would have.
  */
 export async function describeCompressedLayer(
@@ -73,11 +73,15 @@ export async function describeCompressedLayer(
   onChunk: OnChunk,
   onPiece?: OnPiece,
   onUnpacked?: (archive: ImagePart) => void,
+  isZstd = false,
 ): Promise<ShippedLayer> {
   const chunker = new Chunker(onChunk)
   const diffId = createHash("sha256")
   const unpacked = onUnpacked && new Chunker(() => {})
-  const archive = gunzipStream(observed(source, (bytes) => chunker.add(bytes)))
+  const archive = unpackStream(
+    observed(source, (bytes) => chunker.add(bytes)),
+    isZstd,
+  )
   const Fingerprint = await layerFingerprint(
     observed(archive, (bytes) => (unpacked ? unpacked.add(bytes) : diffId.update(bytes))),
     onPiece,
@@ -87,7 +91,14 @@ export async function describeCompressedLayer(
   return { ...(await chunker.end()), Fingerprint, DiffID: plain?.Digest ?? `sha256:${diffId.digest("hex")}` }
 }
 
-async function layerFingerprint(archive: Bytes, onPiece: OnPiece | undefined): Promise<string> {
+/** Cuts a compressed file into chunks without unpacking it. The engine that unpacks it checks the diff ID. */
+export const describeUnreadLayer = async (source: Bytes, DiffID: string, onChunk: OnChunk): Promise<ShippedLayer> => ({
+  ...(await describePart(source, onChunk)),
+  Fingerprint: unreadPrefix + DiffID,
+  DiffID,
+})
+
+export async function layerFingerprint(archive: Bytes, onPiece?: OnPiece): Promise<string> {
   const hash = createHash("sha256")
   for await (const entry of tarEntries(archive)) {
     const { header, type, read } = entry

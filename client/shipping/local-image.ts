@@ -8,6 +8,7 @@ import {
   describeCompressedLayer,
   describeLayer,
   describePart,
+  describeUnreadLayer,
   type ImageConfig,
   imageFingerprint,
   type OnChunk,
@@ -27,7 +28,7 @@ import { joined } from "./tar-stream.ts"
 /** What a patch of a layer needs. It is recorded while the layer is first read, so that nothing is hashed twice. */
 export interface PatchNotes {
   readonly pieces: Array<Piece>
-  /** The plain archive, if the layer is a gzip file. */
+  /** The plain archive, if the layer is a compressed file. */
   unpacked?: ImagePart
 }
 
@@ -39,7 +40,9 @@ export interface LocalImage {
   readonly read: (hashes: ReadonlyArray<string>, onChunk: OnChunk) => Promise<void>
   /** The notes of each layer that was read with `takesNotes`, by its digest. */
   readonly notes: ReadonlyMap<string, PatchNotes>
-  /** The same image, with plain archives in place of some gzip files. */
+  /** The fingerprint that the image would have with these layers. Absent if its config was not read. */
+  readonly fingerprintWith?: (layers: ReadonlyArray<ShippedLayer>) => string
+  /** The same image, with plain archives in place of some compressed files. */
   readonly withLayers: (layers: ReadonlyArray<ShippedLayer>) => LocalImage
 }
 
@@ -47,6 +50,9 @@ export interface LocalImage {
 interface Origin extends Pick<ReadOptions, "spool" | "readAgain"> {
   readonly source: ImageSource
 }
+
+/** A smaller file is unpacked in less time than a manager needs to start the program that could do it later. */
+const unread_bytes_min = 4 * 2 ** 20
 
 const rebuild = "remove it, and build it again with 'docker build --pull'"
 
@@ -86,6 +92,10 @@ export interface ReadOptions {
   readonly readAgain?: ((sink: LayerSink) => Promise<unknown>) | undefined
   readonly listing?: FileListing | undefined
   readonly takesNotes?: boolean
+  /** Whether large compressed files stay packed, because there is no image to compare this one with. */
+  readonly skipsUnpacking?: boolean
+  /** Whether zstd files are shipped as they are. */
+  readonly keepsZstd?: boolean | undefined
   readonly onSpooled?: (hash: string) => void
   readonly onRead?: (bytes: number) => void
 }
@@ -95,8 +105,9 @@ export async function readImage(
   source: ImageSource,
   repository: string,
   known: ReadonlyArray<ShippedLayer>,
-  { compressed, spool, readNew, readAgain, listing, takesNotes, onRead, onSpooled }: ReadOptions = {},
+  options: ReadOptions = {},
 ): Promise<LocalImage> {
+  const { compressed, spool, readNew, readAgain, listing, takesNotes, skipsUnpacking, onRead, onSpooled } = options
   const layers = new Map(known.map((layer) => [layer.Digest, layer]))
   const knownChunks = new Set(known.flatMap(({ Chunks }) => Chunks))
   let bytes = 0
@@ -110,10 +121,15 @@ export async function readImage(
   const notes = new Map<string, PatchNotes>()
   let room = pieces_max
   const describe = async (part: SourceLayer): Promise<ShippedLayer> => {
-    if (!takesNotes) return describeSourceLayer(part, compressed !== undefined, keep)
+    const isKept =
+      compressed !== undefined && (part.type !== "compressed" || !part.isZstd || options.keepsZstd === true)
+    const stated = skipsUnpacking && isKept && part.type === "compressed" ? part.stated : undefined
+    if (stated && stated.size >= unread_bytes_min)
+      return checked(await describeUnreadLayer(part.content, stated.diffId, keep), part)
+    if (!takesNotes) return describeSourceLayer(part, isKept, keep)
     const noted: PatchNotes = { pieces: [] }
     const onPiece = (piece: Piece) => room-- > 0 && noted.pieces.push(piece)
-    const layer = await describeSourceLayer(part, compressed !== undefined, keep, onPiece, (archive) => {
+    const layer = await describeSourceLayer(part, isKept, keep, onPiece, (archive) => {
       noted.unpacked = archive
     })
     notes.set(layer.Digest, noted)
@@ -124,7 +140,7 @@ export async function readImage(
     add: async (part) => {
       const candidates = [...layers.values(), ...(compressed ?? [])]
       const layer = candidates.find((candidate) => describes(candidate, part)) ?? (await describe(part))
-      // If the cluster has the layer as a plain archive, use that, and record the gzip file's path in its `SavedAs`.
+      // If the cluster has the layer as a plain archive, use that, and record the compressed file's path in its `SavedAs`.
       const plain = known.find(({ Digest }) => Digest === layer.DiffID)
       layers.set(diffIdOf(layer), plain ? { ...plain, SavedAs: blobPath(layer) } : layer)
     },
@@ -150,25 +166,29 @@ export async function readImage(
     Architecture: config.architecture,
     ...(config.variant && { Variant: config.variant }),
   }
-  return knownImage({ source, spool, readAgain }, image, platform, notes)
+  const fingerprintWith = (others: ReadonlyArray<ShippedLayer>): string => imageFingerprint(config, others)
+  return { ...knownImage({ source, spool, readAgain }, image, platform, notes), fingerprintWith }
 }
 
 async function describeSourceLayer(
   part: SourceLayer,
-  keepsGzip: boolean,
+  staysCompressed: boolean,
   onChunk: OnChunk,
   onPiece?: OnPiece,
   onUnpacked?: (archive: ImagePart) => void,
 ): Promise<ShippedLayer> {
-  if (part.type !== "gzip" || !keepsGzip)
+  if (part.type !== "compressed" || !staysCompressed)
     return {
       ...(await describeLayer(plainContent(part), onChunk, onPiece)),
       ...(part.savedAs && { SavedAs: part.savedAs }),
     }
 
-  const layer = await describeCompressedLayer(part.content, onChunk, onPiece, onUnpacked)
+  return checked(await describeCompressedLayer(part.content, onChunk, onPiece, onUnpacked, part.isZstd), part)
+}
+
+function checked(layer: ShippedLayer, part: SourceLayer): ShippedLayer {
   if (!isFileOf(layer, part)) throw new CliError(`the image has a layer that does not match its digest: ${rebuild}`)
-  return layer
+  return part.type === "compressed" && part.isZstd ? { ...layer, IsZstd: true } : layer
 }
 
 const isFileOf = (layer: ShippedLayer, { savedAs }: SourceLayer): boolean => blobPath(layer) === savedAs
@@ -197,7 +217,7 @@ async function readChunks(
   for (const [hash, content] of spool?.read(wanted) ?? []) await offer(hash, content)
 
   const add = async (part: SourcePart): Promise<void> => {
-    const staysCompressed = part.type === "gzip" && layers.some((layer) => isFileOf(layer, part))
+    const staysCompressed = part.type === "compressed" && layers.some((layer) => isFileOf(layer, part))
     await describePart(staysCompressed ? part.content : plainContent(part), offer)
   }
   const lacks = (diffId: string): boolean =>

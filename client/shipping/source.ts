@@ -4,7 +4,7 @@ import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import { at, type Engine, type Query } from "../engine-client.ts"
 import type { ImageConfig } from "./describe.ts"
 import { type Bytes, joined, prepended, tarEntries } from "./tar-stream.ts"
-import { isZstd, unzstdStream } from "./zstd.ts"
+import { isZstd, unpackStream, unzstdStream } from "./zstd.ts"
 
 /**
  * A layer as the source provides it. `savedAs` is a path that is derived from its content. A layer may be left unread.
@@ -12,15 +12,21 @@ import { isZstd, unzstdStream } from "./zstd.ts"
 export type SourceLayer =
   | { readonly type: "layer"; readonly content: Bytes; readonly savedAs?: string }
   /**
-   * A gzip file of the engine's store, which is the same each time it is read. zstd is not kept, because some engines
-   * cannot load it.
+   * A compressed file of the engine's store, which is the same each time it is read.
+   * `stated` is what the image's manifest and config say of it.
    */
-  | { readonly type: "gzip"; readonly content: AsyncIterable<Uint8Array>; readonly savedAs: string }
+  | {
+      readonly type: "compressed"
+      readonly content: AsyncIterable<Uint8Array>
+      readonly savedAs: string
+      readonly isZstd?: boolean
+      readonly stated?: { readonly diffId: string; readonly size: number }
+    }
 
 export type SourcePart = SourceLayer | { readonly type: "config"; readonly content: Bytes }
 
 export const plainContent = (part: SourcePart): Bytes =>
-  part.type === "gzip" ? gunzipStream(part.content) : part.content
+  part.type === "compressed" ? unpackStream(part.content, part.isZstd) : part.content
 
 /** Reads an image from its beginning: layers in any order, and then the config. */
 export type ImageSource = () => AsyncIterable<SourcePart> | Iterable<SourcePart>
@@ -75,8 +81,9 @@ export async function* savedImage(
       const content = prepended(start, read())
       const isGzip = start.toString("hex", 0, 3) === "1f8b08"
       const path = name.startsWith("blobs/") && { savedAs: name }
-      if (isZstd(start)) yield { type: "layer", content: unzstdStream(content), ...path }
-      else if (isGzip && path) yield { type: "gzip", content, ...path }
+      if (isZstd(start) && path) yield { type: "compressed", content, isZstd: true, ...path }
+      else if (isZstd(start)) yield { type: "layer", content: unzstdStream(content) }
+      else if (isGzip && path) yield { type: "compressed", content, ...path }
       else if (isGzip) yield { type: "layer", content: gunzipStream(content), ...path }
       else if (size === 0 || start.includes(0)) yield { type: "layer", content, ...path }
       else if (size <= json_bytes_max) texts.set(name, await joined(content))

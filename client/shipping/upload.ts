@@ -27,6 +27,8 @@ const attempts_max = 8
 const retry_ms = 500
 /** The number of chunks or polls after which an upload is announced again, so that a slow one is not cleaned up. */
 const announceEvery = 100
+/** A slow upload is also announced after this long, which tells a release that waits for it of its progress. */
+const announceEvery_ms = 60_000
 /** How many polls, of a second each, the managers get to copy an image. They get two more for each chunk. */
 const polls_min = 120
 
@@ -73,6 +75,18 @@ export class Upload {
     return retrying(this.#options.signal, () => this.#complete(image))
   }
 
+  /** Announces an image, and returns how many of its bytes the manager lacks. */
+  announce(image: ShippedImage): Promise<number> {
+    return retrying(this.#options.signal, async () => {
+      await this.#sender.announce(image)
+      return this.#bytesOf(await this.#sender.findMissing([...new Set(chunksOf(image))]))
+    })
+  }
+
+  #bytesOf(hashes: ReadonlyArray<string>): number {
+    return hashes.reduce((sum, hash) => sum + (this.#sizes.get(hash) ?? 0), 0)
+  }
+
   async #complete(image: ShippedImage): Promise<boolean> {
     const { manager, dryRun = false, onProgress } = this.#options
     const body = { Name: image.Name, Chunks: [...new Set(chunksOf(image))] }
@@ -82,7 +96,7 @@ export class Upload {
       if (status.IsHeld) return true
       if (!status.Missing.every((hash) => this.#sizes.has(hash))) return false
       const missing = status.Missing.filter((hash) => !this.#sender.assumed.has(hash))
-      const bytes = missing.reduce((sum, hash) => sum + (this.#sizes.get(hash) ?? 0), 0)
+      const bytes = this.#bytesOf(missing)
       if (dryRun) {
         this.#sender.assumeSent(missing, bytes)
         return true
@@ -99,11 +113,15 @@ export class Upload {
   async #send(image: ShippedImage, { Missing, Managers }: UploadStatus, total: number): Promise<void> {
     const sender = this.#sender
     let count = 0
+    let announcedAt = performance.now()
     let batch: Array<string> = []
     const read = (send: OnChunk): Promise<void> =>
       this.#local.read(Missing, async (hash, content) => {
         await send(hash, content)
-        if (++count % announceEvery === 0) await sender.announce(image)
+        if (++count % announceEvery === 0 || performance.now() - announcedAt > announceEvery_ms) {
+          announcedAt = performance.now()
+          await sender.announce(image)
+        }
 
         // Announce full batches, so that the other managers copy them while the next chunks are uploaded.
         if (Managers.length === 1 || batch.push(hash) < batchChunks) return

@@ -25,18 +25,31 @@ export interface ImagePart {
 }
 
 export interface ShippedLayer extends ImagePart {
-  /** A hash of the layer's entries without their times. */
+  /** A hash of the layer's entries without their times. See also `isUnread`. */
   readonly Fingerprint: string
   /** The layer's path in the archive of `docker save`, by which the next upload recognises it without reading it. */
   readonly SavedAs?: string
   /**
-   * The digest of the uncompressed tar archive. Set only if the layer is shipped as the gzip file of the engine that
-   * built it.
+   * The digest of the uncompressed tar archive. Set only if the layer is shipped as the compressed file of the engine
+   * that built it.
    */
   readonly DiffID?: string
+  /** Whether that file is zstd instead of gzip. Engines load it since Docker 23. */
+  readonly IsZstd?: boolean
 }
 
 export const isCompressed = ({ DiffID }: ShippedLayer): boolean => DiffID !== undefined
+
+export const unreadPrefix = "unread:"
+
+/** Whether nobody has unpacked a layer to compute its `Fingerprint`, which then only stands for its diff ID. */
+export const isUnread = ({ Fingerprint }: ShippedLayer): boolean => Fingerprint.startsWith(unreadPrefix)
+
+/**
+ * The newest format of an image's record. Format 2 adds zstd layers, unread layers and `IsAwaited`. A record of format 1
+ * keeps its meaning, and needs no migration.
+ */
+export const imageFormat = 2
 
 export const diffIdOf = ({ DiffID, Digest }: ShippedLayer): string => DiffID ?? Digest
 
@@ -57,7 +70,11 @@ export interface ShippedImage {
  * worth keeping has a record.
  */
 export interface ImageRecord extends Meta {
+  /** Absent in format 1. */
+  readonly Format?: number
   readonly Image: ShippedImage
+  /** Set from the commit of a release during the image's upload, until a majority of the managers has it. */
+  readonly IsAwaited?: true | undefined
   /** The steady time until which the image is kept even if nothing refers to it. */
   readonly KeptUntil: number
   /** The Raft IDs of the managers that have all its chunks on disk. */

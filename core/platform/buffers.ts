@@ -1,21 +1,24 @@
-import { MessageChannel, type MessagePort } from "node:worker_threads"
+import { setFlagsFromString } from "node:v8"
+import { runInNewContext } from "node:vm"
 
-let closedPort: MessagePort | undefined
+/** A buffer that outlives two collections stays until a full one, so this is well above the bytes in use at a time. */
+const collectEvery_bytes = 8 * 2 ** 20
+
+let collect: ((options: { readonly type: "minor" }) => void) | undefined
+let passed = 0
 
 /**
- * Frees a large buffer at once, so that the next one reuses its memory. All views of it become empty. The caller must
- * own all of it, and no I/O may still use it.
- *
- * zlib allocates its own output, so no pool can help. Left to V8, every few dozen megabytes cost a full collection.
+ * Counts bytes that have passed through short-lived buffers, and frees those with a collection of the young generation,
+ * which takes about a millisecond. Left to V8, every few dozen megabytes of buffers cost a full collection.
  */
-export function freeBuffer({ buffer }: Uint8Array): void {
-  // Small buffers are not freed, because they share their memory with others.
-  if (!(buffer instanceof ArrayBuffer) || buffer.byteLength <= 2 * Buffer.poolSize) return
-
-  // Node 20 lacks ArrayBuffer.transfer. A closed port also takes what is transferred to it, and drops it.
-  if (closedPort === undefined) {
-    closedPort = new MessageChannel().port1
-    closedPort.close()
+export function passedThrough(bytes: number): void {
+  passed += bytes
+  if (passed < collectEvery_bytes) return
+  passed = 0
+  if (collect === undefined) {
+    setFlagsFromString("--expose-gc")
+    collect = runInNewContext("gc")
+    setFlagsFromString("--no-expose-gc")
   }
-  closedPort.postMessage(null, [buffer])
+  collect?.({ type: "minor" })
 }

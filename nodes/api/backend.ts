@@ -237,6 +237,8 @@ export class ClusterBackend extends Context.Service<
     readonly uploads?: Uploads
     /** Whether the server has the routes that rebuild a layer from a patch. */
     readonly takesPatches?: boolean
+    /** Whether its engine is a real one, into which a daemon can load zstd layers. */
+    readonly takesZstd?: boolean
     /**
      * The digest ("sha256:...") that a registry has for an image. `auth` is the value of X-Registry-Auth. Absent if no
      * registry can be reached.

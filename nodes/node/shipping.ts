@@ -8,9 +8,10 @@ import type { Envelope } from "../protocol/envelope.ts"
 import type { Peer } from "../protocol/peer.ts"
 import type { UploadQuery, UploadStatus } from "../protocol/shipping.ts"
 import type { Done, ShippingContext } from "../shipping/host.ts"
-import { type ImageLoader, type OwnManager, startLoader } from "../shipping/image-loader.ts"
+import { type ImageLoader, startLoader } from "../shipping/image-loader.ts"
 import { ImageServer } from "../shipping/image-server.ts"
 import { type ImageSweeper, startSweeper } from "../shipping/image-sweeper.ts"
+import type { OwnManager } from "../shipping/load.ts"
 import type { ControlClient } from "./control-client.ts"
 import { noManager } from "./errors.ts"
 import type { Identity } from "./identity.ts"
@@ -114,6 +115,7 @@ export class NodeShipping {
       this.#context,
       () => this.#managers(),
       () => this.#ownManager(),
+      (stage) => this.#sweeper?.staging(stage),
     )
     this.#loader.pull(number, command.image, command.reload ?? false, (answer) =>
       this.#node.engineEvent(

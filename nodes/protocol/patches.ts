@@ -8,6 +8,8 @@ export const patchFormat = 1
 export interface IndexRequest {
   readonly Image: string
   readonly Layers: ReadonlyArray<ShippedLayer>
+  /** Asks for each layer's fingerprint in place of its index. */
+  readonly AsFingerprints?: boolean
 }
 
 /** The body of POST /drydock/images/rebuild, which has a manager rebuild a layer from a base layer and a patch. */

@@ -3,20 +3,38 @@ import { apiError } from "../../core/errors.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import type { ShippingHost } from "./host.ts"
 import { attempt, call, Failure, type Routine } from "./routine.ts"
+import { storedBlocks } from "./stored-gzip.ts"
 
 export const hashOf = (data: Uint8Array | string): string => createHash("sha256").update(data).digest("hex")
 
+/**
+ * The content of a chunk that a manager has accepted, in pieces; undefined if it does not have this hash. Chunks of gzip
+ * layers are not compressed again, so their content needs no copy.
+ */
+export function* contentOf(
+  host: ShippingHost,
+  hash: string,
+  packed: Uint8Array,
+): Routine<ReadonlyArray<Uint8Array> | undefined> {
+  const blocks = storedBlocks(packed)
+  if (blocks === undefined) {
+    const content = yield* unpackChunk(host, hash, packed)
+    return content && [content]
+  }
+  const digest = createHash("sha256")
+  for (const block of blocks) digest.update(block)
+  return digest.digest("hex") === hash ? blocks : undefined
+}
+
 /** The content of a gzipped chunk; undefined if it does not have this hash. */
-export function* unpackChunk(host: ShippingHost, hash: string, packed: Uint8Array): Routine<Uint8Array | undefined> {
+function* unpackChunk(host: ShippingHost, hash: string, packed: Uint8Array): Routine<Uint8Array | undefined> {
   const content = yield* attempt(call<Uint8Array>((done) => host.gunzip(packed, done)))
   return Result.isSuccess(content) && hashOf(content.success) === hash ? content.success : undefined
 }
 
 /** Whether a gzipped chunk has this hash. */
 export function* isIntact(host: ShippingHost, hash: string, packed: Uint8Array): Routine<boolean> {
-  const content = yield* unpackChunk(host, hash, packed)
-  if (content) host.free?.(content)
-  return content !== undefined
+  return (yield* unpackChunk(host, hash, packed)) !== undefined
 }
 
 /** A manager's chunks, with an index of those that are durable. */

@@ -1,8 +1,7 @@
 import { apiError } from "../../core/errors.ts"
 import type { Millis } from "../../core/instant.ts"
-import type { ShippedImage } from "../../core/model/shipped-image.ts"
-import type { Fetch, Fetched } from "../protocol/shipping.ts"
-import { unpackChunk } from "./chunk-store.ts"
+import type { DescribedImage, Fetch, Fetched } from "../protocol/shipping.ts"
+import { contentOf } from "./chunk-store.ts"
 import type { ShippingContext } from "./host.ts"
 import { Failure, type Routine, type Routines } from "./routine.ts"
 
@@ -18,11 +17,13 @@ export interface Sources {
   readonly managers: () => ReadonlyArray<string>
   /** For how long a fetch keeps beginning new rounds of requests to the managers. */
   readonly retry_ms: Millis
+  /** Is called before each round, and may throw Failure to end the fetch. */
+  readonly check?: () => void
 }
 
 export interface Chunk {
   readonly packed: Uint8Array
-  readonly content: Uint8Array
+  readonly content: ReadonlyArray<Uint8Array>
 }
 
 interface Pending {
@@ -54,16 +55,17 @@ export class Fetcher {
       if (key === answer.key && manager === from) deliver?.(answer)
   }
 
-  *describe(image: string, sources: Sources): Routine<ShippedImage> {
+  *describe(image: string, sources: Sources): Routine<DescribedImage> {
     this.#preferred = undefined
     const { content } = yield* this.fetch({ image }, sources)
     // The content is trusted, because it comes from a manager that this node has asked.
-    return JSON.parse(Buffer.from(content).toString())
+    return JSON.parse(Buffer.concat(content).toString())
   }
 
-  *fetch(request: Fetch, { managers, retry_ms }: Sources): Routine<Chunk> {
+  *fetch(request: Fetch, { managers, retry_ms, check }: Sources): Routine<Chunk> {
     let deadline = this.#context.now() + retry_ms
     for (let timeout_ms = this.#timeout_ms; ; ) {
+      check?.()
       const outcomes = new Set<Fetched["outcome"] | undefined>()
       const isPreferred = (id: string): number => Number(id === this.#preferred)
       for (const manager of managers().toSorted((a, b) => isPreferred(b) - isPreferred(a))) {
@@ -71,7 +73,7 @@ export class Fetcher {
         outcomes.add(answer?.outcome)
         if (answer?.outcome !== "found") continue
         const packed = answer.data
-        const content = request.chunk ? yield* unpackChunk(this.#context, request.chunk, packed) : packed
+        const content = request.chunk ? yield* contentOf(this.#context, request.chunk, packed) : [packed]
         if (content !== undefined) {
           this.#preferred = manager
           return { packed, content }

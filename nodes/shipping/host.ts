@@ -20,10 +20,12 @@ export interface ChunkDisk {
 
 /** The archive of a `docker load` that is in progress. */
 export interface ImageLoad {
-  /** Sends the next bytes of the archive. `done` is called once they are sent, and the host may then free them. */
-  readonly write: (bytes: Uint8Array, done: Done<unknown>) => void
+  /** Sends the next bytes of the archive. `done` is called once they are sent. */
+  readonly write: (pieces: ReadonlyArray<Uint8Array>, done: Done<unknown>) => void
   readonly end: (done: Done<unknown>) => void
   readonly abort: () => void
+  /** Begins a file of the archive that is written as zstd, and that the engine gets unpacked. */
+  readonly unpacked?: (path: string) => Pick<ImageLoad, "write" | "end">
 }
 
 /** The images of a node's engine. */
@@ -32,6 +34,8 @@ export interface EngineImages {
   readonly has: (image: string, done: Done<boolean>) => void
   /** The diff IDs of the images that may share layers with this one. */
   readonly layers: (image: string, done: Done<ReadonlyArray<ReadonlyArray<string>>>) => void
+  /** Whether the engine can load a zstd layer. Absent in a simulation, which gets none. */
+  readonly readsZstd?: (done: Done<boolean>) => void
   readonly load: (image: string) => ImageLoad
   /** The names of the engine's shipped images, whichever cluster they are from. */
   readonly shipped: (done: Done<ReadonlyArray<string>>) => void
@@ -65,8 +69,6 @@ export interface ShippingHost {
   readonly warn?: (what: string, reason: string) => void
   /** Decompresses a chunk. Fails if the result would be larger than a chunk can be. */
   readonly gunzip: (packed: Uint8Array, done: Done<Uint8Array>) => void
-  /** Takes back a result of `gunzip` that nothing uses any more. */
-  readonly free?: (content: Uint8Array) => void
 }
 
 /** A `ShippingHost` with the node's clock and links. */

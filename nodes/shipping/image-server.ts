@@ -1,3 +1,4 @@
+import * as Result from "effect/Result"
 import { apiError, refuse } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
@@ -5,7 +6,7 @@ import { chunksOf } from "../../core/model/shipped-image.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { replicationOf } from "../manager/controlapi/images.ts"
 import type { Peer } from "../protocol/peer.ts"
-import type { Fetch, Fetched, UploadQuery, UploadStatus } from "../protocol/shipping.ts"
+import type { DescribedImage, Fetch, Fetched, UploadQuery, UploadStatus } from "../protocol/shipping.ts"
 import { needsImage } from "./access.ts"
 import { isIntact } from "./chunk-store.ts"
 import type { Done, ShippingContext } from "./host.ts"
@@ -19,6 +20,8 @@ const downloads_max = 6
 /** A download counts as ended when its node has not asked for this long. */
 const downloadIdle_ms = 2_000
 const reads_max = 24
+/** An upload counts as ended when its client has been silent for this long. */
+const uploadIdle_ms = 10_000
 
 /** A manager's side of shipping: takes chunks from clients, and gives them to the nodes that may have them. */
 export class ImageServer {
@@ -27,11 +30,13 @@ export class ImageServer {
   readonly #manager: LocalManager
   readonly #routines: Routines
   readonly #clients = new Set<Done<never>>()
-  /** Clients that wait for a change of the records. */
+  /** Those who wait for a change of the records, or for a chunk. */
   readonly #watchers = new Set<() => void>()
   /** The size and time of the last chunk that each worker has asked for, by node ID. */
   readonly #downloads = new Map<string, { bytes: number; readonly at: Instant }>()
   #reads = 0
+  /** Until when this manager expects chunks from a client. */
+  #receivesUntil: Instant = 0
 
   constructor(context: ShippingContext, manager: LocalManager) {
     this.#context = context
@@ -69,11 +74,17 @@ export class ImageServer {
   }
 
   obtain(image: string, hash: string, done: Done<boolean>): void {
-    this.#answer(this.replica.obtain(image, hash), done)
+    // The client's upload brings the chunk here, and its fetch waits for that.
+    if (this.#isReceiving && this.#manager.store().get("images", image)?.IsAwaited) done(Result.succeed(true))
+    else this.#answer(this.replica.obtain(image, hash), done)
   }
 
   serve(from: Peer, request: Fetch): void {
     this.#routines.run(this.#serve(from, request))
+  }
+
+  get #isReceiving(): boolean {
+    return this.#context.now() < this.#receivesUntil
   }
 
   #answer<A>(routine: Routine<A>, done: Done<A>): void {
@@ -114,6 +125,8 @@ export class ImageServer {
     if (!(yield* isIntact(this.#context, hash, packed)))
       throw new Failure(apiError(400, `the body is not the gzipped chunk ${hash}`))
     yield* this.replica.chunks.write(hash, packed)
+    this.#receivesUntil = this.#context.now() + uploadIdle_ms
+    for (const watcher of [...this.#watchers]) watcher()
     this.replica.wake()
     return null
   }
@@ -140,9 +153,17 @@ export class ImageServer {
     if (!isManager && !needsImage(store, from.id, image)) return "forbidden"
     const record = store.get("images", image)
     if (record === undefined) return "missing"
-    // An incomplete image is not described, so that it does not hold up the node's queue of loads.
-    if (chunk === undefined) return this.replica.holds(record) ? Buffer.from(JSON.stringify(record.Image)) : "missing"
-    if (!chunksOf(record.Image).includes(chunk)) return "forbidden"
+    const { Image, IsAwaited, Format } = record
+    if (chunk === undefined) {
+      // An image that lacks chunks for good is not described, so that it does not hold up the node's queue of loads.
+      const described: DescribedImage = { ...Image, IsAwaited, ...(Format && { Format }) }
+      return IsAwaited || this.replica.holds(record) ? Buffer.from(JSON.stringify(described)) : "missing"
+    }
+    if (!chunksOf(Image).includes(chunk)) return "forbidden"
+    const isHere = (): boolean => this.replica.chunks.hashes.has(chunk)
+    if (IsAwaited && !isHere() && this.#isReceiving) yield* this.#waitUntil(isHere)
+    // The node asks again until the upload has brought the chunk, even if that has to be started again.
+    if (IsAwaited && !isHere()) return "busy"
     if (!isManager && !this.#hasRoomFor(from.id)) return "busy"
     const download: { bytes: number; at: Instant } = { bytes: limits.chunkBytes, at: this.#context.now() }
     if (!isManager) this.#downloads.set(from.id, download)

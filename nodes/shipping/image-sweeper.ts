@@ -21,6 +21,8 @@ export class ImageSweeper {
   readonly #own: Set<string>
   /** The images pulled since the sweep began, for which the manager's response may be outdated. */
   readonly #justPulled = new Set<string>()
+  /** The stages of loads in progress, which no manager knows. */
+  readonly #stages = new Set<string>()
   #restoredAt: number | undefined
   #hasAdopted = false
   #isSaved = true
@@ -47,6 +49,17 @@ export class ImageSweeper {
     this.#justPulled.add(image)
     this.#add([image])
     if (!this.#isRunning) this.#routines.run(this.#run())
+  }
+
+  /** Records a stage of a load, so that it is removed even after a crash. It stays until the result is called. */
+  staging(image: string): () => void {
+    this.#stages.add(image)
+    this.pulling(image)
+    return () => {
+      this.#stages.delete(image)
+      this.#justPulled.delete(image)
+      this.#routines.run(this.#remove(image), () => this.#save())
+    }
   }
 
   stop(): void {
@@ -90,7 +103,7 @@ export class ImageSweeper {
   }
 
   *#remove(image: string): Routine<void> {
-    if (this.#justPulled.has(image) || !this.#own.has(image)) return
+    if (this.#justPulled.has(image) || this.#stages.has(image) || !this.#own.has(image)) return
     const isGone = yield* attempt(call<boolean>((done) => this.#context.images.remove(image, done)))
     if (Result.isFailure(isGone)) return this.#context.warn?.("cannot remove an old image", isGone.failure.message)
 
@@ -104,7 +117,7 @@ export class ImageSweeper {
     for (const review of batchesOf(images, reviewed_bytes, jsonBytes, reviewed_max)) {
       const request = { image: `review ${this.#context.now()} ${parts.length}`, review }
       const { content } = yield* this.fetcher.fetch(request, this.#sources)
-      parts.push(JSON.parse(Buffer.from(content).toString()))
+      parts.push(JSON.parse(Buffer.concat(content).toString()))
     }
     return parts
   }

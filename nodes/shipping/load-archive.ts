@@ -1,5 +1,5 @@
 import { file } from "../../core/files/entry.ts"
-import { type ImagePart, isCompressed, type ShippedImage } from "../../core/model/shipped-image.ts"
+import { type ImagePart, isCompressed, type ShippedImage, type ShippedLayer } from "../../core/model/shipped-image.ts"
 import { pack } from "../../core/tar/tar.ts"
 import { hashOf } from "./chunk-store.ts"
 
@@ -8,6 +8,9 @@ type Blob = Pick<ImagePart, "Digest" | "Size">
 export const blobPath = ({ Digest }: Blob): string => `blobs/${Digest.replace(":", "/")}`
 
 const mediaType = (type: string): string => `application/vnd.oci.image.${type}`
+
+const layerType = (layer: ShippedLayer): string =>
+  `layer.v1.tar${isCompressed(layer) ? (layer.IsZstd ? "+zstd" : "+gzip") : ""}`
 
 const descriptor = (type: string, { Digest, Size }: Blob) => ({
   mediaType: mediaType(type),
@@ -25,7 +28,7 @@ export function archiveEnd({ Name, Config, Layers }: ShippedImage): Uint8Array {
     schemaVersion: 2,
     mediaType: mediaType("manifest.v1+json"),
     config: descriptor("config.v1+json", Config),
-    layers: Layers.map((layer) => descriptor(isCompressed(layer) ? "layer.v1.tar+gzip" : "layer.v1.tar", layer)),
+    layers: Layers.map((layer) => descriptor(layerType(layer), layer)),
   })
   const blob = { Digest: `sha256:${hashOf(manifest)}`, Size: manifest.length }
   const named = { ...descriptor("manifest.v1+json", blob), annotations: { "io.containerd.image.name": Name } }

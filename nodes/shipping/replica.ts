@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
+import type { Node } from "../../core/model/node.ts"
 import { chunksOf, type ImageRecord } from "../../core/model/shipped-image.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -122,7 +123,7 @@ export class Replica {
   /** Copies a chunk ahead of its turn, unless it is here. Returns false if no manager is known to have it. */
   *obtain(image: string, chunk: string): Routine<boolean> {
     if (this.chunks.hashes.has(chunk)) return true
-    if (this.#holdersOf(image).length === 0) return false
+    if (this.#sourcesOf(image).length === 0) return false
     yield* this.#copyOnce(image, chunk, retry_ms_min)
     this.#needsSweep ||= this.#manager.store().get("images", image) === undefined
     this.wake()
@@ -258,16 +259,27 @@ export class Replica {
    * other images waiting for long.
    */
   *#copy(image: string, chunk: string, delay_ms: Millis): Routine<void> {
-    const sources = { managers: () => this.#holdersOf(image), retry_ms: delay_ms / 4 }
-    const { packed, content } = yield* this.fetcher.fetch({ image, chunk }, sources)
-    this.#context.free?.(content)
+    const sources = { managers: () => this.#sourcesOf(image), retry_ms: delay_ms / 4 }
+    const { packed } = yield* this.fetcher.fetch({ image, chunk }, sources)
     yield* this.chunks.write(chunk, packed)
   }
 
+  /** The managers to copy from. While an awaited image is being uploaded, any of them may be receiving it. */
+  #sourcesOf(image: string): ReadonlyArray<string> {
+    const holders = this.#holdersOf(image)
+    const isAwaited = holders.length === 0 && this.#manager.store().get("images", image)?.IsAwaited
+    return isAwaited ? this.#others.map(({ ID }) => ID) : holders
+  }
+
   #holdersOf(image: string): ReadonlyArray<string> {
-    const store = this.#manager.store()
-    const record = store.get("images", image)
-    const others = store.find("nodes", "group", "member").filter(({ RaftID }) => RaftID !== this.#manager.member)
-    return others.filter((node) => isHolder(record, node)).map(({ ID }) => ID)
+    const record = this.#manager.store().get("images", image)
+    return this.#others.filter((node) => isHolder(record, node)).map(({ ID }) => ID)
+  }
+
+  get #others(): ReadonlyArray<Node> {
+    const { store, member } = this.#manager
+    return store()
+      .find("nodes", "group", "member")
+      .filter(({ RaftID }) => RaftID !== member)
   }
 }

@@ -88,7 +88,7 @@ function engineImages(host: SimulatedHost): EngineImages {
     load: () => {
       const pieces: Array<Uint8Array> = []
       return {
-        write: (bytes, done) => done(ifUp(pieces.push(bytes))),
+        write: (bytes, done) => done(ifUp(pieces.push(...bytes))),
         end: (done) => {
           const request = loadRequest(Buffer.concat(pieces))
           if (Result.isFailure(request)) done(request)

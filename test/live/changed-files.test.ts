@@ -122,10 +122,10 @@ async function load(name: string, tar: Buffer, blob: Buffer, hasBlob = true): Pr
 
   const loading = new EngineLoad(engineWith("containerd"), Name)
   for (const bytes of hasBlob ? [config, blob] : [config])
-    await loading.write(Buffer.concat(filePieces(blobPath(partOf(bytes)), [bytes])))
-  await loading.write(
+    await loading.write([Buffer.concat(filePieces(blobPath(partOf(bytes)), [bytes]))])
+  await loading.write([
     archiveEnd({ Name, Fingerprint: "", Config: partOf(config), Layers: [{ ...partOf(blob), DiffID }] }),
-  )
+  ])
   await loading.end()
 }
 

@@ -139,7 +139,7 @@ describe.skipIf(missingDockerd() !== undefined)(
       await docker("save", "-o", join(folder, "saved"), "web")
       expect(readFileSync(join(folder, "saved")).includes("tar+zstd")).toBe(true)
       expect(shipped.exports).toBe(hasGrpc ? 0 : 1)
-      expect(await isTopCompressed(shipped)).toBe(false)
+      expect(await isTopCompressed(shipped)).toBe(true)
       expect(await pagesOf(shipped)).toEqual([page, page])
     })
 
@@ -274,9 +274,9 @@ describe.skipIf(missingDockerd() !== undefined)(
         const loading = new EngineLoad(engine, Name)
         for (const part of included)
           await read(part.Chunks, (_, content) =>
-            loading.write(Buffer.concat(filePieces(blobPath(part), [Buffer.from(content)]))),
+            loading.write([Buffer.concat(filePieces(blobPath(part), [Buffer.from(content)]))]),
           )
-        await loading.write(archiveEnd({ ...image, Name }))
+        await loading.write([archiveEnd({ ...image, Name })])
         await loading.end()
       }
       await expect(load(image.Name, image.Config)).rejects.toThrow()
@@ -304,10 +304,8 @@ describe.skipIf(missingDockerd() !== undefined)(
             DiffID: `sha256:${hashOf(tarOf("right"))}`,
           }
           const loading = new EngineLoad(engine, Name)
-          await loading.write(
-            Buffer.concat([...filePieces(blobPath(image.Config), [config]), ...filePieces(blobPath(layer), [blob])]),
-          )
-          await loading.write(archiveEnd({ ...image, Name, Layers: [layer] }))
+          await loading.write([...filePieces(blobPath(image.Config), [config]), ...filePieces(blobPath(layer), [blob])])
+          await loading.write([archiveEnd({ ...image, Name, Layers: [layer] })])
           await loading.end()
 
           const container = await engine.docker("create", "--pull", "never", Name)

@@ -26,6 +26,8 @@ export interface BuildOptions {
   readonly isToRun?: boolean
   /** Leaves out compose's labels, so that equal sources give one image, whatever the service or Drydock's version. */
   readonly isUnlabelled?: boolean
+  /** Whether the images only travel to a cluster, from containerd's store. Only the engine's own builder heeds it, since another may lack zstd. */
+  readonly isToShip?: boolean
   /** Called before the classic builder begins a service, because the builder's output does not name the service. */
   readonly onBuild?: (service: string) => void
 }
@@ -75,8 +77,15 @@ export function namedBases(
   return all.filter((other) => other.image !== image && named.includes(taggedImage(other.image)))
 }
 
+/**
+ * zstd packs a new layer several times faster than gzip, to about the same size, and engines unpack it faster. Layers
+ * that already have a file keep it.
+ */
+const shippedOutput = "type=docker,compression=zstd,compression-level=1,unpack=false"
+
 /** The JSON file by which `docker buildx bake` builds these targets. */
-export function bakeFile(project: Project, targets: ReadonlyArray<BuildTarget>, { check }: BuildOptions): string {
+export function bakeFile(project: Project, targets: ReadonlyArray<BuildTarget>, options: BuildOptions): string {
+  const { check, isToShip } = options
   // Bake allows no dots in names.
   const names = new Map<string, string>()
   for (const { key } of targets) {
@@ -99,6 +108,7 @@ export function bakeFile(project: Project, targets: ReadonlyArray<BuildTarget>, 
     const fields = {
       ...bakeTarget(project, target),
       contexts: Object.fromEntries(contexts),
+      ...(isToShip && !target.isPushed && { output: [shippedOutput] }),
       ...(check && { call: "lint", output: [] }),
     }
     return [

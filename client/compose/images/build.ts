@@ -164,7 +164,7 @@ async function buildWithBake(
         ...(options.builder ? [`--builder=${options.builder}`] : []),
       ],
       // The file goes to standard input, so that other users of the host cannot read the build arguments.
-      input: bakeFile(whole, targets, options),
+      input: (isEngines) => bakeFile(whole, targets, { ...options, isToShip: isEngines && options.isToShip === true }),
       env: {
         ...Object.fromEntries(secrets),
         // Turn attestations off: one has the time of its build, and would give an unchanged image a new digest.

@@ -52,6 +52,7 @@ export async function build(
   deployment: ImagePlan,
   keys: ReadonlyArray<string>,
   tagOf: (key: string) => string | undefined,
+  isToShip = false,
 ): Promise<BuildFailure | undefined> {
   const { loaded, images, umasks } = deployment
   const whole = mapServices(loaded.whole, (service, key) => {
@@ -75,7 +76,8 @@ export async function build(
       service.build && needed.includes(key) ? { ...service, build: copies.convert(service.build) } : service,
     )
     const opened = { ...loaded, whole: converted, files: [], envFiles: [], progress }
-    await buildImages(logged, opened, keys, { isToRun: true, isUnlabelled: true, onBuild }).catch((error: unknown) => {
+    const how = { isToRun: true, isUnlabelled: true, isToShip, onBuild }
+    await buildImages(logged, opened, keys, how).catch((error: unknown) => {
       if (!(error instanceof CliError) || error.exitCode !== interrupted) outcome = "failed"
       throw error
     })

@@ -14,28 +14,39 @@ import { Deadline } from "../../release/deadline.ts"
 import { stackFilter } from "../../release/namespace.ts"
 import { allowHeapToGrow } from "../../shipping/heap.ts"
 import { importImage } from "../../shipping/import.ts"
+import { hasContainerdStore } from "../../shipping/new-layers.ts"
 import { removeOldBuilds } from "../../shipping/old-builds.ts"
 import { BaseIndexes } from "../../shipping/patches/bases.ts"
 import { type LinkMeter, linkMeter } from "../../shipping/patches/link.ts"
 import { inspectForPlatform } from "../../shipping/platform.ts"
-import { repositoryFor, type ShipOptions, type Shipped, shipFiles, shipImage } from "../../shipping/ship.ts"
+import {
+  checkShipping,
+  repositoryFor,
+  type ShipOptions,
+  type Shipped,
+  shipFiles,
+  shipImage,
+} from "../../shipping/ship.ts"
 import type { Shipments } from "../adapt.ts"
 import type { BuiltDeployment, Deployment, ImagePlan } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
 import { shippedFiles, specsOf } from "../prepare.ts"
 import { type BuildFailure, build, titleOf } from "./build.ts"
+import type { LateUploads } from "./late-uploads.ts"
 import { platformName } from "./platforms.ts"
 
 interface Options {
   readonly dryRun: boolean
   readonly timeout_ms: number
+  /** Takes the large uploads of images. Without it, each is waited for. */
+  readonly late?: LateUploads | undefined
 }
 
 /**
  * Makes SIGTERM interrupt the caller. A cancelled CI job must remove its temporary tags too, or they would keep their
  * images from being pruned.
  */
-function interruptedByTermination(caller: Deployer): Deployer {
+export function interruptedByTermination(caller: Deployer): Deployer {
   const { signals } = caller
   if (signals === undefined) return caller
   const onInterrupt: Deployer["onInterrupt"] = (act) => {
@@ -56,7 +67,7 @@ export async function buildAndShip(
   const { contents, paths, namespace } = deployment
   const { images, inspected, failure } = await shipImages(given, deployment, options)
   const shipped = { images, files: new Map(deployment.seeds) }
-  const upload = uploader(caller, namespace, options, linkMeter(caller.engine))
+  const upload = uploader(caller, namespace, { dryRun: options.dryRun }, linkMeter(caller.engine))
   for (const path of paths) {
     const { tar } = contents.get(path.name) ?? {}
     if (tar === undefined) continue
@@ -76,7 +87,7 @@ export async function buildAndShip(
 export async function shipImages(
   given: Deployer,
   deployment: ImagePlan,
-  options: Pick<Options, "dryRun">,
+  options: Pick<Options, "dryRun" | "late">,
 ): Promise<Pick<BuiltDeployment, "inspected" | "failure"> & Pick<Shipments, "images">> {
   const caller = interruptedByTermination(given)
   const { loaded, images, namespace } = deployment
@@ -101,10 +112,15 @@ export async function shipImages(
   const indexes = new BaseIndexes(caller.engine)
   // Patches are used only with a separate builder, never for images that the manager builds.
   const patchable = images.builder ? built.flatMap((key) => deployedRepository(deployment, key) ?? []) : []
+  async function removeTags(): Promise<void> {
+    for (const tag of ownTags.values()) await ifAnswered(api.removeImage(builder.engine, tag))
+  }
   let failure: BuildFailure | undefined
   try {
     if (built.length > 0) {
-      const building = build(builder, deployment, built, (key) => ownTags.get(nameOf(key)))
+      const { TakesZstd } = await checkShipping(caller.engine)
+      const isToShip = TakesZstd === true && (await hasContainerdStore(builder.engine))
+      const building = build(builder, deployment, built, (key) => ownTags.get(nameOf(key)), isToShip)
       const repositories = [...new Set(patchable)].map((name) => repositoryFor(namespace, name))
       failure = await indexes.during(building, repositories, link.isFast)
     }
@@ -151,11 +167,18 @@ export async function shipImages(
   } finally {
     link.close()
     indexes.close()
-    for (const tag of ownTags.values()) await ifAnswered(api.removeImage(builder.engine, tag))
+    if (options.late?.exist) options.late.afterwards(removeTags)
+    else await removeTags()
   }
   const unused = built.map((key) => titleOf(deployment, key)).filter((title) => !results.has(title))
-  for (const title of new Set([...unused, ...results.keys()]))
-    caller.emit({ type: "image-shipped", title, uploads: [...(results.get(title) ?? [])] })
+  const titles = [...new Set([...unused, ...results.keys()])]
+  const report = (title: string, uploads: Iterable<Shipped> = []): void =>
+    caller.emit({ type: "image-shipped", title, uploads: [...uploads] })
+  for (const title of titles) {
+    // The line of an image that is still being uploaded is taken away, and comes back after the commit.
+    report(title, options.late?.exist ? [] : results.get(title))
+    if (options.late?.exist) options.late.onSuccess(() => report(title, results.get(title)))
+  }
 
   const replaced = options.dryRun ? [] : built.flatMap((key) => shipped.get(key)?.name ?? [])
   await removeOldBuilds(builder.engine, caller.engine, replaced).catch(reporting("cannot remove old builds"))
@@ -185,15 +208,23 @@ function deployedRepository({ deployed, namespace }: ImagePlan, key: string): st
 
 type Upload = (title: string, name: string, ship: (options: ShipOptions) => Promise<Shipped>) => Promise<Shipped>
 
-function uploader(caller: Deployer, stack: string, { dryRun }: Pick<Options, "dryRun">, link: LinkMeter): Upload {
+function uploader(
+  caller: Deployer,
+  stack: string,
+  { dryRun, late }: Pick<Options, "dryRun" | "late">,
+  link: LinkMeter,
+): Upload {
   return async (title, name, ship) => {
-    const onProgress: ShipOptions["onProgress"] = (progress) =>
-      caller.emit({ type: "upload-progress", title, progress })
     let shipped: Shipped | undefined
+    const onProgress: ShipOptions["onProgress"] = (progress) => {
+      if (shipped === undefined || late?.isShown) caller.emit({ type: "upload-progress", title, progress })
+    }
     caller.emit({ type: "upload-started", title })
-    await interruptible(caller, async (signal) => {
-      signal.addEventListener("abort", link.close)
-      shipped = await ship({ manager: caller.engine, stack, name, dryRun, signal, onProgress, isLinkFast: link.isFast })
+    await interruptible(caller, async (interrupt) => {
+      interrupt.addEventListener("abort", link.close)
+      const signal = late ? AbortSignal.any([interrupt, late.signal]) : interrupt
+      const how = { manager: caller.engine, stack, name, dryRun, signal, onProgress }
+      shipped = await ship({ ...how, isLinkFast: link.isFast, defer: late?.add })
     }).finally(() => caller.emit({ type: "upload-ended", title }))
     if (shipped === undefined) throw new CliError("interrupted", interrupted)
     return shipped

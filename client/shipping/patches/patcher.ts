@@ -2,7 +2,6 @@ import { gzipSync } from "node:zlib"
 import { repositoryOf } from "../../../core/image-name.ts"
 import { limits } from "../../../core/limits.ts"
 import { type ImagePart, isCompressed, type ShippedLayer } from "../../../core/model/shipped-image.ts"
-import { gunzipStream } from "../../../core/platform/zlib.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import type { IndexRequest, RebuildRequest } from "../../../nodes/protocol/patches.ts"
 import { batchChunks } from "../../../nodes/shipping/batch.ts"
@@ -15,6 +14,7 @@ import type { LocalImage, PatchNotes } from "../local-image.ts"
 import type { Spool } from "../spool.ts"
 import { ByteReader, type Bytes, joined } from "../tar-stream.ts"
 import { retrying, type UploadOptions } from "../upload.ts"
+import { unpackStream } from "../zstd.ts"
 import { type BaseIndexes, chunks_min } from "./bases.ts"
 import { type Copy, planCopies, writePatch } from "./patch.ts"
 import { decodeIndex, type Piece } from "./pieces.ts"
@@ -130,7 +130,7 @@ export class Patcher {
 
   #readArchive(layer: ShippedLayer): Bytes {
     const stored = this.#options.spool.stream(layer.Chunks)
-    return isCompressed(layer) ? gunzipStream(stored) : stored
+    return isCompressed(layer) ? unpackStream(stored, layer.IsZstd) : stored
   }
 
   #keep(hash: string, content: Uint8Array): void {

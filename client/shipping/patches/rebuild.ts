@@ -5,8 +5,9 @@ import { isCompressed, type ShippedLayer } from "../../../core/model/shipped-ima
 import { gunzipStream } from "../../../core/platform/zlib.ts"
 import type { IndexRequest, RebuildRequest } from "../../../nodes/protocol/patches.ts"
 import { ChunkPacker } from "../chunk-packer.ts"
-import { describePart } from "../describe.ts"
+import { describePart, layerFingerprint } from "../describe.ts"
 import { type Bytes, tarEntries } from "../tar-stream.ts"
+import { unpackStream } from "../zstd.ts"
 import { applyPatch } from "./patch.ts"
 import { encodeIndex, hasPieces, type Piece, pieces_max, readPieces } from "./pieces.ts"
 
@@ -18,12 +19,16 @@ export interface StoredChunks {
 }
 
 export async function indexLayers(
-  { Image, Layers }: IndexRequest,
+  { Image, Layers, AsFingerprints }: IndexRequest,
   chunks: StoredChunks,
 ): Promise<ReadonlyArray<string>> {
   const indexes: Array<string> = []
   let room = pieces_max
   for (const layer of Layers) {
+    if (AsFingerprints) {
+      indexes.push(await layerFingerprint(readArchive(chunks, Image, layer)))
+      continue
+    }
     const pieces: Array<Piece> = []
     for await (const entry of tarEntries(readArchive(chunks, Image, layer))) {
       if (room <= 0) break
@@ -59,7 +64,7 @@ export async function rebuildLayer(request: RebuildRequest, chunks: StoredChunks
 
 function readArchive(chunks: StoredChunks, image: string, layer: ShippedLayer): Bytes {
   const stored = readChunks(chunks, image, layer.Chunks)
-  return isCompressed(layer) ? gunzipStream(stored) : stored
+  return isCompressed(layer) ? unpackStream(stored, layer.IsZstd) : stored
 }
 
 async function* readChunks(chunks: StoredChunks, image: string, hashes: ReadonlyArray<string>): AsyncGenerator<Buffer> {

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { always, int64, listOf, pointer, struct, text } from "../../../core/go/json/types.ts"
+import { always, bool, int64, listOf, pointer, struct, text } from "../../../core/go/json/types.ts"
 import { limits } from "../../../core/limits.ts"
 import { digest_chars } from "../../../core/model/data/file-times.ts"
 import {
@@ -21,7 +21,13 @@ import { type Route, route } from "../http/route.ts"
 export const hashes = always(listOf(text))
 const part = { Digest: always(text), Size: always(int64), Chunks: hashes }
 export const Part = struct("ImagePart", part)
-export const Layer = struct("ShippedLayer", { ...part, Fingerprint: always(text), SavedAs: text, DiffID: text })
+export const Layer = struct("ShippedLayer", {
+  ...part,
+  Fingerprint: always(text),
+  SavedAs: text,
+  DiffID: text,
+  IsZstd: bool,
+})
 const Run = struct("TimeRun", { Count: always(int64), Time: always(int64) })
 const Image = struct("ShippedImage", {
   Name: always(text),
@@ -39,7 +45,11 @@ export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
     Effect.gen(function* () {
       const { Repository, Layers } = (yield* call.read(Search)).value
       const known = yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers })
-      if (!call.flag("brief")) return json({ ...known, ...(gateway.takesPatches && { PatchFormat: patchFormat }) })
+      const offers = {
+        ...(gateway.takesPatches && { PatchFormat: patchFormat }),
+        ...(gateway.takesZstd && known.Format !== undefined && { TakesZstd: true }),
+      }
+      if (!call.flag("brief")) return json({ ...known, ...offers })
       // A brief response leaves out the layers, whose chunk hashes take 64 kB for each gigabyte.
       return json({ ...known, Images: known.Images.map((image) => ({ ...image, Layers: [] })) })
     }),

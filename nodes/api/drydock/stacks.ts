@@ -93,6 +93,7 @@ function optionsOf(call: Call): Answer<ReleaseOptions & Pick<PlanOptions, "rerun
     ...(call.flag("undo") && { undo: true }),
     ...(call.flag("rerunJobs") && { rerunJobs: true }),
     ...(call.flag("stopMigrations") && { stopMigrations: true }),
+    ...(call.flag("duringUpload") && { duringUpload: true }),
     ...(call.flag("skipChecks") && { skipChecks: true }),
   })
 }

@@ -49,6 +49,12 @@ export async function similarLayers(engine: UnixAddress, image: string): Promise
   return Promise.all(similar.map(async ({ Id }) => (await layersOf(engine, Id)) ?? []))
 }
 
+/** Whether the engine can load a zstd layer. */
+export async function readsZstd(engine: UnixAddress): Promise<boolean> {
+  const { Version } = (await send(engine, { path: "/version" })).body as { readonly Version: string }
+  return Number.parseInt(Version, 10) >= 23
+}
+
 export async function shippedNames(engine: UnixAddress): Promise<ReadonlyArray<string>> {
   const { body } = await send(engine, {
     path: "/images/json",
@@ -98,11 +104,13 @@ export class EngineLoad {
    * Writes a piece of the archive, and resolves once the socket is done with the bytes. If the write fails, the
    * response or its absence says why.
    */
-  write(bytes: Uint8Array): Promise<void> {
+  write(pieces: ReadonlyArray<Uint8Array>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#failWrite = reject
-      if (this.#ended) reject(this.#ended)
-      else this.#request.write(bytes, (error) => error || resolve())
+      if (this.#ended) return reject(this.#ended)
+      // Node sends the writes of one turn together.
+      for (const piece of pieces.slice(0, -1)) this.#request.write(piece)
+      this.#request.write(pieces.at(-1) ?? "", (error) => error || resolve())
     })
   }
 

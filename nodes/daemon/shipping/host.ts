@@ -3,14 +3,15 @@ import { gunzip } from "node:zlib"
 import * as Result from "effect/Result"
 import { refuse } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
-import { freeBuffer } from "../../../core/platform/buffers.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
-import type { Done, ShippingHost } from "../../shipping/host.ts"
+import type { Done, ImageLoad, ShippingHost } from "../../shipping/host.ts"
+import { transferred } from "../heap.ts"
 import type { Log } from "../logging/log.ts"
 import type { ChunkFolder } from "./chunk-folder.ts"
-import { EngineLoad, layersOf, removeUnused, shippedNames, similarLayers } from "./engine-images.ts"
+import { EngineLoad, layersOf, readsZstd, removeUnused, shippedNames, similarLayers } from "./engine-images.ts"
 import { ownImagesFile } from "./own-images.ts"
+import { UnpackedLayer } from "./unpacked-layer.ts"
 
 export interface LiveShippingOptions {
   readonly dataDir: string
@@ -34,13 +35,16 @@ export function liveShipping({ dataDir, folder, engine, log, failed }: LiveShipp
     result.catch(({ message }: Error) => log.warn("shipped images", { reason: message }))
     return result
   }
+  const sinkOf = (sink: EngineLoad | UnpackedLayer): Pick<ImageLoad, "write" | "end"> => ({
+    write: (pieces, done) => settle(sink.write(pieces.map(transferred)), done),
+    end: (done) => settle(sink.end(), done),
+  })
   return {
     gunzip: (packed, done) => settle(promisify(gunzip)(packed, gunzipOptions), done),
-    free: freeBuffer,
     disk: {
       list: (done) => settle(folder.list(), done),
-      read: (hash, done) => settle(logged(folder.read(hash)), done),
-      write: (hash, packed, done) => settle(logged(folder.write(hash, packed)), done, 507),
+      read: (hash, done) => settle(logged(folder.read(hash).then(transferred)), done),
+      write: (hash, packed, done) => settle(logged(folder.write(hash, transferred(packed))), done, 507),
       remove: (hash, done) => settle(logged(folder.remove(hash)), done),
       wipe: () => void logged(folder.wipe()),
     },
@@ -51,12 +55,20 @@ export function liveShipping({ dataDir, folder, engine, log, failed }: LiveShipp
       remove: (image, done) => settle(removeUnused(engine, image), done),
       has: (image, done) => settle(layersOf(engine, image).then(Boolean), done),
       layers: (image, done) => settle(similarLayers(engine, image), done),
+      readsZstd: (done) => settle(readsZstd(engine), done),
       load: (image) => {
         const load = new EngineLoad(engine, image)
+        let layer: UnpackedLayer | undefined
         return {
-          write: (bytes, done) => settle(load.write(bytes), done),
-          end: (done) => settle(load.end(), done),
-          abort: () => load.abort(),
+          ...sinkOf(load),
+          unpacked(path) {
+            layer = new UnpackedLayer(load, path, dataDir)
+            return sinkOf(layer)
+          },
+          abort() {
+            layer?.abort()
+            load.abort()
+          },
         }
       },
     },

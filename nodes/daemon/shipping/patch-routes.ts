@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
-import { always, listOf, struct, text } from "../../../core/go/json/types.ts"
+import { always, bool, listOf, struct, text } from "../../../core/go/json/types.ts"
 import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import type { Gateway, Uploads } from "../../api/backend.ts"
 import { hashes, Layer, Part, uploadsOf } from "../../api/drydock/shipped-images.ts"
@@ -10,7 +10,7 @@ import { type Route, route } from "../../api/http/route.ts"
 import type { ChunkCall, ChunkReply, PatchJob } from "../../protocol/patches.ts"
 import { programResponder } from "./programs.ts"
 
-const Index = struct("IndexRequest", { Image: always(text), Layers: always(listOf(Layer)) })
+const Index = struct("IndexRequest", { Image: always(text), Layers: always(listOf(Layer)), AsFingerprints: bool })
 const Rebuild = struct("RebuildRequest", {
   Image: always(text),
   Base: always(Layer),

@@ -45,7 +45,7 @@ export interface ControlContext {
   readonly isRelease?: boolean
   /** The write is one step of a stack's rollback. */
   readonly isRollback?: boolean
-  /** The write is part of a deploy's preview, which comes before its images are uploaded. */
+  /** The write is part of a deploy, or of its preview, that comes before its images are uploaded. */
   readonly isBeforeUpload?: boolean
 }
 

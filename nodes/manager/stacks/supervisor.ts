@@ -17,6 +17,7 @@ import { reviewLateFailures } from "./late-failures.ts"
 import { advance } from "./outcomes.ts"
 import { isSameSpec, releasesOf } from "./records.ts"
 import { undoRelease } from "./release.ts"
+import { watchUpload } from "./uploads.ts"
 
 /**
  * The shortest time for which a stack's changes are collected before the next look. A look reads all tasks of a stack,
@@ -130,6 +131,7 @@ export class ReleaseSupervisor {
       stacks.add(stack)
       examiner.settled?.clear()
     }
+    if (tx.steps.some(({ table }) => table === "images")) for (const stack of this.#watches.keys()) stacks.add(stack)
     if (hasNodeChanged || this.#answers !== this.#confirmations.answers)
       for (const stack of this.#unconfirmed) stacks.add(stack)
     this.#answers = this.#confirmations.answers
@@ -162,7 +164,9 @@ export class ReleaseSupervisor {
     const review = reviewLateFailures(tx, stack, { now, hasConfirmed: this.#askingFor(stack) })
     const reviewAt = mayFailLater ? (yield* isolated(tx, subject, review))?.value : undefined
     const nextReview = reviewAt === undefined ? undefined : now + reviewAt - tx.wallTime
-    const record = releasesOf(tx, stack).at(-1)
+    const last = releasesOf(tx, stack).at(-1)
+    const silence_ms = last && watchUpload(tx, last)
+    const record = last && tx.get("releases", last.ID)
     if (record) isolatedCall(tx, subject, () => freeChecks(context, record))
     if (record === undefined || record.Release.Outcome?.State === "good") {
       this.#watches.delete(stack)
@@ -182,7 +186,7 @@ export class ReleaseSupervisor {
       forgetUndoneSpecs(context, advance(tx, takeCheckSteps(tx, record, findings.checkSteps), findings))
     if (record.Release.Action === "rollback" || mustBeUndone(record, findings)) unstoppableCall(tx, subject, conclude)
     else conclude()
-    return earliest(nextReview, findings.until)
+    return earliest(earliest(nextReview, findings.until), silence_ms === undefined ? undefined : now + silence_ms)
   }
 
   #watch(record: ReleaseRecord, now: Instant): Watch {

@@ -61,6 +61,7 @@ const releasing = {
   rerunJobs: "plain",
   stopMigrations: "plain",
   skipChecks: "plain",
+  duringUpload: "plain",
   user: "hidden",
   localNetworks: "text",
 } as const

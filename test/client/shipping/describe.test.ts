@@ -76,7 +76,7 @@ it.each([
 const blob = gzipSync(plain)
 
 function savedWith(bytes: Buffer) {
-  const layer = { type: "gzip", content: prepended(bytes, []), savedAs: `blobs/sha256/${hashOf(blob)}` } as const
+  const layer = { type: "compressed", content: prepended(bytes, []), savedAs: `blobs/sha256/${hashOf(blob)}` } as const
   return () => filesImage(plain, { OS: "linux", Architecture: "amd64" }).with(0, layer)
 }
 
