@@ -70,12 +70,14 @@ interface ProjectOptions {
   /** Where the laptop reaches the manager and the registry, if not directly. */
   readonly through?: { readonly managerSocket?: string; readonly registry?: string }
   readonly monitor?: string
+  /** How many services are built from that file, each with its name as the argument NAME. Default: 1. */
+  readonly images?: number
 }
 
 /** Both get the same order of updates. The service runs on the second host, so the image always has to travel. */
-const serviceFor = ({ managers, registry }: Site, monitor: string | undefined) => ({
-  build: "app",
-  image: `${registry}/app`,
+const serviceFor = ({ managers, registry }: Site, name: string, monitor: string | undefined) => ({
+  build: { context: "app", args: { NAME: name } },
+  image: `${registry}/${name}`,
   stop_signal: "SIGKILL",
   healthcheck: {
     test: "wget -q -O /dev/null http://127.0.0.1:8000",
@@ -91,12 +93,12 @@ const serviceFor = ({ managers, registry }: Site, monitor: string | undefined) =
 })
 
 /** Writes the project on the laptop. Returns what its user does there. */
-export function makeProject(site: Site, { steps, buildsOnManager, through, monitor }: ProjectOptions) {
+export function makeProject(site: Site, { steps, buildsOnManager, through, monitor, images = 1 }: ProjectOptions) {
   const { fleet, laptop, drydock, managerSocket, registry } = { ...site, ...through }
   const manager = `unix://${managerSocket}`
   const engine = buildsOnManager ? manager : `unix://${laptop.socketPath}`
   const buildOn = buildsOnManager ? "manager" : engine
-  const image = `${registry}/app`
+  const names = Array.from({ length: images }, (_, at) => `app${at || ""}`)
   const cwd = laptop.folder
   const at = (DOCKER_HOST: string, program: string, ...args: Array<string>) =>
     run(...within(fleet.outside.namespace, program, args), {
@@ -108,19 +110,23 @@ export function makeProject(site: Site, { steps, buildsOnManager, through, monit
   const auth = btoa([...registryUsers][0]?.join(":") ?? "")
   mkdirSync(join(cwd, "app"))
   write("config.json", JSON.stringify({ auths: { [registry]: { auth }, [site.registry]: { auth } } }))
-  write("compose.yaml", JSON.stringify({ services: { app: serviceFor(site, monitor) } }))
+  const services = Object.fromEntries(names.map((name) => [name, serviceFor(site, name, monitor)]))
+  write("compose.yaml", JSON.stringify({ services }))
   write("app/Dockerfile", `${steps}\nCMD ["httpd", "-f", "-p", "8000", "-h", "/site"]`)
 
   // With an attestation, each build would be another image, and Swarm would restart an unchanged service.
-  const build = (tag = image, context = "app") =>
-    at(engine, "docker", "build", "--provenance=false", "--tag", tag, context)
+  const build = (tag = `${registry}/app`, context = "app", name = "app") =>
+    at(engine, "docker", "build", "--provenance=false", "--build-arg", `NAME=${name}`, "--tag", tag, context)
+  async function buildAll(): Promise<void> {
+    for (const name of names) await build(`${registry}/${name}`, "app", name)
+  }
   const deploy = async (): Promise<unknown> => {
     if (drydock) return at(manager, process.execPath, drydock, "deploy", "-p", "bench", "--build-on", buildOn)
-    await build()
-    await at(engine, "docker", "push", image)
+    await buildAll()
+    for (const name of names) await at(engine, "docker", "push", `${registry}/${name}`)
     return at(manager, "docker", ..."stack deploy --detach=false --with-registry-auth -c compose.yaml bench".split(" "))
   }
-  return { build, deploy, context: join(cwd, "app") }
+  return { build, buildAll, deploy, context: join(cwd, "app") }
 }
 
 export async function elapsed_ms(act: () => Promise<unknown>): Promise<number> {
@@ -129,13 +135,19 @@ export async function elapsed_ms(act: () => Promise<unknown>): Promise<number> {
   return performance.now() - start
 }
 
-/** Throws unless the new container has this text in the file at `path`. */
-export async function timeDeploy({ fleet }: Site, deploy: () => Promise<unknown>, path: string, text: string) {
+/** Waits for `count` new containers. Throws unless the last has this text in the file at `path`. */
+export async function timeDeploy(
+  { fleet }: Site,
+  deploy: () => Promise<unknown>,
+  path: string,
+  text: string,
+  count = 1,
+) {
   const node = fleet.engines[1]
   const client = httpEngine(`unix://${node?.socketPath}`, "bench")
   const healthy = async () => (await listContainers(client, { filters: [["health", "healthy"]] })).map(({ Id }) => Id)
   const old = await healthy()
-  const findNew = async () => (await healthy()).find((id) => !old.includes(id))
+  const findNew = async () => (await healthy()).filter((id) => !old.includes(id))[count - 1]
   const isNew = async () => (await findNew()) !== undefined
   const untilHealthy = () => eventually("a new container is healthy", isNew, { every_ms: 50, timeout_ms: 900_000 })
   const [healthy_ms, ended_ms] = await Promise.all([elapsed_ms(untilHealthy), elapsed_ms(deploy)])

@@ -4,7 +4,6 @@ import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { startCountingProxy } from "../../../testbed/counting-proxy.ts"
 import { copyPrograms } from "../real-programs.ts"
-import { descendantsCpu } from "../tree-cpu.ts"
 import { elapsed_ms, makeProject, type Recorder, run, type Site, timeDeploy } from "./laptop.ts"
 
 interface Options {
@@ -40,9 +39,7 @@ export async function deployLargeImage(
     await build("base", programs)
     await build()
     await run("sync")
-    const cpuBefore = descendantsCpu()
-    record("the first deploy, until it is healthy", (await deployPage("page 0")).healthy_ms)
-    record("the first deploy, CPU of all hosts", descendantsCpu() - cpuBefore)
+    await deployPage("page 0")
     // The disk is still busy with the base layers.
     await run("sync")
     await pause(1_000)
