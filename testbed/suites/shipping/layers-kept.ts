@@ -4,7 +4,7 @@ import type { World } from "../../../sim/world/world.ts"
 import type { Build } from "./builds.ts"
 
 /**
- * Checks that no committed release lacks a layer. It compares the disks with what was built, and ignores the images'
+ * Checks that no committed release lacks a layer, and for the stack "first" no good one. It compares the disks with what was built, and ignores the images'
  * records.
  */
 export class LayersKept {
@@ -28,7 +28,9 @@ export class LayersKept {
     for (const { manager } of hosts) {
       if (manager === undefined || manager.store.index <= this.#index) continue
       this.#index = manager.store.index
-      const specs = [...manager.store.all("releases")].flatMap(({ Services }) => Services)
+      const specs = [...manager.store.all("releases")].flatMap(({ Stack, Release, Services }) =>
+        Stack !== "first" || Release.Outcome?.State === "good" ? Services : [],
+      )
       this.#kept = specs.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? []).filter(isShipped)
     }
     const managers = hosts.filter(({ role }) => role === "manager")

@@ -18,6 +18,7 @@ import type { Cluster } from "../../../sim/cluster/cluster.ts"
 import { type RegistryCondition, registryConditions } from "../../../sim/docker/engine/images/registry-condition.ts"
 import type { Host } from "../../../sim/world/host.ts"
 import type { World } from "../../../sim/world/world.ts"
+import { buildVersion } from "./builds.ts"
 import { LayersKept } from "./layers-kept.ts"
 import { Uploader } from "./uploader.ts"
 
@@ -43,6 +44,8 @@ function operationsFor(uploader: Uploader, kept: LayersKept): Operations {
     deploy: { weight: 5, pick: ({ n }) => void uploader.deploy(n % versions) },
     "deploy a patch": { weight: 4, pick: ({ n }) => void uploader.deploy(n % versions, true) },
     "abandon an upload": { weight: 3, pick: ({ n, m }) => void uploader.abandonUpload(n % versions, m % 5) },
+    "deploy during the upload": { weight: 3, pick: ({ n, m }) => void uploader.deployFirst(n % versions, m % 12) },
+    "remove that stack": { weight: 2, pick: () => void uploader.request({ op: "service.remove", name: "first_web" }) },
     "roll back": { weight: 2, pick: () => void uploader.request({ op: "stack.rollback", name: "shop" }) },
     "remove the stack": { weight: 1, pick: () => void uploader.request({ op: "service.remove", name: "shop_web" }) },
     "crash a host": { weight: 2, pick: ({ host }) => ({ do: "crash", host }) },
@@ -154,6 +157,13 @@ function settle(cluster: Cluster, uploader: Uploader, kept: LayersKept, runUntil
   uploader.deployPulled(versions)
   expect("unwanted pulls end", isNotPulling)
   uploader.request({ op: "service.remove", name: "hub_web" })
+
+  // The same deploy again has to end what an interrupted one has begun.
+  const waiting = cluster.services().find(({ Spec }) => Spec.Name === "first_web")?.Spec.TaskTemplate
+    .ContainerSpec?.Image
+  const version = Array.from({ length: versions }, (_, at) => buildVersion(at).image.Name).indexOf(waiting ?? "")
+  if (version >= 0) expect("a first deploy goes on", runs(uploader.deployFirst(version, Number.POSITIVE_INFINITY)))
+  uploader.request({ op: "service.remove", name: "first_web" })
 
   const image = uploader.deploy(versions)
   expect("a new image runs", runs(image))

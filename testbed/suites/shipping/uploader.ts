@@ -64,6 +64,22 @@ export class Uploader {
     return build.image.Name
   }
 
+  /**
+   * Deploys a version as the new stack "first", and uploads it only after the commit. The client dies after `chunks`
+   * chunks. Returns the image's name.
+   */
+  deployFirst(version: number, chunks: number): string {
+    const build = this.#build(version)
+    const request = { ...release("first", { Image: build.image.Name }), duringUpload: true }
+    this.#begin(function* (host) {
+      yield { type: "request", host, request: { op: "image.announce", image: build.image } }
+      const { Refusals } = (yield { type: "request", host, request }) as Deployed
+      yield* upload(host, build, chunks)
+      if (Refusals.length > 0) yield { type: "request", host, request }
+    })
+    return build.image.Name
+  }
+
   /** Deploys a registry's public image as the stack "hub", with a login. Returns the image's name. */
   deployPulled(version: number): string {
     const Image = `nginx:1.${version}`
@@ -137,7 +153,7 @@ function* upload(host: string, { image, chunks }: Build, chunks_max: number): Re
   }
 }
 
-function release(Name: string, ContainerSpec: ContainerSpec): ControlRequest {
+function release(Name: string, ContainerSpec: ContainerSpec): Extract<ControlRequest, { readonly op: "stack.deploy" }> {
   const web: ServiceSpec = {
     Name: `${Name}_web`,
     Labels: { [namespaceLabel]: Name },
