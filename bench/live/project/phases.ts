@@ -37,7 +37,8 @@ function shippingPhases(
 ): ReadonlyArray<readonly [string, number]> {
   const isUpload = ({ line }: SeenRequest): boolean => line.includes("/drydock/images/chunks/")
   const firstUpload = requests.find(isUpload)?.at
-  if (firstUpload === undefined) return []
+  // A first release is committed during its upload.
+  if (firstUpload === undefined || (requests.findLast(isUpload)?.at ?? 0) > committed) return []
 
   const uploaded = requests[requests.findLastIndex(isUpload) + 1]?.at ?? committed
   const rebuilds = requests.filter(({ line }) => line.includes("/drydock/images/rebuild"))
