@@ -31,6 +31,8 @@ export class Cleaner {
 
   constructor(given: ReadonlyArray<Input>, options?: SessionOptions, standIns = new StandIns()) {
     this.texts = new Texts(ownWordsIn([given, options]), standIns)
+    // A client may use a password before the input that shows it to be one.
+    for (const input of given) if (input.type === "request" || isOfContainer(input)) this.input(input)
     for (const upload of uploadsIn(given)) {
       const { whole, data } = withArchive(upload, hiddenArchive(upload.archive, this.texts))
       for (const [input, piece] of data) this.#data.set(input, piece)
@@ -116,6 +118,7 @@ export class Cleaner {
     const fields = Object.entries(value).filter(([field]) => !leftOut.has(field))
     return Object.fromEntries(
       fields.map(([field, one]) => {
+        if (isUsersMap(name) && typeof one === "string") return [this.texts.clean(field), this.#label(one, field)]
         const isOfApi = !isUsersMap(name) && /^[A-Za-z_]+(\d[A-Za-z]*)?$/.test(field)
         return [isOfApi ? field : this.texts.clean(field), this.#text(one, field, own)]
       }),
@@ -131,7 +134,13 @@ export class Cleaner {
       return value
     const [, variable, text = ""] = (isVariables(name) && /^([^=]*)=(.*)$/s.exec(value)) || []
     if (variable !== undefined) return `${this.texts.clean(variable)}=${this.texts.cleanValue(variable, text)}`
-    return (hasJson.test(name) && this.#json(value)) || this.texts.cleanValue(references.has(name) ? "" : name, value)
+    const json = name === "description" ? this.#json(value) : undefined
+    return json ?? this.texts.cleanValue(references.has(name) ? "" : name, value)
+  }
+
+  /** Cleans the value of a label or an option. Its name is the user's, even if a field of the API has it too. */
+  #label(value: string, name: string): string {
+    return (hasJson.test(name) && this.#json(value)) || this.texts.cleanValue(name, value)
   }
 
   /** Cleans a text that has an object of the API in JSON, whose fields keep their names. Undefined for any other text. */
@@ -183,8 +192,10 @@ const leftOut: ReadonlySet<string> = new Set(["SigningCACert", "SigningCAKey"])
 /** The fields that only refer to a secret. */
 const references: ReadonlySet<string> = new Set(["SecretID", "SecretName"])
 
-/** The fields and labels that may have JSON: an image's description, and Drydock's own labels. */
-const hasJson = /^description$|^(com\.docker|drydock)\./
+/** The labels that may have JSON of the API. */
+const hasJson = /^(com\.docker|drydock)\./
+
+const isOfContainer = (input: Input): boolean => input.type === "engine" && /^(create|exec)$/.test(input.request.op)
 
 type Typed = Extract<Input, { readonly type: "engine" }> & { readonly request: { readonly op: "input" } }
 const isTyped = (input: Input): input is Typed => input.type === "engine" && input.request.op === "input"

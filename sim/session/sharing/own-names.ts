@@ -28,7 +28,7 @@ export function* ownWordsIn(value: unknown, field = "", isRequest = false): Gene
 
 /** Whether the keys of a field are the user's text, and not the API's own names. */
 export const isUsersMap = (field: string): boolean =>
-  /^([Ll]abels|Options|DriverOpts|Sysctls|Annotations|StorageOpt)$/.test(field)
+  /^([Ll]abels|Options|DriverOpts|Sysctls|Annotations|StorageOpt|AuxiliaryAddresses|Segments)$/.test(field)
 
 export const isVariables = (field: string): boolean => field === "Env" || field === "env"
 

@@ -32,9 +32,14 @@ const docker = `
   udp umask unconfined unhealthy unknown unless unlock unpause up update use user userns utility version video vip
   volume volumes vote vxlanid wait watch weekly why workdir worker workers working x86 yearly z`
 
+/** The fixed words of templates, security options and schedules. */
+const settings = `
+  always apparmor architecture cgroups new seccomp systempaths writable
+  jan feb mar apr jun jul aug sep oct nov dec mon tue wed thu fri sat sun`
+
 /** Programs that images have besides busybox's, the words of their commands, and those of the shell. */
 const programs = `
-  admincommand alter amqp and apache2 apk appendonly apt auth bash begin break bun bundle by caddy cargo case cd
+  admincommand allkeys alter amqp and apache2 apk appendonly apt auth bash begin break bun bundle by caddy cargo case cd
   celery cli command commit console const count createdb createuser cron crond crontab curl cypher daemonize database
   databases def del delete deno diagnostics dig do done dotnet dump elif else entrypoints envsubst esac eval exists
   exporter fi for fpm function get git go gosu grant gunicorn haproxy head htpasswd http https identified if in incr
@@ -44,7 +49,8 @@ const programs = `
   postgresql prefix primary print privileges prometheus providers psql put python python3 quit rabbitmq rabbitmqctl
   rails read redis replicaof require requirepass return routers rpop rpush rsync ruby rule select serial server set
   shell shift show smtp socat spider sqlcmd sqlite3 ssh ssl sslmode sudo table text then tini tls to traefik trap unix
-  unset until uvicorn valkey values var varchar websecure where while with ws wss yarn`
+  unset until uvicorn valkey values var varchar websecure where while with ws wss yarn
+  everysec lfu lru md5 noeviction scram sha urllib urlopen verbose volatile`
 
 /** Common values, and the parts of common paths and variable names. */
 const values = `
@@ -60,7 +66,7 @@ const capabilityWords = capabilityNames.flatMap((name) => name.split("_"))
 const signalWords = signalNames.flatMap((name) => [name, `SIG${name}`])
 
 const vocabulary: ReadonlySet<string> = new Set(
-  [docker, programs, values, coreutils, ...applets, ...capabilityWords, ...signalWords].flatMap(
+  [docker, settings, programs, values, coreutils, ...applets, ...capabilityWords, ...signalWords].flatMap(
     (text) => text.toLowerCase().match(/[a-z\d]+/g) ?? [],
   ),
 )

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it } from "vitest"
 import { replayFile } from "../../../cli/watch/replay.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
+import { readLink } from "../../../sim/session/read-link.ts"
 import { RecordingWriter, readRecording } from "../../../sim/session/recording.ts"
 import { runOfRecording } from "../../../sim/session/run.ts"
 import type { Input } from "../../../sim/world/input.ts"
@@ -219,4 +220,15 @@ describe("a recording of another release", () => {
       new RegExp(`drydock 7.0.0 recorded it, and this is ${drydockVersion}: replay it with the release`),
     )
   })
+})
+
+it("a link that 0.14.0 has made opens with its services and its crashed node", async () => {
+  const run = await readLink(readFileSync(keptFile("0.14.0", "link.txt"), "utf8").trim())
+  if (typeof run === "string") throw new Error(run)
+  const page = await PageCluster.open(run)
+  page.suspend()
+  const { services, hosts } = page.scene()
+  expect(page.fidelity).not.toBe("other")
+  expect(services.map(({ name, done }) => `${name} ${done}`)).toEqual(["db 1", "web 3"])
+  expect(hosts.filter(({ isDown }) => isDown).map(({ name }) => name)).toEqual(["worker2"])
 })

@@ -295,6 +295,46 @@ describe("a stand-in", () => {
   })
 })
 
+describe("a password of harmless parts", () => {
+  const passwords = ["48213", "Test@1234", "Q#7!z%4", "!@#%^&*", "1987-03-14", "Plum2031!", "test"]
+
+  it.each(passwords)("has one stand-in for a server and for the clients before it: %s", (password) => {
+    const Args = ["redis-cli", "-a", password, `redis-cli -a '${password}' ping`, `mysql -p${password}`]
+    const cleaned = Object(cleanedSpec({ Args, Env: [`REDIS_PASSWORD=${password}`] }))
+    const standIn = cleaned.Env[0].split("=")[1]
+    expect(standIn).toMatch(/^(x\dx+|10+\d)$/)
+    expect(cleaned.Args).toEqual(Args.map((text) => text.replace(password, standIn)))
+  })
+
+  it.each(["Test@1234", "root#42", "4821-9930-1177-2205", "dead:beef:cafe"])(
+    "is replaced under any name: %s",
+    (text) => {
+      expect(JSON.stringify(cleanedSpec({ Env: [`A=${text}`], Args: [text] }))).not.toContain(text)
+    },
+  )
+})
+
+describe("a label", () => {
+  it("is cleaned as a text, even if a field of the API has its name", () => {
+    const Labels = { archive: "true", Data: "false", description: '{"swordfish":83920174}' }
+    const values = Object.values(Object(cleanedSpec({ Labels })).Labels)
+    expect(values).toEqual(["true", "false", '{"x0xxxxxxx":10000000}'])
+  })
+})
+
+it.each([
+  "{{.Node.Platform.Architecture}}",
+  "no-new-privileges:true",
+  "0 3 * JAN MON-FRI",
+  "redis-server --maxmemory-policy allkeys-lru --appendfsync everysec",
+  "python -c 'import urllib.request; urllib.request.urlopen(url)'",
+  "ssh root@10.0.0.1",
+  "fd00::1/64",
+  "02:42:ac:11:00:02",
+])("a link keeps the fixed words of Docker and of common programs: %s", (text) => {
+  expect(cleanedSpec({ Args: [text] })).toEqual({ Args: [text] })
+})
+
 describe("a link's list of differences", () => {
   async function differencesOf(services: object, configs: Readonly<Record<string, string>> = {}, putBack?: string) {
     const options = { seed: "share", managers: 1, workers: 0, start: defaultStart, strict: true }
