@@ -24,7 +24,7 @@ export const command = define({
 
 async function find(cli: Cli, target: string): Promise<LogTarget> {
   try {
-    const { Spec } = await api.inspectService(cli.engine, target, { query: { insertDefaults: false } })
+    const { Spec } = await api.inspectService(cli.engine, target)
     return serviceTarget(target, Spec)
   } catch (error) {
     if (!isNotFound(error)) throw error

@@ -24,6 +24,12 @@ function logsAgree({ managers }: Scene): boolean {
   )
 }
 
+/** From the other managers. It may still reach workers. */
+function leaderIsCutOff({ managers }: Scene): boolean {
+  const head = leaderOf(managers)
+  return head !== undefined && managers.every((other) => other === head || head.cutFrom?.includes(other.name))
+}
+
 /** Whether it reaches no majority, and its last entry is in no other log. */
 function hasLostEntry(manager: ManagerView, managers: ReadonlyArray<ManagerView>): boolean {
   const { running, lastIndex, commit, log } = manager
@@ -45,12 +51,15 @@ const swarmSentences: ReadonlyArray<Sentence> = [
   [/^(?:a manager leads|the winning side has a leader)$/, (now) => leader(now) !== undefined],
   [/^another manager leads$/, (now) => leader(now) !== undefined && leader(now) !== now.formerLeader],
   [/^nobody leads$/, ({ managers }) => leaderOf(managers) === undefined],
-  [/^the leader is cut off$/, (now) => hostNamed(now, leaderOf(now.managers)?.name)?.isIsolated === true],
+  [/^the leader is cut off$/, leaderIsCutOff],
   [/^the losing side has a hollow entry$/, ({ managers }) => managers.some((one) => hasLostEntry(one, managers))],
   [/^all logs agree$/, logsAgree],
   [
     /^there (?:is|are) (\d+) managers?$/,
-    ({ managers }, count) => managers.filter(({ running, commit }) => running && commit > 0).length === Number(count),
+    // Managers of separate swarms do not add up.
+    ({ managers }, count) =>
+      managers.filter(({ running, commit, voters }) => running && commit > 0 && voters?.length === Number(count))
+        .length === Number(count),
   ],
   [
     /^there are (\d+) workers$/,

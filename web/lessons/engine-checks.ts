@@ -18,6 +18,15 @@ const nginxPage = "/usr/share/nginx/html/index.html"
 /** The sentences about containers, images, networks and volumes. */
 export const engineSentences: ReadonlyArray<Sentence> = [
   [/^(\S+) runs$/, (now, name) => container(now, name, runs)],
+  [
+    /^(\S+) publishes port (\d+)$/,
+    (now, name, port) =>
+      container(
+        now,
+        name,
+        (one) => runs(one) && (one.State.Ports ?? []).some((to) => to.PublishedPort === Number(port)),
+      ),
+  ],
   [/^(\S+) has ended$/, (now, name) => container(now, name, ({ State }) => State.Status === "exited")],
   [
     /^(\S+) runs (with|without) a restart policy$/,
@@ -70,6 +79,10 @@ export const engineSentences: ReadonlyArray<Sentence> = [
   [
     /^the image (\S+) has the file (\S+)$/,
     (now, name, path) => hostsUp(now).some((host) => contains(entryOfImage(host, name, path))),
+  ],
+  [
+    /^the image (\S+) has "(.+)" in (\S+)$/,
+    (now, name, text, path) => hostsUp(now).some((host) => contains(entryOfImage(host, name, path), text)),
   ],
   [
     /^the page in the image (\S+) says "(.+)"$/,

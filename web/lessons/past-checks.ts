@@ -40,7 +40,7 @@ function hasMissed({ action, tree, path }: Of<"file">, file: string): boolean {
 
 const isVolume = (owner: FileOwner, name = ""): boolean => owner.type === "volume" && owner.name === name
 
-/** Whether a request changes a service. An update begins by reading the spec, which unlike `inspect` asks for no defaults. */
+/** Whether a request changes a service. An update begins by reading the spec, which unlike `inspect` and `logs` asks for no defaults. */
 function changesService({ method, path, query }: ApiRequest): boolean {
   if (!/^\/(drydock\/)?(services|stacks)\//.test(path)) return false
   return method !== "GET" || /^(false|0)$/.test(query.get("insertDefaults") ?? "")
@@ -56,7 +56,12 @@ export const pastSentences: ReadonlyArray<PastSentence> = [
   [/^you have listed the nodes$/, () => [on("response", ({ path, status }) => status === 200 && path === "/nodes")]],
   [
     /^the swarm has refused to change a service$/,
-    () => [on("response", (response) => response.status >= 500 && changesService(response))],
+    () => [
+      on(
+        "response",
+        (response) => response.status >= 500 && response.host.role === "manager" && changesService(response),
+      ),
+    ],
   ],
   [
     /^you have listed the history of the image (\S+)$/,

@@ -13,8 +13,10 @@ import {
 } from "../../../web/lessons/lesson.ts"
 import { tick_ms } from "../../../web/simulation/clock.ts"
 import { until } from "../../support/eventually.ts"
+import { hasAllSeeds } from "../../support/runs.ts"
 import { buildWorkbench, type Visit } from "../workbench.ts"
 import { answers, reload } from "./answers.ts"
+import { blindAnswers } from "./blind-answers.ts"
 
 const { visit, reopen, remove } = await buildWorkbench()
 afterAll(remove)
@@ -61,7 +63,10 @@ class Learner {
   async type(line: string): Promise<string> {
     const { enter, scene, printed } = this.#page
     await this.interrupt()
-    const end = scene().now + line_max.span_ms
+    // The terminal's own sleep takes real time.
+    const pause_s = Number(/^sleep (\d+)$/.exec(line)?.[1] ?? 0)
+    const end = scene().now + (pause_s * 1_000 || line_max.span_ms)
+    if (pause_s > 0) return until(() => scene().now >= end).then(() => `$ ${line}\n`)
     this.#isBusy = true
     void enter(line.replace(/\bsleep [\d.]+(?=; *done)/g, "sleep 0.1")).then(() => {
       this.#isBusy = false
@@ -118,7 +123,9 @@ async function afterStep(lesson: Lesson, at: number): Promise<Saved> {
   return learner.save(at + 1)
 }
 
-it.each(answers.map(([name, step, verdict, ...lines]) => [name, step, verdict, lines] as const))(
+const tried = [...answers, ...blindAnswers.filter((_, at) => hasAllSeeds || at % 10 === 0)]
+
+it.each(tried.map(([name, step, verdict, ...lines]) => [name, step, verdict, lines] as const))(
   "in %s %i, this answer is %s: %j",
   async (name, step, verdict, lines) => {
     const lesson = readLesson(name, readFileSync(`web/lessons/texts/${name}.md`, "utf8"))

@@ -2,7 +2,12 @@
  * An answer to a step (from 1) of a lesson in `web/lessons/texts/`: the lines that are typed, after the lesson's own commands
  * for all earlier steps. A line that does not end gets a ctrl-C before the next.
  */
-type Answer = readonly [lesson: string, step: number, verdict: "right" | "wrong", ...lines: ReadonlyArray<string>]
+export type Answer = readonly [
+  lesson: string,
+  step: number,
+  verdict: "right" | "wrong",
+  ...lines: ReadonlyArray<string>,
+]
 
 /** In the place of a line: the page is reloaded. */
 export const reload = "(reload)"
@@ -80,4 +85,32 @@ export const answers: ReadonlyArray<Answer> = [
   ["lost-leader", 5, "wrong", "docker service inspect shop_vote"],
   ["partition", 3, "right", "docker -H $leader network create -d overlay solo"],
   ["partition", 5, "right", "docker network create -d overlay --attachable duo"],
+  ["first-swarm", 2, "wrong", "docker -H node2 swarm init", "docker -H node3 swarm init"],
+  ["first-swarm", 3, "wrong", "docker node demote node2 node3"],
+  [
+    "images",
+    2,
+    "wrong",
+    "docker run -d --name site site",
+    "docker run -d -p 8080:80 nginx",
+    "sleep 5",
+    "curl localhost:8080",
+  ],
+  ["lost-leader", 5, "wrong", "docker service logs shop_vote"],
+  ["lost-leader", 5, "wrong", "docker -H worker1 service scale -d shop_vote=9"],
+  [
+    "own-program",
+    3,
+    "wrong",
+    "docker exec app sed -i s/Hello/Ahoy/ server.js",
+    "docker restart app",
+    "sleep 5",
+    "curl localhost:3000",
+  ],
+  [
+    "partition",
+    2,
+    "right",
+    "for m in manager1 manager2 manager3; do [ $m = $leader ] || drydock machine cut $leader $m; done",
+  ],
 ]
