@@ -34,6 +34,8 @@ export function* reviewImages(
 
   const lacking = [...complete(namedImages(store()))].find((image) => {
     const record = store().get("images", image)
+    // An upload that has not ended is no loss, and one that a later release has replaced never ends.
+    if (record?.IsAwaited) return false
     return record === undefined || !replica.holds(record) || !replicationOf(store(), image).IsHeld
   })
   if (lacking === undefined) return answer(images.filter((image) => !isKept(image)))

@@ -3,6 +3,7 @@ import { rollbackLabel } from "../../core/model/labels/rollback-label.ts"
 import { isRunOnce, runOnceLabel } from "../../core/model/labels/values/dependencies.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
+import { shippedImagesOf } from "../../core/model/shipped-image.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
@@ -15,8 +16,18 @@ import { hasRollbackRun, isOfIteration, mayBeAlive } from "../tasks.ts"
 export const runsOnce = (reader: Reader, { Spec }: Service): boolean =>
   isRunOnce(Spec) && policyOf(reader).honoursComposeKeys
 
+/** Whether a task cannot have started, because no manager has all of its image yet. That upload may never end. */
+export function awaitsUpload(reader: Reader, task: Task): boolean {
+  if (!["assigned", "accepted", "preparing"].includes(task.Status.State)) return false
+  return shippedImagesOf(specOf(reader, task)).some((name) => {
+    const record = reader.get("images", name)
+    return record?.IsAwaited && record.Holders.length === 0
+  })
+}
+
 /** Whether a job's task may have started, and has neither ended nor been told to stop. */
-export const isAtWork = (task: Task): boolean => task.DesiredState === "complete" && mayBeAlive(task)
+export const isAtWork = (reader: Reader, task: Task): boolean =>
+  task.DesiredState === "complete" && mayBeAlive(task) && !awaitsUpload(reader, task)
 
 /**
  * Whether a task of a job's earlier run is left to finish instead of being stopped. A forced update stops even a
@@ -24,7 +35,7 @@ export const isAtWork = (task: Task): boolean => task.DesiredState === "complete
  */
 export function isLeftToFinish(reader: Reader, job: Service, task: Task): boolean {
   const isForced = (specOf(reader, task)?.ForceUpdate ?? 0) < (job.Spec.TaskTemplate.ForceUpdate ?? 0)
-  return isAtWork(task) && !isForced && (runsOnce(reader, job) || job.After?.includes(task.ID) === true)
+  return isAtWork(reader, task) && !isForced && (runsOnce(reader, job) || job.After?.includes(task.ID) === true)
 }
 
 const currentRun = (reader: Reader, service: Service): ReadonlyArray<Task> =>
@@ -90,7 +101,7 @@ export function earlierRunner(reader: Reader, service: Service): Task | undefine
   const migrations = service.After?.flatMap((id) => reader.get("tasks", id) ?? []) ?? []
   // A migration that was told to stop on a lost node is not waited for: the user wants the other services to go on.
   const isAwaited = (task: Task): boolean =>
-    isAtWork(task) || (mayBeAlive(task) && reader.get("nodes", task.NodeID ?? "")?.Status.State !== "down")
+    isAtWork(reader, task) || (mayBeAlive(task) && reader.get("nodes", task.NodeID ?? "")?.Status.State !== "down")
   return (
     own.find((task) => !isOfIteration(task, service) && mayBeAlive(task)) ??
     replaced.find(mayBeAlive) ??

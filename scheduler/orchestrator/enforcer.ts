@@ -80,7 +80,7 @@ function* enforce(tx: Transaction, node: Node): Work<void> {
  */
 function isRunningMigration(tx: Transaction, task: Task): boolean {
   const service = tx.get("services", task.ServiceID)
-  return service !== undefined && isAtWork(task) && runsOnce(tx, service)
+  return service !== undefined && isAtWork(tx, task) && runsOnce(tx, service)
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Service } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { awaitsUpload } from "../dependencies/run-once.ts"
 import { isOfIteration, type NewTaskContext, newestOf, newTask, stopTask } from "../tasks.ts"
 import { resultOfRun, stepOfRun } from "./decisions.ts"
 
@@ -68,6 +69,9 @@ export function followRun(context: NewTaskContext, job: Service): Service {
   if (run === undefined) return job
 
   const task = taskOfRun(tx, job)
+  const isOfEarlierSpec = task !== undefined && task.SpecVersion.Index !== job.SpecVersion.Index
+  if (isOfEarlierSpec && !run.IsCancelled && awaitsUpload(tx, task)) return followRun(context, cancelRun(tx, job))
+
   const node = tx.get("nodes", task?.NodeID ?? "")
   switch (stepOfRun(job, run, task, node)) {
     case "keep":

@@ -19,12 +19,15 @@ const ahead_ms = 1_000
 /** The most characters of all indexes that are fetched during a build. */
 const ahead_chars_max = 4 * 2 ** 20
 
+const wholeImages = ({ Images, Incomplete = [] }: KnownImages): KnownImages["Images"] =>
+  Images.filter(({ Name }) => !Incomplete.includes(Name))
+
 /**
  * The layers that an image with these diff IDs would replace. Undefined if there is nothing to patch, or the manager
  * cannot apply patches.
  */
 export function findBases(known: KnownImages, diffIds: ReadonlyArray<string>): IndexRequest | undefined {
-  const [previous] = known.Images
+  const [previous] = wholeImages(known)
   if (previous === undefined || known.PatchFormat !== patchFormat) return undefined
   const Layers = previous.Layers.filter(
     (layer) => layer.Chunks.length >= chunks_min && !diffIds.includes(diffIdOf(layer)),
@@ -37,7 +40,7 @@ export function findBases(known: KnownImages, diffIds: ReadonlyArray<string>): I
  * before it, from the top. After a first deploy, that is the top layer.
  */
 export function likelyBases(known: KnownImages): ReadonlyArray<IndexRequest> {
-  const [previous, earlier] = known.Images
+  const [previous, earlier] = wholeImages(known)
   const bases = findBases(known, (earlier?.Layers ?? previous?.Layers.slice(0, -1) ?? []).map(diffIdOf))
   return bases?.Layers.toReversed().map((layer) => ({ Image: bases.Image, Layers: [layer] })) ?? []
 }

@@ -1,21 +1,9 @@
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import type { ApiError } from "../../../core/errors.ts"
-import { chunksOf, type ImageRecord, isBatch, shippedImagesOf } from "../../../core/model/shipped-image.ts"
-import { isTerminal } from "../../../core/model/task.ts"
-import { isToRun } from "../../../core/model/task-state.ts"
-import { type Reader, specOf } from "../../../core/store/reader.ts"
+import { chunksOf, type ImageRecord, isBatch } from "../../../core/model/shipped-image.ts"
 import { encodeHeader } from "../../node/backup/format.ts"
 import type { Uploads } from "../backend.ts"
-
-/** Whether a task that runs, or is about to, needs a shipped image. */
-export const isRunBy = (reader: Reader, image: string): boolean =>
-  [...reader.all("tasks")].some(
-    (task) =>
-      isToRun(task.DesiredState) &&
-      !isTerminal(task.Status.State) &&
-      shippedImagesOf(specOf(reader, task)).includes(image),
-  )
 
 /**
  * Streams the layers of shipped images, which follow the snapshot in a backup. An image with a chunk that no manager

@@ -32,7 +32,7 @@ export const runningMigrations = (reader: Reader, stack: string, anyJob: boolean
 const runsOf = (reader: Reader, job: Service): ReadonlyArray<Migration> =>
   reader
     .find("tasks", "service", job.ID)
-    .filter(isAtWork)
+    .filter((task) => isAtWork(reader, task))
     .map((task) => ({ job, task }))
 
 /**

@@ -1,12 +1,12 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../../core/instant.ts"
-import { isBatch } from "../../../core/model/shipped-image.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { Work } from "../../../core/work.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
 import { type Backup, backupKind, stateFormat } from "./format.ts"
+import { imagesToBackUp } from "./images.ts"
 
 /** The bytes that are encoded between two yields. Encoding them takes about 10 ms. */
 const portion_bytes = 512 * 1024
@@ -20,7 +20,7 @@ export function* createBackup(store: ClusterStore | undefined, now: Instant): Wo
     const advice = "stop a manager and copy its data directory instead"
     return refuse(400, `a swarm whose root key is at an external CA cannot be backed up this way: ${advice}`)
   }
-  const Images = [...store.all("images")].filter((record) => !isBatch(record)).length
+  const Images = imagesToBackUp(store).length
   const contents = {
     ClusterID: cluster.ID,
     Nodes: store.count("nodes"),

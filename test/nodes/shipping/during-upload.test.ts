@@ -1,14 +1,20 @@
 // docs/reference/shipped-images.md, "A first deploy".
 
 import { describe, expect, it } from "vitest"
+import { findShippedImages } from "../../../client/api/shipping.ts"
 import type { Engine } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { findBases } from "../../../client/shipping/patches/bases.ts"
+import { joined } from "../../../client/shipping/tar-stream.ts"
 import { progressOf } from "../../../client/stream.ts"
 import { file } from "../../../core/files/entry.ts"
+import { repositoryOf } from "../../../core/image-name.ts"
 import { minutes } from "../../../core/instant.ts"
+import { runOnceLabel } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { replicationOf } from "../../../nodes/manager/controlapi/images.ts"
+import { patchFormat } from "../../../nodes/protocol/patches.ts"
 import { Shipper, webSpec } from "./shipper.ts"
 
 const managers = ["manager1", "manager2", "manager3"]
@@ -20,6 +26,16 @@ const large = (name: string): string =>
 function oneTry(image: string, node?: string): ServiceSpec {
   const spec = webSpec(image, node)
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, RestartPolicy: { Condition: "none" } } }
+}
+
+function job(Image: string, labels: Readonly<Record<string, string>>, TotalCompletions = 1): ServiceSpec {
+  const { Name, Labels, TaskTemplate } = oneTry(Image)
+  return {
+    Name,
+    Labels: { ...Labels, ...labels },
+    Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions } },
+    TaskTemplate: { ...TaskTemplate, ContainerSpec: { Image, Command: ["true"] } },
+  }
 }
 
 /** The image "web" has a large layer for each name. Its upload has been deferred, and ends after `chunks` chunks. */
@@ -145,6 +161,97 @@ describe("a release that is committed during its upload", () => {
 
     expect(await settled()).toEqual(["one", "good"])
     expect(replicationOf(cluster.world.bestStore() ?? expect.unreachable(), image).IsHeld).toBe(true)
+  })
+})
+
+describe("an image whose upload never ends, and which a later release has replaced", () => {
+  async function replaced() {
+    const { shop, cluster, image, upload } = await announced({ chunks: 6 })
+    shop.release(oneTry(image), { duringUpload: true })
+    await upload().catch(() => {})
+    await shop.deploy("two")
+    return { shop, cluster }
+  }
+
+  it("does not keep nodes from removing old images", async () => {
+    const { shop, cluster } = await replaced()
+    await shop.build("old")
+    const { image } = await shop.ship({ stack: "other" })
+    cluster.request({ op: "service.create", spec: { ...webSpec(image), Name: "other", Labels: {} } })
+    await cluster.untilConverged()
+    cluster.removeService("other")
+    await cluster.run("65m")
+    expect(shop.host("worker1").engine.image(image)).toBeUndefined()
+  })
+
+  it("is not returned to when that release's update fails, or by a client", async () => {
+    const { shop, cluster, image, upload } = await announced({ chunks: 6 })
+    shop.release(oneTry(image), { duringUpload: true })
+    await upload().catch(() => {})
+    const TaskTemplate = { ContainerSpec: { Image: "alpine", Command: ["false"] } }
+    const UpdateConfig = { Parallelism: 1, FailureAction: "rollback", MaxFailureRatio: 0, Order: "stop-first" } as const
+    const spec = { ...webSpec(image), TaskTemplate, UpdateConfig }
+    shop.release(spec)
+    await cluster.run("1m")
+
+    const { UpdateStatus, Version } = cluster.world.bestStore()?.find("services", "name", spec.Name)[0] ?? {}
+    const reason = "cannot roll back: the upload of the previous spec's image has not ended"
+    expect(UpdateStatus).toMatchObject({ State: "paused", Message: expect.stringContaining(reason) })
+    const update = {
+      op: "service.update",
+      name: spec.Name,
+      version: Version?.Index ?? 0,
+      spec,
+      rollback: true,
+    } as const
+    expect(() => cluster.request(update)).toThrow(reason)
+  })
+
+  it("has no migration that the later release waits for", async () => {
+    const { shop, cluster, image, outcome, upload } = await announced({ chunks: 6 })
+    const migration = (image: string) => job(image, { [runOnceLabel]: "true" })
+    expect(shop.release(migration(image), { duringUpload: true }).Refusals).toEqual([])
+    await upload().catch(() => {})
+    await cluster.run("10s")
+
+    shop.release(migration("alpine"))
+    await cluster.run("1m")
+    expect(outcome()?.State).toBe("good")
+  })
+
+  it("has no scheduled run that keeps the later ones from starting", async () => {
+    const { shop, cluster, image, upload } = await announced({ chunks: 6 })
+    const scheduled = (image: string) => job(image, { "drydock.triggers": '{"Cron":"* * * * *"}' }, 0)
+    const runs = () => cluster.world.bestStore()?.find("services", "name", "shop_web")[0]?.Runs
+    expect(shop.release(scheduled(image), { duringUpload: true }).Refusals).toEqual([])
+    await upload().catch(() => {})
+    await cluster.run("90s")
+    expect(runs()?.Current?.Number).toBe(1)
+
+    shop.release(scheduled("alpine"))
+    await cluster.run("150s")
+    expect(runs()?.Last?.Result).toBe("succeeded")
+  })
+
+  it("is no base for the patches of that release", async () => {
+    const { shop, cluster, image, upload } = await announced({ chunks: 6 })
+    const findBase = async () => {
+      const body = { Repository: repositoryOf(image), Layers: [] }
+      const known = await cluster.call(() => findShippedImages(shop.client("manager1"), { body }))
+      return findBases({ ...known, PatchFormat: patchFormat }, [])?.Image
+    }
+    await upload().catch(() => {})
+    expect(await findBase()).toBeUndefined()
+    await shop.ship()
+    expect(await findBase()).toBe(image)
+  })
+
+  it("is not missed by a backup", async () => {
+    const { shop, cluster } = await replaced()
+    const request = { method: "POST", signal: new AbortController().signal } as const
+    const backup = await cluster.call(() => joined(shop.client("manager1").stream("/drydock/backup", request)))
+    const text = backup.toString("latin1")
+    expect([/"Images":\d+/.exec(text)?.[0], /"Lacking":.*/.exec(text)?.[0]]).toEqual(['"Images":1', '"Lacking":[]}'])
   })
 })
 
