@@ -30,7 +30,7 @@ import {
   staysUp,
 } from "./roles.ts"
 import { noSource, type ServiceSource } from "./source.ts"
-import { localVolumesOf, mayUseOtherFolder, type WritableMount, writableMounts } from "./storage.ts"
+import { localVolumesOf, mayUseOtherFolder, type WritableMount, withoutSideMounts, writableMounts } from "./storage.ts"
 
 /** A stack, and what is declared or guessed about its programs. */
 export interface DescribedStack {
@@ -235,7 +235,7 @@ export function profilesOf(
       unmountedData:
         isStateless || isClientJob || isOneShot(name, container) || mayUseOtherFolder(container)
           ? undefined
-          : unmountedFolder(container, folders),
+          : unmountedFolder(withoutSideMounts(container, folders), folders),
       hasHealthcheck,
       mayHaveHealthcheck: !hasHealthcheck && known.hasCheck !== false && !told.some(({ healthcheck }) => healthcheck),
       hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),

@@ -206,3 +206,13 @@ export function mayUseOtherFolder(spec: ContainerSpec): boolean {
       ((hasOwnSettings(spec) && !hasFixedData) || named.some((path) => isWithin(path, target.replace(/\/$/, "")))),
   )
 }
+
+/** A container without its mounts of logs, settings and the like below `folders`. Those keep none of the data there. */
+export function withoutSideMounts(spec: ContainerSpec, folders: ReadonlyArray<string>): ContainerSpec {
+  const isBelow = (target: string): boolean =>
+    !folders.includes(target) && folders.some((folder) => isWithin(target, folder))
+  const sideTargets = writableMounts(spec, "").flatMap(({ target, isData }) =>
+    !isData && isBelow(target.replace(/\/$/, "")) ? target : [],
+  )
+  return { ...spec, Mounts: (spec.Mounts ?? []).filter(({ Target = "" }) => !sideTargets.includes(Target)) }
+}

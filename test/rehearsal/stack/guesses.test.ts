@@ -57,6 +57,16 @@ it.each([
 })
 
 it.each([
+  ["mcr.microsoft.com/mssql/server", "db:/var/opt/mssql/log", "/var/opt/mssql"],
+  ["mcr.microsoft.com/mssql/server", "db:/var/opt/mssql/data", undefined],
+  ["prom/prometheus", "/srv/prometheus.yml:/prometheus/prometheus.yml", "/prometheus"],
+  ["prom/prometheus", "db:/prometheus/data", undefined],
+])("only a mount with data keeps a part of the data folder: %s with %s has none for %s", (image, mount, folder) => {
+  const text = `services: { db: { image: "${image}", volumes: ["${mount}"] } }\nvolumes: { db: {} }`
+  expect(profilesOf(opened(text).stack)[0]?.unmountedData).toBe(folder)
+})
+
+it.each([
   ["/var/lib/postgresql/data/pgdata", "/var/lib/postgresql/data", false],
   ["/pg/data", "/pg", false],
   ["/var/lib/postgresql/data/pgdata", "/postgresql/data", true],
