@@ -7,6 +7,7 @@ import type { Manager } from "../manager/manager.ts"
 import type { Envelope } from "../protocol/envelope.ts"
 import type { Peer } from "../protocol/peer.ts"
 import type { UploadQuery, UploadStatus } from "../protocol/shipping.ts"
+import { Fetcher } from "../shipping/fetcher.ts"
 import type { Done, ShippingContext } from "../shipping/host.ts"
 import { type ImageLoader, startLoader } from "../shipping/image-loader.ts"
 import { ImageServer } from "../shipping/image-server.ts"
@@ -128,9 +129,10 @@ export class NodeShipping {
 
   receive(from: Peer, envelope: Extract<Envelope, { readonly kind: "fetch" | "fetched" }>): void {
     if (envelope.kind === "fetch") this.#server?.serve(from, envelope.request)
-    else
-      for (const part of [this.#loader, this.#sweeper, this.#server?.replica])
-        part?.fetcher.received(from.id, envelope.answer)
+    else {
+      const fetchers = [this.#loader, this.#sweeper, this.#server?.replica].flatMap((part) => part?.fetcher ?? [])
+      Fetcher.deliver(fetchers, from.id, envelope.answer)
+    }
   }
 
   status(query: UploadQuery, done: Done<UploadStatus>): void {

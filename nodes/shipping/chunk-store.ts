@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { dispose } from "../../core/disposable-bytes.ts"
 import { apiError } from "../../core/errors.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import type { ShippingHost } from "./host.ts"
@@ -34,7 +35,9 @@ function* unpackChunk(host: ShippingHost, hash: string, packed: Uint8Array): Rou
 
 /** Whether a gzipped chunk has this hash. */
 export function* isIntact(host: ShippingHost, hash: string, packed: Uint8Array): Routine<boolean> {
-  return (yield* unpackChunk(host, hash, packed)) !== undefined
+  const content = yield* unpackChunk(host, hash, packed)
+  if (content) dispose(content)
+  return content !== undefined
 }
 
 /** A manager's chunks, with an index of those that are durable. */

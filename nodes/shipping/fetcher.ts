@@ -50,9 +50,14 @@ export class Fetcher {
     this.#routines = routines
   }
 
-  received(from: string, answer: Fetched): void {
-    for (const { key, manager, deliver } of [...this.#pending])
-      if (key === answer.key && manager === from) deliver?.(answer)
+  /** Gives an answer to all requests that wait for it. Each gets bytes of its own, since it may dispose of them. */
+  static deliver(fetchers: ReadonlyArray<Fetcher>, from: string, answer: Fetched): void {
+    const waiting = fetchers
+      .flatMap((fetcher) => [...fetcher.#pending])
+      .filter(({ key, manager }) => key === answer.key && manager === from)
+    const last = waiting.pop()
+    for (const { deliver } of waiting) deliver?.({ ...answer, data: Buffer.from(answer.data) })
+    last?.deliver?.(answer)
   }
 
   *describe(image: string, sources: Sources): Routine<DescribedImage> {

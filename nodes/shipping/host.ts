@@ -11,7 +11,7 @@ export interface ChunkDisk {
   readonly read: (hash: string, done: Done<Uint8Array>) => void
   /**
    * Writes a chunk, and is done when it is durable. A crash leaves all of it or nothing. Fails rather than take the
-   * space that Raft needs.
+   * space that Raft needs. It may dispose of the bytes afterwards.
    */
   readonly write: (hash: string, packed: Uint8Array, done: Done<unknown>) => void
   readonly remove: (hash: string, done: Done<unknown>) => void
@@ -20,7 +20,7 @@ export interface ChunkDisk {
 
 /** The archive of a `docker load` that is in progress. */
 export interface ImageLoad {
-  /** Sends the next bytes of the archive. `done` is called once they are sent. */
+  /** Sends the next bytes of the archive, and may then dispose of them. `done` is called once they are sent. */
   readonly write: (pieces: ReadonlyArray<Uint8Array>, done: Done<unknown>) => void
   readonly end: (done: Done<unknown>) => void
   readonly abort: () => void

@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { asDisposable } from "../../../core/disposable-bytes.ts"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { always, bool, int64, listOf, pointer, struct, text } from "../../../core/go/json/types.ts"
 import { limits } from "../../../core/limits.ts"
@@ -72,8 +73,7 @@ export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
   route("PUT", "/drydock/images/chunks/:hash", (call) =>
     Effect.gen(function* () {
-      const packed = new Uint8Array(yield* call.bytes)
-      if (packed.length > limits.packedChunkBytes) return yield* Effect.fail(apiError(413, "the chunk is too large"))
+      const packed = asDisposable(yield* call.bytes(limits.packedChunkBytes, "the chunk is too large"))
       const uploads = yield* uploadsOf(gateway)
       yield* uploads.put(call.query("image") ?? "", call.param("hash"), packed)
       return nothing()

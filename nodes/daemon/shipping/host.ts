@@ -1,6 +1,7 @@
 import { promisify } from "node:util"
 import { gunzip } from "node:zlib"
 import * as Result from "effect/Result"
+import { asDisposable, dispose } from "../../../core/disposable-bytes.ts"
 import { refuse } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
@@ -36,15 +37,20 @@ export function liveShipping({ dataDir, folder, engine, log, failed }: LiveShipp
     return result
   }
   const sinkOf = (sink: EngineLoad | UnpackedLayer): Pick<ImageLoad, "write" | "end"> => ({
-    write: (pieces, done) => settle(sink.write(pieces.map(transferred)), done),
+    write: (pieces, done) =>
+      settle(
+        sink.write(pieces.map(transferred)).then(() => pieces.forEach(dispose)),
+        done,
+      ),
     end: (done) => settle(sink.end(), done),
   })
   return {
-    gunzip: (packed, done) => settle(promisify(gunzip)(packed, gunzipOptions), done),
+    gunzip: (packed, done) => settle(promisify(gunzip)(packed, gunzipOptions).then(asDisposable), done),
     disk: {
       list: (done) => settle(folder.list(), done),
-      read: (hash, done) => settle(logged(folder.read(hash).then(transferred)), done),
-      write: (hash, packed, done) => settle(logged(folder.write(hash, transferred(packed))), done, 507),
+      read: (hash, done) => settle(logged(folder.read(hash).then(transferred).then(asDisposable)), done),
+      write: (hash, packed, done) =>
+        settle(logged(folder.write(hash, transferred(packed)).then(() => dispose(packed))), done, 507),
       remove: (hash, done) => settle(logged(folder.remove(hash)), done),
       wipe: () => void logged(folder.wipe()),
     },

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { always, bool, listOf, struct, text } from "../../../core/go/json/types.ts"
+import { limits } from "../../../core/limits.ts"
 import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import type { Gateway, Uploads } from "../../api/backend.ts"
 import { hashes, Layer, Part, uploadsOf } from "../../api/drydock/shipped-images.ts"
@@ -29,7 +30,9 @@ export function patchRoutes(gateway: Gateway, program: URL | undefined): Readonl
 
   return [
     // A client times an upload to this route, to choose between a patch and the whole layer.
-    route("POST", "/drydock/images/probe", (call) => Effect.as(call.bytes, nothing())),
+    route("POST", "/drydock/images/probe", (call) =>
+      Effect.as(call.bytes(limits.requestBodyBytes, "the probe is too large"), nothing()),
+    ),
     route("POST", "/drydock/images/index", (call) =>
       Effect.flatMap(call.read(Index), ({ value }) => answer({ index: value })),
     ),

@@ -1,3 +1,4 @@
+import { asDisposable } from "../../../core/disposable-bytes.ts"
 import { wireLimits } from "../limits.ts"
 import { encodeFrame, type Frame, frame_overhead_bytes, type Lane } from "./frame.ts"
 
@@ -34,7 +35,7 @@ export class IncomingEnvelope {
     // Tiny parts are refused like an oversized envelope, because many of them would cost memory too.
     if (this.#bytes > bytes_max || (!part.last && part.body.length < wireLimits.part_bytes_min)) return undefined
     if (!part.last) return "more"
-    const whole = Buffer.concat(this.#parts, this.#bytes)
+    const whole = asDisposable(Buffer.concat(this.#parts, this.#bytes))
     this.#parts = undefined
     this.#bytes = 0
     return whole
