@@ -5,8 +5,8 @@ const disposable = new WeakSet<ArrayBufferLike>()
 
 /** Marks bytes that have their buffer to themselves, and that only one user will get. */
 export function asDisposable<Bytes extends Uint8Array>(bytes: Bytes): Bytes {
-  // Node cuts small buffers from one that they share, which is not larger than this.
-  if (bytes.buffer.byteLength > Buffer.poolSize) disposable.add(bytes.buffer)
+  // Node cuts smaller buffers from one that they share. That one's size is no sign: in Node 26, it exceeds this.
+  if (bytes.length > Buffer.poolSize) disposable.add(bytes.buffer)
   return bytes
 }
 

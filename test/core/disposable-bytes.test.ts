@@ -13,6 +13,12 @@ it("disposing of bytes changes no others, whatever their sizes", () => {
   )
 })
 
+it("small bytes are not freed with their pool, even if that is larger than its nominal size, as in Node 26", () => {
+  const pool = Buffer.alloc(Buffer.poolSize + 64)
+  dispose(asDisposable(pool.subarray(0, Buffer.poolSize / 2)))
+  expect(pool.length).toBe(Buffer.poolSize + 64)
+})
+
 it("a marked buffer is freed through any of its views, and once", () => {
   const bytes = asDisposable(Buffer.alloc(2 ** 20))
   const views = [bytes.subarray(10, 20), bytes.subarray(20)]
