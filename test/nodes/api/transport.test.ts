@@ -1,4 +1,5 @@
 import { connect } from "node:net"
+import { text as readText } from "node:stream/consumers"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { until } from "../../support/eventually.ts"
 import { isPortFree, reservePorts } from "../../support/ports.ts"
@@ -158,6 +159,15 @@ describe("bodies", () => {
     const response = await ask("POST", "/secrets/create", { body: { Name: "x", Data: "A".repeat(17 * 2 ** 20) } })
     expect(response.status).toBe(413)
     expect((await ask("GET", "/_ping")).status).toBe(200)
+  })
+
+  test("that are too large for a chunk are read to their end, so that the client sees the 413", async () => {
+    const socket = connect(Number(new URL(served.url).port), "127.0.0.1")
+    const body = Buffer.alloc(8 * 2 ** 20)
+    socket.write(`PUT /drydock/images/chunks/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length}\r\n\r\n`)
+    socket.write(body)
+    socket.write("GET /_ping HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+    expect(await readText(socket)).toMatch(/^HTTP\/1.1 413 .*the chunk is too large.*HTTP\/1.1 200 /s)
   })
 
   test("that are larger than any spec are refused before they are read, as by Swarm", async () => {
