@@ -1,10 +1,12 @@
 // Memory and responsiveness while one large image is shipped to three real engines. Needs root and dockerd.
 //   node dist/bench/shipping-memory.js [--megabytes 1024]
+
 import { execFile } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
 import { parseArgs, promisify } from "node:util"
 import { httpEngine } from "../client/connection/http.ts"
+import { allowHeapToGrow } from "../client/shipping/heap.ts"
 import { shipImage } from "../client/shipping/ship.ts"
 import { startFleet } from "../testbed/fleet.ts"
 import { interrupted } from "./live/interrupted.ts"
@@ -53,7 +55,9 @@ async function measure(): Promise<void> {
   const seconds = (): string => `${((performance.now() - began) / 1_000).toFixed(0)} s`
   const manager = httpEngine(`unix://${nodes[0]?.socketPath}`, "bench")
   const source = httpEngine(`unix://${builder.socketPath}`, "bench")
-  const { image } = await shipImage(source, "large", { manager, stack: "bench", name: "large" })
+  // These are the settings of `drydock deploy`.
+  allowHeapToGrow()
+  const { image } = await shipImage(source, "large", { manager, stack: "bench", name: "large", usesThreads: true })
   console.log(`on both managers after ${seconds()}`)
   // A container on the bridge would give its host a new address, for which the node starts a new session.
   const TaskTemplate = { ContainerSpec: { Image: image, Command: ["sleep", "1d"] }, Networks: [{ Target: "host" }] }

@@ -1,5 +1,6 @@
 import { promisify } from "node:util"
 import { gzip, gzipSync } from "node:zlib"
+import { asDisposable, dispose } from "../../core/disposable-bytes.ts"
 import { limits } from "../../core/limits.ts"
 import { passedThrough } from "../../core/platform/buffers.ts"
 import type { OnChunk } from "./describe.ts"
@@ -13,7 +14,7 @@ const sample_bytes = 4_096
  */
 const packedShare_max = 0.9
 
-/** Stores a gzipped chunk. `size` is the size of its content. */
+/** Stores a gzipped chunk, and must not keep `packed`. `size` is the size of its content. */
 type Store = (hash: string, packed: Uint8Array, size: number) => Promise<unknown>
 
 /** Compresses chunks and stores them, a few at a time. */
@@ -46,7 +47,9 @@ export class ChunkPacker {
   async #packAndStore(hash: string, content: Uint8Array, store: Store): Promise<void> {
     const packed = await this.#pack(content)
     await store(hash, packed, content.length)
-    if (this.#usesThreads) passedThrough(content.length)
+    if (!this.#usesThreads) return
+    dispose(asDisposable(packed))
+    passedThrough(content.length)
   }
 
   async #pack(content: Uint8Array): Promise<Uint8Array> {
