@@ -34,7 +34,10 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
 
   it("shows the cluster, and a node that is drained once that is confirmed", async () => {
     await shows("✓ all tasks run", "worker3", "6/6 tasks")
-    await watch.keys("G", "D")
+    // Until a row is chosen, the cursor is on the first one, which may be a warning.
+    await watch.keys("Right", "Left", "G")
+    await shows("▸● worker3")
+    await watch.keys("D")
     await shows("Dry run", "stop   shop_db.1", "Drain worker3? y yes  n no")
     await watch.keys("n")
     await watch.until((screen) => !screen.includes("y yes"))
