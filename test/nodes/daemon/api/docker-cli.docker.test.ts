@@ -177,7 +177,9 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
 
   it("runs services, shows their logs and events, and drains the node", async () => {
     const since = String(Math.floor(Date.now() / 1_000) - 1)
-    await out("service", "create", "-d", "-q", "--name", "web", "--replicas", "2", "-p", "8080:80", "nginx:alpine")
+    // With the default parallelism, a drain of the only node would keep one replica for five minutes.
+    const replicas = ["--replicas", "2", "--update-parallelism", "0"]
+    await out("service", "create", "-d", "-q", "--name", "web", ...replicas, "-p", "8080:80", "nginx:alpine")
     await out(
       "service",
       "create",
