@@ -36,8 +36,8 @@ export class DrainPace implements ControlLoop {
   readonly #waiting = new Map<string, Set<string>>()
   /** The counts by service ID. Those of services with waiting tasks are kept from cycle to cycle. */
   readonly #counts = new Map<string, ReplicaCount>()
-  /** The transaction, and the number of its writes, that the counts include. */
-  #counted: { readonly tx: Transaction; readonly steps: number } | undefined
+  /** How many writes of the present transaction the counts include. */
+  readonly #counted = new WeakMap<Transaction, number>()
   readonly #deadlines = new Timers()
   #ready: Array<string> = []
 
@@ -61,7 +61,7 @@ export class DrainPace implements ControlLoop {
     if (this.#waiting.size > 0) yield* scan(changes, (change) => this.#note(turn, change, changed, toReview))
     yield* each(this.#deadlines.due(now), (id) => expire(tx, id))
     for (const id of toReview) yield* this.#reviewAll(turn, id)
-    this.#counted = { tx, steps: tx.steps.length }
+    this.#counted.set(tx, tx.steps.length)
 
     yield* each(changed, (id) => {
       const service = this.#waiting.has(id) ? tx.get("services", id) : undefined
@@ -160,11 +160,11 @@ export class DrainPace implements ControlLoop {
 
   /** The count of a service, including what the other loops have written since this one's turn. */
   #countOf(tx: Transaction, serviceId: string): ReplicaCount {
-    for (const { table, before, after } of tx.steps.slice(this.#counted?.tx === tx ? this.#counted.steps : 0)) {
+    for (const { table, before, after } of tx.steps.slice(this.#counted.get(tx) ?? 0)) {
       const task = table === "tasks" ? (after ?? before) : undefined
       if (task) this.#counts.get(task.ServiceID)?.update(tx, task)
     }
-    this.#counted = { tx, steps: tx.steps.length }
+    this.#counted.set(tx, tx.steps.length)
     const count = this.#counts.get(serviceId) ?? new ReplicaCount(tx, serviceId)
     this.#counts.set(serviceId, count)
     return count
