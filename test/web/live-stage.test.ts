@@ -156,3 +156,17 @@ it("a clock that stood still before a reload has not moved, however long the pag
   cluster.suspend()
   expect([cluster.now, cluster.clock.speed]).toEqual([from, 0])
 })
+
+it("a hold that begins at any moment of a write lets its entry arrive, so that a cut leaves none in doubt", () => {
+  const inDoubt = (session: Session) => sceneIn(session).managers.some(({ commit, lastIndex }) => commit < lastIndex)
+  const moments = Array.from({ length: 16 }, (_, at) => {
+    const session = converged()
+    session.apply({ type: "transfer-leadership", host: session.leader() ?? "" })
+    session.run(2 * at)
+    const before = inDoubt(session)
+    new Clock(new PacedCluster(session, 0)).set({ isHeld: true })
+    return { before, after: inDoubt(session) }
+  })
+  expect(moments).toContainEqual({ before: true, after: false })
+  expect(moments.filter(({ after }) => after)).toEqual([])
+})

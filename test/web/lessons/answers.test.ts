@@ -12,7 +12,7 @@ import {
   readLesson,
 } from "../../../web/lessons/lesson.ts"
 import { tick_ms } from "../../../web/simulation/clock.ts"
-import { until } from "../../support/eventually.ts"
+import { hang_ms, until } from "../../support/eventually.ts"
 import { hasAllSeeds } from "../../support/runs.ts"
 import { buildWorkbench, type Visit } from "../workbench.ts"
 import { answers, reload } from "./answers.ts"
@@ -82,14 +82,24 @@ class Learner {
     await until(() => !this.#isBusy)
   }
 
-  /** Lets the cluster react, until the step is done. */
-  async wait(): Promise<void> {
+  /** Lets the cluster react, until the step is done. While the clock is held, `heldTicks` limits the wait instead. */
+  async wait(heldTicks: number): Promise<void> {
     const { workbench, scene } = this.#page
     const [end, isHeld] = [scene().now + reaction_s * 1_000, this.#isHeld]
-    for (let ticks = 0; !this.isDone && (isHeld ? ticks < 10 : scene().now < end); ticks++) {
+    for (let ticks = 0; !this.isDone && (isHeld ? ticks < heldTicks : scene().now < end); ticks++) {
       if (!isHeld) await workbench.step(ticks < 2 ? 3_000 : 15_000)
       await sleep(tick_ms)
     }
+  }
+
+  /** Presses Next. As in the page, a step that holds the clock first lets the entries under way arrive. */
+  async next(): Promise<Saved> {
+    const at = this.#progress.at + 1
+    if (this.#lesson.steps[at]?.holdsTime) {
+      await this.#page.workbench.setClock({ isHeld: true })
+      await until(() => this.#isHeld)
+    }
+    return this.save(at)
   }
 
   save(at = this.#progress.at): Saved {
@@ -120,7 +130,7 @@ async function afterStep(lesson: Lesson, at: number): Promise<Saved> {
   const learner = await Learner.open(lesson, await beginningOf(lesson, at))
   for (const line of lesson.steps[at]?.commands ?? []) await learner.type(line)
   await until(() => learner.isDone)
-  return learner.save(at + 1)
+  return learner.next()
 }
 
 const tried = [...answers, ...blindAnswers.filter((_, at) => hasAllSeeds || at % 10 === 0)]
@@ -135,7 +145,8 @@ it.each(tried.map(([name, step, verdict, ...lines]) => [name, step, verdict, lin
       if (line === reload) learner = await Learner.open(lesson, learner.save())
       else transcript.push(await learner.type(line))
     }
-    await learner.wait()
+    // A command in the background may take any real time to reach the cluster.
+    await learner.wait(verdict === "right" ? hang_ms / tick_ms : 10)
     const judged = learner.isDone ? "right" : "wrong"
     await learner.interrupt()
     expect(judged, transcript.join("\n")).toBe(verdict)
