@@ -63,7 +63,7 @@ export interface VolumeUser {
    * share a volume keep sharing it.
    */
   readonly IsLater?: true | undefined
-  /** For a database that could not run at the home: the node with its data. It starts on no other copy. */
+  /** For a writer that could not run at the home: the node with its data. It starts on no other copy. */
   readonly OwnCopy?: string | undefined
   /** For an owner: the slot that stays with the data if the service is scaled up. */
   readonly OwnSlot?: number | undefined

@@ -15,7 +15,7 @@ import type { LiveUser } from "./users.ts"
 
 /**
  * The nodes on which a task must not start, by ID, each with the reason. A single task gets no copy that a move has left
- * behind, and a database that runs apart from the home gets only its own. Replicas that take any node's copy stay out of
+ * behind, and a writer that runs apart from the home gets only its own. Replicas that take any node's copy stay out of
  * the way of a move.
  */
 export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, string> {
@@ -38,9 +38,9 @@ export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, str
     const host = hostOf(reader, nodeId)
     const isUnowned = bindingOf(reader, record).owners.length === 0 && reader.get("nodes", nodeId)
     const reason = [
-      `waiting for the database's own copy of volume ${record.ID} on ${host}`,
+      `waiting for the service's own copy of volume ${record.ID} on ${host}`,
       ...(isUnowned
-        ? [`to let it move with the database, run 'drydock volume use ${record.ID} ${nodeArgument(reader, nodeId)}'`]
+        ? [`to let it move with the service, run 'drydock volume use ${record.ID} ${nodeArgument(reader, nodeId)}'`]
         : []),
       `to start without that data, give the service the label ${volumeLabel}=per-node`,
     ].join("; ")
@@ -49,7 +49,7 @@ export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, str
   return barred
 }
 
-/** The volumes of which the task's database has a copy of its own, each with its node. Further replicas have none. */
+/** The volumes of which the task's service has a copy of its own, each with its node. Further replicas have none. */
 export function ownCopiesOf(
   reader: Reader,
   task: Task,

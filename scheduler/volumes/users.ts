@@ -89,7 +89,7 @@ export const protects = (policy: VolumePolicy | undefined): boolean => policy ==
  */
 export const isSpread = ({ claim, slot }: LiveUser): boolean => claim.isShared && slot === undefined
 
-/** Whether a user is a database whose data is in another copy than the home's. No policy binds it. */
+/** Whether a user is a writer whose data is in another copy than the home's. No policy binds it. */
 export const isApart = ({ Fixed, Home }: VolumeRecord, { user }: LiveUser): boolean =>
   Fixed === true && (user.OwnCopy ?? Home) !== Home
 

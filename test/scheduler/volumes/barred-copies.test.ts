@@ -1,4 +1,4 @@
-// docs/reference/volumes.md, "Keep a service with its data": a later database that cannot run at the volume's home.
+// docs/reference/volumes.md, "Keep a service with its data": a writer that cannot run at the volume's home.
 
 import { describe, expect, it } from "vitest"
 import { on, placed, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
@@ -92,5 +92,53 @@ describe("a database that has its own copy of a protected volume", () => {
 
     world.request({ op: "volume.use", name: "shop_data", node: "node2", empty: false }).after(30)
     expect(world.store.get("volumes", "shop_data")?.Move).toMatchObject({ From: "node2", To: "node3" })
+  })
+})
+
+describe("an application whose constraints keep it from a protected volume's home", () => {
+  const perNode = { labels: { "drydock.volume": "per-node" } }
+  const second = (deploy: object = elsewhere) => ({ ...app(deploy), image: "other:1" })
+  const faults: ReadonlyArray<readonly [string, (world: StackWorld) => unknown]> = [
+    ["lost", (world) => world.down("node2")],
+    ["drained", (world) => world.availability("node2", "drain")],
+  ]
+
+  it.each(faults)("starts on no empty copy while its node is %s, until it has per-node", (_, fault) => {
+    for (const first of [app(), postgres(on("node1"))]) {
+      const world = apart(second(), first)
+      fault(world)
+      expect(nodesOf(world.after(60))).toEqual([])
+      expect(reasonOf(world)).toContain("own copy of volume shop_data on node2")
+
+      world.deployStack({ first, db: second({ ...elsewhere, ...perNode }) })
+      expect(nodesOf(world.after(60))).toEqual(["node3"])
+    }
+  })
+
+  it("returns to its copy after a drain, and restarts there during a pause", () => {
+    const world = apart(second())
+    world.availability("node2", "drain")
+    world.after(60).availability("node2", "active")
+    expect(nodesOf(world.after(60))).toEqual(["node2"])
+
+    world.availability("node2", "pause")
+    expect(nodesOf(world.after(5).exit("db").after(60))).toEqual(["node2"])
+  })
+
+  it("keeps to its copy after it has lost its constraint", () => {
+    const world = apart(second()).deployStack({ first: app(), db: second({}) })
+    expect(nodesOf(world.after(30).down("node2").after(60))).toEqual([])
+  })
+
+  it("joins the owner once it is pinned to the home", () => {
+    const world = apart(second()).deployStack({ first: app(), db: second(on("node1")) })
+    expect(nodesOf(world.after(60))).toEqual(["node1"])
+  })
+
+  it.each([
+    ["per-node", second({ ...elsewhere, ...perNode }), 1],
+    ["several replicas", second({ ...elsewhere, replicas: 2 }), 2],
+  ])("fails over if it has %s", (_, service, count) => {
+    expect(nodesOf(apart(service).down("node2").after(60))).toEqual(Array(count).fill("node3"))
   })
 })
