@@ -5,7 +5,13 @@ import type { Task } from "../../core/model/task.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { hadContainer } from "../../scheduler/data/past-tasks.ts"
-import { nodesWithData, requiredNodeOf, volumeHomeOf, volumesOn } from "../../scheduler/data/whereabouts.ts"
+import {
+  nodesWithData,
+  requiredNodeOf,
+  volumeHomeOf,
+  volumeNodeOf,
+  volumesOn,
+} from "../../scheduler/data/whereabouts.ts"
 import { detailOf, unmet } from "../../scheduler/explain/details.ts"
 import type { Filter } from "../../scheduler/placement/filters.ts"
 import type { NodeInfo } from "../../scheduler/placement/node-info.ts"
@@ -70,7 +76,7 @@ function* searchFor(facts: ClusterFacts, room: Room, service: Service, tasks: Re
   const request = task ? nodes.requestOf(reader, task) : nextRequestOf(reader, service)
   const pipeline = new Pipeline(request)
 
-  const only = task && (volumeHomeOf(reader, task)?.nodes[0] ?? task.NodeID)
+  const only = task && (volumeNodeOf(reader, task) ?? task.NodeID)
   const withData = nodesWithData(reader, service, task?.Slot)
   const candidates: Array<Candidate> = []
   yield* scan(nodes.present(), (info) => {

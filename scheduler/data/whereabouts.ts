@@ -40,6 +40,7 @@ import {
 } from "../folders/rules.ts"
 import { sharedPlacesOf, standaloneAgainst } from "../folders/standalone-servers.ts"
 import { newestOf } from "../tasks.ts"
+import { ownCopiesOf } from "../volumes/barred-copies.ts"
 import { bindingOf, boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import { preferredNodes } from "../volumes/preference.ts"
@@ -273,6 +274,10 @@ export const requiredVolumes = (reader: Reader, task: Task): ReadonlyArray<Volum
 export const volumeHomeOf = (reader: Reader, task: Task): Whereabouts | undefined =>
   whereabouts(reader, task, { store: "volume", strength: "must" }).find(({ nodes }) => nodes.length > 0)
 
+/** The ID of the only node with the task's volumes: their home, or that of the task's own copy. */
+export const volumeNodeOf = (reader: Reader, task: Task): string | undefined =>
+  volumeHomeOf(reader, task)?.nodes[0] ?? ownCopiesOf(reader, task)[0]?.nodeId
+
 /** The ID of the only node on which a task may run, because of its data. */
 export const requiredNodeOf = (reader: Reader, task: Task): string | undefined =>
   whereabouts(reader, task, { strength: "must" }).flatMap(({ nodes }) => nodes)[0]
@@ -328,7 +333,8 @@ export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: numb
     .find("volumes", "service", Spec.Name)
     .flatMap(({ Home, Fixed, NotLocal, Users }) =>
       Users.filter(({ Service, Slot = slot }) => !NotLocal && Service === Spec.Name && Slot === (slot ?? Slot)).flatMap(
-        ({ DataOn, Node, Nodes }) => (Fixed ? Home : (DataOn ?? Nodes?.[slot ?? 0] ?? Node)) ?? [],
+        ({ OwnCopy, DataOn, Node, Nodes }) =>
+          (Fixed ? (OwnCopy ?? Home) : (DataOn ?? Nodes?.[slot ?? 0] ?? Node)) ?? [],
       ),
     )
   if (homes.length > 0 || !writesData(Spec)) return new Set(homes)

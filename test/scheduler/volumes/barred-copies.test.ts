@@ -1,6 +1,7 @@
 // docs/reference/volumes.md, "Keep a service with its data": a writer that cannot run at the volume's home.
 
 import { describe, expect, it } from "vitest"
+import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { on, placed, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 
 const elsewhere = placed("node.hostname!=node1")
@@ -53,6 +54,18 @@ describe("a database that has its own copy of a protected volume", () => {
 
     world.availability("node2", "active")
     expect(nodesOf(world.after(60))).toEqual(["node2"])
+  })
+
+  it("is advised to get that node back, and not to make room", () => {
+    const world = apart()
+    world.availability("node2", "drain")
+    expect(problemsOf(world.after(60))).toMatchObject([
+      {
+        Cause: "shop_db has no node: node2 is drained",
+        Evidence: expect.arrayContaining(["its data is on node2", expect.stringContaining("per-node")]),
+        Repair: { Action: { Type: "activate-node", Node: "node2" } },
+      },
+    ])
   })
 
   it("waits for it with an image of its own, too", () => {
