@@ -7,6 +7,7 @@ import { readImage } from "../../../client/shipping/local-image.ts"
 import { filesImage } from "../../../client/shipping/source.ts"
 import { Spool } from "../../../client/shipping/spool.ts"
 import { prepended } from "../../../client/shipping/tar-stream.ts"
+import { isZstd } from "../../../client/shipping/zstd.ts"
 import { file, symlink } from "../../../core/files/entry.ts"
 import { fileHeader, filePieces, pack } from "../../../core/tar/tar.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
@@ -75,8 +76,9 @@ it.each([
 
 const blob = gzipSync(plain)
 
-function savedWith(bytes: Buffer) {
-  const layer = { type: "compressed", content: prepended(bytes, []), savedAs: `blobs/sha256/${hashOf(blob)}` } as const
+function savedWith(bytes: Buffer, named: Buffer = blob) {
+  const savedAs = `blobs/sha256/${hashOf(named)}`
+  const layer = { type: "compressed", content: prepended(bytes, []), savedAs, isZstd: isZstd(bytes) } as const
   return () => filesImage(plain, { OS: "linux", Architecture: "amd64" }).with(0, layer)
 }
 
@@ -92,6 +94,18 @@ it("the cluster's gzip file stands in for a layer that the engine has saved no f
   const { image } = await readImage(savedWith(blob), "a", [], { compressed: [] })
   const withoutLayer = () => savedWith(blob)().slice(1)
   expect((await readImage(withoutLayer, "a", [], { compressed: image.Layers })).image).toEqual(image)
+})
+
+it("a zstd file is shipped unpacked to a cluster that no longer takes zstd, although it has that file", async () => {
+  // A frame with one raw block (RFC 8878, section 3.1.1).
+  const header = Buffer.from("28b52ffd0058000000", "hex")
+  header.writeUIntLE((plain.length << 3) | 1, 6, 3)
+  const frame = Buffer.concat([header, plain])
+  const { image: earlier } = await readImage(savedWith(frame, frame), "a", [], { compressed: [], keepsZstd: true })
+  expect(earlier.Layers).toMatchObject([{ Chunks: [hashOf(frame)], IsZstd: true }])
+
+  const { image } = await readImage(savedWith(frame, frame), "a", [], { compressed: earlier.Layers })
+  expect(image.Layers).toMatchObject([{ Chunks: [hashOf(plain)] }])
 })
 
 it("a gzip file that does not match its digest is refused", async () => {
