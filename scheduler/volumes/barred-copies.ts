@@ -1,6 +1,7 @@
 // Keeps tasks that are not bound to a protected volume off the copies that they must not start on.
 
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -34,31 +35,42 @@ export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, str
     for (const nodeId of isBeforeStop(Move) ? [Move.To] : [Move.From, Move.To]) barred.set(nodeId, reason)
   }
 
-  for (const { record, nodeId } of ownCopiesOf(reader, task)) {
-    const host = hostOf(reader, nodeId)
-    const isUnowned = bindingOf(reader, record).owners.length === 0 && reader.get("nodes", nodeId)
-    const reason = [
-      `waiting for the service's own copy of volume ${record.ID} on ${host}`,
-      ...(isUnowned
-        ? [`to let it move with the service, run 'drydock volume use ${record.ID} ${nodeArgument(reader, nodeId)}'`]
-        : []),
-      `to start without that data, give the service the label ${volumeLabel}=per-node`,
-    ].join("; ")
-    for (const { ID } of reader.all("nodes")) if (ID !== nodeId) barred.set(ID, reason)
+  for (const copy of ownCopiesOf(reader, task)) {
+    const reason = `waiting for ${ownCopyAdvice(reader, task, copy)}`
+    for (const { ID } of reader.all("nodes")) if (ID !== copy.nodeId) barred.set(ID, reason)
   }
   return barred
 }
 
+/** A service's own copy of a volume, and the path at which it mounts it. */
+interface OwnCopy {
+  readonly record: VolumeRecord
+  readonly nodeId: string
+  readonly path: string
+}
+
+/** Names a task's own copy, and what the user can do. `volume`: another of its volumes, whose home is elsewhere. */
+export function ownCopyAdvice(reader: Reader, task: Task, { record, nodeId, path }: OwnCopy, volume?: string): string {
+  const node = reader.get("nodes", nodeId) && nodeArgument(reader, nodeId)
+  const isUnowned = bindingOf(reader, record).owners.length === 0
+  // The label without a path would end the protection of the service's other volumes too.
+  const label = claimsOfTask(reader, task).length > 1 ? `${volumeLabel}.${path}` : volumeLabel
+  return [
+    `the service's own copy of volume ${record.ID} on ${hostOf(reader, nodeId)}`,
+    ...(node && volume ? [`to start there, run 'drydock volume move ${volume} ${node}'`] : []),
+    ...(node && isUnowned ? [`to let it move with the service, run 'drydock volume use ${record.ID} ${node}'`] : []),
+    `to start without that data, give the service the label ${label}=per-node`,
+  ].join("; ")
+}
+
 /** The volumes of which the task's service has a copy of its own, each with its node. Further replicas have none. */
-export function ownCopiesOf(
-  reader: Reader,
-  task: Task,
-): ReadonlyArray<{ readonly record: VolumeRecord; readonly nodeId: string }> {
+export function ownCopiesOf(reader: Reader, task: Task): ReadonlyArray<OwnCopy> {
   const service = reader.get("services", task.ServiceID)
-  return claimsOfTask(reader, task).flatMap(({ name, label, isShared }) => {
+  return claimsOfTask(reader, task).flatMap(({ name, label, isShared, mount }) => {
     const record = reader.get("volumes", name)
     const nodeId = record?.Fixed && label !== "per-node" ? userOf(record, service)?.OwnCopy : undefined
-    return record && nodeId && (!isShared || soleSlotOf(reader, service) === task.Slot) ? { record, nodeId } : []
+    if (!record || !nodeId || (isShared && soleSlotOf(reader, service) !== task.Slot)) return []
+    return { record, nodeId, path: useOf(mount).target }
   })
 }
 

@@ -59,7 +59,11 @@ function applyCopyLook(tx: Transaction, record: VolumeRecord, nodeId: string, { 
 export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string, wasUnused: boolean): void {
   const { ID, Home, Copies, Move, Fixed, Unconfirmed, NewBy } = record
   if (nodeId !== Home) {
-    const Users = forgetNode(record.Users, nodeId)
+    // As at the home, a prune is no wish to start empty, so a service that exists keeps to its node.
+    const keeping = wasUnused ? [] : liveUsers(tx, record).map(({ user }) => user.Service)
+    const Users = forgetNode(record.Users, nodeId).map((user) =>
+      user.OwnCopy === nodeId && !keeping.includes(user.Service) ? { ...user, OwnCopy: undefined } : user,
+    )
     if (Fixed && copyOn(record, nodeId)?.Kind !== "foreign")
       changeVolume(tx, ID, { Vacated: [...new Set(record.Vacated).add(nodeId)].slice(-copies_max) })
     // The doubt may have been about this copy, so it is cleared and the nodes are queried again.

@@ -1,8 +1,11 @@
 // docs/reference/volumes.md, "Keep a service with its data": a writer that cannot run at the volume's home.
 
 import { describe, expect, it } from "vitest"
+import { seconds } from "../../../core/instant.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
 import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { on, placed, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
+import { database, pinnedTo, withTask, withVolume } from "./volume-cluster.ts"
 
 const elsewhere = placed("node.hostname!=node1")
 const follow = { labels: { "drydock.volume": "follow" } }
@@ -153,5 +156,110 @@ describe("an application whose constraints keep it from a protected volume's hom
     ["several replicas", second({ ...elsewhere, replicas: 2 }), 2],
   ])("fails over if it has %s", (_, service, count) => {
     expect(nodesOf(apart(service).down("node2").after(60))).toEqual(Array(count).fill("node3"))
+  })
+})
+
+describe("a writer with its own copy, in a cluster", () => {
+  const offHome = { Placement: { Constraints: ["node.role==worker", "node.hostname!=worker1"] } }
+  const writer = (name = "app") => withTask(withVolume(name, undefined), offHome)
+
+  function withOwnVolume(spec: ServiceSpec): ServiceSpec {
+    const own = { Type: "volume", Source: "own", Target: "/own" } as const
+    const { ContainerSpec } = spec.TaskTemplate
+    return withTask(spec, { ContainerSpec: { ...ContainerSpec, Mounts: [...(ContainerSpec?.Mounts ?? []), own] } })
+  }
+
+  /** The home is worker1, and "app" has written "second" to its copy on worker2. worker3 is free. */
+  function onWorker2(spec = writer()) {
+    const scene = database(undefined)
+    scene.cluster.updateService("db", (db) => withTask(db, pinnedTo("worker1")))
+    scene.cluster.createService(spec)
+    scene.runsOn("worker2", "app")
+    scene.shell("echo second > /data/log", "app")
+    scene.cluster.addHost("worker3")
+    scene.cluster.join("worker3", "worker")
+    return scene
+  }
+
+  it("is not taken from it by the move of a volume that it owns, until that path has per-node", () => {
+    const { cluster, seen, volume } = onWorker2(withOwnVolume(writer()))
+    const request = { op: "volume.move", name: "own", node: "worker3", verify: false } as const
+    expect(() => cluster.request(request)).toThrow("own copy of volume data on worker2")
+
+    cluster.drain("worker2")
+    expect(seen("app")).toEqual(["worker2: second"])
+    expect(JSON.stringify(volume("own"))).toContain("drydock.volume./data=per-node")
+
+    cluster.updateService("app", (spec) => ({ ...spec, Labels: { "drydock.volume./data": "per-node" } }))
+    expect([seen("app"), volume("own")?.Home]).toEqual([["worker3: "], "worker3"])
+  })
+
+  it("moves with it and a volume that it owns, after the advice that it gets once the owner is removed", () => {
+    const { cluster, seen, use, volume } = onWorker2(withOwnVolume(writer()))
+    cluster.removeService("db")
+    cluster.drain("worker2")
+    seen("app")
+    expect(JSON.stringify(volume("own"))).toContain("'drydock volume use data worker2'")
+
+    use("worker2")
+    expect(seen("app")).toEqual(["worker3: second"])
+  })
+
+  it("waits if it gets a volume on another node, until that is moved to it", () => {
+    const { cluster, runsOn, seen, waiting } = onWorker2()
+    cluster.createService(withTask(withVolume("earlier", undefined, "own"), pinnedTo("worker3")))
+    runsOn("worker3", "earlier")
+    cluster.removeService("earlier")
+    cluster.updateService("app", withOwnVolume)
+    expect(seen("app")).toEqual([])
+    expect(waiting("app")).toMatch(/own copy of volume data on worker2.*drydock volume move own worker2/)
+
+    cluster.request({ op: "volume.move", name: "own", node: "worker2", verify: false })
+    expect(seen("app")).toEqual(["worker2: second"])
+  })
+
+  it("keeps the copy of the replica that is left after it was scaled up and down", () => {
+    const { cluster, seen, shell } = onWorker2()
+    cluster.scale("app", 2)
+    cluster.drain("worker2")
+    seen("app")
+    cluster.scale("app", 1)
+    cluster.activate("worker2")
+    seen("app")
+    shell("echo third > /data/log", "app")
+    cluster.failTask(cluster.running("app")[0])
+    expect(seen("app")).toEqual(["worker3: third"])
+  })
+
+  it("waits for it after it was scaled to 0", () => {
+    const { cluster, seen } = onWorker2()
+    cluster.scale("app", 0)
+    cluster.drain("worker2")
+    seen("app")
+    cluster.scale("app", 1)
+    expect(seen("app")).toEqual([])
+  })
+
+  it("leaves it to a new application only if that may run there", () => {
+    const { cluster, seen } = onWorker2()
+    cluster.removeService("app")
+    cluster.createService(withTask(writer("other"), pinnedTo("worker3")))
+    expect(seen("other")).toEqual(["worker3: "])
+
+    cluster.drain("worker2")
+    cluster.createService(writer("renamed"))
+    expect(seen("renamed")).toEqual([])
+    cluster.activate("worker2")
+    expect(seen("renamed")).toEqual(["worker2: second"])
+  })
+
+  it("does not wait for it after both were removed", () => {
+    const { cluster, seen, prune } = onWorker2()
+    cluster.removeService("app")
+    cluster.run(seconds(20))
+    prune("worker2")
+    cluster.run(seconds(90))
+    cluster.createService(withTask(writer(), pinnedTo("worker3")))
+    expect(seen("app")).toEqual(["worker3: "])
   })
 })
