@@ -3,8 +3,10 @@
  * name without its data, whether that is in a volume, a host folder or an unnamed volume.
  *
  * Exempt are Redis, a database that has had several replicas from the start or has run with several, one with a volume
- * or folder for each slot, `max_replicas_per_node: 1`, `per-node` and `drydock.share`. Servers on one share wait for each
- * other anyway (../folders/network-storage.ts).
+ * or folder for each slot, `max_replicas_per_node: 1`, `per-node` and `drydock.share`.
+ *
+ * On a share, servers wait for each other anyway. But another replica would take over on another node, which cannot stop
+ * an old container that `docker restart` revives.
  */
 
 import { shareOf } from "../../core/model/data/network-data.ts"
@@ -39,9 +41,9 @@ export function soleDataOf(reader: Reader, service: Service): string | undefined
   if (!mount.isVolume) return mount.volume
   const record = reader.get("volumes", mount.volume ?? "")
   const { Name, Options } = mount.mount.VolumeOptions?.DriverConfig ?? {}
-  if (shareOf(Name, Options) ?? record?.Share) return undefined
   // A named volume has no home if the cluster's default is per-node, or if it has no data yet.
-  return mount.kind !== "named" || record?.Fixed || record?.NotLocal ? `volume ${mount.volume}` : undefined
+  const hasData = mount.kind !== "named" || record?.Fixed || record?.NotLocal || shareOf(Name, Options)
+  return hasData ? `volume ${mount.volume}` : undefined
 }
 
 /** Whether another service of the stack is certainly the server of the directory that this one mounts. */

@@ -259,10 +259,12 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
   it("has one server when it is scaled, or copied to another project", async () => {
     const { shop, servers, most } = await site(form)
     await shop.run("service", "scale", "-d", "shop_db=3")
-    await shop.run("deploy", "--detach", "-p", "copy")
+    const copy = await shop.run("deploy", "--detach", "-p", "copy")
     expect(servers()).toHaveLength(1)
     expect(most()).toBe(1)
-    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain("the database shop_db runs on it")
+    const said = `${copy.text} ${(await shop.run("why")).text}`.replace(/\s+/g, " ")
+    expect(said).toContain("shop_db has several replicas, but only one has its data")
+    expect(said).toMatch(/the database shop_db runs on it|copy_db and shop_db would both run a database/)
   })
 
   it("starts one of two replicas that get their nodes together", async () => {
