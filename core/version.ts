@@ -1,2 +1,2 @@
 /** Drydock's version. A test checks that `package.json` has the same. */
-export const drydockVersion = "0.15.0"
+export const drydockVersion = "0.16.0"

@@ -135,12 +135,10 @@ export async function readImage(
     notes.set(layer.Digest, noted)
     return layer
   }
-  // A node of the previous release may have joined since the cluster got its zstd files.
-  const reusable = compressed?.filter(({ IsZstd }) => !IsZstd || options.keepsZstd) ?? []
   const sink: LayerSink = {
     lacks: (diffId) => !layers.has(diffId),
     add: async (part) => {
-      const candidates = [...layers.values(), ...reusable]
+      const candidates = [...layers.values(), ...(compressed ?? [])]
       const layer = candidates.find((candidate) => describes(candidate, part)) ?? (await describe(part))
       // If the cluster has the layer as a plain archive, use that, and record the compressed file's path in its `SavedAs`.
       const plain = known.find(({ Digest }) => Digest === layer.DiffID)

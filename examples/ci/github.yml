@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           repository: ${{ vars.DRYDOCK_REPOSITORY }}
-          ref: v0.15.0
+          ref: v0.16.0
           path: .drydock
           persist-credentials: false
       - uses: ./.drydock

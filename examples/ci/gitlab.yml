@@ -1,6 +1,6 @@
 # .gitlab-ci.yml. REGISTRY is where you have pushed the release's image.
 rehearse:
-  image: REGISTRY/drydock:0.15.0
+  image: REGISTRY/drydock:0.16.0
   script:
     - drydock rehearse --junit rehearsal.xml --html rehearsal.html docker-stack.yml
   artifacts:

@@ -3,6 +3,6 @@ when:
   - event: [push, pull_request]
 steps:
   - name: rehearse
-    image: REGISTRY/drydock:0.15.0
+    image: REGISTRY/drydock:0.16.0
     commands:
       - drydock rehearse docker-stack.yml

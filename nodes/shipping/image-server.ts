@@ -2,7 +2,6 @@ import * as Result from "effect/Result"
 import { apiError, refuse } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
-import { runsThisRelease } from "../../core/model/features.ts"
 import { chunksOf } from "../../core/model/shipped-image.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { replicationOf } from "../manager/controlapi/images.ts"
@@ -157,8 +156,6 @@ export class ImageServer {
     const { Image, IsAwaited, Format } = record
     if (chunk === undefined) {
       const isWhole = this.replica.holds(record)
-      // The previous release has one queue for all loads, which an interrupted upload would block.
-      if (IsAwaited && !isWhole && !runsThisRelease(store.get("nodes", from.id))) return "busy"
       // An image that lacks chunks for good is not described, so that it does not hold up the node's queue of loads.
       const described: DescribedImage = { ...Image, IsAwaited, ...(Format && { Format }) }
       return IsAwaited || isWhole ? Buffer.from(JSON.stringify(described)) : "missing"

@@ -62,6 +62,7 @@ describe.each([
   { release: "0.12.0", day: "2027-01-05", themes: "themes-3c3e2c_c8b43735", home: "manager1" },
   { release: "0.13.0", day: "2027-01-05", themes: "themes-3c3e2c_b8459a96", home: "manager1" },
   { release: "0.14.0", day: "2027-01-09", themes: "themes-3c3e2c_5201a657", home: "manager1" },
+  { release: "0.15.0", day: "2027-01-10", themes: "themes-3c3e2c_1b3c5c97", home: "manager1" },
 ])("the data of $release:", ({ release, day, themes, home }) => {
   const kept = (name: string): string => join(process.cwd(), "test/releases", release, name)
 

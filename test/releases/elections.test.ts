@@ -58,17 +58,17 @@ const election = (saves: boolean): ElectionSpec<Message> => ({
 
 const kept = (release: string, name: string) => JSON.parse(readFileSync(keptFile(release, name), "utf8"))
 
-it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0"])(
+it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0", "0.15.0"])(
   "an election's schedule of %s still finds the forgotten vote, and passes once the vote is saved",
   async (release) => {
     const { schedule } = kept(release, "chaos-election.json")
-    const term = ["0.12.0", "0.13.0", "0.14.0"].includes(release) ? 2 : 1
+    const term = ["0.12.0", "0.13.0", "0.14.0", "0.15.0"].includes(release) ? 2 : 1
     await expect(assertElection(fc, election(false), { schedule })).rejects.toThrow(`both won term ${term}`)
     await assertElection(fc, election(true), { schedule })
   },
 )
 
-it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0"])(
+it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0", "0.15.0"])(
   "an election's schedule of %s with slow links, a stop and a rolling restart passes with the same counts",
   async (release) => {
     const { schedule, saving } = kept(release, "chaos-election-stop.json")
@@ -96,7 +96,7 @@ const lease = (isCareful: boolean): ElectionSpec => ({
   },
 })
 
-it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0"])(
+it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0", "0.15.0"])(
   "a lease's schedules of %s still find the late reply, and pass with the same counts once it is fixed",
   async (release) => {
     const { schedule, careless, careful, storeFaults, carefulUnderStoreFaults } = kept(
@@ -116,12 +116,13 @@ it.each([
   ["0.11.0", "late"],
   ["0.11.0", "vanish"],
   ["0.13.0", "lagging"],
+  ["0.15.0", "lagging"],
 ])("an election's schedule of %s with the fault '%s' passes with the same counts", async (release, fault) => {
   const { schedule, saving } = kept(release, `chaos-election-${fault}.json`)
   expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)
 })
 
-it.each(["0.12.0", "0.13.0", "0.14.0"])(
+it.each(["0.12.0", "0.13.0", "0.14.0", "0.15.0"])(
   "the storms of %s pass with the same counts, and its shrunk duel still finds the forgotten vote",
   async (release) => {
     const { storms, schedule, forgetting } = kept(release, "chaos-election-storms.json")
@@ -130,3 +131,8 @@ it.each(["0.12.0", "0.13.0", "0.14.0"])(
     await expect(assertElection(fc, election(false), { schedule })).rejects.toThrow(forgetting)
   },
 )
+
+it("the successions of 0.15.0 pass with the same counts", async () => {
+  for (const { schedule, saving } of kept("0.15.0", "chaos-election-successions.json").storms)
+    expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)
+})

@@ -11,7 +11,19 @@ import { keptFile } from "./kept-file.ts"
 const keptFolder = (release: string): string => fileURLToPath(new URL(release, import.meta.url))
 
 /** The releases that have `drydock deploy`. */
-const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0"]
+const withProjects = [
+  "0.5.0",
+  "0.6.0",
+  "0.7.0",
+  "0.8.0",
+  "0.9.0",
+  "0.10.0",
+  "0.11.0",
+  "0.12.0",
+  "0.13.0",
+  "0.14.0",
+  "0.15.0",
+]
 
 interface Findings {
   readonly findings: ReadonlyArray<{
@@ -52,6 +64,7 @@ it.each([
   ["0.13.0", "voting-app.yml", "baseline.json"],
   ["0.14.0", "voting-app.yml", "baseline.json"],
   ["0.14.0", "compose.yaml", "baseline-project.json"],
+  ["0.15.0", "voting-app.yml", "baseline.json"],
 ])("the problems that %s found in %s do not count as new", (release, file, name) => {
   const folder = dirname(keptFile(release, file))
   const baseline: Findings = JSON.parse(readFileSync(keptFile(release, name), "utf8"))

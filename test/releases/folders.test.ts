@@ -27,9 +27,11 @@ async function restored(backup: string): Promise<Checkout> {
   return other
 }
 
+/** A time soon after a release's clusters were stored, when the tasks of their lost nodes are not orphaned yet. */
+const storedAt: Record<string, string> = { "0.14.0": "2027-01-08T15:00:00Z", "0.15.0": "2027-01-09T20:15:00Z" }
+
 async function storeOf(release: string, name: string): Promise<Reader> {
-  // Soon after the cluster was stored, so that the tasks of its lost node are not orphaned yet.
-  const now = Date.parse(release === "0.14.0" ? "2027-01-08T15:00:00Z" : "2027-01-05")
+  const now = Date.parse(storedAt[release] ?? "2027-01-05")
   const managers = new StoredManagers([join(await unpacked(release, name), name)], now)
   onTestFinished(() => managers.close())
   managers.settle(10_000)
@@ -74,7 +76,7 @@ describe("from 0.11.0,", () => {
 const tasksOf = (store: Reader, name: string) =>
   [...store.find("services", "name", name)].flatMap(({ ID }) => store.find("tasks", "service", ID))
 
-describe.each(["0.12.0", "0.13.0", "0.14.0"])("from %s,", (release) => {
+describe.each(["0.12.0", "0.13.0", "0.14.0", "0.15.0"])("from %s,", (release) => {
   it("a manager leaves a lost database its traffic, and starts no second server on network storage", async () => {
     const store = await storeOf(release, "lost")
     expect(tasksOf(store, "quay_db").filter(servesOnDownNode)).toHaveLength(1)
@@ -95,7 +97,7 @@ describe.each(["0.12.0", "0.13.0", "0.14.0"])("from %s,", (release) => {
   }
 })
 
-describe.each(["0.13.0", "0.14.0"])("from %s,", (release) => {
+describe.each(["0.13.0", "0.14.0", "0.15.0"])("from %s,", (release) => {
   it("a manager keeps a replaced task on a lost node cut off", async () => {
     const store = await storeOf(release, "cut")
     expect(tasksOf(store, "cache").filter(({ CutOff }) => CutOff)).toHaveLength(1)
@@ -108,20 +110,20 @@ describe.each(["0.13.0", "0.14.0"])("from %s,", (release) => {
   })
 })
 
-describe("from 0.14.0,", () => {
+describe.each(["0.14.0", "0.15.0"])("from %s,", (release) => {
   const waiting = ["plain_db", "plain_files", "plain_unnamed", "plain_folder", "plain_nas", "pair_web"]
 
   const hostsOf = (store: Reader, name: string) =>
     new Set(tasksOf(store, name).flatMap(({ NodeID = "" }) => store.get("nodes", NodeID)?.Description.Hostname ?? []))
 
   it("a manager starts no service without a label away from its data", async () => {
-    const store = await storeOf("0.14.0", "safe")
+    const store = await storeOf(release, "safe")
     for (const name of waiting) expect(hostsOf(store, name), name).toEqual(new Set(["left"]))
     expect(hostsOf(store, "cache")).toContain("safe")
   })
 
   it("a manager gives those volumes their owners", async () => {
-    const store = await storeOf("0.14.0", "safe")
+    const store = await storeOf(release, "safe")
     const owners = (name: string) =>
       store.find("volumes", "service", name).flatMap(({ Users }) => Users.filter(({ Service }) => Service === name))
     for (const name of ["plain_db", "plain_files"])
@@ -129,24 +131,44 @@ describe("from 0.14.0,", () => {
   })
 
   it("a backup keeps those services waiting too", async () => {
-    const { cluster } = await restored("0.14.0/safe.backup")
+    const { cluster } = await restored(`${release}/safe.backup`)
     expect(waiting.flatMap((name) => cluster.running(name))).toEqual([])
   })
 
   it("a restored manager still waits for the node that has not reconnected", async () => {
-    const store = await storeOf("0.14.0", "back")
+    const store = await storeOf(release, "back")
     for (const name of ["inn_db", "inn_web"])
       expect(
         tasksOf(store, name).filter(({ Withdrawn }) => Withdrawn),
         name,
       ).toMatchObject([{ DesiredState: "running" }])
   })
+})
 
+describe("from 0.14.0,", () => {
   it("an upgraded manager, and its backup, let two replicas go on side by side, and know an implied home", async () => {
     const backup = (await restored("0.14.0/risen.backup")).cluster.world.bestStore() ?? expect.unreachable()
     for (const store of [await storeOf("0.14.0", "risen"), backup]) {
       expect(store.find("services", "name", "ring_db")).toMatchObject([{ SideBySideOn: expect.any(String) }])
       expect([...store.all("volumes")].filter(({ WasImplied }) => WasImplied)).toHaveLength(1)
     }
+  })
+})
+
+describe("from 0.15.0,", () => {
+  it("a manager and its backup know a writer's own copy, a database's only server and a cut import", async () => {
+    const backup = (await restored("0.15.0/owned.backup")).cluster.world.bestStore() ?? expect.unreachable()
+    for (const store of [await storeOf("0.15.0", "owned"), backup]) {
+      expect(JSON.stringify(store.get("volumes", "both"))).toContain('"OwnCopy"')
+      expect(JSON.stringify(store.get("volumes", "uploads"))).toContain('"OwnSlot"')
+      expect(store.find("services", "name", "mill_db")).toMatchObject([{ ServerSlots: expect.anything() }])
+      expect([...store.all("clusters")]).toMatchObject([{ CutImports: expect.anything() }])
+    }
+  })
+
+  it("a manager has the record of an image with a zstd layer", async () => {
+    const [record] = (await storeOf("0.15.0", "zstd")).all("images")
+    expect(record?.Format).toBe(2)
+    expect(record?.Image.Layers.filter(({ IsZstd }) => IsZstd)).toHaveLength(1)
   })
 })

@@ -36,6 +36,7 @@ const releases = [
   "0.12.0",
   "0.13.0",
   "0.14.0",
+  "0.15.0",
 ]
 const schedules = releases.flatMap((release) =>
   ["chaos-raft.json", "chaos-cluster.json"].map((name) => [release, name] as const),
@@ -88,6 +89,20 @@ it("a kept schedule of 0.13.0 with clean stops leaves down a Swarm service that 
   }
   expect(runSchedule(schedule, [oneLeaderPerTerm()], { setup, strict: true }).failure).toBeUndefined()
   expect(clusters.map((cluster) => cluster.running("site_web"))).toEqual([[]])
+})
+
+it("a kept schedule of 0.15.0 that names services, replicas and global tasks runs all its steps", () => {
+  const { schedule, stack, outcome } = JSON.parse(readFileSync(keptFile("0.15.0", "chaos-names.json"), "utf8"))
+  const clusters: Array<Cluster> = []
+  const setup = (cluster: Cluster): void => {
+    clusters.push(cluster)
+    cluster.deploy({ text: stack }, "site")
+    cluster.converge()
+  }
+  const { failure, steps } = runSchedule(schedule, [invariants()], { setup, strict: true })
+  expect(failure).toBeUndefined()
+  expect(steps).toHaveLength(outcome.steps.length)
+  expect(clusters.map((cluster) => cluster.running("site_web").length)).toEqual([3])
 })
 
 interface Lock {

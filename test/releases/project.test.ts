@@ -23,6 +23,7 @@ it.each([
   { release: "0.12.0", day: "2027-01-05", Home: "manager1", more: ["themes-3c3e2c_c8b43735", "app.1_scratch-ad8614"] },
   { release: "0.13.0", day: "2027-01-05", Home: "manager1", more: ["themes-3c3e2c_b8459a96", "app.1_scratch-ad8614"] },
   { release: "0.14.0", day: "2027-01-09", Home: "manager1", more: ["themes-3c3e2c_5201a657", "app.1_scratch-ad8614"] },
+  { release: "0.15.0", day: "2027-01-10", Home: "manager1", more: ["themes-3c3e2c_1b3c5c97", "app.1_scratch-ad8614"] },
 ])(
   "a project of $release keeps the names and homes of its volumes, and can be rolled back",
   async ({ release, day, Home, more }) => {
@@ -45,6 +46,7 @@ it.each([
   ["0.12.0", "2027-01-05"],
   ["0.13.0", "2027-01-05"],
   ["0.14.0", "2027-01-09"],
+  ["0.15.0", "2027-01-10"],
 ])("the releases of %s keep their outcomes, commits and users", async (release, day) => {
   const managers = await managersOf(release, day)
   for (const name of ["shop", "notes"]) {

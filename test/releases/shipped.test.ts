@@ -41,7 +41,7 @@ it("the shipped layers of 0.5.0 are read as format 1, and get that number with t
   expect(JSON.parse(readFileSync(join(folder, "manager1/shipped/version.json"), "utf8"))).toMatchObject({ format: 1 })
 })
 
-it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0"])(
+it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0", "0.15.0"])(
   "the shipped layers of every manager of %s are whole",
   async (release) => {
     await unpack(release, folder)

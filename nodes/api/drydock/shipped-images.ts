@@ -48,7 +48,7 @@ export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
       const known = yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers })
       const offers = {
         ...(gateway.takesPatches && { PatchFormat: patchFormat }),
-        ...(gateway.takesZstd && known.Format !== undefined && { TakesZstd: true }),
+        ...(gateway.takesZstd && { TakesZstd: true }),
       }
       if (!call.flag("brief")) return json({ ...known, ...offers })
       // A brief response leaves out the layers, whose chunk hashes take 64 kB for each gigabyte.

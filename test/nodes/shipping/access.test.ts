@@ -1,6 +1,5 @@
 import { gzipSync } from "node:zlib"
 import { expect, it, vi } from "vitest"
-import { CliError } from "../../../client/errors.ts"
 import { filesLabel } from "../../../core/model/data/project-files.ts"
 import type { Peer } from "../../../nodes/protocol/peer.ts"
 import type { Fetch } from "../../../nodes/protocol/shipping.ts"
@@ -43,28 +42,6 @@ it("a node gets only the chunks of images that its own tasks name, and only whil
   shop.release({ ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { Image: "nginx:alpine", Mounts } } })
   await shop.cluster.until(() => outcome(shop, own, config) === "forbidden")
   expect(outcome(shop, own, { image: files })).toBe("found")
-})
-
-it("a node of the previous release, which has one queue for all loads, begins none before the upload has ended", async () => {
-  const shop = new Shipper(1)
-  const store = shop.host("manager1").manager?.store ?? expect.unreachable()
-  await shop.build("one")
-  const manager = { ...shop.client("manager1"), put: () => Promise.reject(new CliError("interrupted")) }
-  await expect(shop.ship({ manager })).rejects.toThrow("interrupted")
-  const { image } = await shop.ship({ dryRun: true })
-  shop.release(webSpec(image), { duringUpload: true })
-  await shop.cluster.run("10s")
-  const worker: Peer = { id: shop.host("worker1").nodeId, role: "worker" }
-  expect(outcome(shop, worker, { image })).toBe("found")
-
-  const get = store.get.bind(store)
-  vi.spyOn(store, "get").mockImplementation((table, id) => {
-    const record = get(table, id)
-    return record && id === worker.id ? { ...record, Features: ["0.14"] } : record
-  })
-  expect(outcome(shop, worker, { image })).toBe("busy")
-  await shop.ship()
-  expect(outcome(shop, worker, { image })).toBe("found")
 })
 
 it("a manager stores neither a chunk with the wrong content nor one that was not announced", async () => {

@@ -73,6 +73,7 @@ describe("a recording of another release", () => {
     ["0.12.0", "recording.jsonl", "67735e1fa2ad"],
     ["0.13.0", "recording.jsonl", "c970039367a8"],
     ["0.14.0", "recording.jsonl", "5fd38cac3c9b"],
+    ["0.15.0", "recording.jsonl", "e4bd01e83412"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -83,7 +84,7 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0"])(
+  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0", "0.15.0"])(
     "of %s with requests to a published port ends with its rollback",
     async (release) => {
       const { services } = (await replayFile(keptFile(release, "recording-ports.jsonl"))).end.status
@@ -108,18 +109,23 @@ describe("a recording of another release", () => {
     ["0.13.0", "kill-daemon"],
     ["0.14.0", "swarm"],
     ["0.14.0", "kill-daemon"],
+    ["0.15.0", "swarm"],
+    ["0.15.0", "kill-daemon"],
   ])("of %s in which a daemon is down (%s) ends with its update", async (release, name) => {
     const { services } = (await replayFile(keptFile(release, `recording-${name}.jsonl`))).end.status
     expect(services).toMatchObject([{ Spec: { TaskTemplate: { ContainerSpec: { Image: "nginx:1.27" } } } }])
   })
 
-  it("of 0.14.0 in which the node of an unlabelled volume crashes ends with its service waiting", async () => {
-    const { tasks } = (await replayFile(keptFile("0.14.0", "recording-guarded.jsonl"))).end.status
-    const wanted = tasks.filter(({ DesiredState }) => DesiredState === "running")
-    expect(wanted.map(({ Status }) => Status.State)).toEqual(["pending"])
-  })
+  it.each(["0.14.0", "0.15.0"])(
+    "of %s in which the node of an unlabelled volume crashes ends with its service waiting",
+    async (release) => {
+      const { tasks } = (await replayFile(keptFile(release, "recording-guarded.jsonl"))).end.status
+      const wanted = tasks.filter(({ DesiredState }) => DesiredState === "running")
+      expect(wanted.map(({ Status }) => Status.State)).toEqual(["pending"])
+    },
+  )
 
-  it.each(["0.13.0", "0.14.0"])("of %s with clean stops ends with its service down", async (release) => {
+  it.each(["0.13.0", "0.14.0", "0.15.0"])("of %s with clean stops ends with its service down", async (release) => {
     const { tasks } = (await replayFile(keptFile(release, "recording-clean-stop.jsonl"))).end.status
     expect(tasks.map(({ Status }) => Status.State)).toEqual(["complete"])
   })
@@ -222,13 +228,16 @@ describe("a recording of another release", () => {
   })
 })
 
-it("a link that 0.14.0 has made opens with its services and its crashed node", async () => {
-  const run = await readLink(readFileSync(keptFile("0.14.0", "link.txt"), "utf8").trim())
+it.each([
+  ["0.14.0", ["db 1", "web 3"]],
+  ["0.15.0", ["cache 1", "web 3"]],
+])("a link that %s has made opens with its services and its crashed node", async (release, running) => {
+  const run = await readLink(readFileSync(keptFile(release, "link.txt"), "utf8").trim())
   if (typeof run === "string") throw new Error(run)
   const page = await PageCluster.open(run)
   page.suspend()
   const { services, hosts } = page.scene()
   expect(page.fidelity).not.toBe("other")
-  expect(services.map(({ name, done }) => `${name} ${done}`)).toEqual(["db 1", "web 3"])
+  expect(services.map(({ name, done }) => `${name} ${done}`)).toEqual(running)
   expect(hosts.filter(({ isDown }) => isDown).map(({ name }) => name)).toEqual(["worker2"])
 })

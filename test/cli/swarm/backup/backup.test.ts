@@ -8,7 +8,7 @@ import { httpEngine } from "../../../../client/connection/http.ts"
 import { LiveWorld } from "../../../nodes/daemon/live-world.ts"
 import { eventually } from "../../../support/eventually.ts"
 
-const world = new LiveWorld(14)
+const world = new LiveWorld(15)
 const folder = mkdtempSync(join(tmpdir(), "drydock-backup-"))
 const inFolder = (name: string) => join(folder, name)
 
@@ -133,6 +133,7 @@ describe("drydock swarm restore", () => {
     ["0.12.0", 11],
     ["0.13.0", 12],
     ["0.14.0", 13],
+    ["0.15.0", 14],
   ])(
     "restores the services, the history and the volumes' homes of a five-node cluster of %s",
     async (release, host) => {
