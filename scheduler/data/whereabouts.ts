@@ -296,6 +296,17 @@ export function nextNodeOf(reader: Reader, task: Task): string | undefined {
   return isLocal ? home.Node : undefined
 }
 
+/** The ID of the only node on which a task may run, because it has data there that no drain moves. */
+export function fixedNodeOf(reader: Reader, task: Task): string | undefined {
+  const stays = ({ record }: Whereabouts): boolean =>
+    record === undefined || (record.Move === undefined && bindingOf(reader, record).policy !== "follow")
+  const rows = whereabouts(reader, task, { strength: "must" }).filter(stays)
+  // Other nodes may see the same folder, on network storage or after the user has copied it.
+  const hasOneNode = ({ admits, nodes }: Whereabouts): boolean =>
+    admits === undefined || ![...reader.all("nodes")].some(({ ID }) => !nodes.includes(ID) && admits(ID))
+  return rows.filter(hasOneNode).flatMap(({ nodes }) => nodes)[0] ?? ownCopiesOf(reader, task)[0]?.nodeId
+}
+
 /** The ID of the node to which a task's volumes are being copied. */
 export const moveTargetOf = (reader: Reader, task: Task): string | undefined =>
   requiredVolumes(reader, task).find(({ Move }) => Move && Move.State !== "waiting")?.Move?.To

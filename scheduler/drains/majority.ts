@@ -13,6 +13,7 @@ import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isDesiredRunning, isServing, newestOf } from "../tasks.ts"
 import { reasonOfSurplus } from "../volumes/waiting.ts"
+import { mayStartDuringDrain } from "./replacements.ts"
 
 /** How many replicas a drain leaves serving: a majority, unless `parallelism` allows more to be down. */
 export function replicasToKeep({ Spec }: Service): number {
@@ -47,14 +48,15 @@ export function updateWait(tx: Transaction, service: Service, task: Task): Milli
   const drained = [...tx.all("nodes")].filter(({ Spec }) => Spec.Availability === "drain")
   const left = drained.flatMap(({ ID }) => tx.find("tasks", "node", ID)).filter((old) => old.ServiceID === service.ID)
   const newest = newestOf(left.flatMap((old) => tx.find("tasks", "slot", slotKey(old))).filter(isComing))
-  if (newest === undefined || new ReplicaCount(tx, service.ID).canSpare(service, 1)) return 0
+  if (newest === undefined || new ReplicaCount(tx, service.ID).canSpare(tx, service, 1, task.NodeID)) return 0
   return Math.max(0, limits.drainHandover_ms - Math.max(0, tx.steadyTime - createdAt(newest)))
 }
 
 /** The slots of one service that serve, and those that may do so later. A surplus writer of some data never does. */
 export class ReplicaCount {
   readonly #serving = new Set<string>()
-  readonly #coming = new Set<string>()
+  /** The tasks that are meant to run, by the key of each slot that does not serve. */
+  readonly #coming = new Map<string, ReadonlyArray<Task>>()
 
   constructor(reader: Reader, serviceId: string) {
     for (const task of reader.find("tasks", "service", serviceId)) this.#add(reader, task)
@@ -68,9 +70,15 @@ export class ReplicaCount {
     for (const other of reader.find("tasks", "slot", slot)) this.#add(reader, other)
   }
 
-  /** Whether this many serving replicas may stop. They also may if no other is on its way, since a wait cannot help. */
-  canSpare(service: Service, replicas: number): boolean {
-    return replicas === 0 || this.#coming.size === 0 || this.#serving.size - replicas >= replicasToKeep(service)
+  /**
+   * Whether this many serving replicas may stop on the node `fromId`. They also may if no other replica can start in the
+   * meantime, since a wait cannot help.
+   */
+  canSpare(reader: Reader, service: Service, replicas: number, fromId: string | undefined): boolean {
+    if (replicas === 0 || this.#serving.size - replicas >= replicasToKeep(service)) return true
+    for (const tasks of this.#coming.values())
+      if (tasks.some((task) => mayStartDuringDrain(reader, task, fromId))) return false
+    return true
   }
 
   #add(reader: Reader, task: Task): void {
@@ -79,6 +87,6 @@ export class ReplicaCount {
       this.#serving.add(slot)
       this.#coming.delete(slot)
     } else if (isDesiredRunning(task) && !this.#serving.has(slot) && !reasonOfSurplus(reader, task))
-      this.#coming.add(slot)
+      this.#coming.set(slot, [...(this.#coming.get(slot) ?? []), task])
   }
 }

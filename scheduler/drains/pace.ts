@@ -1,7 +1,8 @@
 /*
  * Keeps tasks running on a drained node while their service could not spare them.
  *
- * 1. A serving replica stops only if `replicasToKeep` others go on serving, on whichever nodes.
+ * 1. A serving replica stops only if `replicasToKeep` others go on serving, on whichever nodes, or if no other can
+ *    start while its node is drained (replacements.ts).
  * 2. Replicas that share a moving volume stop together, once no other replica is on its way.
  * 3. The wait ends after five minutes. All tasks of a node begin it together, so they count once for a drain.
  * 4. That time stands still while the service's volumes are being copied.
@@ -63,21 +64,31 @@ export class DrainPace implements ControlLoop {
     for (const id of toReview) yield* this.#reviewAll(turn, id)
     this.#counted.set(tx, tx.steps.length)
 
-    yield* each(changed, (id) => {
-      const service = this.#waiting.has(id) ? tx.get("services", id) : undefined
-      if (service && this.#countOf(tx, id).canSpare(service, 1))
-        for (const taskId of this.#waiting.get(id) ?? []) this.#ready.push(taskId)
-    })
+    yield* each(changed, (id) => this.#findReady(tx, id))
   }
 
-  /** Decides whether these tasks may stop together. If not, they begin to wait, and the caller leaves them running. */
+  /** Adds a service's waiting tasks to `ready`, on each node where it can spare one. */
+  #findReady(tx: Transaction, serviceId: string): void {
+    const service = this.#waiting.has(serviceId) ? tx.get("services", serviceId) : undefined
+    if (service === undefined) return
+    const byNode = new Map<string | undefined, boolean>()
+    for (const taskId of this.#waiting.get(serviceId) ?? []) {
+      const nodeId = tx.get("tasks", taskId)?.NodeID
+      const isSpare = byNode.get(nodeId) ?? this.#countOf(tx, serviceId).canSpare(tx, service, 1, nodeId)
+      byNode.set(nodeId, isSpare)
+      if (isSpare) this.#ready.push(taskId)
+    }
+  }
+
+  /** Decides whether these tasks of one node may stop together. If not, they begin to wait, and the caller leaves them running. */
   ask(turn: CycleInput, tasks: ReadonlyArray<Task>): Clearance {
     const { tx } = turn
     let clearance: Clearance = "free"
     for (const id of new Set(tasks.map(({ ServiceID }) => ServiceID))) {
       const service = tx.get("services", id)
       const own = tasks.filter((task) => task.ServiceID === id && service && isPaced(tx, service, task))
-      if (!service || own.length === 0 || this.#countOf(tx, id).canSpare(service, slotsLostWith(tx, own))) continue
+      if (!service || own.length === 0) continue
+      if (this.#countOf(tx, id).canSpare(tx, service, slotsLostWith(tx, own), own[0]?.NodeID)) continue
 
       const isOver = own.some(({ DrainWait }) => DrainWait?.Left_ms === 0)
       if (!isOver) clearance = "waiting"
@@ -119,7 +130,7 @@ export class DrainPace implements ControlLoop {
         toReview.add(serviceNamed(tx, Service)?.ID ?? "")
     } else if (change.table === "nodes") {
       const { before, after } = change
-      if (before?.Status.State === after?.Status.State && before?.Spec.Availability === after?.Spec.Availability) return
+      if (before?.Status.State === after?.Status.State && before?.Spec === after?.Spec) return
       this.#counts.clear()
       for (const id of this.#waiting.keys()) {
         changed.add(id)

@@ -10,6 +10,7 @@ import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { Timers } from "../../core/timers.ts"
 import { onNode } from "../causes.ts"
+import { mayStartDuringDrain } from "../drains/replacements.ts"
 import type { CycleInput } from "../loop.ts"
 import { isDesiredRunning, newTask, slotOrNodeOf, stopTask } from "../tasks.ts"
 import { isBoundTask } from "../volumes/binding.ts"
@@ -18,7 +19,8 @@ import { isUnderWay } from "./update/status.ts"
 
 /**
  * Keeps a start-first task running on its drained node until its replacement runs elsewhere, or until the deadline.
- * Swarm stops it at once. The deadline is stored in the task, so a new leader continues where the old one stopped.
+ * Swarm stops it at once, and so does Drydock if no other node suits the replacement.
+ * The deadline is stored in the task, so a new leader continues where the old one stopped.
  *
  * All tasks of a node are replaced at the same time, as in any drain. The rolling update is not involved, so a drain
  * neither changes a service's update status nor waits for a paused update.
@@ -33,7 +35,8 @@ export class Handovers {
       this.#cancel(tx, service, task, node)
       return false
     }
-    if (!mayHandOver(tx, service, task, node) || othersIn(tx, task).some((other) => hasTakenOver(tx, other))) {
+    const endsWait = (other: Task): boolean => hasTakenOver(tx, other) || !mayStartDuringDrain(tx, other, task.NodeID)
+    if (!mayHandOver(tx, service, task, node) || othersIn(tx, task).some(endsWait)) {
       this.#deadlines.clear(task.ID)
       return false
     }

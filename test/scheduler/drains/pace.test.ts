@@ -6,7 +6,7 @@ import { hours, minutes, seconds } from "../../../core/instant.ts"
 import { specOf } from "../../../core/store/reader.ts"
 import { renderTask } from "../../../nodes/manager/controlapi/render-task.ts"
 import { isServing } from "../../../scheduler/tasks.ts"
-import { StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
+import { on, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 import { MemberWorld, volume } from "./member-world.ts"
 
 /** All replicas of "web" run on node1. On the other nodes, each takes 20 s to start. */
@@ -15,6 +15,9 @@ function crowded(deploy: object, others = ["node2"]): StackWorld {
   for (const node of others) world.join(node)
   return world.behave("web:1", { start: seconds(20) })
 }
+
+/** All replicas of "web" run on node1, and the only other node is down. */
+const withoutSpare = (deploy: object): StackWorld => crowded(deploy).down("node2")
 
 const serving = (world: StackWorld) => world.runningOf("web").filter(isServing)
 const left = (world: StackWorld): number => serving(world).filter(({ NodeID }) => NodeID === "node1").length
@@ -84,18 +87,18 @@ describe("a drain", () => {
   })
 
   it("waits five minutes for all replicas together, whatever leaders and clocks do", () => {
-    const world = drain(crowded({ replicas: 5 }, [])).after(100)
+    const world = drain(withoutSpare({ replicas: 5 })).after(100)
     world.changeLeader().after(100).stepClock(hours(1))
     expect([left(world.changeLeader().after(99)), left(world.after(2))]).toEqual([3, 0])
   })
 
   it("does not wait again after the five minutes of start-first", () => {
-    const world = drain(crowded({ replicas: 3, update_config: { order: "start-first" } }, []))
+    const world = drain(withoutSpare({ replicas: 3, update_config: { order: "start-first" } }))
     expect([left(world.after(299)), left(world.after(2))]).toEqual([3, 0])
   })
 
   it("that is cancelled leaves the waiting replicas, and the next one has its own five minutes", () => {
-    const world = drain(crowded({ replicas: 3 }, [])).after(200)
+    const world = drain(withoutSpare({ replicas: 3 })).after(200)
     const waiting = serving(world).map(({ ID }) => ID)
     world.availability("node1", "active").after(400)
     expect(serving(world).filter(({ ID, DrainWait }) => waiting.includes(ID) && !DrainWait)).toHaveLength(2)
@@ -103,7 +106,7 @@ describe("a drain", () => {
   })
 
   it("goes on when the service is scaled down, or opts out", () => {
-    const waiting = () => drain(crowded({ replicas: 3 }, []))
+    const waiting = () => drain(withoutSpare({ replicas: 3 }))
     expect(left(waiting().setReplicas("web", 1).after(1))).toBe(0)
     const UpdateConfig = { Parallelism: 0, MaxFailureRatio: 0 }
     expect(left(waiting().edit("web", (spec) => ({ ...spec, UpdateConfig })))).toBe(0)
@@ -136,6 +139,44 @@ describe("a drain", () => {
   })
 })
 
+describe.each(["stop-first", "start-first"])("a drain of %s replicas", (order) => {
+  const web = (more: object = {}) => ({ replicas: 3, update_config: { order }, ...more })
+
+  it.each<readonly [string, () => StackWorld]>([
+    ["the cluster has one node", () => crowded(web(), [])],
+    ["a constraint ties them to the node", () => crowded(web(on("node1")))],
+    ["the node that is down would not suit them", () => withoutSpare(web(on("node1")))],
+  ])("does not wait if %s", (_, prepare) => {
+    const world = drain(prepare())
+    expect(left(world.after(2))).toBe(0)
+    expect(left(world.availability("node1", "active").after(60))).toBe(3)
+  })
+
+  it.each<readonly [string, (world: StackWorld) => unknown]>([
+    ["down", (world) => world.down("node2")],
+    ["paused", (world) => world.availability("node2", "pause")],
+    ["drained", (world) => world.availability("node2", "drain")],
+    [
+      "full",
+      (world) =>
+        world.changeNode("node2", (node) => ({
+          ...node,
+          Description: { ...node.Description, Resources: { NanoCPUs: 1e9, MemoryBytes: 1 } },
+        })),
+    ],
+  ])("waits if the other node is only %s", (_, close) => {
+    const world = crowded(web({ resources: { reservations: { memory: "8M" } } }))
+    close(world)
+    expect(left(drain(world).after(290))).toBeGreaterThanOrEqual(2)
+    expect(left(world.after(20))).toBe(0)
+  })
+
+  it("stops waiting when the node that is down is removed", () => {
+    const world = drain(withoutSpare(web())).after(30)
+    expect(left(world.request({ op: "node.remove", name: "node2", force: true }).after(2))).toBe(0)
+  })
+})
+
 describe("a drain of members with a volume each", () => {
   it("copies all volumes at once, and stops one member after the other", () => {
     const world = new MemberWorld().availability("node1", "drain").converge(1, 2, 3)
@@ -152,9 +193,24 @@ describe("a drain of members with a volume each", () => {
     expect(world.after(15).serving).toEqual([])
   })
 
-  it("stops those whose volumes stay one by one too, and the rest after five minutes", () => {
+  it("stops them at once if their volumes stay, because none can come up elsewhere", () => {
     const world = new MemberWorld(3, { Labels: { "drydock.volume": "stay" } }).availability("node1", "drain")
-    expect([world.after(299).serving.length, world.after(2).serving.length]).toEqual([2, 0])
+    expect(world.after(2).serving).toEqual([])
+  })
+
+  it.each<readonly [string, (world: StackWorld) => StackWorld]>([
+    ["down", (world) => world.down("node2")],
+    ["drained", (world) => world.availability("node2", "drain")],
+    ["drained and down", (world) => world.availability("node2", "drain").after(5).down("node2")],
+  ])("keeps the second of three for five minutes while the node of the first is %s", (_, takeAway) => {
+    for (const labels of [{}, { "drydock.volume": "stay" }]) {
+      const world = new StackWorld(["node1", "node2", "node3"])
+      const ContainerSpec = { Image: "member:1", Mounts: [volume("set{{.Task.Slot}}")] }
+      const TaskTemplate = { ContainerSpec, Placement: { MaxReplicas: 1 } }
+      const spec = { Name: "shop_web", Labels: labels, TaskTemplate, Mode: { Replicated: { Replicas: 3 } } }
+      drain(takeAway(world.request({ op: "service.create", spec }).after(10)).after(30))
+      expect([left(world.after(295)), left(world.after(10))]).toEqual([1, 0])
+    }
   })
 
   it("moves them to different nodes, although a backup reads all their volumes", () => {

@@ -5,7 +5,6 @@ import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 import { replicas, World } from "../world.ts"
 
 const startFirst = { UpdateConfig: { Parallelism: 1, Order: "start-first" } } as const
-const pinned = { TaskTemplate: { ContainerSpec: { Image: "app:1" }, Placement: { Constraints: ["node.id==node1"] } } }
 
 /** A service on node1, and a free node2. */
 function started(spec: Partial<ServiceSpec> = {}) {
@@ -23,6 +22,13 @@ function started(spec: Partial<ServiceSpec> = {}) {
   return { world, id, places, wanted, fewest: () => fewest }
 }
 
+/** The same, but node2 takes no tasks for now. */
+function withoutFreeNode() {
+  const scene = started()
+  scene.world.availability("node2", "pause")
+  return scene
+}
+
 describe("the drain of a start-first service", () => {
   it("stops each task only when its replacement runs, all at the same time, without an update", () => {
     const { world, id, places, wanted, fewest } = started(replicas(3))
@@ -34,7 +40,7 @@ describe("the drain of a start-first service", () => {
   })
 
   it("stops a task that fits nowhere else after five minutes, whoever leads", () => {
-    const { world, id, places, wanted } = started(pinned)
+    const { world, id, places, wanted } = withoutFreeNode()
     world.availability("node1", "drain")
     world.run(minutes(3))
     world.changeLeader()
@@ -50,7 +56,7 @@ describe("the drain of a start-first service", () => {
   })
 
   it("does not take a step of the clock for the deadline", () => {
-    const { world, places } = started(pinned)
+    const { world, places } = withoutFreeNode()
     world.availability("node1", "drain")
     world.stepClock(minutes(60))
     world.changeLeader()
@@ -59,7 +65,7 @@ describe("the drain of a start-first service", () => {
   })
 
   it("keeps the task when the node is made active again in time", () => {
-    const { world, id, wanted } = started(pinned)
+    const { world, id, wanted } = withoutFreeNode()
     const before = wanted().map(({ ID }) => ID)
     world.availability("node1", "drain")
     world.run(minutes(1))

@@ -149,7 +149,8 @@ describe("drydock node drain", () => {
   })
 
   it("waits for the deadline of a start-first task that finds no node, or until its own timeout", async () => {
-    const { cluster, drain } = await started({ web: { ...pinned, ...startFirst } })
+    const { cluster, drain } = await started({ web: startFirst })
+    cluster.pause("manager1")
     const early = await drain("--timeout 10s worker1")
     expect(early.text).toMatch(/\+300\.0s +stop +web\.1/)
     expect(early.text).toMatch(/timed out, and continues:\n.*pending.*\n {2}web\.1 has not stopped\n$/)
