@@ -6,6 +6,7 @@ import { isOfProject } from "../core/model/labels/project-labels.ts"
 import { usesOf } from "../core/model/mounts.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { stackNameOf } from "../core/model/stack.ts"
+import { shellWord } from "../core/shell-word.ts"
 import { shownLine } from "../core/shown-text.ts"
 import type { ClusterVolumes, ShownVolume } from "../scheduler/volumes/view.ts"
 import * as api from "./api/index.ts"
@@ -63,7 +64,7 @@ export async function importArchive(caller: Waiter, name: string, body: Readable
     lines.push(`The copy on ${before?.Home} is kept until you remove it there.`)
   if (before?.Policy !== volume.Policy)
     lines.push(`Its policy is ${volume.Policy}, so its tasks run where the data is.`)
-  lines.push(...volume.Services.map((service) => `To check its service: drydock service ps ${service}`))
+  lines.push(...volume.Services.map((service) => `To check its service: drydock service ps ${shellWord(service)}`))
   return `${lines.map(shownLine).join("\n")}\n`
 }
 

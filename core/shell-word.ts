@@ -18,6 +18,15 @@ export function shellWord(text: string): string {
   return `"$(printf ${quoted(format.join("").replace(/^-/, "\\055"))})"${end === "" ? "" : quoted(end)}`
 }
 
+/** Quotes each text as one word, and joins them with spaces. */
+export const shellWords = (texts: ReadonlyArray<string>): string => texts.map(shellWord).join(" ")
+
+/** A command line of `drydock`. It has "--" before its operands if one of them looks like a flag. */
+export function commandLine(words: ReadonlyArray<string>, ...operands: ReadonlyArray<string>): string {
+  const end = operands.some((operand) => operand.startsWith("-")) ? ["--"] : []
+  return shellWords(["drydock", ...words, ...end, ...operands])
+}
+
 /** A shell word in quotes, even if it needs none. */
 export function quotedShellWord(text: string): string {
   const word = shellWord(text)

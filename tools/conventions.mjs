@@ -2,7 +2,17 @@
 import { execFileSync } from "node:child_process"
 import { existsSync, readFileSync } from "node:fs"
 
+/** The start of a command in a message. A verb after the command's name shows that the name is a sentence's subject. */
+const command = String.raw`(?<!Usage: +)\b(drydock|docker) (compose|deploy|why|stack|service|volume|node|network|machine|swarm|context|rm|stop|update|rehearse|down|up|-H|--context)\b`
+const words = String.raw`([ =](?!(runs|has|ignores|exited) )([\w:/@-]|\.\w|\$\{[^{}]*\})+)*`
+const unquotedValue = String.raw` \$\{(?!shellWords?\(|quoted[A-Z]|[\w.]+\.Number\})`
+
 const rules = [
+  {
+    pattern: new RegExp(command + words + unquotedValue),
+    appliesTo: (file) => /^(cli|client|compose|core|nodes|rehearsal|scheduler|sim)\//.test(file),
+    message: "unquoted value in a suggested command: use shellWord, or a variable whose name starts with 'quoted'",
+  },
   {
     pattern: /\bEffect\.ignore\b/,
     appliesTo: (file) => /^(nodes|client)\//.test(file),

@@ -11,7 +11,7 @@ import { CliError } from "../../client/errors.ts"
 import { missingBaseError } from "../../compose/override.ts"
 import { renderErrors } from "../../compose/render.ts"
 import type { ProjectInput } from "../../compose/spec/load.ts"
-import { shellWord } from "../../core/shell-word.ts"
+import { shellWord, shellWords } from "../../core/shell-word.ts"
 import { bool, type Flag, type FlagValues, list, text } from "../args/flag.ts"
 import { projectFlags } from "../compose/project.ts"
 import { foldUnsetVariables } from "../stack/plan/fold.ts"
@@ -100,7 +100,7 @@ function checkHasBase({ cwd }: ProjectReader, { files, readFile }: ProjectInput)
   const error = missingBaseError(
     files,
     (path) => readFile(resolve(cwd, path)),
-    (paths) => `drydock deploy ${paths.map((path) => `-f ${shellWord(path)}`).join(" ")}`,
+    (paths) => `drydock deploy ${shellWords(paths.flatMap((path) => ["-f", path]))}`,
   )
   if (error) throw new CliError(error)
 }
@@ -115,6 +115,6 @@ function explainNoProject({ cwd }: Pick<ProjectReader, "cwd">, args: ReadonlyArr
 
   const flag = statSync(resolve(cwd, path)).isDirectory() ? "--project-directory" : "-f"
   throw new CliError(
-    `${missing}\nAn argument names a service. To deploy that path: drydock deploy ${flag} ${shellWord(path)}`,
+    `${missing}\nAn argument names a service. To deploy that path: drydock deploy ${shellWord(flag)} ${shellWord(path)}`,
   )
 }

@@ -2,6 +2,7 @@
 
 import type { DataWait } from "../../client/deploy/events.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { foldedList } from "../stack/plan/fold.ts"
 
 export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {
@@ -17,7 +18,9 @@ export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): Re
 function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
   const { key, unnamed } = waits.find((wait) => wait.unnamed) ?? {}
   if (unnamed === undefined) return []
-  return [`For example, to back up ${unnamed.path} of ${key}: drydock volume export --output FILE ${unnamed.volume}`]
+  return [
+    `For example, to back up ${unnamed.path} of ${key}: drydock volume export --output FILE ${shellWord(unnamed.volume)}`,
+  ]
 }
 
 /**

@@ -2,7 +2,7 @@ import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { needing } from "../../client/missing-routes.ts"
 import { withHint } from "../../client/name-hint.ts"
-import { shownLine } from "../../core/shown-text.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { History, ShownEvent } from "../../nodes/protocol/history.ts"
 import { bool, text, uint } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
@@ -53,7 +53,8 @@ function eventLines({ At, Changes = [], ...statement }: ShownEvent, now: number)
 function rollbackHint(service: string, { Revisions = [] }: History): string {
   const [first] = Revisions
   if (first === undefined) return ""
-  const command = (to: number | "N"): string => `drydock service rollback --to ${to} ${shownLine(service)}`
+  const command = (to: number | "N"): string =>
+    `drydock service rollback --to ${shellWord(String(to))} ${shellWord(service)}`
   if (Revisions.length === 1) return `To return to revision ${first}: ${command(first)}\n`
   return `To return to one of revisions ${first} to ${Revisions.at(-1)}: ${command("N")}\n`
 }

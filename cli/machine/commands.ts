@@ -91,7 +91,7 @@ export const env = define({
   async run(cli, { args: [name = ""] }) {
     const address = realMachines(cli)?.address(name) ?? (await addressOf(cli, name))
     cli.out(`export DOCKER_HOST=${shellWord(address)}\n`)
-    cli.out(`# Run this command to configure your shell:\n# eval "$(drydock machine env ${name})"\n`)
+    cli.out(`# Run this command to configure your shell:\n# eval "$(drydock machine env ${shellWord(name)})"\n`)
   },
 })
 

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { withHint } from "../../client/name-hint.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
@@ -20,7 +21,7 @@ export const command = define({
     if (explained.Tasks.length === 0) cli.out(`${name} has no tasks\n`)
     for (const task of explained.Tasks) cli.out(renderTask(task))
     if (explained.Tasks.some(({ Nodes }) => Nodes.some(({ RecentFailures }) => RecentFailures > 0)))
-      cli.out(`To see why tasks have failed: drydock why ${shownLine(name)}\n`)
+      cli.out(`To see why tasks have failed: drydock why ${shellWord(name)}\n`)
     const room = await api
       .getCapacity(cli.engine, { query: { service: explained.Tasks[0]?.ServiceName ?? name } })
       .catch(() => undefined)

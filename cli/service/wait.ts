@@ -4,6 +4,7 @@ import { poll, reportLoss, withQuickReads } from "../../client/poll.ts"
 import { CauseFeed } from "../../client/release/causes.ts"
 import { WaitCauses } from "../../client/release/wait-causes.ts"
 import type { Service, Task } from "../../client/types.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { sentence } from "../../nodes/protocol/history.ts"
 import type { Cli } from "../cli.ts"
@@ -71,4 +72,4 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
 }
 
 const notifyRemoved = (name: string): string =>
-  `Operation continuing in background.\nUse \`drydock service ps ${name}\` to check progress.\n`
+  `Operation continuing in background.\nUse \`drydock service ps ${shellWord(name)}\` to check progress.\n`

@@ -2,6 +2,7 @@ import type { OnReleaseEvent, Undoing } from "../../client/release/events.ts"
 import type { DeployVerdict } from "../../client/release/exit-codes.ts"
 import { linesOf } from "../../client/tasks/output.ts"
 import { describeCopy } from "../../core/model/data/rollback-copy.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Output } from "./live-lines.ts"
 import { rollbackLines } from "./plan/rollback.ts"
 import type { Progress } from "./progress.ts"
@@ -47,7 +48,9 @@ export function releasePrinter(cli: Output, { stack, progress, hintsFor }: Optio
           linesOf([`stack ${stack}: ${event.verdict} (${event.converged} of ${event.services} services converged)`]),
         )
         if (unfinished.includes(event.verdict))
-          cli.out(linesOf([`The deployment continues in the background. To follow it: drydock stack ps ${stack}`]))
+          cli.out(
+            linesOf([`The deployment continues in the background. To follow it: drydock stack ps ${shellWord(stack)}`]),
+          )
     }
   }
 }

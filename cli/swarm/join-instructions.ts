@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Swarm } from "../../client/types.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { messageOf } from "../../core/thrown.ts"
 import type { Cli } from "../cli.ts"
 
@@ -13,7 +14,7 @@ export async function printJoinCommand(cli: Cli, nodeId: string, role: "worker" 
   if (node.ManagerStatus === undefined) return
   const token = role === "worker" ? JoinTokens.Worker : JoinTokens.Manager
   cli.out(
-    `To add a ${role} to this swarm, run the following command:\n\n    drydock swarm join --token ${token} ${node.ManagerStatus.Addr}\n\n`,
+    `To add a ${role} to this swarm, run the following command:\n\n    drydock swarm join --token ${shellWord(token)} ${shellWord(node.ManagerStatus.Addr)}\n\n`,
   )
 }
 

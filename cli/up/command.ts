@@ -68,7 +68,7 @@ export const command = declare({
       command: args,
       names: (await import("./up.ts")).machinesOf(options).map(({ name }) => name),
       start: (caller, folder) =>
-        start(caller, { ...options, folder, where: ` --state-dir ${folder.path}`, isTemporary: true }),
+        start(caller, { ...options, folder, where: ` --state-dir ${shellWord(folder.path)}`, isTemporary: true }),
     })
     if (exitCode !== 0) throw new CliError("", exitCode)
   },

@@ -10,6 +10,7 @@ import { cleanPath } from "../../core/go/path.ts"
 import { isWithin } from "../../core/model/data/databases.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { isOnNode } from "../../core/model/task-state.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { dataFoldersIn } from "../../scheduler/data/holdings.ts"
 import type { ListedVolume } from "../../scheduler/folders/moved-folders.ts"
@@ -106,7 +107,7 @@ async function follow(cli: Cli, name: string, earlier: string | undefined): Prom
   const look = async () => {
     if (isInterrupted)
       throw new CliError(
-        shownLine(`The move continues. To cancel it: drydock volume move --cancel ${name}`),
+        shownLine(`The move continues. To cancel it: drydock volume move --cancel ${shellWord(name)}`),
         interrupted,
       )
     const volume = await findVolume(cli, name)
@@ -142,7 +143,7 @@ async function finish(cli: Cli, name: string, volume: ShownVolume | undefined): 
       .map(({ Spec }) =>
         isStopped(Spec)
           ? `${Spec.Name} is stopped. To start it there: drydock compose start`
-          : `${Spec.Name} is starting there. To check: drydock service ps ${Spec.Name}`,
+          : `${Spec.Name} is starting there. To check: drydock service ps ${shellWord(Spec.Name)}`,
       ),
   ]
   cli.out(`${lines.map(shownLine).join("\n")}\n`)

@@ -14,6 +14,7 @@ import {
 import { orphansOf, type ProjectContainer, type ProjectState } from "../../compose/engine/state.ts"
 import { triggeredJobs } from "../../compose/spec/jobs.ts"
 import type { Project } from "../../compose/spec/types.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import * as api from "../api/index.ts"
 import type { Caller } from "../caller.ts"
 import { CliError } from "../errors.ts"
@@ -118,7 +119,8 @@ export async function createProject(
   return { ...opened, images, starts: plan.filter(isStart) }
 }
 
-export const notAService = (job: string): CliError => new CliError(`${job} is a job: use 'drydock compose run ${job}'`)
+export const notAService = (job: string): CliError =>
+  new CliError(`${job} is a job: use 'drydock compose run ${shellWord(job)}'`)
 
 /**
  * The selected services, without jobs that have triggers. Such a job runs only for `compose run`, or for a service that

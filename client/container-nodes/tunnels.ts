@@ -10,6 +10,7 @@ import { type ClientHttp2Session, connect } from "node:http2"
 import { createServer, type Server } from "node:net"
 import { Duplex, Readable } from "node:stream"
 import { apiError } from "../../core/errors.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { messageOf } from "../../core/thrown.ts"
 import { writeRawError } from "../../nodes/daemon/api/proxy/write-error.ts"
 import { joinStreams } from "../../nodes/transport/join-streams.ts"
@@ -64,7 +65,7 @@ export class Tunnels {
   async #open(node: string): Promise<ClientHttp2Session> {
     const { engine } = this.#machines
     const { id, isRunning } = await this.#machines.find(node)
-    if (!isRunning) throw new CliError(`${node} is down. Start it with 'drydock machine start ${node}'`)
+    if (!isRunning) throw new CliError(`${node} is down. Start it with 'drydock machine start ${shellWord(node)}'`)
 
     const Cmd = [nodeProgram, "/opt/drydock/dist/client/container-nodes/tunnel-main.js"]
     const { Id } = await api.createExec(engine, id, { body: { Cmd, AttachStdin: true, AttachStdout: true } })

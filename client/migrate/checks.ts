@@ -58,7 +58,7 @@ function* hostRefusals({ inventory: { nodes }, surveys, plan }: CheckInput): Sen
     ManagerStatus,
   } of nodes) {
     if (Status.State !== "ready")
-      yield `${name} is ${Status.State}: bring it back, or remove it with 'docker node rm ${ID}'`
+      yield `${name} is ${Status.State}: bring it back, or remove it with 'docker node rm ${shellWord(ID)}'`
     else if (ManagerStatus && ManagerStatus.Reachability !== "reachable") yield `the manager ${name} is not reachable`
     if (Platform.OS !== "linux") yield `${name} does not run Linux`
     if (nodes.find((node) => node.Description.Hostname === name)?.ID !== ID) yield `two nodes are called ${name}`
@@ -165,7 +165,7 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
       .map(({ Source }) => Source),
   ]
   if (data !== undefined && highest > slots.length && usesSlot(service, input.inventory))
-    yield `its tasks have the slots ${slots.join(", ")}, and new ones count from 1, so they would not find their data in ${data}: docker service scale ${Spec.Name}=${highest}`
+    yield `its tasks have the slots ${slots.join(", ")}, and new ones count from 1, so they would not find their data in ${data}: docker service scale ${shellWord(Spec.Name)}=${highest}`
   if (portsOf(service).some((port) => port.Protocol === "sctp" && !isHostPort(port)))
     yield "Drydock's routing mesh does not forward SCTP"
   const mounts = input.surveys.flatMap((survey) => containersOf(survey, move)).flatMap(({ Mounts }) => Mounts ?? [])

@@ -1,4 +1,5 @@
 import { isOnNode } from "../../core/model/task-state.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { CliError } from "../errors.ts"
 import { requireConfirmation } from "./confirm.ts"
 import type { SwarmContext } from "./context.ts"
@@ -21,7 +22,7 @@ export async function returnIfDissolved(context: SwarmContext): Promise<boolean>
 
   // A daemon that is still a member could start a second writer at any time.
   for (const { name, daemon } of plan.hosts) {
-    const advice = `run 'docker -H ${localDaemon} swarm leave --force' there first`
+    const advice = `run 'docker -H ${shellWord(localDaemon)} swarm leave --force' there first`
     if (daemon === undefined) await requireConfirmation(user, `${name} cannot be checked: ${advice}.`)
     else if (await isInSwarm(connect(daemon))) throw new CliError(`${name} is still in the new swarm: ${advice}`)
   }

@@ -6,6 +6,7 @@ import type { NetworkCreate } from "../../core/model/network.ts"
 import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { shippedImagesOf } from "../../core/model/shipped-image.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { reporting } from "../../core/unexpected.ts"
 import { isNamedData, isRemote, needsOneWriter } from "../../scheduler/data/holdings.ts"
 import * as api from "../api/index.ts"
@@ -82,7 +83,7 @@ export async function planSnapshot(
     const mount = shared(spec)
     if (mount)
       return [
-        `${spec.Name} is kept from running, since the old swarm may write to the same ${mount.Source}. Stop it there, then: docker service update --constraint-rm ${parking} ${spec.Name}`,
+        `${spec.Name} is kept from running, since the old swarm may write to the same ${mount.Source}. Stop it there, then: docker service update --constraint-rm ${shellWord(parking)} ${shellWord(spec.Name)}`,
       ]
     return mountsOf(spec)
       .filter(isNamedData)

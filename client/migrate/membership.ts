@@ -1,4 +1,4 @@
-import { shellWord } from "../../core/shell-word.ts"
+import { shellWord, shellWords } from "../../core/shell-word.ts"
 import { showHostPort } from "../../nodes/daemon/config.ts"
 import * as api from "../api/index.ts"
 import { daemonSocket } from "../connection/local-daemon.ts"
@@ -39,7 +39,9 @@ export function joinSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
       await drydock.updateNode(host.name, (spec) => ({ ...spec, Labels, Availability, Role: host.role }))
     },
     undo: () =>
-      index === 0 ? leaveSwarm(drydock.engine) : leave(context, drydock, host, host.daemon, `docker -H ${localDaemon}`),
+      index === 0
+        ? leaveSwarm(drydock.engine)
+        : leave(context, drydock, host, host.daemon, `docker -H ${shellWord(localDaemon)}`),
   }))
 }
 
@@ -112,7 +114,7 @@ async function join({ user, plan, drydock, connect }: SwarmContext, host: Planne
   if (host.daemon === undefined) {
     const words = ["--token", JoinToken, "--listen-addr", own.ListenAddr, "--advertise-addr", own.AdvertiseAddr, remote]
     user.out(
-      `   On ${host.name}, start 'drydock daemon', and type:\n      docker -H ${localDaemon} swarm join ${words.map(shellWord).join(" ")}\n`,
+      `   On ${host.name}, start 'drydock daemon', and type:\n      docker -H ${shellWord(localDaemon)} swarm join ${shellWords(words)}\n`,
     )
     return
   }

@@ -1,3 +1,4 @@
+import { shellWord } from "../../core/shell-word.ts"
 import { shownText } from "../../core/shown-text.ts"
 import type { Deployed, StackHistory, StackPlan } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
@@ -66,7 +67,7 @@ export async function commit(deadline: Deadline, stack: string, send: () => Prom
 
   const deployed = await poll(caller, attempt, { every_ms: retry_ms, isLost }).catch((error: unknown) => {
     if (!mayBeCommitted || !isCliError(error)) throw error
-    const advice = `It is not known whether the release was committed. To find out: drydock stack history ${stack}`
+    const advice = `It is not known whether the release was committed. To find out: drydock stack history ${shellWord(stack)}`
     throw new CliError(`${error.message}\n${advice}`, exitCodes.unknown)
   })
   checkPlan(caller, deployed)

@@ -3,6 +3,7 @@ import { atLeast } from "../../core/api-version.ts"
 import { serviceWithIds } from "../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { noLogin } from "../../core/registry-auth.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { rotateHint } from "../../nodes/manager/stacks/plan-files.ts"
 import { withForcedUpdates } from "../../nodes/manager/stacks/plan-services.ts"
 import type { ClusterState } from "../../nodes/manager/stacks/state.ts"
@@ -112,7 +113,7 @@ export class StepSender {
     if (present && step.Action === "retry" && !present.JobStatus) {
       const reason = "resuming its update here would forget the spec that a rollback returns to"
       this.#caller.err(
-        linesOf([`${step.Name} stays paused: ${reason}. To resume it: drydock service update ${step.Name}`]),
+        linesOf([`${step.Name} stays paused: ${reason}. To resume it: drydock service update ${shellWord(step.Name)}`]),
       )
       return present
     }

@@ -1,5 +1,6 @@
 // Decides whether a command goes to the saved servers by default. A command line that has changed a simulation must not
 // change real servers once the simulation has ended.
+import { shellWord } from "../../core/shell-word.ts"
 import { contextEndpoint, contextFile, type Endpoint, type Env, findContext, readJson } from "../connection/context.ts"
 import { type ServerUse, simulatedCluster } from "../connection/endpoint.ts"
 import { findLocalDaemon, mayRunSimulation } from "../connection/local-daemon.ts"
@@ -30,7 +31,7 @@ export function defaultServers(
 
   const local = localCluster(env)
   const names = servers.map(({ name }) => name).join(", ")
-  const named = `drydock --context ${defaultContext}`
+  const named = `drydock --context ${shellWord(defaultContext)}`
   switch (use) {
     case undefined:
       if (local === undefined) tell(`For your servers (${names}), start this command with: ${named}\n`)
@@ -40,7 +41,7 @@ export function defaultServers(
     case "if-only-cluster":
       if (local)
         throw new CliError(
-          `there are two clusters. Start this command with '${named}' for your servers (${names}), or with 'drydock -H ${local}'`,
+          `there are two clusters. Start this command with '${named}' for your servers (${names}), or with 'drydock -H ${shellWord(local)}'`,
         )
       tell(`Using your servers (${names}). Other commands reach them with: ${named}\n`)
       return findContext(env, defaultContext)

@@ -2,6 +2,7 @@ import { replicasOf } from "../../core/model/defaults.ts"
 import { exportHint } from "../../core/model/job-advice.ts"
 import { containerNameLabel, earlyNamesLabel } from "../../core/model/labels/project-labels.ts"
 import { descope, stackNameOf } from "../../core/model/stack.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import * as api from "../api/index.ts"
 import type { Engine, Filters } from "../engine-client.ts"
 import { CliError, ifAnswered, isNotFound, ResponseError } from "../errors.ts"
@@ -107,8 +108,8 @@ export async function withComposeHint<A>(
   } catch (error) {
     if (!(error instanceof CliError && error.message.includes("No such container"))) throw error
     for (const { stack, key } of await matchComposeName(engine, name)) {
-      const operands = command === "cp" ? `' with ${key}:PATH` : ` ${key}'`
-      error.message += `\n${name} is deployed as a service. Use 'drydock compose -p ${stack} ${command}${operands}`
+      const operands = command === "cp" ? `' with ${key}:PATH` : ` ${shellWord(key)}'`
+      error.message += `\n${name} is deployed as a service. Use 'drydock compose -p ${shellWord(stack)} ${shellWord(command)}${operands}`
     }
     throw error
   }
@@ -128,7 +129,7 @@ const byPreference = (a: Task, b: Task): number =>
   Number(b.Status.State === "running") - Number(a.Status.State === "running") || (a.Slot ?? 0) - (b.Slot ?? 0)
 
 const noTask = (name: string, { Spec }: Service): CliError =>
-  new CliError(`${name} has no running task: see drydock service ps ${Spec.Name}${exportHint(Spec)}`)
+  new CliError(`${name} has no running task: see drydock service ps ${shellWord(Spec.Name)}${exportHint(Spec)}`)
 
 /**
  * The shortest prefix of a task's ID. A shorter one is more likely a misspelled name, and must not select an unrelated

@@ -1,5 +1,6 @@
 // What commands tell the user about jobs with triggers.
 
+import { shellWord } from "../shell-word.ts"
 import { pauseOf } from "./job-runs.ts"
 import { hasTriggers } from "./labels/values/triggers.ts"
 import { usesOf } from "./mounts.ts"
@@ -11,7 +12,7 @@ export const describePausedSchedules = (jobs: ReadonlyArray<Pick<Service, "Spec"
   jobs
     .filter((job) => pauseOf(job) === "stopped" || pauseOf(job) === "recovered")
     .map(({ Spec }) => {
-      const command = `drydock compose start ${descope(stackNameOf(Spec) ?? "", Spec.Name)}`
+      const command = `drydock compose start ${shellWord(descope(stackNameOf(Spec) ?? "", Spec.Name))}`
       return `the schedule of ${Spec.Name} is paused. To resume it, run '${command}'`
     })
 
@@ -21,7 +22,7 @@ export const describePausedSchedules = (jobs: ReadonlyArray<Pick<Service, "Spec"
 export function exportHint(spec: ServiceSpec): string {
   if (!hasTriggers(spec)) return ""
   const volumes = usesOf(spec).flatMap(({ kind, volume, isWritable }) =>
-    kind === "named" && volume && isWritable ? `'drydock volume export --output FILE ${volume}'` : [],
+    kind === "named" && volume && isWritable ? `'drydock volume export --output FILE ${shellWord(volume)}'` : [],
   )
   return volumes.length === 0 ? "" : `. To get the files that this job has written, run ${volumes.join(" or ")}`
 }

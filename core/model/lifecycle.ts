@@ -1,3 +1,4 @@
+import { shellWord } from "../shell-word.ts"
 import type { Labels } from "./common.ts"
 
 /** The label of a stopped service. It keeps its slots and their volumes, but none of its tasks runs. */
@@ -28,4 +29,4 @@ export const awaitsClient = (spec: { readonly Labels?: Labels } | undefined): bo
 /** Advice for a user who has stopped the container of a replica with data, perhaps to copy its files. */
 export const stoppedReplicaAdvice = (service: string): string =>
   "a stopped replica restarts by itself if its restart policy allows, so a copy of its files may be of a live database. " +
-  `To keep it stopped, use 'drydock compose stop' or 'drydock service scale ${service}=0'. For a backup, use 'drydock volume export'`
+  `To keep it stopped, use 'drydock compose stop' or 'drydock service scale ${shellWord(service)}=0'. For a backup, use 'drydock volume export'`

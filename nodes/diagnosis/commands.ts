@@ -1,4 +1,4 @@
-import { shellWord } from "../../core/shell-word.ts"
+import { commandLine } from "../../core/shell-word.ts"
 import type { Problem, RepairAction } from "../protocol/problem.ts"
 
 /* Commands are made of the names of objects, never of a log line or an error. */
@@ -9,11 +9,6 @@ export const repairedBy = (Advice: string, Action: RepairAction): Remedy => ({
   Advice,
   Repair: { Command: commandOf(Action), Action },
 })
-
-export function commandLine(words: ReadonlyArray<string>, ...operands: ReadonlyArray<string>): string {
-  const end = operands.some((operand) => operand.startsWith("-")) ? ["--"] : []
-  return ["drydock", ...words, ...end, ...operands].map(shellWord).join(" ")
-}
 
 function commandOf(action: RepairAction): string {
   switch (action.Type) {

@@ -1,5 +1,6 @@
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { cutImports } from "../../scheduler/data/first-imports.ts"
 import { rivalsByNode } from "../../scheduler/data/local-servers.ts"
 import { lastNodeOf } from "../../scheduler/data/past-tasks.ts"
@@ -62,7 +63,7 @@ function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string):
   const volume = volumeHomeOf(reader, task)
   const move =
     volume && !volume.nodes.includes(nodeId)
-      ? ` ('drydock volume move ${volume.data} ${nodeArgument(reader, nodeId)}')`
+      ? ` ('drydock volume move ${shellWord(volume.data)} ${shellWord(nodeArgument(reader, nodeId))}')`
       : ""
   return `let it run on the node with its data again${move}, or copy the folder before you run that command`
 }

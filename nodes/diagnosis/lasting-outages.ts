@@ -9,6 +9,7 @@ import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { hasWorked } from "../../core/model/worked.ts"
 import { hideSecrets } from "../../core/redaction/hide.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
 import type { Work } from "../../core/work.ts"
@@ -161,7 +162,7 @@ function obstacleOf(reader: Reader, service: Service, task: Task | undefined): O
     }
   }
 
-  const Advice = `see what happened to its tasks with 'drydock why ${service.Spec.Name}'`
+  const Advice = `see what happened to its tasks with 'drydock why ${shellWord(service.Spec.Name)}'`
   if (task === undefined) return { Cause: "it has no task", Advice }
   const host = hostOf(reader, task.NodeID)
   const { PreStart = [], PostStart = [] } = hooksOf(specOf(reader, task))

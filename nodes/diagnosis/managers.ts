@@ -1,6 +1,7 @@
+import { commandLine } from "../../core/shell-word.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { type Member, quorumOf } from "../protocol/quorum.ts"
-import { commandLine, type Remedy, repairedBy } from "./commands.ts"
+import { type Remedy, repairedBy } from "./commands.ts"
 import { about, type ClusterFacts, named } from "./facts.ts"
 import { diskAdvice } from "./nodes.ts"
 

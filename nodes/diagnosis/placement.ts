@@ -2,6 +2,7 @@ import { counted, listed } from "../../core/counted.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { hadContainer } from "../../scheduler/data/past-tasks.ts"
@@ -196,7 +197,7 @@ function* noSuitableNode(facts: ClusterFacts, room: Room, search: Search, neares
 function adviceAtHome({ reader }: ClusterFacts, task: Task, { node, failed: [filter] }: Candidate): string | undefined {
   if (requiredNodeOf(reader, task) !== node.ID) return undefined
   const volume = volumeHomeOf(reader, task)?.data
-  const orMove = volume ? `, or run 'drydock volume move ${volume} NODE'` : ""
+  const orMove = volume ? `, or run 'drydock volume move ${shellWord(volume)} NODE'` : ""
   if (filter?.name === "constraint") return `let its constraints allow ${nodeName(node)}, which has its data${orMove}`
   if (filter?.name !== "resources") return undefined
   return `lower deploy.resources.reservations, or make room on ${nodeName(node)}, which has its data${orMove}`

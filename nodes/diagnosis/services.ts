@@ -5,6 +5,7 @@ import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { kindOf, kindRules } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { specOf } from "../../core/store/reader.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
@@ -111,7 +112,7 @@ export function* revivedContainers(facts: ClusterFacts, service: Service): Work<
       Evidence: [
         "it was started again, as by 'docker restart'. It does not count as a replica, and no deploy updates it",
       ],
-      Advice: `run 'docker stop ${name}' on ${host}. To restart a service, use 'drydock service update --force'`,
+      Advice: `run 'docker stop ${shellWord(name)}' on ${host}. To restart a service, use 'drydock service update --force'`,
     })
   })
   return problems

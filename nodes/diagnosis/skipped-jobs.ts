@@ -2,6 +2,7 @@ import { isCheck } from "../../core/model/check.ts"
 import { rollbackLabel } from "../../core/model/labels/rollback-label.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Work } from "../../core/work.ts"
 import { type IsWritten, outputsOf } from "../../scheduler/data/job-outputs.ts"
 import { isRunSkipped } from "../../scheduler/dependencies/run-once.ts"
@@ -58,7 +59,7 @@ function skippedJob(
   victims: ReadonlyArray<string>,
 ): Problem {
   const { Name } = job.Spec
-  const force = (name: string): string => `'drydock service update --force ${name}'`
+  const force = (name: string): string => `'drydock service update --force ${shellWord(name)}'`
   return {
     ...about("dependency", ofService(job), "skipped"),
     Services: victims,

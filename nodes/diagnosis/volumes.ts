@@ -6,6 +6,7 @@ import { servesOnDownNode } from "../../core/model/task.ts"
 import { isToRun } from "../../core/model/task-state.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { commandLine } from "../../core/shell-word.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { each, type Work } from "../../core/work.ts"
 import { requiredVolumes } from "../../scheduler/data/whereabouts.ts"
@@ -19,7 +20,7 @@ import { acceptsNode, liveUsers, serviceNamed } from "../../scheduler/volumes/us
 import { type ShownVolume, showVolume } from "../../scheduler/volumes/view.ts"
 import { dataOfOtherServer, replicaAdvice, volumeOfOtherReplica } from "../../scheduler/volumes/waiting.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { commandLine, type Remedy, repairedBy } from "./commands.ts"
+import { type Remedy, repairedBy } from "./commands.ts"
 import {
   about,
   type ClusterFacts,

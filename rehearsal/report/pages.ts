@@ -20,7 +20,7 @@ export function pageOf({ id, severity, page: { title, scenario, remedy, example,
     wrapped(`${title}. ${scenario}`),
     wrapped(`Fix: ${remedy}`),
     ...(before ? ["Save this as `old.yml`:", shown(before)] : []),
-    `To see it, save this as \`try.yml\` and run \`drydock rehearse ${before ? "--baseline old.yml " : ""}try.yml\`:`,
+    `To see it, save this as \`try.yml\` and run \`drydock rehearse${before ? " --baseline old.yml" : ""} try.yml\`:`,
     shown(example),
   ].join("\n\n")}\n`
 }

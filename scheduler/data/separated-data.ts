@@ -6,6 +6,7 @@ import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { groupsAmong } from "../../core/model/together.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { replicaSetAdvice } from "../volumes/advice.ts"
 import type { ShownVolume } from "../volumes/view.ts"
@@ -76,7 +77,7 @@ export const separatedHomes = (specs: Specs, { nodes, volumes }: DataFacts): Rea
     if (target === undefined || apart === undefined) return []
 
     const Services = namesOf(members)
-    const command = `drydock volume move ${apart.Name} ${target.Home}`
+    const command = `drydock volume move ${shellWord(apart.Name)} ${shellWord(target.Home ?? "NODE")}`
     const Message = `${Services.join(", ")} must run on one node, but have data on ${apart.Home} and ${target.Home}. First run '${command}'`
     return { Kind: "apart", Services, Volume: apart.Name, Message }
   })

@@ -7,6 +7,7 @@ import { asksForHomes, labelledPolicy, overlapLabel, volumeLabel } from "../../c
 import { usesOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { groupOf, keyTies, servicesOf } from "../groups/graph.ts"
@@ -185,7 +186,7 @@ function apartFromGroup(reader: Reader, service: Service): ReadonlyArray<string>
   const own = theirs.length > 0 ? volumesOf(service)[0]?.Home : undefined
   const apart = theirs.find(({ Home = "" }) => (own ? Home !== own : !acceptsNode(service, reader.get("nodes", Home))))
   if (apart === undefined) return []
-  const command = `drydock volume move ${apart.ID} ${own ? hostOf(reader, own) : "NODE"}`
+  const command = `drydock volume move ${shellWord(apart.ID)} ${shellWord(own ? hostOf(reader, own) : "NODE")}`
   return [
     `${service.Spec.Name} cannot join its group on ${hostOf(reader, apart.Home)}. To unite them, run '${command}'`,
   ]

@@ -34,7 +34,7 @@ export const warningText = ({ cause, advice }: DataWarning): string =>
   `${cause}. ${advice.charAt(0).toUpperCase()}${advice.slice(1)}`
 
 export const acceptCommand = (reader: Reader, path: string, nodeId: string): string =>
-  `drydock volume use ${shellWord(path)} ${nodeArgument(reader, nodeId)}`
+  `drydock volume use ${shellWord(path)} ${shellWord(nodeArgument(reader, nodeId))}`
 
 export function leftFolders(reader: Reader, { ID, Spec, FolderHomes = {} }: Service): ReadonlyArray<DataWarning> {
   return Object.entries(FolderHomes).flatMap(([slot, home]) =>

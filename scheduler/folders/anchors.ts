@@ -2,6 +2,7 @@
 
 import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { type LiveUser, liveUsers } from "../volumes/users.ts"
 
@@ -35,6 +36,6 @@ export function hostFolderAdvice(folders: ReadonlyArray<HostFolder>, target = "N
   const [first] = folders
   if (first === undefined) return undefined
   const paths = folders.map(({ path }) => path).join(", ")
-  const remedy = `First stop its services with 'drydock compose stop'. Then copy the files yourself, run 'drydock volume move ${first.anchor} ${target}', and start them again`
+  const remedy = `First stop its services with 'drydock compose stop'. Then copy the files yourself, run 'drydock volume move ${shellWord(first.anchor)} ${shellWord(target)}', and start them again`
   return `it belongs with ${paths} on its node, which no move copies. ${remedy}`
 }

@@ -6,6 +6,7 @@ import { type FolderState, isBlank, isReportablePath } from "../../core/model/da
 import { pathKey } from "../../core/model/data/project-files.ts"
 import type { VolumeOrder } from "../../core/model/data/volume-orders.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { nodeArgument } from "../volumes/advice.ts"
@@ -43,6 +44,6 @@ export function noteMovedFolder(tx: Transaction, record: VolumeRecord, nodeId: s
   if (Folders[From] !== "filled" || !isBlank(Folders[To])) return void changeMove(tx, record, { Folders })
 
   const problem = `${HostFolder} has files on ${hostOf(tx, From)}, and is ${Folders[To]} on ${hostOf(tx, To)}`
-  const advice = `Copy them first, or start without them with 'drydock volume use --empty ${ID} ${nodeArgument(tx, To)}'`
+  const advice = `Copy them first, or start without them with 'drydock volume use --empty ${shellWord(ID)} ${shellWord(nodeArgument(tx, To))}'`
   changeMove(tx, record, { Folders, ReportedError: `${problem}. ${advice}`, IsPermanent: true })
 }

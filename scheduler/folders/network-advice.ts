@@ -58,7 +58,7 @@ export function describeHolder(reader: Reader, holder: Holder): string | undefin
   const server = serviceOf(reader, holder)
   if (!isLost(reader, holder))
     return isDesiredRunning(holder) ? `${place}: the database ${server} runs on it` : undefined
-  const commands = `'drydock volume use ${shellWord(Serves.Name)} NODE' or 'drydock node rm ${nodeArgument(reader, NodeID)}'`
+  const commands = `'drydock volume use ${shellWord(Serves.Name)} NODE' or 'drydock node rm ${shellWord(nodeArgument(reader, NodeID))}'`
   return `${place}: that node is down, but ${server} may still run there. Power that host off first, and then run ${commands}`
 }
 
@@ -67,7 +67,7 @@ export function describeStandalone(reader: Reader, { data, NodeID, Container, Re
   const place = `${data} on ${hostOf(reader, NodeID)}`
   if (reader.get("nodes", NodeID)?.Status.State !== "down")
     return `${place}: the database in the container ${Container} runs on it; ${Remedy}`
-  return `${place}: that node is down, but the container ${Container} may still run there. Power that host off first, and then run 'drydock node rm ${nodeArgument(reader, NodeID)}'`
+  return `${place}: that node is down, but the container ${Container} may still run there. Power that host off first, and then run 'drydock node rm ${shellWord(nodeArgument(reader, NodeID))}'`
 }
 
 /** What to do about a task that waits for a server. `holder` is undefined for a server outside the projects. */

@@ -3,6 +3,7 @@ import { serverOfService } from "../../core/model/data/servers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { bindingOf } from "./binding.ts"
 import { type Candidate, candidatesOf, compareAges, unseenNodes } from "./other-copies.ts"
@@ -15,7 +16,8 @@ import { acceptsNode } from "./users.ts"
 export function useAdvice(reader: Reader, record: VolumeRecord): string {
   const { ID, Home } = record
   const [newest] = candidatesOf(reader, record)
-  if (newest) return `choose a copy with 'drydock volume use ${ID} ${nodeArgument(reader, newest.nodeId)}'`
+  if (newest)
+    return `choose a copy with 'drydock volume use ${shellWord(ID)} ${shellWord(nodeArgument(reader, newest.nodeId))}'`
 
   const ready = [...reader.all("nodes")].filter(({ Status }) => Status.State === "ready")
   const { owners } = bindingOf(reader, record)
@@ -24,7 +26,7 @@ export function useAdvice(reader: Reader, record: VolumeRecord): string {
     suitable.find((other) => other.ID === Home) ??
     suitable.find(({ Spec }) => Spec.Availability === "active") ??
     ready[0]
-  return `start without data with 'drydock volume use --empty ${ID} ${node ? nodeArgument(reader, node.ID) : "NODE"}'`
+  return `start without data with 'drydock volume use --empty ${shellWord(ID)} ${shellWord(node ? nodeArgument(reader, node.ID) : "NODE")}'`
 }
 
 /**
@@ -39,10 +41,11 @@ export function nodeArgument(reader: Reader, nodeId: string): string {
 
 export function unconfirmedHome(reader: Reader, record: VolumeRecord): string {
   const { ID, Doubt } = record
-  const anyCopy = `choose a copy with 'drydock volume use ${ID} NODE'`
+  const anyCopy = `choose a copy with 'drydock volume use ${shellWord(ID)} NODE'`
   if (Doubt === undefined) return `the managers were recovered, and are asking the nodes; wait for them, or ${anyCopy}`
 
-  const orImport = candidatesOf(reader, record).length > 0 ? "" : `restore it with 'drydock volume import ${ID}', or `
+  const orImport =
+    candidatesOf(reader, record).length > 0 ? "" : `restore it with 'drydock volume import ${shellWord(ID)}', or `
   // All known copies are outdated, so the newest is probably on a node that has not answered.
   const advice =
     Doubt.Newest === undefined && Doubt.Silent.length > 0
@@ -70,7 +73,7 @@ export const orEmpty = ", or add --empty to start without data"
 
 /** Advice for a service that needs another's volume, and whose constraints exclude its home. */
 export const guestAdvice = ({ ID }: VolumeRecord): string =>
-  `change them, or run 'drydock volume move ${ID} NODE'. If the service is to have its own copy, give it the label ${volumeLabel}=per-node`
+  `change them, or run 'drydock volume move ${shellWord(ID)} NODE'. If the service is to have its own copy, give it the label ${volumeLabel}=per-node`
 
 /**
  * Advice for a home that is down. The node usually comes back, so a command that would give up writes is named only

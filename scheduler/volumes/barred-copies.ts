@@ -4,6 +4,7 @@ import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { soleSlotOf } from "../data/sole-server.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
@@ -57,8 +58,10 @@ export function ownCopyAdvice(reader: Reader, task: Task, { record, nodeId, path
   const label = claimsOfTask(reader, task).length > 1 ? `${volumeLabel}.${path}` : volumeLabel
   return [
     `the service's own copy of volume ${record.ID} on ${hostOf(reader, nodeId)}`,
-    ...(node && volume ? [`to start there, run 'drydock volume move ${volume} ${node}'`] : []),
-    ...(node && isUnowned ? [`to let it move with the service, run 'drydock volume use ${record.ID} ${node}'`] : []),
+    ...(node && volume ? [`to start there, run 'drydock volume move ${shellWord(volume)} ${shellWord(node)}'`] : []),
+    ...(node && isUnowned
+      ? [`to let it move with the service, run 'drydock volume use ${shellWord(record.ID)} ${shellWord(node)}'`]
+      : []),
     `to start without that data, give the service the label ${label}=per-node`,
   ].join("; ")
 }

@@ -1,6 +1,7 @@
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { DataWarning } from "../folders/advice.ts"
 import { isServing } from "../tasks.ts"
@@ -35,8 +36,10 @@ export function withoutData(reader: Reader, record: VolumeRecord): ReadonlyArray
  * the data was removed.
  */
 export function leftDataAdvice(volume: string, dataOn: string | undefined, node: string): string {
-  const dismiss = `To go on without it: 'drydock volume use ${volume} ${node}'`
-  return dataOn === undefined ? dismiss : `To get it back: 'drydock volume use ${volume} ${dataOn}'. ${dismiss}`
+  const dismiss = `To go on without it: 'drydock volume use ${shellWord(volume)} ${shellWord(node)}'`
+  return dataOn === undefined
+    ? dismiss
+    : `To get it back: 'drydock volume use ${shellWord(volume)} ${shellWord(dataOn)}'. ${dismiss}`
 }
 
 /**

@@ -3,7 +3,7 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { terminalDisplay } from "../../cli/service/progress/display.ts"
 import { printable } from "../../cli/watch/width.ts"
-import { shellWord } from "../../core/shell-word.ts"
+import { commandLine, shellWord } from "../../core/shell-word.ts"
 import { shownLine, shownText } from "../../core/shown-text.ts"
 import { makeLog } from "../../nodes/daemon/logging/log.ts"
 import { asHtml } from "../../rehearsal/report/html.ts"
@@ -77,6 +77,19 @@ describe("untrusted text", () => {
     const shell = spawnSync("sh", ["-c", `printf '%s\\0' ${words.map(shellWord).join(" ")}`], { encoding: "utf8" })
     expect(shell.stdout.split("\0").slice(0, -1)).toEqual(words)
     for (const word of words) expect(shellWord(word)).not.toMatch(escapes)
+  })
+
+  it("is an operand of a suggested command, which a shell reads back unchanged and the command takes for no flag", () => {
+    const operands = [...odd, "-f", "--help", ...fc.sample(text, { numRuns: 300 })]
+    const script = operands.map((operand) => commandLine(["network", "rm"], operand)).join("\n")
+    const shell = spawnSync("sh", { input: `drydock() { printf '%s\\0' "$@"; }\n${script}`, encoding: "utf8" })
+    const expected = operands.flatMap((operand) => [
+      "network",
+      "rm",
+      ...(operand.startsWith("-") ? ["--"] : []),
+      operand,
+    ])
+    expect(shell.stdout.split("\0").slice(0, -1)).toEqual(expected)
   })
 
   it("stays in the commands that a report proposes", () => {

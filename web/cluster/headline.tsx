@@ -1,7 +1,7 @@
+import { shellWord } from "../../core/shell-word.ts"
 import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { LessonStep } from "../lessons/lesson.ts"
 import { lessonAddress } from "../page/address.ts"
-import { quoted } from "../shell/quoted.ts"
 import type { Scene } from "../simulation/scene.ts"
 import { narration } from "./narration.ts"
 
@@ -29,7 +29,7 @@ export function Headline({ scene, isPast, step, welcomes, onCommand }: HeadlineP
             type="button"
             class="main"
             disabled={leader === undefined || isPast}
-            onClick={() => leader && onCommand(`drydock machine crash ${quoted(leader.name)}`)}
+            onClick={() => leader && onCommand(`drydock machine crash ${shellWord(leader.name)}`)}
           >
             Crash the leader
           </button>

@@ -1,4 +1,4 @@
-import { quoted } from "../shell/quoted.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Scene } from "../simulation/scene.ts"
 
 interface HostActionsProps {
@@ -16,15 +16,15 @@ export function HostActions({ name, scene, onCommand }: HostActionsProps) {
     scene.hosts.some(({ isIsolated }) => isIsolated) || scene.managers.some(({ cutFrom = [] }) => cutFrom.length > 0)
   const isNode = host.kind !== "outside"
   // A node chooses its own name, and this goes to a shell.
-  const word = quoted(host.name)
+  const quotedName = shellWord(host.name)
   const isDrained = host.availability === "drain"
-  const availability = `docker node update --availability ${isDrained ? "active" : "drain"} ${word}`
+  const availability = `docker node update --availability ${shellWord(isDrained ? "active" : "drain")} ${quotedName}`
   const commands: ReadonlyArray<readonly [string, string] | false> = [
-    host.isDown ? ["Start", `drydock machine start ${word}`] : ["Crash", `drydock machine crash ${word}`],
-    !host.isDown && !host.isIsolated && ["Cut off", `drydock machine cut ${word}`],
+    host.isDown ? ["Start", `drydock machine start ${quotedName}`] : ["Crash", `drydock machine crash ${quotedName}`],
+    !host.isDown && !host.isIsolated && ["Cut off", `drydock machine cut ${quotedName}`],
     isCut && ["Reconnect", "drydock machine heal"],
     isNode && [isDrained ? "Activate" : "Drain", availability],
-    isNode ? ["Show tasks", `docker node ps ${word}`] : ["Show containers", `docker -H ${word} ps -a`],
+    isNode ? ["Show tasks", `docker node ps ${quotedName}`] : ["Show containers", `docker -H ${quotedName} ps -a`],
   ]
   return (
     <section class="actions" aria-label={name}>

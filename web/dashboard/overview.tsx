@@ -1,5 +1,5 @@
 import type { Use } from "../../cli/watch/node-rows.ts"
-import { quoted } from "../shell/quoted.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import type { Facts, NodeFacts } from "./facts.ts"
 import { Problems } from "./problems.tsx"
 
@@ -64,7 +64,7 @@ function NodeLine({ node, onCommand }: { readonly node: NodeFacts } & Pick<Overv
   const { id, name, glyph, level, leader, role, condition, availability, tasks, taskCount } = node
   const isActive = availability === "active"
   // By ID, because two nodes can have one name.
-  const line = `docker node update --availability ${isActive ? "drain" : "active"} ${quoted(id)}`
+  const line = `docker node update --availability ${shellWord(isActive ? "drain" : "active")} ${shellWord(id)}`
   return (
     <tr>
       <th>

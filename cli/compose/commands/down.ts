@@ -6,6 +6,7 @@ import { allContainers, isUp, nameOf, serviceOf } from "../../../client/compose/
 import { CliError } from "../../../client/errors.ts"
 import { planned } from "../../../compose/engine/operation.ts"
 import { planStop } from "../../../compose/engine/plan.ts"
+import { shellWords } from "../../../core/shell-word.ts"
 import { bool, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { atLeast } from "../../command.ts"
@@ -23,7 +24,7 @@ async function failIfDeployed(cli: Cli, opened: OpenProject, keys: ReadonlyArray
   if (!(await isStillDeployed(cli, opened, keys))) return
   const { name } = opened.project
   const left = (await allContainers(cli, name)).map(nameOf)
-  const first = left.length > 0 ? `run 'drydock rm --force ${left.join(" ")}', and then ` : "run "
+  const first = left.length > 0 ? `run 'drydock rm --force ${shellWords(left)}', and then ` : "run "
   const command = ["drydock compose down", ...keys].join(" ")
   throw new CliError(
     `project ${name} is still deployed on the cluster: this command was only for its containers on the engine. To remove the deployed services too, ${first}'${command}'`,

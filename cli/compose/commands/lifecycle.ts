@@ -11,6 +11,7 @@ import type { ProjectContainer } from "../../../compose/engine/state.ts"
 import { triggeredJobs } from "../../../compose/spec/jobs.ts"
 import { hasTriggers } from "../../../core/model/labels/values/triggers.ts"
 import { rulesOf } from "../../../core/model/service-kind.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { bool, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
 import { composeCommand, orphansFlag, removesOrphans, timeoutFlag, waitFlags } from "../command.ts"
@@ -159,7 +160,7 @@ const pauses = (path: "pause" | "unpause", done: string, example: string) =>
     usage: "[OPTIONS] [SERVICE...]",
     arity: atLeast(0),
     flags: {},
-    examples: [[`drydock compose ${path} web`, example]],
+    examples: [[`drydock compose ${shellWord(path)} web`, example]],
     async run(cli, { flags, args }) {
       const opened = await openOnEngine(cli, flags, args)
       const act = ({ id }: ProjectContainer) => cli.engine.post(at("containers", id, `/${path}`))

@@ -47,7 +47,7 @@ export async function noteDifferences(
       loaded.project.services.has(keyOf(deployed, service)) ? service.Spec : [],
     )
     for (const { key, image, files, unseen } of await compareWithCheckout(deployerOf(cli, {}), loaded, specs)) {
-      const deploy = `To apply that: drydock deploy ${key}`
+      const deploy = `To apply that: drydock deploy ${shellWord(key)}`
       if (image && use !== "new image") {
         const advice = use === "run" ? "To run that image, use 'drydock compose run --pull missing'" : deploy
         warn(`${key} uses the deployed image ${image.deployed}, but the file names ${image.named}. ${advice}`)
@@ -57,7 +57,7 @@ export async function noteDifferences(
       // Only `start` and `restart` warn of local data, since they follow a restore. Other commands stay quiet about
       // what a local test has left.
       for (const { name, volume } of use === "restart" ? unseen : []) {
-        const copy = `tar -cf - -C ${shellWord(name)} . | drydock volume import ${volume}`
+        const copy = `tar -cf - -C ${shellWord(name)} . | drydock volume import ${shellWord(volume)}`
         warn(`${key} uses the cluster's data, not your local ${name}. If that is a backup to restore: ${copy}`)
       }
     }

@@ -16,6 +16,7 @@ import { describeCheckout } from "../../../core/model/in-place.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
 import { realpathSync } from "../../../core/platform/files.ts"
 import { resolve } from "../../../core/platform/path.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { mayProveEmpty } from "../../../scheduler/data/empty-volumes.ts"
 import { missedData } from "../../../scheduler/data/outside.ts"
@@ -186,7 +187,7 @@ export function serviceNamed(deployed: Deployed, key: string): Service {
   const found = deployed.services.find((service) => keyOf(deployed, service) === key)
   if (found) return found
   if (deployed.opened.project.services.get(key)?.triggers)
-    throw new CliError(`job ${key} is not deployed: run 'drydock deploy ${key}' first`)
+    throw new CliError(`job ${key} is not deployed: run 'drydock deploy ${shellWord(key)}' first`)
   const keys = deployed.services.map((service) => keyOf(deployed, service)).join(", ") || "none"
   throw new CliError(`service ${key} is not deployed: project ${deployed.stack} has ${keys}`)
 }

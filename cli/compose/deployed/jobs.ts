@@ -9,6 +9,7 @@ import { WaitCauses } from "../../../client/release/wait-causes.ts"
 import { linesOf, printStream } from "../../../client/tasks/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { isOnNode, isTerminal, stateRank } from "../../../core/model/task-state.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { Cli } from "../../cli.ts"
 import { newestFirst, tasksOf } from "./tasks.ts"
 
@@ -80,7 +81,8 @@ async function awaitTask(
       .filter(({ JobIteration, DesiredState }) => JobIteration?.Index === run && DesiredState !== "remove")
       .sort(newestFirst)[0]
     if (task && (isOver || isWanted(task))) return task
-    if (isOver) throw new CliError(`the cluster no longer has this run of ${Name}. See 'drydock why ${Name}'`)
+    if (isOver)
+      throw new CliError(`the cluster no longer has this run of ${Name}. See 'drydock why ${shellWord(Name)}'`)
     if (task?.Status.Err && task.Status.Err !== said) cli.err(linesOf([`${Name} waits: ${task.Status.Err}`]))
     said = task?.Status.Err
     cli.err(await causes.read(({ Kind }) => Kind === "node"))

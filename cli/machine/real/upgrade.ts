@@ -19,6 +19,7 @@ import type { Server } from "../../../client/servers/server.ts"
 import { discardPackage, installPackage, saveData, uploadPackage } from "../../../client/servers/steps.ts"
 import type { Node } from "../../../client/types.ts"
 import { releaseLabel } from "../../../core/model/features.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { Cli } from "../../cli.ts"
 import { readHidden } from "../../swarm/unlock.ts"
 import { carryOut, logIn, retry, type Step } from "./interaction.ts"
@@ -51,7 +52,9 @@ export async function upgradeServers(cli: Cli, names: ReadonlyArray<string>, opt
   if (cluster.servers.length === 0)
     throw new CliError("there are no real machines. Add each with: drydock machine create --ssh USER@HOST NAME")
   if (!cluster.servers.map(apiAddress).includes(cli.host))
-    throw new CliError(`${cli.host} is not a saved server. try: drydock --context ${cluster.context} machine upgrade`)
+    throw new CliError(
+      `${cli.host} is not a saved server. try: drydock --context ${shellWord(cluster.context)} machine upgrade`,
+    )
   const chosen = names.length > 0 ? [...new Set(names)].map((name) => serverNamed(cluster, name)) : cluster.servers
 
   const targets: Array<Target> = []
@@ -77,7 +80,9 @@ export async function upgradeServers(cli: Cli, names: ReadonlyArray<string>, opt
 
   for (const target of targets) cli.out(`${target.name} runs Drydock ${releaseOf(target)}\n`)
   for (const node of nodes.filter(({ ID }) => !cluster.servers.some(({ nodeId }) => nodeId === ID)))
-    cli.err(`${nameOf(node)} was left out. Add it with: drydock machine create --ssh USER@HOST ${nameOf(node)}\n`)
+    cli.err(
+      `${nameOf(node)} was left out. Add it with: drydock machine create --ssh USER@HOST ${shellWord(nameOf(node))}\n`,
+    )
 }
 
 /**
@@ -104,7 +109,9 @@ const isUpgraded = (target: Target, nodes: ReadonlyArray<Node>): boolean =>
 function memberOf(target: Target, nodes: ReadonlyArray<Node>): Node {
   const node = nodeOf(target, nodes)
   if (node) return node
-  throw new CliError(`${target.name} is no longer in the cluster. Forget it with: drydock machine rm ${target.name}`)
+  throw new CliError(
+    `${target.name} is no longer in the cluster. Forget it with: drydock machine rm ${shellWord(target.name)}`,
+  )
 }
 
 function planUpgrade(

@@ -8,6 +8,7 @@ import type { Node } from "../../../client/types.ts"
 import { minutes, nanosToMillis } from "../../../core/instant.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../../core/model/node.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { mayBeLeft } from "../../../scheduler/data/moves.ts"
 import type { LeftBehind, Plan } from "../../../scheduler/plan/plan.ts"
@@ -152,6 +153,6 @@ function failure(node: Node, { outcome, open }: Progress): ReadonlyArray<string>
   if (outcome === "cancelled") return [`The drain was cancelled: the availability of ${name} was changed.`]
   const reasons = open.map((line) => `  ${line}`)
   if (outcome === undefined) return [`The drain of ${name} timed out, and continues:`, ...reasons]
-  const undo = `To use the node again: drydock node update --availability active ${name}`
+  const undo = `To use the node again: drydock node update --availability active ${shellWord(name)}`
   return [`${name} is drained, but not all of its tasks run elsewhere:`, ...reasons, undo]
 }

@@ -6,6 +6,7 @@ import { constants } from "node:os"
 import { isatty } from "node:tty"
 import { createSocketFolder } from "../../../client/connection/socket-folder.ts"
 import { CliError } from "../../../client/errors.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { messageOf } from "../../../core/thrown.ts"
 import type { Cli } from "../../cli.ts"
 import { withParts } from "../../written.ts"
@@ -45,7 +46,7 @@ export async function runWithCluster(caller: Cli, { command, names, start }: Opt
     await down(cli, folder, { volumes: true }).then(
       () => folder.remove(),
       (error: unknown) =>
-        cli.err(`cleanup failed, run 'drydock down --volumes --state-dir ${path}': ${messageOf(error)}\n`),
+        cli.err(`cleanup failed, run 'drydock down --volumes --state-dir ${shellWord(path)}': ${messageOf(error)}\n`),
     )
     dismiss()
     forget()

@@ -2,6 +2,7 @@ import { isPresent } from "../../../compose/engine/images.ts"
 import { imageOf, type Selection, selectedServices } from "../../../compose/engine/project.ts"
 import type { Service } from "../../../compose/spec/types.ts"
 import { taggedImage } from "../../../core/image-name.ts"
+import { shellWords } from "../../../core/shell-word.ts"
 import { messageOf } from "../../../core/thrown.ts"
 import type { Caller } from "../../caller.ts"
 import { CliError } from "../../errors.ts"
@@ -49,7 +50,7 @@ export async function pullServices(caller: Caller, opened: OpenProject, options:
   const toBuild = [...failures.keys()].filter(canBuild).map(({ id }) => id)
   if (toBuild.length > 0)
     caller.err(
-      `WARNING: Some service image(s) must be built from source by running:\n    drydock compose build ${toBuild.join(" ")}\n`,
+      `WARNING: Some service image(s) must be built from source by running:\n    drydock compose build ${shellWords(toBuild)}\n`,
     )
   if (failures.size > 0 && !options.ignoreFailures) throw new CliError([...failures.values()].map(messageOf).join("\n"))
 }

@@ -5,6 +5,7 @@ import { checkoutOf } from "../../../core/model/in-place.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { realpathSync } from "../../../core/platform/files.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import * as api from "../../api/index.ts"
 import { ifAnswered } from "../../errors.ts"
@@ -54,7 +55,7 @@ function asService({ Id, Names, Image, Labels, Mounts }: ContainerSummary): Runn
   )
   return {
     spec: { Name, TaskTemplate: { ContainerSpec: { Image, Mounts: binds } } },
-    stop: service ? `drydock service scale ${service}=0` : `docker stop ${Name}`,
+    stop: service ? `drydock service scale ${shellWord(service)}=0` : `docker stop ${shellWord(Name)}`,
   }
 }
 

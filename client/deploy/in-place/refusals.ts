@@ -58,7 +58,7 @@ function questionAbout(name: string, isWritable: boolean, facts: Facts): PathErr
     const unpack = `sudo tar -x --numeric-owner -C ${shellWord(name)}`
     const isWholeFolder = volume === dataFolder && kindOf(resolve(loaded.directory, name)) !== "file"
     const copy = isWholeFolder
-      ? `stop them, and unpack it into an empty folder: drydock volume export ${volume} | ${unpack}`
+      ? `stop them, and unpack it into an empty folder: drydock volume export ${shellWord(volume)} | ${unpack}`
       : "first copy the written files with 'drydock compose cp'"
     return undecided(
       name,
@@ -125,7 +125,7 @@ export function placementRefusals(
       ({ Name, Policy, HomeID = node.ID }) => mounted.includes(Name) && Policy === "stay" && HomeID !== node.ID,
     )
     if (apart === undefined) return []
-    const remedy = `${apart.HostFolder ? "stop its services, copy that folder, and " : ""}run 'drydock volume move ${apart.Name} ${checkout.Hostname}'`
+    const remedy = `${apart.HostFolder ? "stop its services, copy that folder, and " : ""}run 'drydock volume move ${shellWord(apart.Name)} ${shellWord(checkout.Hostname)}'`
     return `${need}, but its data in ${apart.HostFolder ?? apart.Name} stays on ${apart.Home}. First ${remedy}`
   })
 }

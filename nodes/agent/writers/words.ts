@@ -2,6 +2,7 @@ import { readOnlyAdvice, stopAndStartAdvice } from "../../../core/model/data/ser
 import { mayBeApplication, serverOf } from "../../../core/model/data/servers.ts"
 import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { ListedContainer } from "../../engine/writers.ts"
 import type { Obstacle, Start, Writer } from "./rules.ts"
 
@@ -9,8 +10,8 @@ import type { Obstacle, Start, Writer } from "./rules.ts"
 export function remedyFor(own: Writer | undefined, { name, labels, hasRestartPolicy }: ListedContainer): string {
   const service = labels["com.docker.swarm.service.name"]
   if (service === undefined) {
-    const update = hasRestartPolicy ? `docker update --restart=no ${name} && ` : ""
-    return `stop it with '${update}docker stop ${name}' on that node`
+    const update = hasRestartPolicy ? `docker update --restart=no ${shellWord(name)} && ` : ""
+    return `stop it with '${update}docker stop ${shellWord(name)}' on that node`
   }
   if (service === own?.service) return "run one replica, or give each its own folder"
   if (own && oneOffLabel in own.labels) return `stop the service ${service} first`
@@ -31,7 +32,7 @@ export function describeObstacle({ own, isSideWork }: Start, { other, mount, isS
   const readOnly = mayBeApplication(own) && serverOf(other)?.isCertain ? `${readOnlyAdvice}. Otherwise ` : ""
   // For a server, the advice has --force: a service's new label reaches an assigned task only through a volume's guard.
   const share = isServer
-    ? `run 'docker service update --force --label-add ${shareLabel}=true ${own.service}'`
+    ? `run 'docker service update --force --label-add ${shellWord(shareLabel)}=true ${shellWord(own.service ?? "SERVICE")}'`
     : `set the label ${shareLabel}=true`
   return `${wait}; ${readOnly}${remedyFor(own, other)}, or ${share} if both may write`
 }

@@ -12,6 +12,7 @@ import { type ApiError, apiError } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
 import { isBlank } from "../../../core/model/data/folders.ts"
 import type { Network } from "../../../core/model/network.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { isOverlay } from "../../../scheduler/allocator/networks.ts"
 import type { Replica } from "../../agent/succession.ts"
 import type { ContainerStart, Gateway, LocalView, StopQuery } from "../backend.ts"
@@ -68,7 +69,7 @@ const refuseBlankFolders = Effect.fnUntraced(function* (
       return yield* Effect.fail(
         apiError(
           409,
-          `${service} was not started, because ${path} is ${State}. On a manager, see 'drydock why ${service}'`,
+          `${service} was not started, because ${path} is ${State}. On a manager, see 'drydock why ${shellWord(service)}'`,
         ),
       )
   }
@@ -184,7 +185,7 @@ function replacedError({ service, now }: Replica): ApiError {
   return apiError(
     409,
     `this container was replaced, and its replica of ${service} ${state}. On a manager, ` +
-      `'drydock why ${service}' shows its state, and 'drydock service update --force ${service}' restarts it`,
+      `'drydock why ${shellWord(service)}' shows its state, and 'drydock service update --force ${shellWord(service)}' restarts it`,
   )
 }
 
@@ -192,5 +193,5 @@ const attachError = ({ service }: Replica): ApiError =>
   apiError(
     409,
     `cannot attach to this container: its replica of ${service} has started in another one. ` +
-      `On a manager, 'drydock service logs --follow ${service}' shows its output`,
+      `On a manager, 'drydock service logs --follow ${shellWord(service)}' shows its output`,
   )

@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import { apiError } from "../../../core/errors.ts"
 import type { FoundMark } from "../../../core/model/data/volume-mark.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { Gateway, LocalView } from "../backend.ts"
 import { listAt, objectAt } from "../http/json.ts"
 
@@ -66,7 +67,7 @@ export const checkMountedVolumes = Effect.fnUntraced(function* (
       Effect.fail(
         apiError(
           409,
-          `volume ${name} ${fact}. Run the container there, or use 'drydock volume export ${name}'. ` +
+          `volume ${name} ${fact}. Run the container there, or use 'drydock volume export ${shellWord(name)}'. ` +
             `To ${override} anyway, add --label ${volumeLabel}=per-node`,
         ),
       )

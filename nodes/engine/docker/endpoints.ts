@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { ContainerEndpoint, ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
@@ -26,7 +27,7 @@ export function replaceEndpoint(
   }
   const connect = (name: string, addresses: object | undefined) =>
     post(name, "connect", { EndpointConfig: { Aliases, Links, GwPriority, DriverOpts, ...addresses } })
-  const command = `docker network connect ${from.name} ${containerId.slice(0, 12)}`
+  const command = `docker network connect ${shellWord(from.name)} ${shellWord(containerId.slice(0, 12))}`
   const disconnected = ({ message }: EngineError) =>
     new EngineError({ message: `${message}. The container is now disconnected: run '${command}'`, status: 500 })
   const restore = Effect.mapError(connect(from.name, { IPAMConfig }), disconnected)

@@ -3,6 +3,7 @@ import { localDrivers, type NetworkCreate } from "../../../core/model/network.ts
 import { isEncrypted } from "../../../core/model/network-mtu.ts"
 import type { ApiNetwork } from "../../../core/model/responses.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
+import { commandLine } from "../../../core/shell-word.ts"
 import { vxlanIds } from "../../../scheduler/allocator/networks.ts"
 import type { WantedStack } from "../../protocol/release.ts"
 import { nameTaken, plainNetworkError } from "../controlapi/validate-network.ts"
@@ -17,9 +18,9 @@ import { type Remarks, refusalOf, type Step } from "./steps.ts"
 export function planNetworks(wanted: WantedStack, state: ClusterState, remarks: Remarks): ReadonlyArray<Step> {
   for (const name of wanted.ExternalNetworks) {
     if (state.networks.some(({ Name, Id }) => Name === name || Id === name)) continue
-    const create = `'drydock network create --driver overlay ${name}'`
+    const create = `'${commandLine(["network", "create", "--driver", "overlay"], name)}'`
     const problem = state.localNetworks.includes(name)
-      ? `it is not in the right scope: "local" instead of "swarm". Run 'drydock network rm ${name}', and then ${create}`
+      ? `it is not in the right scope: "local" instead of "swarm". Run '${commandLine(["network", "rm"], name)}', and then ${create}`
       : `could not be found. You need to create a swarm-scoped network before the stack is deployed. Run ${create}`
     remarks.Refusals.push({ Message: `network ${JSON.stringify(name)} is declared as external, but ${problem}` })
   }

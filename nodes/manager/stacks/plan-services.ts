@@ -11,6 +11,7 @@ import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { type ReferenceIds, serviceWithIds } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { imageLabel, stackNameOf } from "../../../core/model/stack.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { Work } from "../../../core/work.ts"
 import { portCode, portConflictAmong, portConflictMessage } from "../../../scheduler/allocator/ports.ts"
 import { mayOverlap } from "../../../scheduler/orchestrator/starts.ts"
@@ -72,7 +73,7 @@ export function* planServices(
     const isSkipped = step.Action === "keep" && (state.policy?.skipsUnchangedServices ?? true)
     if (isSkipped && runsInDeploys && !isRunOnce(Spec) && !isCheck(Spec))
       remarks.Warnings.push(
-        `job ${Name} is unchanged. To run it again: --rerun-jobs, or drydock service update --force ${Name}`,
+        `job ${Name} is unchanged. To run it again: --rerun-jobs, or drydock service update --force ${shellWord(Name)}`,
       )
     steps.push(step)
   }

@@ -5,6 +5,7 @@ import { referencesOf } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
 import { isGood } from "../../../core/model/worked.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Work } from "../../../core/work.ts"
 import type { WantedStack } from "../../protocol/release.ts"
@@ -56,7 +57,7 @@ export function* sameVersionWarnings(reader: Reader, target: ReleaseRecord): Wor
   const earlier = releasesOf(reader, Stack).filter((record) => record.Release.Number < Release.Number && isGood(record))
   for (const record of earlier.toReversed()) {
     if (yield* runSameVersion(record.Services, target.Services)) continue
-    const command = `drydock stack rollback --to ${record.Release.Number} ${Stack}`
+    const command = `drydock stack rollback --to ${record.Release.Number} ${shellWord(Stack)}`
     return [
       `no image changes, because release ${Release.Number} has the version that runs now. For the version before: ${command}`,
     ]

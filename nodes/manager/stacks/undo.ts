@@ -7,6 +7,7 @@ import { isRunOnce } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import { isGood } from "../../../core/model/worked.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Work } from "../../../core/work.ts"
 import { dataFactsOf, hasMounted } from "../../../scheduler/data/known-data.ts"
@@ -24,11 +25,11 @@ export function* undoTarget(reader: Reader, failed: ReleaseRecord): Work<Result.
   const earlier = releasesOf(reader, Stack).slice(0, -1)
   const target = earlier.findLast(isGood)
   if (target === undefined)
-    return Result.fail(`there is no good release to return to. Its logs: drydock stack logs ${Stack}`)
+    return Result.fail(`there is no good release to return to. Its logs: drydock stack logs ${shellWord(Stack)}`)
 
   const effect = yield* furtherEffect(reader, target, earlier.slice(earlier.indexOf(target) + 1), failed)
   if (effect === undefined) return Result.succeed(target)
-  const command = `drydock stack rollback --to ${target.Release.Number} ${Stack}`
+  const command = `drydock stack rollback --to ${target.Release.Number} ${shellWord(Stack)}`
   return Result.fail(`the last good release would also ${effect}. To return to it: ${command}`)
 }
 

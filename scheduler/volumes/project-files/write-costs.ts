@@ -7,7 +7,7 @@ import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import { type MountUse, usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, scope, stackNameOf } from "../../../core/model/stack.ts"
-import { shellWord } from "../../../core/shell-word.ts"
+import { shellWord, shellWords } from "../../../core/shell-word.ts"
 
 interface WrittenVolume {
   readonly Name: string
@@ -68,12 +68,12 @@ function undoSteps(
     ...(places.length >= places_max ? ["look for further writes: this list is cut short"] : []),
     ...(isWrittenFromOutside ? [`mount the folders that contain ${name} read-only`] : []),
     ...users.flatMap((user) => editsOf(user, folders)),
-    `run: drydock deploy ${flags.map((flag) => `--path ${shellWord(flag)}`).join(" ")}`,
+    `run: drydock deploy ${shellWords(flags.flatMap((flag) => ["--path", flag]))}`,
   ]
   return [
     "If these are logs or caches, and each node can start without them, undo that:",
     ...steps.map((step, at) => `  ${at + 1}. ${step}`),
-    `What was written stays on ${volume.Home}. To fetch it: drydock volume export -o written.tar ${volume.Name}`,
+    `What was written stays on ${volume.Home}. To fetch it: drydock volume export -o written.tar ${shellWord(volume.Name)}`,
   ]
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { commandLine } from "../../../../nodes/diagnosis/commands.ts"
+import { commandLine } from "../../../../core/shell-word.ts"
 import { database, file, script, server, Troubled, unwrapped, where } from "./troubled.ts"
 
 /** Deploys a database with a row, and returns its host. */
