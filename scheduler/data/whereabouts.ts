@@ -311,6 +311,10 @@ export function fixedNodeOf(reader: Reader, task: Task): string | undefined {
 export const moveTargetOf = (reader: Reader, task: Task): string | undefined =>
   requiredVolumes(reader, task).find(({ Move }) => Move && Move.State !== "waiting")?.Move?.To
 
+/** Whether a task's volumes are moving because they cannot stay at their home, and not because a user has asked. */
+export const isForcedToMove = (reader: Reader, task: Task): boolean =>
+  requiredVolumes(reader, task).some(({ Move }) => Move && Move.Reason !== "request")
+
 /** The tasks that are to follow the volumes which are being copied. */
 export const tasksOfMoves = (reader: Reader): ReadonlyArray<Task> =>
   reader

@@ -52,6 +52,15 @@ export function updateWait(tx: Transaction, service: Service, task: Task): Milli
   return Math.max(0, limits.drainHandover_ms - Math.max(0, tx.steadyTime - createdAt(newest)))
 }
 
+/**
+ * Whether an evicted replica has to serve until its replacement does, because its service cannot spare it. That
+ * replacement has reserved capacity, while the one for which a drain waits may have none.
+ */
+export const isEvictedStartFirst = (reader: Reader, service: Service, task: Task): boolean =>
+  task.MakesWay !== undefined &&
+  isPaced(reader, service, task) &&
+  !new ReplicaCount(reader, service.ID).canSpare(reader, service, 1, task.NodeID)
+
 /** The slots of one service that serve, and those that may do so later. A surplus writer of some data never does. */
 export class ReplicaCount {
   readonly #serving = new Set<string>()

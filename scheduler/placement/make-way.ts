@@ -59,6 +59,10 @@ export function isAboutToLeave(reader: Reader, task: Task): boolean {
   return service !== undefined && !isPaused(service)
 }
 
+/** Whether a task is being evicted, and still holds capacity on its node. */
+export const isEvicted = (reader: Reader, task: Task): boolean =>
+  task.MakesWay !== undefined && mayBeAlive(task) && (!isDesiredRunning(task) || isAboutToLeave(reader, task))
+
 /** The tasks that have to leave the node so that `wanted` fits, or undefined if no choice of them would do. */
 export function* makeWay(search: Search, nodeId: string, wanted: Request): Work<ReadonlyArray<Departure> | undefined> {
   const { reader, room } = search

@@ -117,7 +117,8 @@ export class OwnRoom {
       this.#kept.set(keyOf(claim.task), claim)
       this.#assign(keyOf(claim.task), claim)
     }
-    const answer = ({ task, isAsked, mayDisplace }: RoomClaim, found: RoomAnswer | undefined): void => {
+    const answer = ({ task, isAsked, mayDisplace, isMoveTarget }: RoomClaim, found: RoomAnswer | undefined): void => {
+      if (isMoveTarget) return
       // Only an update waits for the answer "kept".
       const answer = found === "lacking" || isAsked ? found : undefined
       if ((isAsked || mayDisplace) && answer !== task.Room?.Answer) answers.push({ taskId: task.ID, answer })

@@ -4,7 +4,7 @@
  * | the replica                        | claims room on                               | others make way   |
  * |------------------------------------|----------------------------------------------|-------------------|
  * | makes way for another              | the node that was found for it               | no                |
- * | has volumes that are moving        | their target                                 | no                |
+ * | has volumes that are moving        | their target                                 | `isForcedToMove`  |
  * | must run where its data is         | that node, also for the spec of its update   | yes               |
  * | prefers the node with its data     | that node                                    | `needsItsNode`    |
  * | has volumes without a home so far  | the node that it would get now               | no                |
@@ -23,6 +23,7 @@ import { dataFoldersIn } from "../data/holdings.ts"
 import { localServerOf, rivalsByNode } from "../data/local-servers.ts"
 import { lastNodeOf } from "../data/past-tasks.ts"
 import {
+  isForcedToMove,
   isKeptFrom,
   mayHaveWhereabouts,
   moveTargetOf,
@@ -49,6 +50,8 @@ export interface RoomClaim {
   readonly isAsked?: boolean
   /** Set if replicas without data make way. */
   readonly mayDisplace?: boolean
+  /** Set if the replica's volumes are moving to this node. Its task gets no answer, because that is about their home. */
+  readonly isMoveTarget?: boolean
   /** Set if the replica has no node of its own, and is to go to this one. */
   readonly isPromised?: boolean
 }
@@ -124,7 +127,7 @@ function claimOf(reader: Reader, now: Instant, facts: NodeFacts, task: Task): Ro
   const promised = promisedNodeOf(reader, task)
   if (promised !== undefined) return on(promised, { isPromised: true })
   const target = moveTargetOf(reader, task)
-  if (target !== undefined) return on(target)
+  if (target !== undefined) return on(target, { isMoveTarget: true, mayDisplace: isForcedToMove(reader, task) })
   if (isAsked) return on(nextNodeOf(reader, task), { isAsked, mayDisplace: true })
   if (mayBeAlive(task)) return undefined
 

@@ -1,4 +1,5 @@
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
+import { isMove } from "../../../core/model/history.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isLeaving, stateRank, type Task } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -31,12 +32,15 @@ export function* slotsInProgress(
   const { delay } = updateSettingsOf(service)
   const found = new Map<string, SlotUpdate>()
   const made = new Map<string, Instant | undefined>()
+  const isEvicting = slots.some((slot) => slot.some(({ MakesWay }) => MakesWay))
   for (const slot of slots) {
     yield
     const task = slot.find(
       (one) => isMade(tx, service, one) && (isOfThisUpdate(service, one) || slot.some((two) => two.Moving)),
     )
     if (!task) continue
+    // A drain's replacement may find no node before the drain ends, which in turn waits for the evictions.
+    if (isEvicting && task.NodeID === undefined && isMove(task.Cause) && slot.length === 1) continue
     const key = slotKey(task)
     if (stateRank(task.Status.State) < stateRank("running")) {
       made.set(task.ID, undefined)

@@ -5,7 +5,7 @@ import { stateRank, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import { updateCause } from "../../causes.ts"
 import { mustStopFirst } from "../../data/sharing.ts"
-import { updateWait } from "../../drains/majority.ts"
+import { isEvictedStartFirst, updateWait } from "../../drains/majority.ts"
 import type { CycleInput } from "../../loop.ts"
 import { isDesiredRunning, newTask, slotOrNodeOf, stopTask } from "../../tasks.ts"
 import { isBeingCopied, wasMoved } from "../../volumes/binding.ts"
@@ -78,7 +78,9 @@ export function startSlot(context: SlotContext, slot: string, wasPreparing = fal
     task.Serves !== undefined ||
     mustStopFirst(tx, context.service, task) ||
     (!existing && lacksRoomBeside(tx, context.service, task))
-  const own = context.startFirst && updatable.some(isInTheWay) ? { ...context, startFirst: false } : context
+  const wantsStartFirst = context.startFirst || updatable.some((task) => isEvictedStartFirst(tx, context.service, task))
+  const startFirst = wantsStartFirst && !updatable.some(isInTheWay)
+  const own = startFirst === context.startFirst ? context : { ...context, startFirst }
   // A start-first update needs no prefetch to notice a missing image, unless it ignores failures and would retry for
   // ever.
   const findsOut = own.startFirst && updateSettingsOf(context.service).failureAction !== "continue"
