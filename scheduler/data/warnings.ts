@@ -19,6 +19,7 @@ import { hostOf } from "../volumes/records.ts"
 import { acceptsNode, isSpread, liveUsers, protects, serviceNamed } from "../volumes/users.ts"
 import { replicaAdvice } from "../volumes/waiting.ts"
 import { isOwnData } from "./holdings.ts"
+import { ownCopyWarnings } from "./own-copy-warnings.ts"
 import { allowsOverlap, returningWriter, secondWriters } from "./sharing.ts"
 import { soleDataOf, soleSlotOf } from "./sole-server.ts"
 
@@ -31,6 +32,7 @@ export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<
     ...(homes.length > 0 ? [] : soleServer(reader, service)),
     ...changedOrder(reader, service),
     ...twins(reader, service),
+    ...ownCopyWarnings(reader, service),
     ...blockedMoves(reader, service),
     ...leftByOtherStack(reader, service),
     ...apartFromGroup(reader, service),

@@ -10,6 +10,7 @@ import { holderAgainst, noteServedData } from "../folders/network-storage.ts"
 import { Together } from "../groups/together.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
+import { startsOnItsCopy } from "../volumes/own-copies.ts"
 import { withHome } from "../volumes/waiting.ts"
 import type { Arrivals } from "./arrivals.ts"
 import type { IsOverdue } from "./penalties.ts"
@@ -82,7 +83,7 @@ export class Scheduler implements ControlLoop {
       const task = tx.get("tasks", one.taskId)
       if (task === undefined) continue
       if (isOvertaken(tx, task, one.nodeId)) this.#takeBack(tx, task)
-      else noteServedData(tx, tx.update("tasks", withNode(task, one, one.preassigned ? confirmed : chosen)))
+      else assign(tx, task, one, one.preassigned ? confirmed : chosen)
     }
     for (const { taskId, reason, isProvisional } of unplaced) {
       yield
@@ -115,6 +116,11 @@ const isOvertaken = (tx: Transaction, task: Task, nodeId: string): boolean =>
   holderAgainst(tx, task, nodeId) !== undefined ||
   rivalsByNode(tx, task).has(nodeId) ||
   localFoldersOf(tx, task).some(({ admits }) => !admits(nodeId))
+
+/** Gives a task its node. If that would start a writer without its data, a real manager leaves only this task pending. */
+function assign(tx: Transaction, task: Task, placed: Placed, status: TaskStatus): void {
+  if (startsOnItsCopy(tx, task, placed.nodeId)) noteServedData(tx, tx.update("tasks", withNode(task, placed, status)))
+}
 
 const assigned = (tx: Transaction, Message: string): TaskStatus => ({
   Timestamp: tx.timestamp,

@@ -1,5 +1,6 @@
 // Keeps tasks that are not bound to a protected volume off the copies that they must not start on.
 
+import { isKnownDatabase } from "../../core/model/data/databases.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -56,13 +57,17 @@ export function ownCopyAdvice(reader: Reader, task: Task, { record, nodeId, path
   const isUnowned = bindingOf(reader, record).owners.length === 0
   // The label without a path would end the protection of the service's other volumes too.
   const label = claimsOfTask(reader, task).length > 1 ? `${volumeLabel}.${path}` : volumeLabel
+  const spec = reader.get("services", task.ServiceID)?.Spec
+  // With that label, a database would start empty after every later failure too.
+  const emptyStart =
+    spec && isKnownDatabase(spec) ? "mount another volume" : `give the service the label ${label}=per-node`
   return [
     `the service's own copy of volume ${record.ID} on ${hostOf(reader, nodeId)}`,
     ...(node && volume ? [`to start there, run 'drydock volume move ${shellWord(volume)} ${shellWord(node)}'`] : []),
     ...(node && isUnowned
       ? [`to let it move with the service, run 'drydock volume use ${shellWord(record.ID)} ${shellWord(node)}'`]
       : []),
-    `to start without that data, give the service the label ${label}=per-node`,
+    `to start without that data, ${emptyStart}`,
   ].join("; ")
 }
 

@@ -1,10 +1,11 @@
 /*
  * The binding of a volume for which nobody has chosen a policy.
  *
- * 1. Its first owners are the writers with one replica, if one node can hold them all. Otherwise a database among them is.
+ * 1. Its first owners are the writers with one replica, if one node can hold them all. Otherwise the first of them is.
  * 2. The record keeps them as owners, each with the slot that has the data. A later writer joins them if it can.
  * 3. Only the user ends the protection, by giving the last owner `per-node`. It outlasts the owners' removal.
  * 4. Other single replicas and jobs run at the home, or wait, unless they have a copy of their own: see `keepsOwnCopy`.
+ *    A writer with such a copy starts on no other (own-copies.ts).
  * 5. Global services and further replicas are never bound.
  */
 
@@ -16,6 +17,7 @@ import type { Node } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { hostPortsOf } from "../allocator/ports.ts"
+import { compareRanks } from "../placement/ranking.ts"
 import { claimsOfService } from "./claims.ts"
 import { copyOn } from "./records.ts"
 import {
@@ -83,13 +85,29 @@ const hasCopyPerSlot = (reader: Reader, { claim, slot, service }: LiveUser): boo
 
 const isAtHome = ({ Fixed }: VolumeRecord, { user }: LiveUser): boolean => Fixed === true && user.AtHome === true
 
-/** The owners of a volume that has no home yet. They have to be on one node, or be able to go to one. */
+/**
+ * The owners of a volume that has no home yet: all writers if they are on one node or can go to one, and otherwise the
+ * first writer. Of those that start together, or have used the volume without protection, a database is the first.
+ */
 function firstOwners(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
   function haveOnePlace(users: ReadonlyArray<LiveUser>): boolean {
     const places = new Set(users.flatMap((user) => nodesUsedBy(reader, user)))
     return places.size <= 1 && fitTogether(reader, record, users)
   }
-  return [writers, serversAmong(writers)].find(haveOnePlace) ?? []
+  if (haveOnePlace(writers)) return writers
+
+  // The volume gets its home from the owner's task. So one that is stopped, or finds no node, must not delay the
+  // protection of another writer's data.
+  const servers = serversAmong(writers)
+  const rank = (writer: LiveUser): ReadonlyArray<number> =>
+    [
+      writer.user.HasRun === true,
+      writer.tasks.length > 0,
+      servers.includes(writer),
+      record.Home !== undefined && writer.user.Node === record.Home,
+    ].map((isPreferred) => Number(!isPreferred))
+  const first = writers.toSorted((a, b) => compareRanks(rank(a), rank(b))).find((writer) => haveOnePlace([writer]))
+  return first ? [first] : []
 }
 
 /**
@@ -97,7 +115,8 @@ function firstOwners(reader: Reader, record: VolumeRecord, writers: ReadonlyArra
  * constraints and reservations, because `docker stack deploy` changes one service after the other.
  */
 function ownersAtHome(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
-  const owners = writers.filter((writer) => isAtHome(record, writer))
+  const hasWrittenAtHome = ({ user }: LiveUser): boolean => user.HasRun === true && user.Node === record.Home
+  const owners = writers.filter((writer) => isAtHome(record, writer) || hasWrittenAtHome(writer))
   for (const writer of writers) {
     if (owners.includes(writer) || hasOwnCopy(reader, record, record.Home, writer)) continue
     // A database is not moved for a writer that comes later.

@@ -97,6 +97,10 @@ export const isApart = ({ Fixed, Home }: VolumeRecord, { user }: LiveUser): bool
 export const isLongRunning = ({ service: { Spec } }: LiveUser): boolean =>
   !isJobMode(modeOf(Spec)) && !isCheck(Spec) && Spec.TaskTemplate.RestartPolicy?.Condition !== "none"
 
+/** Whether a user is a long-running service that writes to the volume, and has no second replica that mounts it. */
+export const isSingleWriter = (user: LiveUser): boolean =>
+  user.claim.isWritable && !user.claim.isShared && isLongRunning(user)
+
 /** Whether a user is a one-shot whose task has completed, and will not run again. */
 export function hasFinished(reader: Reader, user: LiveUser): boolean {
   const { ID, Spec } = user.service

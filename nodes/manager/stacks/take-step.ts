@@ -3,6 +3,8 @@ import { type Answer, refuse } from "../../../core/errors.ts"
 import type { Actor } from "../../../core/model/history.ts"
 import { withInheritedLogin, withNewestLogin } from "../../../core/model/logins.ts"
 import { serviceWithIds } from "../../../core/model/reference-ids.ts"
+import { policyOf } from "../../../core/store/policy.ts"
+import { ownCopyWarnings } from "../../../scheduler/data/own-copy-warnings.ts"
 import type { ControlContext } from "../controlapi/context.ts"
 import { createNetwork } from "../controlapi/networks.ts"
 import { byName } from "../controlapi/resolve.ts"
@@ -44,7 +46,8 @@ function putService(context: ReleaseContext, step: ServiceStep): Answer<Warnings
   if (step.Action === "keep" || step.Action === "retry") {
     renewLogin(context, step.ID, step.Spec)
     if (step.Action === "retry") retryService(context, step.ID, by)
-    return Result.succeed([])
+    const kept = policyOf(tx).knowsVolumes ? tx.get("services", step.ID) : undefined
+    return Result.succeed(kept ? ownCopyWarnings(tx, kept) : [])
   }
   const resolved = serviceWithIds(step.Spec, stack, {
     secret: (name) => byName(tx, "secrets", name)[0]?.ID,

@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { startsOnItsCopy } from "../../../scheduler/volumes/own-copies.ts"
 import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { on, placed, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 import { database, pinnedTo, withTask, withVolume } from "./volume-cluster.ts"
@@ -65,7 +66,7 @@ describe("a database that has its own copy of a protected volume", () => {
     expect(problemsOf(world.after(60))).toMatchObject([
       {
         Cause: "shop_db has no node: node2 is drained",
-        Evidence: expect.arrayContaining(["its data is on node2", expect.stringContaining("per-node")]),
+        Evidence: expect.arrayContaining(["its data is on node2", expect.stringContaining("mount another volume")]),
         Repair: { Action: { Type: "activate-node", Node: "node2" } },
       },
     ])
@@ -109,6 +110,14 @@ describe("a database that has its own copy of a protected volume", () => {
     world.request({ op: "volume.use", name: "shop_data", node: "node2", empty: false }).after(30)
     expect(world.store.get("volumes", "shop_data")?.Move).toMatchObject({ From: "node2", To: "node3" })
   })
+})
+
+it("an assertion stops a writer that would start on neither its own copy nor the home", () => {
+  const world = apart()
+  const [task = expect.unreachable()] = world.runningOf("db")
+  const assignTo = (nodeId: string) => () => world.commit((tx) => startsOnItsCopy(tx, task, nodeId))
+  expect(assignTo("node2")).not.toThrow()
+  expect(assignTo("node3")).toThrow("shop_db would start on node3, but has written volume shop_data on node2")
 })
 
 describe("an application whose constraints keep it from a protected volume's home", () => {

@@ -43,7 +43,7 @@ describe("a volume without a label", () => {
     ["replicas that write", { a: app({ replicas: 2 }) }, false],
     ["a global writer", { a: app({ mode: "global" }) }, false],
     ["a writer and replicas that write", { a: app(), b: { ...app({ replicas: 2 }), image: "other:1" } }, true],
-    ["writers that no node suits together", { a: app(on("node1")), b: app(on("node2")) }, false],
+    ["writers that no node suits together", { a: app(on("node1")), b: app(on("node2")) }, true],
     ["a writer that has opted out", { a: app(perNode) }, false],
   ])("with %s is protected: %j, %s", (_, services, isProtected) => {
     const world = new StackWorld().deployStack(services).after(10)
@@ -327,10 +327,30 @@ describe("an upgrade from a release that implied nothing", () => {
     expect([nodesOf(world, "a"), volumeOf(world)?.WithoutData]).toEqual([["node1"], undefined])
   })
 
-  it("leaves writers on different nodes unbound", () => {
-    const b = { ...app(on("node2")), image: "other:1" }
-    const world = earlier().deployStack({ a: app() }).after(10).join("node2").deployStack({ a: app(), b }).after(10)
-    expect(volumeOf(upgrade(world))?.Policy).toBe("per-node")
+  it.each([
+    ["two applications", app(), { ...app(), image: "other:1" }],
+    ["an application and a database", app(), postgres()],
+    ["two databases", postgres(), postgres()],
+  ])("binds %s on different nodes each to its own, and restarts and moves nothing", (_, a, b) => {
+    for (const lost of ["node1", "node2"]) {
+      const world = earlier().deployStack({ a }).after(10).join("node2")
+      world.deployStack({ a, b: { ...b, deploy: on("node2") } }).after(10)
+      upgrade(world.deployStack({ a, b }).after(10).join("node3"))
+
+      const places = () => [...nodesOf(world, "a"), ...nodesOf(world, "b")]
+      world.down(lost).after(60)
+      expect(places()).toEqual(["node1", "node2"].filter((node) => node !== lost))
+      world.up(lost).after(60)
+      expect(places()).toEqual(["node1", "node2"])
+    }
+  })
+
+  it("protects a running writer although the first one is stopped, and its node is drained", () => {
+    const b = { ...app(placed("node.hostname!=node1")), image: "other:1" }
+    const world = earlier().deployStack({ a: postgres() }).after(10).join("node2")
+    world.deployStack({ a: postgres(), b }).after(10).setReplicas("a", 0).after(20).join("node3")
+    upgrade(world.availability("node1", "drain"))
+    expect(nodesOf(world.down("node2").after(60), "b")).toEqual([])
   })
 
   it("brings a reader to the home only at its next start", () => {
@@ -444,11 +464,11 @@ describe("a service that joins a volume without a label", () => {
     expect([nodesOf(world, "a"), nodesOf(world, "b")]).toEqual([["node1"], ["node2"]])
   })
 
-  it("is reported if it has left a copy of its own", () => {
+  it("waits for its own copy after it has lost its constraint", () => {
     const world = new StackWorld(["node1", "node2"])
       .deployStack({ a: app(on("node1")), b: other(on("node2")) })
       .after(10)
     world.deployStack({ a: app(), b: other() }).after(30).down("node2")
-    expect(volumeOf(world.after(60))?.WithoutData).toMatchObject([{ Service: "shop_b", DataOn: "node2" }])
+    expect([nodesOf(world.after(60), "b"), nodesOf(world.up("node2").after(60), "b")]).toEqual([[], ["node2"]])
   })
 })

@@ -1,7 +1,7 @@
 /*
  * Judges a stack without labels by its containers and their files, and asks none of the product's rules.
  *
- * - rows: the database, and the app's first replica, start only on files that have every row which they have acknowledged.
+ * - rows: the database, the app's first replica and two writers apart start only on files that have every row which they have acknowledged.
  * - old copy: so does each single task that mounts the app's volume.
  * - one server: no agent starts a server beside another on the same files, nor a second replica of the database.
  * - room: after the faults, the database and the app run if some placement of the replicas without data lets them.
@@ -20,7 +20,7 @@ import { describeOn, filesOf, listRunning, type Running } from "../writers/conta
 import { servicesOf } from "../writers/operations.ts"
 import { dataTarget, serverImage } from "../writers/project.ts"
 import { type Demand, fewestMoves, type Lodging } from "./room.ts"
-import { type Layout, uploads, withoutData } from "./stack.ts"
+import { type Layout, logs, uploads, withoutData, writersApart } from "./stack.ts"
 
 const isServer = ({ spec }: Running): boolean => spec.Image?.startsWith(serverImage) ?? false
 
@@ -126,6 +126,7 @@ export class Referee {
   #fileOf(running: Running): string | undefined {
     const { service = "" } = running
     if (!isFirstReplica(running)) return undefined
+    if (writersApart.some(({ Name }) => Name === service)) return `${logs}/${service}`
     if (service === "shop_app" || singleReaders.includes(service)) return `${uploads}/rows`
     return service === "shop_db" && this.#layout.storage !== "share" ? `${dataTarget}/rows` : undefined
   }

@@ -15,7 +15,7 @@ import { listRunning, type Running } from "../writers/containers.ts"
 import { recover, servicesOf } from "../writers/operations.ts"
 import { patchEachNode } from "./patch-day.ts"
 import { Referee } from "./referee.ts"
-import { companions, database, type Layout, reserving, stackOf, storages } from "./stack.ts"
+import { companions, database, type Layout, reserving, stackOf, storages, writersApart } from "./stack.ts"
 
 type Count = keyof Referee["counts"]
 
@@ -36,12 +36,16 @@ type Aim = (choice: Choice, scene: Scene) => Action | ReadonlyArray<Action> | un
 
 const withData = ["shop_db", "shop_db", "shop_app", "shop_set"]
 
-/** A container with data, most often the database's. */
-const findContainer = ({ world, n, m }: Choice): Running | undefined =>
-  nth(
-    listRunning(world).filter(({ service }) => service === nth(withData, n)),
+/** A container with data, most often the database's, or that of one of the writers apart. */
+function findContainer({ world, n, m }: Choice): Running | undefined {
+  const apart = writersApart.map(({ Name }) => Name)
+  const hasApart = servicesOf(world).some(({ Spec }) => apart.includes(Spec.Name))
+  const name = nth(hasApart ? [...withData, ...apart, ...apart] : withData, n)
+  return nth(
+    listRunning(world).filter(({ service }) => service === name),
     m,
   )
+}
 
 const atHost =
   (...faults: ReadonlyArray<"crash" | "start" | "isolate" | "kill-daemon" | "engine-down" | "drain" | "pause">): Aim =>
@@ -142,6 +146,7 @@ function prepare(seed: number): ReleaseRun<Count> {
     storage: nth(storages, seed) ?? "volume",
     order: seed % 2 ? "start-first" : "stop-first",
     reserves: seed % 3 > 0,
+    hasWritersApart: seed % 7 >= 5,
   }
   let scene: Scene | undefined
   let referee: Referee | undefined

@@ -13,6 +13,8 @@ export interface Layout {
   readonly order: "start-first" | "stop-first"
   /** Whether the services reserve memory and host ports. */
   readonly reserves: boolean
+  /** Whether the stack has two writers of one volume that cannot share a node. */
+  readonly hasWritersApart: boolean
 }
 
 const nfs = { Name: "local", Options: { type: "nfs", o: "addr=192.0.2.9,rw", device: ":/export/db" } }
@@ -45,9 +47,9 @@ export const reserving = (spec: ServiceSpec, memory_GiB: number): ServiceSpec =>
   TaskTemplate: { ...spec.TaskTemplate, Resources: { Reservations: { MemoryBytes: memory_GiB * 2 ** 30 } } },
 })
 
-const onHostPort = (spec: ServiceSpec): ServiceSpec => ({
+const onHostPort = (spec: ServiceSpec, PublishedPort = 8080): ServiceSpec => ({
   ...spec,
-  EndpointSpec: { Ports: [{ Protocol: "tcp", TargetPort: 80, PublishedPort: 8080, PublishMode: "host" }] },
+  EndpointSpec: { Ports: [{ Protocol: "tcp", TargetPort: 80, PublishedPort, PublishMode: "host" }] },
 })
 
 /** The database. `Args` are those of a renamed one, which has a flag more. */
@@ -70,6 +72,16 @@ const edge = service("edge", 2, sleeper)
 const cache = service("cache", 1, { Image: "redis:7" })
 const workers = service("workers", 2, { ...sleeper, Mounts: [volume("shop_scratch", "/scratch")] })
 
+export const logs = "/logs"
+
+/** Two services that write to one volume, and that a host port keeps on different nodes. */
+export const writersApart: ReadonlyArray<ServiceSpec> = ["inbound", "outbound"].map((name) =>
+  onHostPort(
+    service(name, 1, { ...sleeper, Args: ["sleep", `${name.length}d`], Mounts: [volume("shop_logs", logs)] }),
+    2525,
+  ),
+)
+
 /** The services whose tasks have nothing to wait for: those without mounts, a cache, and replicas that share a name. */
 export const withoutData: ReadonlyArray<string> = [web, edge, cache, workers].map(({ Name }) => Name)
 
@@ -83,9 +95,10 @@ export function stackOf(layout: Layout): ReadonlyArray<ServiceSpec> {
     Env: ["POSTGRES_PASSWORD=x"],
     Mounts: [volume("shop_set", dataTarget)],
   })
-  if (!layout.reserves) return [db, app, set, web, edge, cache, workers]
+  const others = [cache, workers, ...(layout.hasWritersApart ? writersApart : [])]
+  if (!layout.reserves) return [db, app, set, web, edge, ...others]
   const crowd = { ...reserving(web, 2), Mode: { Replicated: { Replicas: 5 } } }
-  return [reserving(db, 4), onHostPort(reserving(app, 3)), reserving(set, 1), crowd, onHostPort(edge), cache, workers]
+  return [reserving(db, 4), onHostPort(reserving(app, 3)), reserving(set, 1), crowd, onHostPort(edge), ...others]
 }
 
 /** The services that an operator adds to the app's volume. Those with one task may run only on `host`. */
