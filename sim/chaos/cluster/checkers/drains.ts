@@ -5,6 +5,7 @@ import { policyOf } from "../../../../core/store/policy.ts"
 import { specOf } from "../../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../../core/store/store.ts"
 import { slotKey } from "../../../../core/store/tables.ts"
+import { constraintsOf, nodeMatches } from "../../../../scheduler/placement/constraint.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 import { hasVolumes } from "../settle-volumes.ts"
 import { describeSlot, isWanted, timeBetween, type Written, writtenAt } from "./tasks.ts"
@@ -14,7 +15,7 @@ const handover_ms = minutes(5) - seconds(1)
 
 /**
  * Checks that a drain stops a running task of a start-first service only when another runs in its slot, or after five
- * minutes.
+ * minutes, or if the replacement's constraints allow no other node.
  */
 export class DrainStartsFirst implements Checker {
   readonly name = "drain starts first"
@@ -32,6 +33,7 @@ export class DrainStartsFirst implements Checker {
       const waited = drained ? timeBetween(drained, writtenAt(task, at)) : Number.POSITIVE_INFINITY
       this.isTested ||= startsFirst(store, task)
       if (waited >= handover_ms || !startsFirst(store, task) || hasRunningSuccessor(store, task)) continue
+      if (isIrreplaceable(store, task)) continue
       return `task ${task.ID} was stopped ${waited} ms after its node was drained, and nothing runs in its place${describeSlot(store, task)}`
     }
     return undefined
@@ -55,3 +57,11 @@ function startsFirst(store: ClusterStore, task: Task): boolean {
 
 const hasRunningSuccessor = (store: ClusterStore, task: Task): boolean =>
   store.find("tasks", "slot", slotKey(task)).some((other) => isWanted(other) && other.Status.State === "running")
+
+/** Whether the task has a replacement whose constraints exclude every other node, whatever its state. */
+function isIrreplaceable(store: ClusterStore, task: Task): boolean {
+  const others = [...store.all("nodes")].filter(({ ID }) => ID !== task.NodeID)
+  const hasNoNode = (next: Task): boolean =>
+    !others.some((node) => nodeMatches(constraintsOf(specOf(store, next) ?? {}), node))
+  return store.find("tasks", "slot", slotKey(task)).some((next) => isWanted(next) && hasNoNode(next))
+}
