@@ -6,6 +6,7 @@ import * as rules from "../../../../nodes/agent/writers/rules.ts"
 import { HomeWaiter } from "../../../../scheduler/volumes/home-waiter.ts"
 import * as moveSteps from "../../../../scheduler/volumes/move-steps.ts"
 import * as otherCopies from "../../../../scheduler/volumes/other-copies.ts"
+import * as ownCopies from "../../../../scheduler/volumes/own-copies.ts"
 import * as records from "../../../../scheduler/volumes/records.ts"
 import { SimulatedEngine } from "../../../../sim/docker/engine/simulated-engine.ts"
 import { SimulatedVolumes } from "../../../../sim/docker/engine/volumes/volume-host.ts"
@@ -19,6 +20,7 @@ vi.mock("../../../../core/model/data/volume-mark.ts", { spy: true })
 vi.mock("../../../../nodes/agent/predecessor.ts", { spy: true })
 vi.mock("../../../../nodes/agent/writers/rules.ts", { spy: true })
 vi.mock("../../../../scheduler/volumes/other-copies.ts", { spy: true })
+vi.mock("../../../../scheduler/volumes/own-copies.ts", { spy: true })
 vi.mock("../../../../nodes/agent/succession.ts", { spy: true })
 afterEach(() => {
   vi.restoreAllMocks()
@@ -32,6 +34,8 @@ const real = await vi.importActual<typeof moveSteps>("../../../../scheduler/volu
 
 it("a scheduler that does not wait for homes is found", () => {
   vi.spyOn(HomeWaiter.prototype, "turn").mockImplementation(function* () {})
+  // The scheduler's own assertion would stop the run before the checker sees the task.
+  vi.mocked(ownCopies.startsOnItsCopy).mockReturnValue(true)
   isFoundBy("assigned at home")
 })
 
