@@ -1,14 +1,17 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
-import { CliError } from "../../client/errors.ts"
+import { CliError, ifAnswered } from "../../client/errors.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import type { Node } from "../../client/types.ts"
 import type { NodeSpec } from "../../core/model/index.ts"
+import { isCrowding, problemLines } from "../../nodes/protocol/problem.ts"
 import { bool, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define, exactly } from "../command.ts"
 import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
 import { toMap } from "../service/options/key-value.ts"
+import { fetchStatus } from "../watch/fetch.ts"
 import { inSequence } from "./in-sequence.ts"
 import { dataLeftOn } from "./volumes-left.ts"
 
@@ -79,27 +82,36 @@ export const update = define({
   },
 })
 
-const settingAvailability = (Availability: "pause" | "active", state: string, example: readonly [string, string]) =>
-  define({
-    usage: "NODE [NODE...]",
-    arity: atLeast(1),
-    flags: {},
-    examples: [example],
-    run: (cli, { args }) =>
-      changeNodes(
-        cli,
-        args,
-        ({ Spec }) => ({ ...Spec, Availability }),
-        (name) => `Node ${name} is ${state}.`,
-      ),
-  })
+const setAvailability = (cli: Cli, names: ReadonlyArray<string>, Availability: "pause" | "active"): Promise<void> =>
+  changeNodes(
+    cli,
+    names,
+    ({ Spec }) => ({ ...Spec, Availability }),
+    (name) => `Node ${name} is ${Availability === "pause" ? "paused" : "active"}.`,
+  )
 
-export const pause = settingAvailability("pause", "paused", ["drydock node pause worker1", "Keep new tasks off a node"])
+export const pause = define({
+  usage: "NODE [NODE...]",
+  arity: atLeast(1),
+  flags: {},
+  examples: [["drydock node pause worker1", "Keep new tasks off a node"]],
+  run: (cli, { args }) => setAvailability(cli, args, "pause"),
+})
 
-export const activate = settingAvailability("active", "active", [
-  "drydock node activate worker1",
-  "End a node's maintenance. Tasks that have left it stay where they are",
-])
+export const activate = define({
+  usage: "NODE [NODE...]",
+  arity: atLeast(1),
+  flags: {},
+  examples: [
+    ["drydock node activate worker1", "End a node's maintenance. Tasks that have left it stay where they are"],
+  ],
+  async run(cli, { args }) {
+    await setAvailability(cli, args, "active")
+    // Docker's swarm has no status, and the node is active whether or not this request is answered.
+    const status = await ifAnswered(fetchStatus(cli.engine, cli.host))
+    cli.err(linesOf(status?.problems.filter(isCrowding).flatMap(problemLines) ?? []))
+  },
+})
 
 export const promote = define({
   usage: "NODE [NODE...]",

@@ -9,8 +9,11 @@ export async function showPlanOf(cli: Cli, { changes }: Pick<Recording, "changes
   cli.out(renderPlan(await api.planChanges(cli.engine, { body: { Changes: changes } })))
 }
 
-export const renderPlan = (plan: Plan): string =>
-  `${planLines(plan).map(shownLine).join("\n")}\nNothing was changed. The times do not include ${plan.Moves ? "copying, " : ""}pulling, starting and stopping.\n`
+export function renderPlan(plan: Plan): string {
+  const untimed = `The times do not include ${plan.Moves ? "copying, " : ""}pulling, starting and stopping.`
+  const end = hasDelays(plan) ? `Nothing was changed. ${untimed}` : "Nothing was changed."
+  return `${[...planLines(plan), end].map(shownLine).join("\n")}\n`
+}
 
 export const leftBehindLines = ({ LeftBehind = [] }: Plan): ReadonlyArray<string> =>
   LeftBehind.map(
@@ -22,23 +25,39 @@ export const leftFolderLines = ({ LeftFolders = [] }: Plan): ReadonlyArray<strin
     (one) => `not copied: ${taskName(one)} on ${one.Node}: folder ${one.Folder} stays on ${one.Nodes.join(", ")}`,
   )
 
-/** Returns the lines of a plan. `verb` is "will" if the command goes on to make the change. */
-export function planLines(plan: Plan, verb: "would" | "will" = "would"): ReadonlyArray<string> {
-  const { Steps, Unplaced, Services, Moves = [], Duration_ms } = plan
-  const lines = Services.map(({ Name, Change }) => `service ${Name}: ${Change}`)
-  for (const { Volume, From, To, Stranded = [] } of Moves) {
-    lines.push(`volume ${Volume}: moves from ${From} to ${To}, before its tasks do`)
+/** The lines of a plan that has yet to be accepted: its moves and steps, and their consequences. */
+export function planLines(plan: Plan): ReadonlyArray<string> {
+  const { Services, Moves = [], Waits = [] } = plan
+  return [
+    ...Services.map(({ Name, Change }) => `service ${Name}: ${Change}`),
+    ...Moves.map(({ Volume, From, To }) => `volume ${Volume}: moves from ${From} to ${To}, before its tasks do`),
+    ...Waits.map(({ Service, For }) => `service ${Service}: would be ${For}`),
+    ...stepLines(plan),
+    ...consequenceLines(plan, "would"),
+  ]
+}
+
+const shownTime = (at_ms: number): string => `+${(at_ms / 1_000).toFixed(1)}s`
+
+const hasDelays = ({ Steps }: Plan): boolean => Steps.some(({ At_ms }) => shownTime(At_ms) !== shownTime(0))
+
+/** One line for each task that starts or stops. The lines have times only if some step is delayed. */
+function stepLines(plan: Plan): ReadonlyArray<string> {
+  const width = Math.max(0, ...plan.Steps.map((step) => taskName(step).length))
+  const isTimed = hasDelays(plan)
+  return plan.Steps.map((step) => {
+    const at = isTimed ? shownTime(step.At_ms).padStart(8) : ""
+    return `${at}  ${step.Action.padEnd(5)}  ${taskName(step).padEnd(width)}  ${step.Action === "start" ? "on" : "from"} ${step.Node}`
+  })
+}
+
+/** What a plan leaves waiting or behind, and its totals. `verb` is "will" if the command goes on to make the change. */
+export function consequenceLines(plan: Plan, verb: "would" | "will"): ReadonlyArray<string> {
+  const { Steps, Unplaced, Moves = [], Duration_ms } = plan
+  const lines: Array<string> = []
+  for (const { Volume, To, Stranded = [] } of Moves)
     for (const name of Stranded)
       lines.push(`service ${name}: ${verb} wait for volume ${Volume}, because its constraints exclude ${To}`)
-  }
-  for (const { Service, For } of plan.Waits ?? []) lines.push(`service ${Service}: ${verb} be ${For}`)
-  const width = Math.max(0, ...Steps.map((step) => taskName(step).length))
-  for (const step of Steps) {
-    const at = `+${(step.At_ms / 1_000).toFixed(1)}s`.padStart(8)
-    lines.push(
-      `${at}  ${step.Action.padEnd(5)}  ${taskName(step).padEnd(width)}  ${step.Action === "start" ? "on" : "from"} ${step.Node}`,
-    )
-  }
   for (const one of Unplaced) lines.push(`does not fit: ${taskName(one)}: ${one.Reason}`)
   lines.push(...leftBehindLines(plan), ...leftFolderLines(plan))
   for (const { Service, From, To, Ties } of plan.MovedTies ?? [])

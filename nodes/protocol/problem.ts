@@ -135,3 +135,6 @@ export const problemLines = (problem: Problem): ReadonlyArray<string> => [
   problem.Cause,
   ...detailsOf(problem).map((line) => `  ${line}`),
 ]
+
+/** Whether a problem is the warning about replicas with data that share a node, which `rebalance` would move apart. */
+export const isCrowding = ({ Kind, ID }: Problem): boolean => Kind === "placement" && ID.endsWith(" crowded")

@@ -8,7 +8,7 @@ import type { Node } from "../../../client/types.ts"
 import { minutes, nanosToMillis } from "../../../core/instant.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../../core/model/node.ts"
-import { shellWord } from "../../../core/shell-word.ts"
+import { commandLine } from "../../../core/shell-word.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { mayBeLeft } from "../../../scheduler/data/moves.ts"
 import type { LeftBehind, Plan } from "../../../scheduler/plan/plan.ts"
@@ -17,13 +17,13 @@ import type { Cli } from "../../cli.ts"
 import { command as define, exactly } from "../../command.ts"
 import { confirmed } from "../../confirm.ts"
 import { recording } from "../../planning/recording.ts"
-import { leftBehindLines, leftFolderLines, planLines, renderPlan } from "../../planning/show.ts"
-import { counted } from "../../watch/words.ts"
+import { consequenceLines, leftBehindLines, leftFolderLines, planLines, renderPlan } from "../../planning/show.ts"
 import { inSequence } from "../in-sequence.ts"
 import { dataLeftOn, idleVolumesOn } from "../volumes-left.ts"
 import { beforeDrain, followDrain } from "./follow.ts"
 import type { DrainProgress, Progress } from "./progress.ts"
 import { pullOnTargets } from "./pulls.ts"
+import { verdictOf } from "./verdict.ts"
 
 const defaultTimeout_ms = minutes(30)
 
@@ -40,7 +40,7 @@ export const command = define({
     timeout: duration("How long to pull and to follow the drain; 0 for no limit (default 30m)"),
   },
   examples: [
-    ["drydock node drain worker1", "Move all tasks off worker1, and wait until they run elsewhere"],
+    ["drydock node drain worker1", "Move all tasks off worker1, and wait. It may reboot after exit code 0 or 8"],
     ["drydock node drain --dry-run worker1", "Show what would move, and what data would stay behind"],
   ],
   async run(cli, { flags, args }) {
@@ -68,12 +68,9 @@ export const command = define({
 
     const asks = mayAsk && (leftBehind.length > 0 || (pulled?.Unplaced.length ?? 0) > 0)
     const unplanned = ["This is Docker's swarm, which shows no plan and stops all of the node's tasks at once."]
-    print(
-      cli,
-      pulled
-        ? [...planLines(pulled, asks || refusal ? "would" : "will"), ...idle]
-        : [...unplanned, ...leftBehind, ...folders],
-    )
+    // A drain that goes ahead reports each move when it happens, so only a question or a refusal lists the steps.
+    const expected = pulled && (asks || refusal ? planLines(pulled) : consequenceLines(pulled, "will"))
+    print(cli, expected ? [...expected, ...idle] : [...unplanned, ...leftBehind, ...folders])
     if (flags["dry-run"]) return
 
     if (asks && !(await confirmed(cli, ""))) throw new CliError("Nothing was changed.")
@@ -85,11 +82,12 @@ export const command = define({
     if (current.Spec.Availability !== "drain") await inSequence(cli, current, setDrain)
     print(cli, [`Draining ${nodeName(node)}`])
     const result = await followDrain(cli, node, drain, left_ms)
-    if (result.outcome !== "drained") throw new CliError(failure(node, result).map(shownLine).join("\n"))
-    print(cli, [await success(cli, node, drain.replicas)])
     const done = plan && asHappened(plan, drain)
     const warnings = done ? [...leftBehindLines(done), ...idle, ...leftFolderLines(done)] : [...leftBehind, ...folders]
-    for (const line of warnings) cli.err(`Warning: ${shownLine(line)}\n`)
+    const { line, exitCode } = verdictOf(nodeName(node), result, drain.replicas)
+    if (exitCode !== 1) for (const warning of warnings) cli.err(`Warning: ${shownLine(warning)}\n`)
+    if (exitCode === 0) return print(cli, [line])
+    throw new CliError([...result.open, ...undoLines(node, result), line].map(shownLine).join("\n"), exitCode)
   },
 })
 
@@ -141,18 +139,8 @@ async function planDrain(cli: Cli, node: Node): Promise<Plan | undefined> {
   }
 }
 
-async function success(cli: Cli, node: Node, replicas: number): Promise<string> {
-  const moved = `${counted(replicas, "task")} moved`
-  const state = (await api.listNodes(cli.engine)).find(({ ID }) => ID === node.ID)?.Status.State ?? "down"
-  if (state !== "down") return `${nodeName(node)} is drained: ${moved}`
-  return `${nodeName(node)} is drained: ${moved}. It is down, so whether its containers have stopped is unknown`
-}
-
-function failure(node: Node, { outcome, open }: Progress): ReadonlyArray<string> {
-  const name = nodeName(node)
-  if (outcome === "cancelled") return [`The drain was cancelled: the availability of ${name} was changed.`]
-  const reasons = open.map((line) => `  ${line}`)
-  if (outcome === undefined) return [`The drain of ${name} timed out, and continues:`, ...reasons]
-  const undo = `To use the node again: drydock node update --availability active ${shellWord(name)}`
-  return [`${name} is drained, but not all of its tasks run elsewhere:`, ...reasons, undo]
-}
+/** How to undo a drain that has left a replica or a volume without a node. */
+const undoLines = (node: Node, { outcome }: Progress): ReadonlyArray<string> =>
+  outcome && outcome.type !== "cancelled"
+    ? [`To use the node again: ${commandLine(["node", "activate"], nodeName(node))}`]
+    : []

@@ -1,10 +1,10 @@
 import * as api from "../../../client/api/index.ts"
 import { CliError, interrupted, isTemporary } from "../../../client/errors.ts"
 import { limitAfter, poll } from "../../../client/poll.ts"
+import { linesOf } from "../../../client/tasks/output.ts"
 import type { Node, Task } from "../../../client/types.ts"
 import { volumesIfKnown } from "../../../client/volumes.ts"
 import type { Millis } from "../../../core/instant.ts"
-import { shownLine } from "../../../core/shown-text.ts"
 import type { Cli } from "../../cli.ts"
 import { DrainProgress, type Observation, type Progress } from "./progress.ts"
 
@@ -46,7 +46,6 @@ async function observe(cli: Cli, node: Node, serviceIds: ReadonlyArray<string>):
 
 /** Prints the drain's progress until it has an outcome, or for `timeout_ms`. Stopping to wait does not stop the drain. */
 export async function followDrain(cli: Cli, node: Node, drain: DrainProgress, timeout_ms: Millis): Promise<Progress> {
-  const start = cli.now()
   let isInterrupted = false
   const stop = cli.onInterrupt(() => {
     isInterrupted = true
@@ -62,8 +61,7 @@ export async function followDrain(cli: Cli, node: Node, drain: DrainProgress, ti
       const problem = `the state of the drain is unknown: ${error.message}`
       last = { news: last.open[0] === problem ? [] : [problem], open: [problem] }
     }
-    const at = `+${((cli.now() - start) / 1_000).toFixed(1)}s`.padStart(8)
-    for (const line of last.news) cli.out(`${at}  ${shownLine(line)}\n`)
+    cli.out(linesOf(last.news))
     return last.outcome === undefined ? undefined : last
   }
   return (await poll(cli, look, { every_ms: poll_ms, limit: limitAfter(cli, timeout_ms) }).finally(stop)) ?? last

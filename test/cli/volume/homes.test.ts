@@ -61,14 +61,14 @@ describe("commands for the homes of volumes", () => {
   it("node drain plans a move, and follows it until the task runs on its data", async () => {
     const { drydock, shell } = await started("follow")
     const { code, text } = await drydock("node drain worker1")
-    expect(text).toMatch(/volume data: moves from worker1 to worker2.*db.1 is running on worker2.*1 task moved\n$/s)
+    expect(text).toMatch(/volume data has moved to worker2.*db.1 is running on worker2.*1 task moved\n$/s)
     expect([code, shell("cat /data/log")]).toEqual([0, "first\n"])
   })
 
-  it("node drain fails for a volume that stays", async () => {
+  it("node drain exits with 8 for a volume that stays", async () => {
     const { drydock } = await started("stay")
     const { code, text } = await drydock("node drain worker1")
-    expect([code, text]).toEqual([1, expect.stringContaining("waiting for volume data on worker1 (drained)")])
+    expect([code, text]).toEqual([8, expect.stringContaining("waiting for volume data on worker1 (drained)")])
   })
 
   it("volume use asks before it gives up data", async () => {

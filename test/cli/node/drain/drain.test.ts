@@ -60,22 +60,48 @@ async function started(services: Record<string, Partial<ServiceSpec>>, workers =
   return { cluster, drain, availability }
 }
 
+const lines = (text: string) => text.trimEnd().split("\n")
+const lastLine = (text: string) => lines(text).at(-1)
+
 describe("drydock node drain", () => {
-  it("shows the plan, follows the tasks to their new node and succeeds", async () => {
+  it("follows the tasks to their new node, and succeeds", async () => {
     const { cluster, drain } = await started({ web: startFirst, agent: { Mode: { Global: {} } } })
     const { code, text } = await drain("worker1")
-    expect(text).toMatch(/start +web\.1 +on manager1\n(.*\n)*.*stop +web\.1 +from worker1\n/)
-    expect(text).toMatch(/web\.1 is running on manager1\n(.*\n)*.*web\.1: the old task has stopped\n/)
-    expect([code, text.split("\n").at(-2)]).toEqual([0, "worker1 is drained: 1 task moved"])
+    expect([code, lines(text).slice(0, 2), lastLine(text)]).toEqual([
+      0,
+      ["1 task will start, 2 stop, 0 will find no node", "Draining worker1"],
+      "worker1 is drained: 1 task moved",
+    ])
+    expect(lines(text).filter((line) => line.includes("web.1"))).toEqual([
+      "web.1 is running on manager1",
+      "web.1 has stopped on worker1",
+    ])
     expect([...cluster.running("web"), ...cluster.running("agent")].map((task) => cluster.hostOf(task))).toEqual([
       "manager1",
       "manager1",
     ])
   })
 
-  it("changes nothing in a dry run", async () => {
+  it("prints each move once, and the old task's stop before the new one's start", async () => {
+    const { drain } = await started({ db: { Labels: { "drydock.volume": "follow" }, TaskTemplate: withData } })
+    expect(lines((await drain("worker1")).text)).toEqual([
+      "1 task will start, 1 stop, 0 will find no node",
+      "Draining worker1",
+      "db.1 has stopped on worker1",
+      "volume data has moved to manager1",
+      "db.1 is running on manager1",
+      "worker1 is drained: 1 task moved",
+    ])
+  })
+
+  it("changes nothing in a dry run, which has no times if no step is delayed", async () => {
     const { drain, availability } = await started({ web: {} })
-    expect((await drain("--dry-run worker1")).text).toContain("Nothing was changed.")
+    expect(lines((await drain("--dry-run worker1")).text)).toEqual([
+      "  stop   web.1  from worker1",
+      "  start  web.1  on manager1",
+      "1 task would start, 1 stop, 0 would find no node",
+      "Nothing was changed.",
+    ])
     expect(availability()).toBe("active")
   })
 
@@ -86,7 +112,7 @@ describe("drydock node drain", () => {
     expect([refused.code, availability()]).toEqual([1, "active"])
     expect(refused.text).toContain(missing)
     const { code, text } = await drain("worker1", { answer: "y\n" })
-    expect([code, text.split("\n").at(-2)]).toEqual([0, `Warning: ${missing}`])
+    expect([code, lines(text).at(-2)]).toEqual([0, `Warning: ${missing}`])
   })
 
   it("warns with the node on which the task runs, if the plan named another", async () => {
@@ -101,7 +127,7 @@ describe("drydock node drain", () => {
       },
     })
     expect(cluster.running("db").map((task) => cluster.hostOf(task))).toEqual(["worker2"])
-    expect(text).toContain("\nmissing data: db.1 on manager1")
+    expect(text).toMatch(/^missing data: db.1 on manager1/)
     expect(text).toContain("Warning: missing data: db.1 on worker2: volume data is on worker1")
   })
 
@@ -126,18 +152,71 @@ describe("drydock node drain", () => {
     ] as const
     const { drain } = await started({ db: { TaskTemplate: { ContainerSpec: { Image: "nginx", Mounts } } } })
     const { code, text } = await drain("worker1")
-    expect([code, text.split("\n").at(-2)]).toEqual([
+    expect([code, lines(text).at(-2)]).toEqual([
       0,
       "Warning: not copied: db.1 on manager1: folder /srv/pg stays on worker1",
     ])
   })
 
-  it("fails when a task finds no node, also when it is run again", async () => {
-    const { drain } = await started({ web: pinned, api: {} })
+  it("exits with 8 if the node is empty and a replica waits for it, also when it is run again", async () => {
+    const { cluster, drain } = await started({ web: pinned, api: {} })
     for (const { code, text } of [await drain("worker1"), await drain("worker1")]) {
-      expect(code).toBe(1)
-      expect(text).toMatch(/not all of its tasks run elsewhere:\n {2}web\.1 is pending: no suitable node.*\nTo use/)
+      expect([code, lastLine(text)]).toEqual([8, "worker1 is drained, but web.1 waits for its return"])
+      expect(text).toMatch(
+        /\nweb\.1 is pending: no suitable node.*\nTo use the node again: drydock node activate worker1\n/,
+      )
     }
+    cluster.activate("worker1")
+    cluster.run(seconds(30))
+    expect(cluster.running("web")).toHaveLength(1)
+  })
+
+  it("counts a replica that was still starting on the node", async () => {
+    const { cluster, drain } = await started({ api: {} })
+    const Healthcheck = { Test: ["CMD", "true"], Interval: 120e9 }
+    cluster.createService({
+      Name: "web",
+      TaskTemplate: { ...pinned.TaskTemplate, ContainerSpec: { Image, Healthcheck } },
+    })
+    cluster.run(seconds(10))
+    expect(lastLine((await drain("worker1")).text)).toBe("worker1 is drained, but web.1 waits for its return")
+  })
+
+  it("waits for the other tasks if a volume cannot move, and then names the task that stays", async () => {
+    const Healthcheck = { Test: ["CMD", "true"], Interval: 120e9 }
+    const Placement = { Constraints: ["node.role==worker"] }
+    const { cluster, drain } = await started(
+      {
+        db: { Labels: { "drydock.volume": "follow" }, TaskTemplate: { ...withData, Placement } },
+        web: {
+          ...startFirst,
+          TaskTemplate: {
+            ContainerSpec: { Image, Healthcheck },
+            Placement: { Constraints: ["node.hostname!=worker2"] },
+          },
+        },
+      },
+      2,
+    )
+    cluster.activate("worker2")
+    cluster.apply({ type: "disk", host: "worker2", full: true })
+    const { code, text } = await drain("--force worker1")
+    expect([code, lastLine(text)]).toEqual([1, "The drain of worker1 has failed: db.1 still runs there"])
+    expect(text).not.toContain("is drained")
+    const hostsOf = (name: string) => cluster.running(name).map((task) => cluster.hostOf(task))
+    expect([hostsOf("db"), hostsOf("web")]).toEqual([["worker1"], ["manager1"]])
+  })
+
+  it("does not call a node drained that is down, and succeeds if its replicas run elsewhere", async () => {
+    const { cluster, drain } = await started({ api: {} })
+    cluster.crash("worker1")
+    cluster.run(seconds(60))
+    const { code, text } = await drain("worker1")
+    expect([code, lastLine(text)]).toEqual([
+      0,
+      expect.stringContaining("whether its containers have stopped is unknown"),
+    ])
+    expect(text).not.toContain("is drained")
   })
 
   it("fails for a node that is down if one of its tasks has found no other node", async () => {
@@ -145,18 +224,17 @@ describe("drydock node drain", () => {
     cluster.crash("worker1")
     cluster.run(seconds(60))
     const { code, text } = await drain("worker1")
-    expect([code, text]).toEqual([1, expect.stringMatching(/run elsewhere:\n {2}web\.1 is pending: .*\nTo use/)])
+    expect([code, lastLine(text)]).toEqual([1, "The drain of worker1 has failed: it is down, and web.1 has not moved"])
   })
 
   it("waits for the deadline of a start-first task that finds no node, or until its own timeout", async () => {
     const { cluster, drain } = await started({ web: startFirst })
     cluster.pause("manager1")
     const early = await drain("--timeout 10s worker1")
-    expect(early.text).toMatch(/\+300\.0s +stop +web\.1/)
-    expect(early.text).toMatch(/timed out, and continues:\n.*pending.*\n {2}web\.1 has not stopped\n$/)
+    expect(early.text).toMatch(/pending.*\nweb\.1 has not stopped\nThe drain of worker1 timed out, and continues.*\n$/)
     expect(early.text).toContain("; the old task runs on for up to 5 minutes\n")
     expect([early.code, cluster.running("web").length]).toEqual([1, 1])
-    expect([(await drain("worker1")).code, cluster.running("web").length]).toEqual([1, 0])
+    expect([(await drain("worker1")).code, cluster.running("web").length]).toEqual([8, 0])
   })
 
   it("fails when the restart policy leaves the slot empty", async () => {
@@ -164,7 +242,7 @@ describe("drydock node drain", () => {
       once: { TaskTemplate: { ContainerSpec: { Image }, RestartPolicy: { Condition: "none" } } },
     })
     const { code, text } = await drain("worker1")
-    expect([code, text]).toEqual([1, expect.stringContaining("  once.1 is not replaced: its restart policy")])
+    expect([code, text]).toEqual([1, expect.stringContaining("\nonce.1 is not replaced: its restart policy")])
   })
 
   it("fails when the replacement keeps crashing", async () => {
@@ -174,7 +252,7 @@ describe("drydock node drain", () => {
         if (cluster.hostOf(task) === "manager1") cluster.failTask(task, { exitCode: 3 })
     }
     const { code, text } = await drain("worker1", { whileWaiting })
-    expect([code, text]).toEqual([1, expect.stringContaining("  web.1 keeps failing: task: non-zero exit (3)")])
+    expect([code, text]).toEqual([1, expect.stringContaining("\nweb.1 keeps failing: task: non-zero exit (3)")])
   })
 
   it("fails when somebody makes the node active again", async () => {

@@ -120,7 +120,7 @@ it("the readers of a host folder are beside its writer again after a drain that 
     indexer: { ...reader, volumes: [...reader.volumes, "index:/index"] },
   })
   const [host = ""] = site.hosts()
-  expect((await site.run("node", "drain", host)).code).toBe(1)
+  expect((await site.run("node", "drain", host)).code).toBe(8)
   await site.activate(host)
   site.cluster.run("1m")
   expect([site.hosts(), site.containers().length]).toEqual([[host], 3])
@@ -183,7 +183,7 @@ describe("a service that writes to a host folder", () => {
     const [home = ""] = site.hosts()
     const [target = ""] = hostNames.filter((host) => host !== home)
     const { code, text } = await site.run("node", "drain", home)
-    expect(code).toBe(1)
+    expect(code).toBe(8)
     const reason = /shop_indexer.1 is pending: .*\/srv\/pictures.*/.exec(text)?.[0] ?? ""
     await site.follow(reason.replace("NODE", target))
     expect([site.hosts(), site.containers().length]).toEqual([[target], 2])
@@ -246,6 +246,6 @@ it("a node with a proxy, its companion, a backend and their shared volumes can b
   site.shell("app", "echo page >/html/a")
   const [host = ""] = site.hosts()
   const { code, text } = await site.run("node", "drain", host)
-  expect([code, text.match(/moves from/g)?.length], text).toEqual([0, 4])
+  expect([code, text.match(/has moved to/g)?.length], text).toEqual([0, 4])
   expect([site.hosts(), site.shell("web", "cat /html/a")]).toEqual([[expect.not.stringMatching(host)], "page"])
 })
