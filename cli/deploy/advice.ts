@@ -18,7 +18,7 @@ import { describePausedSchedules } from "../../core/model/job-advice.ts"
 import { createPathLabel, optionalPath } from "../../core/model/labels/project-labels.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
-import { anchorTarget, imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
+import { anchorTarget, imageVolume, isMeantToSpread, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { kindOf } from "../../core/model/service-kind.ts"
 import { descope, scope } from "../../core/model/stack.ts"
@@ -136,7 +136,7 @@ function settingRows({ draft, namespace, leakedSecrets }: BuiltDeployment, news:
     ...rowFor(
       "warning",
       leakedSecrets,
-      "only for builds, but stored in the cluster. Revoke it, and remove it with drydock secret rm",
+      "only for builds, but stored in the cluster. Revoke it. Then remove it with drydock secret rm",
     ),
   ]
 }
@@ -190,7 +190,7 @@ function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }:
     ...rowFor(
       "host",
       anchored(false),
-      "stays on its first node, with that folder. To choose the node, add the constraint node.hostname==NAME",
+      "stays on its first node, with that folder. To choose the node, add the constraint node.hostname==NAME before its first start",
     ),
     ...rowFor(
       "host",
@@ -200,7 +200,7 @@ function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }:
           pinningAnchors(spec, specs.services, volumes).length === 0 &&
           constraintsOf(spec.TaskTemplate).every(({ key }) => !/^node\.(hostname|id)$/i.test(key)),
       ),
-      `stays on one node with its folder, unless that is on network storage. For a folder on each node, set ${volumeLabel}=per-node`,
+      `stays on one node with its folder, unless that is on network storage. To let it start with an empty folder on another node, set ${volumeLabel}=per-node`,
     ),
     ...rowFor(
       "host",
@@ -222,8 +222,11 @@ function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyA
       if (!hasAnchor || commonFoldersOf(spec).includes(volume) || runsOnOneNode(spec, deployment, plan)) return []
 
       const fact = `its replicas spread over the nodes, and each node has its own ${volume}`
-      const toShare = `To share the files, ${sharingAdvice(spec, volume, deployment)}`
-      const toAccept = `If copies will do, or the nodes share the folder, set ${volumeLabel}.${target}=per-node in deploy.labels`
+      const constraint = sharingAdvice(spec, volume, deployment)
+      // With the constraint alone, all replicas but one would have no node.
+      const obstacle = spec.TaskTemplate.Placement?.MaxReplicas ? "max_replicas_per_node" : "its ports in host mode"
+      const toShare = `To share the files, ${isMeantToSpread(spec) ? `remove ${obstacle}. Then ` : ""}${constraint}`
+      const toAccept = `If copies will do, or the nodes share the folder, add the label ${volumeLabel}.${target}=per-node`
       return rowFor("warning", [descope(namespace, spec.Name)], `${fact}. ${toShare}. ${toAccept}`)
     }),
   )
@@ -298,7 +301,7 @@ function pathRows(
   ]
 }
 
-const tiedToNode = `is tied to its node, and is down while that node is. Back it up, or for a cache set ${volumeLabel}.PATH=per-node in deploy.labels`
+const tiedToNode = `is tied to its node, and is down while that node is. Back it up. For a cache that may start empty, set ${volumeLabel}.PATH=per-node in deploy.labels`
 
 function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, news: News): ReadonlyArray<Row> {
   const added = news.among((spec) => mountsOf(spec).flatMap((mount) => sharedPathOf(mount) ?? []))

@@ -1,7 +1,7 @@
 import type { DeployEvent, DeployListener, UploadProgress } from "../../client/deploy/events.ts"
 import type { OnReleaseEvent } from "../../client/release/events.ts"
 import type { Shipped } from "../../client/shipping/ship.ts"
-import { linesOf } from "../../client/tasks/output.ts"
+import { adviceOf, linesOf } from "../../client/tasks/output.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { LiveLines, type Output } from "../stack/live-lines.ts"
 import { showEffects, showSteps } from "../stack/output.ts"
@@ -99,7 +99,7 @@ export class DeployPrinter {
         return
       }
       case "data-waits":
-        return output.err(linesOf(waitLines(event.waits, !noTrunc)))
+        return output.err(adviceOf(waitLines(event.waits, !noTrunc)))
       case "addresses":
         return output.out(
           linesOf([...new Set(event.addresses.map(({ service, text }) => `${service}: ${text}`))].sort()),

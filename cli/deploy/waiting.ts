@@ -24,15 +24,16 @@ function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
 }
 
 /**
- * The advice for services that wait for their data. Nothing shows which of them is a database, so it has to be safe for
- * one.
+ * The advice for services that wait for their data. Any service may hold a database that Drydock does not know, so it
+ * has to be safe for one.
  */
 function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
   const folders = [...new Set(waits.flatMap((wait) => wait.folders))]
   const names = isFolded ? foldedList(folders) : folders.join(", ")
-  const exception =
-    folders.length > 0 ? ` It cannot export ${names}: copy that on the node, or with 'drydock compose cp'.` : ""
-  return `Back up data with 'drydock volume export'.${exception} Only for a cache that may start empty on another node, add "${volumeLabel}: per-node" to its deploy.labels`
+  const exception = folders.length > 0 ? [`It cannot export ${names}: copy that with 'drydock compose cp'.`] : []
+  const optOut = `Only for a cache that may start empty on another node, add "${volumeLabel}: per-node" to its deploy.labels`
+  const mayBeCache = waits.some(({ isDatabase }) => !isDatabase)
+  return ["Back up data with 'drydock volume export'.", ...exception, ...(mayBeCache ? [optOut] : [])].join(" ")
 }
 
 const list_columns_max = 100

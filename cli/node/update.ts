@@ -1,9 +1,11 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
-import { CliError, ifAnswered } from "../../client/errors.ts"
+import { CliError, ifAnswered, ResponseError } from "../../client/errors.ts"
+import { nameHint, withHint } from "../../client/name-hint.ts"
 import { linesOf } from "../../client/tasks/output.ts"
 import type { Node } from "../../client/types.ts"
 import type { NodeSpec } from "../../core/model/index.ts"
+import { availabilities } from "../../core/model/node.ts"
 import { isCrowding, problemLines } from "../../nodes/protocol/problem.ts"
 import { bool, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -26,13 +28,21 @@ async function changeNodes(
   done: (name: string) => string,
 ): Promise<void> {
   for (const name of names) {
-    await inSequence(cli, await api.inspectNode(cli.engine, name), async (_, node) => {
+    const found = await withHint(cli.engine, name, "node", api.inspectNode(cli.engine, name))
+    await inSequence(cli, found, async (_, node) => {
       const spec = edit(node)
       if (spec === undefined) return
       await cli.engine.post(at("nodes", node.ID, "/update"), { query: { version: node.Version.Index }, body: spec })
       cli.out(`${done(name)}\n`)
     })
   }
+}
+
+/** The hint for a word such as "paused" or "drained". */
+function availabilityHint(text: string): string {
+  const word = text.toLowerCase()
+  const meant = availabilities.find((known) => word !== known && word.startsWith(known.slice(0, -1)))
+  return meant ? `\nDid you mean ${meant}?` : nameHint(word, availabilities)
 }
 
 const flags = {
@@ -72,7 +82,12 @@ export const update = define({
     }
     if (!flags["dry-run"]) {
       const left = flags.availability === "drain" ? await dataLeftOn(cli, args[0] ?? "") : undefined
-      await changeNodes(cli, args, edit, (name) => name)
+      await changeNodes(cli, args, edit, (name) => name).catch((error: unknown) => {
+        // Docker's message for an unknown availability does not list the valid ones.
+        if (error instanceof ResponseError && error.status === 400)
+          error.message += availabilityHint(flags.availability)
+        throw error
+      })
       for (const line of left ? [...left.volumes, ...left.folders] : []) cli.err(`${line}\n`)
       return
     }

@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { needing } from "../../client/missing-routes.ts"
+import { withHint } from "../../client/name-hint.ts"
 import { bool, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
@@ -28,7 +29,12 @@ export const command = define({
 })
 
 async function rollBackLast(cli: Cli, name: string): Promise<void> {
-  const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
+  const service = await withHint(
+    cli.engine,
+    name,
+    "service",
+    api.inspectService(cli.engine, name, { query: { insertDefaults: false } }),
+  )
   const updated = await api.updateService(cli.engine, service.ID, {
     query: { version: service.Version.Index, rollback: "previous" },
     body: service.Spec,

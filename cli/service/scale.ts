@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { withHint } from "../../client/name-hint.ts"
 import type { Service } from "../../client/types.ts"
 import { warnOfReset } from "../../client/volumes.ts"
 import { parseInteger } from "../../core/go/strconv.ts"
@@ -48,7 +49,12 @@ function readSpecifier(specifier: string): { readonly name: string; readonly rep
 async function scale(cli: Cli, name: string, text: string): Promise<Service> {
   const count = Result.map(parseInteger("ParseUint", text), Number)
   if (Result.isFailure(count)) throw new CliError(`invalid replicas value ${text}: ${count.failure}`)
-  const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
+  const service = await withHint(
+    cli.engine,
+    name,
+    "service",
+    api.inspectService(cli.engine, name, { query: { insertDefaults: false } }),
+  )
   const updated = await api.updateService(cli.engine, service.ID, {
     query: { version: service.Version.Index },
     body: { ...service.Spec, Mode: scaledMode(service, count.success) },

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { withHint } from "../../client/name-hint.ts"
 import { digestWarnings, prepareImage, specWarnings } from "../../client/registry/distribution.ts"
 import { registryAuth } from "../../client/registry/registry-auth.ts"
 import { warnOfReset } from "../../client/volumes.ts"
@@ -36,7 +37,12 @@ export const command = define({
   async run(real, { flags, changed, args: [name = ""] }) {
     const plan = flags["dry-run"] ? recording(real) : undefined
     const cli = plan?.cli ?? real
-    const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
+    const service = await withHint(
+      cli.engine,
+      name,
+      "service",
+      api.inspectService(cli.engine, name, { query: { insertDefaults: false } }),
+    )
     const change = new Change(
       { ...flags, "env-add": flags["env-add"].map((text) => withValue(text, cli.env)) },
       changed,

@@ -1,8 +1,9 @@
 import { CliError } from "../../client/errors.ts"
+import { adviceOf } from "../../client/tasks/output.ts"
 import { volumesIfKnown } from "../../client/volumes.ts"
+import { needsItsData } from "../../core/model/data/servers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { shownLine } from "../../core/shown-text.ts"
 import { impliedClaims } from "../../scheduler/data/moves.ts"
 import type { Cli } from "../cli.ts"
 import { listed } from "../watch/words.ts"
@@ -25,7 +26,9 @@ export async function keptVolumesLine(
     const names = [...new Set(claims.flatMap(({ name, mount }) => (isDecided(name) ? [] : (mount.Source ?? name))))]
     if (names.length === 0) return ""
     const fact = `Keeping ${names.length === 1 ? "volume" : "volumes"} ${listed(names)}: a drain moves the data, and a task waits if its node is lost`
-    return `${shownLine(fact)}. For a cache, add the label ${volumeLabel}=per-node under deploy.labels\n`
+    const optOut = `. For a cache that may start empty on another node, add the label ${volumeLabel}=per-node under deploy.labels`
+    const mayBeCache = created.some((spec) => impliedClaims(spec, all).length > 0 && !needsItsData(spec))
+    return adviceOf([mayBeCache ? fact + optOut : fact])
   } catch (error) {
     // The stack is deployed, and this is only advice.
     if (error instanceof CliError) return ""

@@ -66,6 +66,8 @@ export interface DataWait {
   readonly unnamed?: { readonly path: string; readonly volume: string }
   /** Whether the service's image may declare volumes. That is unknown, because no node has the image yet. */
   readonly mayDeclare: boolean
+  /** Whether the service is a known database, which must never be told to start empty. */
+  readonly isDatabase: boolean
 }
 
 export interface Address {

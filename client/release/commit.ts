@@ -4,7 +4,7 @@ import type { Deployed, StackHistory, StackPlan } from "../../nodes/protocol/rel
 import * as api from "../api/index.ts"
 import { CliError, isCliError, isUncertain, ResponseError } from "../errors.ts"
 import { poll } from "../poll.ts"
-import { linesOf } from "../tasks/output.ts"
+import { adviceOf, linesOf } from "../tasks/output.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
 import { exitCodes } from "./exit-codes.ts"
 
@@ -76,6 +76,6 @@ export async function commit(deadline: Deadline, stack: string, send: () => Prom
 
 /** Passes on a plan's warnings, and throws if the plan is refused. */
 export function checkPlan(caller: Pick<ReleaseCaller, "err">, { Unapplied, Warnings, Refusals }: StackPlan): void {
-  caller.err(linesOf([...Unapplied.map((line) => `Warning: ${line}`), ...Warnings]))
+  caller.err(adviceOf([...Unapplied.map((line) => `Warning: ${line}`), ...Warnings]))
   if (Refusals.length > 0) throw new CliError(shownText(Refusals.map(({ Message }) => Message).join("\n")))
 }

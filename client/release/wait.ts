@@ -8,10 +8,11 @@ import { changesStack, type Deployed, type ShownRelease } from "../../nodes/prot
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import * as api from "../api/index.ts"
 import { CliError, ifAnswered } from "../errors.ts"
-import { linesOf } from "../tasks/output.ts"
+import { adviceOf, linesOf } from "../tasks/output.ts"
 import { resetWarnings, volumesIfKnown } from "../volumes.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
-import { type DeployVerdict, exitCodes, failsOnlyChecks, notTheCause, worst } from "./exit-codes.ts"
+import type { ReleaseEvent } from "./events.ts"
+import { exitCodes, failsOnlyChecks, notTheCause, worst } from "./exit-codes.ts"
 import type { Followed, FollowOptions } from "./follow.ts"
 import { stackFilter } from "./namespace.ts"
 
@@ -19,6 +20,8 @@ export interface WaitOptions extends FollowOptions {
   readonly detach: boolean
   /** The release's specs, if the caller has them. */
   readonly specs?: ReadonlyArray<ServiceSpec>
+  /** Prints the caller's own notes on a release that has succeeded or is not waited for. The verdict comes after them. */
+  readonly showNotes?: () => Promise<void>
 }
 
 /** Follows a committed release, and throws with the exit code of a bad verdict. From here on, that code is never 1. */
@@ -29,12 +32,16 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
   if (deployed.Release !== undefined) caller.err(linesOf([`stack ${stack} is at release ${deployed.Release}`]))
   const specs = options.specs ?? (await ifAnswered(specsOf(caller, stack))) ?? []
   await ifAnswered(warnOfPausedNodes(caller, deployed, specs))
-  if (detach) return warnOfLeftData(caller, stack, specs)
+  if (detach) {
+    await warnOfLeftData(caller, stack, specs)
+    return options.showNotes?.()
+  }
 
   // Load this module lazily: the web page begins with a detached deploy, which does not need it.
   const { follow } = await import("./follow.ts")
   const { followed, release } = await follow(deadline, deployed, options)
-  const verdict = await conclude(deadline, options, specs, followed, release)
+  const result = await conclude(deadline, options, specs, followed, release)
+  const { verdict } = result
   if (verdict !== "interrupted" && verdict !== "unknown")
     await warnOfLeftData(
       caller,
@@ -42,6 +49,11 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
       specs,
       deployed.Steps.filter(changesStack).map(({ Name }) => Name),
     )
+  try {
+    if (exitCodes[verdict] === 0) await options.showNotes?.()
+  } finally {
+    options.onEvent?.(result)
+  }
   if (exitCodes[verdict] !== 0) throw new CliError("", exitCodes[verdict])
 }
 
@@ -71,7 +83,7 @@ async function conclude(
   specs: ReadonlyArray<ServiceSpec>,
   followed: ReadonlyArray<Followed>,
   release: ShownRelease | undefined,
-): Promise<DeployVerdict> {
+): Promise<Extract<ReleaseEvent, { type: "verdict" }>> {
   const { caller } = deadline
   const { explain, explainSkippedJobs } = await import("./failure.ts")
   const mayFail = (name: string): boolean =>
@@ -112,8 +124,7 @@ async function conclude(
   const services = followed.filter(
     (service) => unwell.includes(service) || !service.isCheck || service.reason !== notRunMessage,
   ).length
-  onEvent?.({ type: "verdict", verdict, converged: services - unwell.length, services })
-  return verdict
+  return { type: "verdict", verdict, converged: services - unwell.length, services }
 }
 
 /** Whether a check has not started in this release, so that its tasks and their logs belong to an earlier one. */
@@ -134,9 +145,9 @@ async function warnOfLeftData(
     const known = await volumesIfKnown(caller, stack)
     const { Volumes: volumes = [], Warnings = [] } = known ?? {}
     for (const line of resetWarnings(known, started)) caller.err(`${line}\n`)
-    for (const warning of Warnings) caller.err(`Warning: ${shownLine(warning)}\n`)
+    caller.err(adviceOf(Warnings.map((warning) => `Warning: ${warning}`)))
     for (const { Service, Message } of volumes.flatMap(({ WithoutData = [] }) => WithoutData))
-      if (specs.some(({ Name }) => Name === Service)) caller.err(`Warning: ${shownLine(Message)}\n`)
+      if (specs.some(({ Name }) => Name === Service)) caller.err(adviceOf([`Warning: ${Message}`]))
   } catch (error) {
     // The deploy already has its outcome, which this error must not change.
     if (!(error instanceof CliError)) throw error

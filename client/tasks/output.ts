@@ -45,3 +45,19 @@ export function lineWriter(onLine: (line: string) => void): { readonly write: Us
 }
 
 export const linesOf = (lines: ReadonlyArray<string>): string => lines.map((line) => `${shownLine(line)}\n`).join("")
+
+/** The width that a line of advice should not exceed. */
+const advice_columns_max = 120
+
+/**
+ * Splits a text that is too wide into its sentences, so that each fact and each action has a line of its own. `margin`
+ * is the width of what is printed before the text.
+ */
+export const bySentence = (text: string, margin = 0): ReadonlyArray<string> =>
+  margin + text.length > advice_columns_max ? text.split(/(?<=\.) (?=[A-Z])/) : [text]
+
+/** Like `linesOf`, for warnings with advice. The further sentences of a long one get indented lines. */
+export const adviceOf = (lines: ReadonlyArray<string>): string =>
+  linesOf(
+    lines.flatMap((line) => bySentence(line).map((sentence, index) => (index === 0 ? sentence : `  ${sentence}`))),
+  )

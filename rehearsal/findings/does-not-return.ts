@@ -1,5 +1,6 @@
 import { counted } from "../../core/counted.ts"
 import { isWhole, type ServiceOutcome } from "../outcome.ts"
+import { loopsForever } from "../stack/roles.ts"
 import { edit, loss, namesOf, type Rule, seenIn } from "./rule.ts"
 import { restartAlways } from "./updates.ts"
 
@@ -56,7 +57,9 @@ export const doesNotReturn: Rule<{
       ...(restarts === "none" ? [restartAlways(subject)] : []),
       ...(MaxAttempts ? [edit(service, "deploy.restart_policy.max_attempts", 0)] : []),
     ]
-    const onlyIf = service.isServer || restarts === "any" || !service.mayEnd ? [] : ["it is meant to run all the time"]
+    // A name such as "frontend" proves nothing: that service may only copy its files into a volume.
+    const runsAllTheTime = service.isServer || restarts === "any" || loopsForever(service.container)
+    const onlyIf = runsAllTheTime ? [] : ["it is meant to run all the time"]
     const found = { key, outcomes: seen.outcomes, facts }
     return certain && !(isLoop && service.mayBeJob)
       ? { ...found, level: "problem", proposal: { edits, onlyIf } }

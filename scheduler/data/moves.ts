@@ -33,12 +33,17 @@ export function hasDataOnNodes(reader: Reader, service: Service): boolean {
 
 /**
  * The data that a task has left on other nodes. Its required volumes are never included, because they move with it or
- * it waits for them.
+ * it waits for them. Neither is a volume that has moved to the task's node with another service.
  */
 export function leftBy(reader: Reader, task: Task, past: PastData): ReadonlyArray<Whereabouts> {
   const bound = requiredVolumes(reader, task).map(({ ID }) => ID)
+  const hasArrived = (name: string): boolean => {
+    const record = reader.get("volumes", name)
+    return record?.Fixed === true && record.Home === task.NodeID && record.LastMove?.To === task.NodeID
+  }
   return whereabouts(reader, task, { strength: "none", past }).filter(
-    ({ source, data, nodes }) => source === "past tasks" && !nodes.includes(task.NodeID ?? "") && !bound.includes(data),
+    ({ source, data, nodes }) =>
+      source === "past tasks" && !nodes.includes(task.NodeID ?? "") && !bound.includes(data) && !hasArrived(data),
   )
 }
 

@@ -2,6 +2,7 @@
 
 import { isKnownDatabase } from "../../core/model/data/databases.ts"
 import { hasKeepLabel } from "../../core/model/data/kept-volumes.ts"
+import { needsItsData } from "../../core/model/data/servers.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import { asksForHomes, labelledPolicy, overlapLabel, volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { usesOf } from "../../core/model/mounts.ts"
@@ -79,17 +80,23 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
     if (!owners.includes(own) && !acceptsNode(service, reader.get("nodes", record.Home ?? "")))
       return [`${Name} waits for ${volume}: its constraints exclude ${home}, which has the data`]
     if (isSpread(own))
-      return [`${Name} runs only on the node with ${volume}, now ${home}. For a volume on each node, set ${optOut}`]
+      return [
+        `${Name} runs only on the node with ${volume}, now ${home}. For a volume on each node, which starts empty, give ${Name} the label ${optOut}`,
+      ]
     if (own.claim.isShared && isImplied && soleSlotOf(reader, service) === undefined)
       return [
-        `${Name}.${own.slot} stays with ${volume}, now on ${home}, and other nodes have their own copy. If it need not wait for that node, set ${optOut}`,
+        `${Name}.${own.slot} stays with ${volume}, now on ${home}, and other nodes have their own copy. If it may start on another or an empty copy instead of waiting, set ${optOut}`,
       ]
     if (own.claim.isShared)
       return [
         `only ${Name}.${own.slot} runs, because ${volume} is protected. For more replicas, ${replicaAdvice(reader, record)}`,
       ]
     const hasLostLabel = !isImplied && known?.Label !== undefined && own.claim.label === undefined
-    return hasLostLabel ? [`${volume} keeps the policy ${policy} without the label. To end it, set ${optOut}`] : []
+    return hasLostLabel
+      ? [
+          `${volume} keeps the policy ${policy} without the label. To let the service start empty on another node, set ${optOut}`,
+        ]
+      : []
   })
 }
 
@@ -146,7 +153,8 @@ function blockedMoves(reader: Reader, service: Service): ReadonlyArray<string> {
     const [owner] = isImplied ? owners : []
     if (owner === undefined) return []
     const fact = `${service.Spec.Name} writes to each node's copy of volume ${record.ID}, so a drain cannot move that with ${owner.user.Service}`
-    return `${fact}. Mount it read-only, or give ${owner.user.Service} the label ${volumeLabel}=per-node`
+    const optOut = `. If ${owner.user.Service} may start empty on another node, give it the label ${volumeLabel}=per-node instead`
+    return `${fact}. Mount it read-only${needsItsData(owner.service.Spec) ? "" : optOut}`
   })
 }
 

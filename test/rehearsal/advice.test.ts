@@ -155,6 +155,22 @@ volumes: { one: {}, two: {} }`
     })
   })
 
+  it.each([
+    ["frontend", 'command: "cp -r /app/build/. /static/"', false],
+    ["frontend", "init: true", false],
+    ["worker", 'command: "python import.py", deploy: { replicas: 2 }', false],
+    ["watcher", 'command: "rsync -a /srv/start/ /static/"', false],
+    ["frontend", 'ports: ["8080:80"]', true],
+    ["ticker", "command: sh -c 'while true; do date; sleep 5; done'", true],
+  ])(
+    "writes a restart policy for %s with { %s } only if the file shows that it keeps running: %s",
+    async (name, keys, writes) => {
+      const text = `services: { ${name}: { image: example/${name}, ${keys} } }`
+      const { mended } = await rehearse(optionsOf(text, { as: "compose" }, "compose.yaml"))
+      expect(mended.text.includes("unless-stopped")).toBe(writes)
+    },
+  )
+
   it("binds a service whose number of replicas is unknown only if that is one", async () => {
     const { findings } = await diagnose(
       optionsOf(app('image: a/b, volumes: ["data:/data"], deploy: { replicas: $COUNT }')),

@@ -167,7 +167,7 @@ describe("from 0.15.0,", () => {
   })
 
   it("a manager has the record of an image with a zstd layer", async () => {
-    const [record] = (await storeOf("0.15.0", "zstd")).all("images")
+    const record = [...(await storeOf("0.15.0", "zstd")).all("images")].find(({ ID }) => ID.includes("/app:"))
     expect(record?.Format).toBe(2)
     expect(record?.Image.Layers.filter(({ IsZstd }) => IsZstd)).toHaveLength(1)
   })

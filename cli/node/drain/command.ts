@@ -6,6 +6,7 @@ import { nodeReference } from "../../../client/node-reference.ts"
 import { Deadline } from "../../../client/release/deadline.ts"
 import type { Node } from "../../../client/types.ts"
 import { minutes, nanosToMillis } from "../../../core/instant.ts"
+import { replicasOf } from "../../../core/model/defaults.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import { commandLine } from "../../../core/shell-word.ts"
@@ -28,6 +29,8 @@ import { verdictOf } from "./verdict.ts"
 const defaultTimeout_ms = minutes(30)
 
 const withoutData = "Nothing was changed, because a task would start without its data."
+
+const forceAdvice = "To let it start on an empty volume, pass --force."
 
 export const command = define({
   usage: "[OPTIONS] self|NODE",
@@ -109,12 +112,14 @@ function asHappened(plan: Plan, drain: DrainProgress): Plan {
  * no task uses them, or if each node is meant to have its own.
  */
 async function refusalInScript(cli: Cli, plan: Plan | undefined): Promise<string | undefined> {
-  if (plan === undefined) return `${withoutData}\nTo drain the node anyway, pass --force.`
+  if (plan === undefined) return `${withoutData}\n${forceAdvice}`
 
-  const advice = `A volume moves if it has one owner. If each node may have its own, give its service the label ${volumeLabel}=per-node, or pass --force.`
   for (const { Service, Slot, Volume } of plan.LeftBehind ?? []) {
     const { Spec } = await api.inspectService(cli.engine, Service)
-    if (!mayBeLeft(Spec, Slot, Volume)) return `${withoutData}\n${advice}`
+    if (mayBeLeft(Spec, Slot, Volume)) continue
+    const toMove = `To move its data with it, give ${Service} the label ${volumeLabel}=follow.`
+    const isSingle = Spec.Mode?.Replicated !== undefined && replicasOf(Spec) === 1
+    return [withoutData, ...(isSingle ? [toMove] : []), forceAdvice].map(shownLine).join("\n")
   }
   return undefined
 }

@@ -1,5 +1,6 @@
 // The plan of a deploy or a rollback, from the managers' preview of it.
 
+import { bySentence } from "../../../client/tasks/output.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import { hasTriggers, triggersOf } from "../../../core/model/labels/values/triggers.ts"
@@ -51,11 +52,14 @@ const topic_min = 9
 
 /** Aligns rows under their title. A topic is not repeated for a service's further changes. */
 export function planLines(title: string, changes: ReadonlyArray<Row>, notes: ReadonlyArray<Row> = []): Array<string> {
-  const rows = [...changes, ...notes]
   const width = Math.max(topic_min, ...changes.map(([topic]) => topic.length + 1))
+  const line = (topic: string, text: string): string => `  ${topic.padEnd(width)} ${text}`
   return [
     `${title}:${changes.length === 0 ? " no changes" : ""}`,
-    ...rows.map(([topic, text]) => `  ${topic.padEnd(width)} ${text}`),
+    ...changes.map(([topic, text]) => line(topic, text)),
+    ...notes.flatMap(([topic, text]) =>
+      bySentence(text, line(topic, "").length).map((sentence, index) => line(index === 0 ? topic : "", sentence)),
+    ),
   ]
 }
 

@@ -1,6 +1,7 @@
 // Finds the services that stay down while a node is down, because their data is on it.
 
 import { taggedImage } from "../../../core/image-name.ts"
+import { needsItsData } from "../../../core/model/data/servers.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import { inPlaceLabel } from "../../../core/model/in-place.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
@@ -64,7 +65,14 @@ export async function findDataWaits(
     const folders = writtenFolders(spec.TaskTemplate).filter((folder) => data.includes(folder))
     const [unnamed] = data.flatMap((path) => volumesAt(spec, path, volumes).map(({ Name }) => ({ path, volume: Name })))
     return isNews || mayDeclare
-      ? { key: descope(namespace, spec.Name), data, folders, mayDeclare, ...(unnamed && { unnamed }) }
+      ? {
+          key: descope(namespace, spec.Name),
+          data,
+          folders,
+          mayDeclare,
+          isDatabase: needsItsData(spec),
+          ...(unnamed && { unnamed }),
+        }
       : []
   })
 }

@@ -22,6 +22,8 @@ import { type FileStep, type Remarks, refusalOf, type Step } from "./steps.ts"
 
 export const rotateHint = "its content has changed; --rotate deploys it as a new version"
 
+const emptyHint = "its variable or its file is empty"
+
 const driverHint = "its driver or template_driver has changed; --rotate deploys it as a new version"
 
 export const haveSameEntries = (a: Labels, b: Labels): boolean =>
@@ -107,7 +109,7 @@ function planFile(
     const Spec = nextVersion?.() ?? file
     const step = { Action: "create", Kind, Name: Spec.Name, Spec } as const
     const error = Spec.Driver || Spec.Digest ? undefined : fileError(`${Kind}s`, Spec)
-    if (error) remarks.Refusals.push(refusalOf(step, error))
+    if (error) remarks.Refusals.push(refusalOf(step, error, Spec.Data ? undefined : emptyHint))
     return step
   }
   const { Name, Labels: has = {} } = present.Spec
@@ -117,8 +119,10 @@ function planFile(
   const Labels = { ...file.Labels, ...Object.fromEntries(marks) }
   const Action = haveSameEntries(has, Labels) ? "keep" : "update"
   const step = { Action, Kind, Name, ID: present.ID, Spec: { ...file, Name, Labels } } as const
-  if (same === undefined && hasSameContent(present, file) === false)
-    remarks.Refusals.push(refusalOf(step, onlyLabels, rotateHint))
+  const isChanged = same === undefined && hasSameContent(present, file) === false
+  const emptiness = isChanged && !hasContent(file) ? fileError(`${Kind}s`, file) : undefined
+  if (emptiness) remarks.Refusals.push(refusalOf(step, emptiness, emptyHint))
+  else if (isChanged) remarks.Refusals.push(refusalOf(step, onlyLabels, rotateHint))
   else if (!hasSameDrivers(present, file)) remarks.Refusals.push(refusalOf(step, onlyLabels, driverHint))
   if (Kind === "secret" && Name.endsWith(`.${contentDigest(file).slice(0, 12)}`))
     remarks.Warnings.push(`Warning: secret ${file.Name} has a hash of its value in its name. Change the value`)

@@ -41,7 +41,7 @@ export function keptDataOf(reader: Reader, { ID, Spec }: Service): ReadonlyArray
     const { Target } = claim.mount
     const first = Origin?.Kind === "path" && Origin.Written !== "." ? `, since ${Origin.Written} was written` : ""
     const data = `${Target} is data${first}: volume ${record.ID} on ${hostOf(reader, Home)}`
-    const optOut = `Back it up, or for a cache set the label ${volumeLabel}.${Target}=per-node`
+    const optOut = `Back it up. For a cache that may start empty, set the label ${volumeLabel}.${Target}=per-node`
     const specs = reader.find("services", "stack", Origin?.Stack ?? "").map((service) => service.Spec)
     const costs = writeCosts({ Name: record.ID, Home: hostOf(reader, Home), Origin }, specs)
     const bond = `${data}. ${Spec.Name} waits for that node if it is lost. ${optOut}`

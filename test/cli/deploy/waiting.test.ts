@@ -47,7 +47,7 @@ it("the label in that line lets the services fail over, and ends the line", asyn
 it("the advice to export data says that a bind mount has to be copied instead", async () => {
   const shop = new Checkout({ workers: 2 })
   shop.save({ web: { ...server, volumes: ["/srv/a:/a"] } })
-  expect(await shop.deploys()).toContain("'drydock volume export'. It cannot export /srv/a: copy that on the node")
+  expect(await shop.deploys()).toContain("'drydock volume export'.\n  It cannot export /srv/a: copy that with")
 })
 
 it("a plan names a volume once, although the service mounts it twice", async () => {

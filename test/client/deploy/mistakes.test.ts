@@ -114,6 +114,13 @@ describe("an unknown name", () => {
     ["stack history shpo", "shop"],
     ["stack rollback shpo", "shop"],
     ["node drain manger1", "manager1"],
+    ["node activate manger1", "manager1"],
+    ["node update --availability paused manager1", "pause"],
+    ["node update --availability Draining manager1", "drain"],
+    ["node update --availability actve manager1", "active"],
+    ["service scale web=4", "shop_web"],
+    ["service update --force web", "shop_web"],
+    ["service rollback web", "shop_web"],
     ["deploy wbe", "web"],
   ])("gets a name that the command takes: %s", async (command, meant) => {
     const shop = new Checkout()

@@ -230,7 +230,7 @@ describe("a recording of another release", () => {
 
 it.each([
   ["0.14.0", ["db 1", "web 3"]],
-  ["0.15.0", ["cache 1", "web 3"]],
+  ["0.15.0", ["site_cache 1", "site_web 3"]],
 ])("a link that %s has made opens with its services and its crashed node", async (release, running) => {
   const run = await readLink(readFileSync(keptFile(release, "link.txt"), "utf8").trim())
   if (typeof run === "string") throw new Error(run)

@@ -7,9 +7,13 @@ import type { ServiceSpec } from "../../../../core/model/service.ts"
 import { fromAnswer } from "../../../../nodes/api/http/route.ts"
 import { Cluster } from "../../../../sim/index.ts"
 import { type Served, serve } from "../../../nodes/api/served.ts"
+import { onWorker, Shop, server } from "../../../support/shop.ts"
 
-let served: Served
-afterEach(() => served.close())
+let served: Served | undefined
+afterEach(async () => {
+  await served?.close()
+  served = undefined
+})
 
 const Image = "nginx:1"
 const startFirst = { UpdateConfig: { Parallelism: 1, Order: "start-first" } } as const
@@ -20,6 +24,7 @@ const withData = { ContainerSpec: { Image, Mounts: [{ Type: "volume", Source: "d
 async function started(services: Record<string, Partial<ServiceSpec>>, workers = 1) {
   const cluster = new Cluster({ seed: "drain", managers: 1, workers })
   served = await serve({ gateway: { request: (request) => Effect.suspend(() => fromAnswer(cluster.ask(request))) } })
+  const { docker } = served
   cluster.request({ op: "volume.default", policy: "per-node" })
   cluster.pause("manager1")
   for (let worker = 2; worker <= workers; worker++) cluster.pause(`worker${worker}`)
@@ -34,8 +39,8 @@ async function started(services: Record<string, Partial<ServiceSpec>>, workers =
       text += more
     }
     const connect = () => ({
-      engine: httpEngine(served.docker, "test"),
-      host: served.docker,
+      engine: httpEngine(docker, "test"),
+      host: docker,
       out: write,
       err: write,
       isTerminal: false,
@@ -135,7 +140,7 @@ describe("drydock node drain", () => {
     const { drain, availability } = await started({ db: { TaskTemplate: withData } })
     expect(await drain("worker1")).toEqual({
       code: 1,
-      text: expect.stringMatching(/1 task would start.*or pass --force/s),
+      text: expect.stringMatching(/1 task would start.*empty volume, pass --force/s),
     })
     expect(availability()).toBe("active")
     expect((await drain("--force worker1")).code).toBe(0)
@@ -183,7 +188,7 @@ describe("drydock node drain", () => {
   })
 
   it("waits for the other tasks if a volume cannot move, and then names the task that stays", async () => {
-    const Healthcheck = { Test: ["CMD", "true"], Interval: 120e9 }
+    const Healthcheck = { Test: ["CMD", "true"], Interval: 90e9 }
     const Placement = { Constraints: ["node.role==worker"] }
     const { cluster, drain } = await started(
       {
@@ -235,6 +240,22 @@ describe("drydock node drain", () => {
     expect(early.text).toContain("; the old task runs on for up to 5 minutes\n")
     expect([early.code, cluster.running("web").length]).toEqual([1, 1])
     expect([(await drain("worker1")).code, cluster.running("web").length]).toEqual([8, 0])
+  })
+
+  it("is followed by a hint at rebalance when the node is activated, which moves nothing", async () => {
+    const shop = new Shop({ workers: 2 }, { servesMachines: true })
+    const set = { ...server, volumes: ["data:/data"], deploy: { ...onWorker, replicas: 2 } }
+    shop.save({ set }, { volumes: { data: { name: "data-{{.Task.Slot}}" } } })
+    await shop.does("stack deploy --compat spec -c compose.yaml shop")
+    expect(await shop.does("node activate worker1")).toBe("Node worker1 is active.\n")
+
+    await shop.does("node drain worker1")
+    expect(await shop.does("node activate worker1")).toContain("drydock rebalance")
+    shop.settle()
+    expect(shop.hosts("set")).toEqual(["worker2"])
+    await shop.does("rebalance")
+    shop.settle()
+    expect(shop.hosts("set").toSorted()).toEqual(["worker1", "worker2"])
   })
 
   it("fails when the restart policy leaves the slot empty", async () => {

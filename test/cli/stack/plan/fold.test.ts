@@ -40,7 +40,7 @@ it("the plan of a large project is short, and --no-trunc names everything", asyn
   expect(lines.length, folded).toBeLessThan(30)
   expect(lines.filter((line) => line.length > 180)).toEqual([])
   expect(folded).toContain("135 variables are not set")
-  expect(folded).toMatch(/Back up data .* Only for a cache.*per-node/)
+  expect(folded).toMatch(/Back up data .*\n +Only for a cache.*per-node/)
 
   const whole = await shop.deploys(0, "--dry-run", "--no-trunc")
   for (const [pattern, count] of [

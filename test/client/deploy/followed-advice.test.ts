@@ -1,0 +1,232 @@
+// The advice of deploys and drains that names a setting. Each trial applies the setting, and then reads the containers.
+
+import { expect, it } from "vitest"
+import { onWorker, Shop, server } from "../../support/shop.ts"
+
+type Services = Readonly<Record<string, object>>
+
+interface Trial {
+  /** The command that deploys. By default, that is `drydock deploy`. */
+  readonly deploy?: string
+  /** A release that has run before. */
+  readonly before?: Services
+  /** The release that gets the advice. */
+  readonly advised: Services
+  /** The command that prints the advice, if that is not the deploy. */
+  readonly asks?: (shop: Shop) => Promise<string>
+  readonly followed: Services
+  /** Checks that the advice has kept its promise. */
+  readonly holds: (shop: Shop) => unknown
+  /** Whether following the advice lets a container start without the data. Its line must then say so. */
+  readonly losesData?: boolean
+}
+
+const stackDeploy = "stack deploy --compat spec -c compose.yaml shop"
+const app = (volume: string | undefined, deploy: object = {}, more: object = {}) => ({
+  ...server,
+  ...(volume && { volumes: [volume] }),
+  deploy: { ...onWorker, ...deploy },
+  ...more,
+})
+const labelled = (labels: object, deploy: object = {}) => ({ labels, ...deploy })
+const perNode = labelled({ "drydock.volume": "per-node" })
+const onHost = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } })
+const apart = { replicas: 2, placement: { ...onWorker.placement, max_replicas_per_node: 1 } }
+const named = "data:/data"
+const folder = "/srv/a:/data"
+const postgres = app(
+  "data:/var/lib/postgresql/data",
+  {},
+  { image: "postgres:17", command: "postgres", environment: { POSTGRES_PASSWORD: "example" } },
+)
+const shipper = (mount: string) => app(mount, { mode: "global" }, { command: "sleep 2d" })
+
+const marks = (shop: Shop) => shop.each("app", "cat /data/mark")
+const mark = (shop: Shop) => shop.each("app", "echo kept >/data/mark")
+
+function failsOver(shop: Shop): void {
+  const [home] = shop.hosts("app")
+  shop.lose(home)
+  expect(shop.hosts("app")).toEqual([home === "worker1" ? "worker2" : "worker1"])
+}
+
+async function movesWithItsData(shop: Shop): Promise<void> {
+  mark(shop)
+  await shop.does(`node drain ${shop.hosts("app")[0]}`)
+  expect(marks(shop)).toEqual(["kept"])
+}
+
+function sharesItsFiles(shop: Shop): void {
+  shop.each("app", "[ $SLOT != 1 ] || echo kept >/data/mark")
+  expect(marks(shop)).toEqual(["kept", "kept"])
+}
+
+const spreads = (shop: Shop) => expect(shop.hosts("app")).toHaveLength(2)
+
+/** The trials, by words of the advice. */
+const trials: Readonly<Record<string, Trial>> = {
+  'add "drydock.volume: per-node" to its deploy.labels': {
+    advised: { app: app(named) },
+    followed: { app: app(named, perNode) },
+    holds: failsOver,
+    losesData: true,
+  },
+  "add the label drydock.volume=per-node under deploy.labels": {
+    deploy: stackDeploy,
+    advised: { app: app(named) },
+    followed: { app: app(named, perNode) },
+    holds: failsOver,
+    losesData: true,
+  },
+  "add the constraint node.hostname==NAME before its first start": {
+    advised: { app: app(folder) },
+    asks: (shop) => shop.does("deploy --dry-run"),
+    followed: { app: app(folder, onHost("worker2")) },
+    holds: (shop) => expect(shop.hosts("app")).toEqual(["worker2"]),
+  },
+  "To let it start with an empty folder on another node, set drydock.volume=per-node": {
+    advised: { app: app(folder, { replicas: 2 }) },
+    followed: { app: app(folder, { ...perNode, replicas: 2 }) },
+    holds: spreads,
+    losesData: true,
+  },
+  "To share the files, remove max_replicas_per_node": {
+    advised: { app: app(folder, apart) },
+    asks: (shop) => shop.does("deploy --dry-run"),
+    followed: { app: app(folder, { replicas: 2, ...onHost("worker1") }) },
+    holds: sharesItsFiles,
+  },
+  "If copies will do, or the nodes share the folder, add the label": {
+    advised: { app: app(folder, apart) },
+    followed: { app: app(folder, labelled({ "drydock.volume./data": "per-node" }, apart)) },
+    holds: spreads,
+  },
+  "which starts empty, give shop_logs the label drydock.volume=per-node": {
+    before: { app: app(named) },
+    advised: { app: app(named), logs: shipper(named) },
+    followed: { app: app(named), logs: app(named, { ...perNode, mode: "global" }, { command: "sleep 2d" }) },
+    holds: (shop) => expect(shop.hosts("logs")).toHaveLength(2),
+    losesData: true,
+  },
+  "on another or an empty copy instead of waiting, set drydock.volume=per-node": {
+    deploy: stackDeploy,
+    before: { app: app(named) },
+    advised: { app: app(named, { replicas: 2 }) },
+    followed: { app: app(named, { ...perNode, replicas: 2 }) },
+    holds(shop) {
+      shop.lose(shop.hosts("app")[0])
+      expect(shop.tasks("app")).toHaveLength(2)
+    },
+    losesData: true,
+  },
+  "To let the service start empty on another node, set drydock.volume=per-node": {
+    deploy: stackDeploy,
+    before: { app: app(named, labelled({ "drydock.volume": "stay" })) },
+    advised: { app: app(named) },
+    followed: { app: app(named, perNode) },
+    holds: failsOver,
+    losesData: true,
+  },
+  "Mount it read-only": {
+    deploy: stackDeploy,
+    before: { app: app(named) },
+    advised: { app: app(named), logs: shipper(named) },
+    followed: { app: app(named), logs: shipper(`${named}:ro`) },
+    holds: movesWithItsData,
+  },
+  "give it the label drydock.volume=per-node instead": {
+    deploy: stackDeploy,
+    before: { app: app(named) },
+    advised: { app: app(named), logs: shipper(named) },
+    followed: { app: app(named, perNode), logs: shipper(named) },
+    holds: failsOver,
+    losesData: true,
+  },
+  "give shop_app the label drydock.volume=follow": {
+    deploy: stackDeploy,
+    advised: { app: app(named) },
+    async asks(shop) {
+      await shop.does("volume default per-node")
+      await shop.does(stackDeploy)
+      return shop.does(`node drain ${shop.hosts("app")[0]}`, 1)
+    },
+    followed: { app: app(named, labelled({ "drydock.volume": "follow" })) },
+    holds: movesWithItsData,
+  },
+  'add drydock.overlap: "true" to deploy.labels': {
+    before: { app: app(named, {}, { healthcheck: { test: "true", interval: "1s" } }) },
+    advised: { app: app(named, {}, { healthcheck: { test: "true", interval: "2s" } }) },
+    followed: {
+      app: app(named, labelled({ "drydock.overlap": "true" }), { healthcheck: { test: "true", interval: "3s" } }),
+    },
+    async holds(shop) {
+      mark(shop)
+      await shop.does("service update --detach --force shop_app")
+      for (let step = 0; step < 200; step++) {
+        shop.cluster.run(100)
+        expect(shop.tasks("app")).not.toEqual([])
+      }
+      expect(marks(shop)).toEqual(["kept"])
+    },
+  },
+  "If it should always run, write restart: always": {
+    advised: { app: app(undefined, {}, { restart: undefined, command: "sleep 30" }) },
+    followed: { app: app(undefined, {}, { command: "sleep 30" }) },
+    holds(shop) {
+      const [first] = shop.tasks("app")
+      shop.cluster.runUntil(() => shop.tasks("app").some(({ ID }) => ID !== first?.ID))
+    },
+  },
+}
+
+const save = (shop: Shop, services: Services): void => shop.save(services, { volumes: { data: {} } })
+
+it.each(Object.entries(trials))(
+  "the advice %j fits in a line, names what it loses, and works",
+  async (words, trial) => {
+    const { deploy = "deploy", before, advised, asks = (shop) => shop.does(deploy), followed } = trial
+    const shop = new Shop({ workers: 2 })
+    if (before) {
+      save(shop, before)
+      await shop.does(deploy)
+    }
+    save(shop, advised)
+    const output = await asks(shop)
+    const line = output.split("\n").find((one) => one.includes(words)) ?? expect.unreachable(output)
+    expect(line.length, line).toBeLessThanOrEqual(120)
+    if (trial.losesData) expect(line).toContain("empty")
+
+    save(shop, followed)
+    expect(await shop.does(deploy)).not.toContain(words)
+    shop.settle()
+    await trial.holds(shop)
+  },
+)
+
+it.each(["deploy", stackDeploy])("%s never offers per-node to a database", async (deploy) => {
+  const shop = new Shop({ workers: 2 })
+  save(shop, { db: postgres })
+  expect(await shop.does(deploy)).not.toContain("per-node")
+  save(shop, { db: postgres, logs: shipper("data:/logs") })
+  const offers = (await shop.does(deploy)).split("\n").filter((line) => line.includes("per-node"))
+  expect(offers.filter((line) => !line.includes("give shop_logs the label"))).toEqual([])
+})
+
+it("a successful deploy ends with its verdict and its addresses", async () => {
+  const shop = new Shop({ workers: 2 })
+  save(shop, { app: app(named, {}, { ports: ["8080:80"] }) })
+  expect(await shop.does("deploy")).toMatch(
+    /stays on one node.*\nstack shop: converged \(1 of 1 services converged\)\napp: http:\S+:8080\n$/s,
+  )
+})
+
+it("a secret whose variable has become empty is refused with that cause", async () => {
+  const shop = new Shop()
+  shop.save({ app: { ...server, secrets: ["token"] } }, { secrets: { token: { environment: "TOKEN" } } })
+  shop.write(".env", "TOKEN=made-up\n")
+  await shop.does("deploy")
+  shop.write(".env", "TOKEN=\n")
+  const output = await shop.does("deploy", 1)
+  expect(output).toContain("its variable or its file is empty")
+  expect(output).not.toMatch(/--rotate|only updates to Labels/)
+})
