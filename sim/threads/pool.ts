@@ -4,7 +4,7 @@ export interface Thread {
   readonly end: () => Promise<unknown>
 }
 
-/** Starts a thread. It calls `done` with the outcome of each job, and `failed` if it dies. */
+/** Starts a thread. It calls `done` with the outcome of each job, and `failed` at least once if it dies. */
 export type StartThread = (done: (outcome: unknown) => void, failed: (error: unknown) => void) => Thread
 
 interface Queued {
@@ -19,13 +19,18 @@ export class ThreadPool {
   readonly #idle: Array<Thread> = []
   readonly #busy = new Map<Thread, Queued>()
   readonly #start: StartThread
+  /**
+   * How many threads have died. Each is replaced only when a job needs it, so that a program that cannot start fails
+   * its jobs instead of being restarted for ever.
+   */
+  #dead = 0
 
   constructor(start: StartThread) {
     this.#start = start
   }
 
   get threads(): number {
-    return this.#idle.length + this.#busy.size
+    return this.#idle.length + this.#busy.size + this.#dead
   }
 
   /** How many jobs have no thread yet. */
@@ -47,8 +52,13 @@ export class ThreadPool {
       },
       (error) => {
         const queued = release()
+        const index = this.#idle.indexOf(thread)
+        // A thread that is neither busy nor idle has been counted already, or the pool has ended it.
+        if (queued === undefined && index < 0) return
+        if (index >= 0) this.#idle.splice(index, 1)
+        this.#dead++
         queued?.failed(error)
-        if (queued) this.addThread()
+        this.#next()
       },
     )
     this.#idle.push(thread)
@@ -68,6 +78,7 @@ export class ThreadPool {
     const threads = [...this.#idle.splice(0), ...this.#busy.keys()]
     this.#queue.length = 0
     this.#busy.clear()
+    this.#dead = 0
     await Promise.all(threads.map((thread) => thread.end()))
   }
 
@@ -77,6 +88,10 @@ export class ThreadPool {
       if (queued === undefined || thread === undefined) return
       this.#busy.set(thread, queued)
       thread.post(queued.job)
+    }
+    if (this.#queue.length > 0 && this.#dead > 0) {
+      this.#dead--
+      this.addThread()
     }
   }
 }

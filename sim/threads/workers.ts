@@ -6,5 +6,6 @@ export const workersOf =
   (file: URL): StartThread =>
   (done, failed) => {
     const worker = new Worker(file).on("message", done).on("error", failed)
+    worker.on("exit", (code) => failed(new Error(`a thread has exited with code ${code}`)))
     return { post: (job) => worker.postMessage(job), end: () => worker.terminate() }
   }
