@@ -37,14 +37,29 @@ const others = Object.entries(modes).flatMap(([mode, deploy]) =>
 
 describe.each(Object.entries(owners))("%s on a volume without a label", (_, owner) => {
   it("waits for its lost node, whichever service is added to the volume, and after a scaling up and down", () => {
-    const failedOver = others.filter(({ other }) => {
+    const wrong = others.filter(({ other }) => {
       const world = new StackWorld(["node1"]).deployStack({ owner }).after(10).join("node2").join("node3")
-      world.deployStack({ owner, other }).after(20).down("node1").after(20)
-      world.setReplicas("owner", 2).after(20).setReplicas("owner", 1).after(20)
+      world.deployStack({ owner, other }).after(20)
+      const runningOn = (name: string, slot?: number): string =>
+        world
+          .runningOf(name)
+          .filter(({ Slot }) => slot === undefined || Slot === slot)
+          .map(({ NodeID }) => NodeID)
+          .join()
+      const otherBefore = runningOn("other")
+      const isSingleWriter =
+        other.volumes[0]?.endsWith(":rw") && Object.keys(other.deploy).every((key) => key === "placement")
+
+      world.down("node1").after(20).setReplicas("owner", 2).after(20).setReplicas("owner", 1).after(20)
       const places = world.tasks(world.named("owner").ID).filter(({ Slot, NodeID }) => Slot === 1 && NodeID)
-      return places.some(({ NodeID }) => NodeID !== "node1")
+      const hasFailedOver = places.some(({ NodeID }) => NodeID !== "node1")
+
+      world.up("node1").after(30)
+      return (
+        hasFailedOver || runningOn("owner", 1) !== "node1" || (isSingleWriter && runningOn("other") !== otherBefore)
+      )
     })
-    expect(failedOver.map(({ name }) => name)).toEqual([])
+    expect(wrong.map(({ name }) => name)).toEqual([])
   })
 })
 

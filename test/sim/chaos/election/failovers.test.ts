@@ -77,11 +77,11 @@ describe("a search", () => {
   it.each([
     ["agrees in its own term", /^failover: /],
     ["forgets its vote for itself", /^term: .*backed both/s],
-  ] as const)("finds a vote that %s, and shrinks the run to a few steps", async (bug, report) => {
+  ] as const)("finds a vote that %s, and prints a schedule that fails only with that bug", async (bug, report) => {
     const { message, schedule } = await assertElection(fc, vote(bug), { seed: 2, numRuns: 300 }).catch((e) => e)
 
     expect(message).toMatch(report)
-    expect(schedule.steps.length).toBeLessThan(8)
+    await expect(assertElection(fc, vote(bug), { schedule })).rejects.toThrow(report)
     await assertElection(fc, vote(), { schedule })
   })
 
