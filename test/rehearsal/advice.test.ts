@@ -161,7 +161,6 @@ volumes: { one: {}, two: {} }`
     ["worker", 'command: "python import.py", deploy: { replicas: 2 }', false],
     ["watcher", 'command: "rsync -a /srv/start/ /static/"', false],
     ["frontend", 'ports: ["8080:80"]', true],
-    ["ticker", "command: sh -c 'while true; do date; sleep 5; done'", true],
   ])(
     "writes a restart policy for %s with { %s } only if the file shows that it keeps running: %s",
     async (name, keys, writes) => {

@@ -153,7 +153,7 @@ const trials: Readonly<Record<string, Trial>> = {
     followed: { app: app(named, labelled({ "drydock.volume": "follow" })) },
     holds: movesWithItsData,
   },
-  'add drydock.overlap: "true" to deploy.labels': {
+  "set the label drydock.overlap=true, which can destroy an embedded database": {
     before: { app: app(named, {}, { healthcheck: { test: "true", interval: "1s" } }) },
     advised: { app: app(named, {}, { healthcheck: { test: "true", interval: "2s" } }) },
     followed: {

@@ -383,7 +383,7 @@ describe("an app with uploads", () => {
       shop.track("site")
       const more = { volumes: [mount] }
       await withRow(shop, app(1, {}, more))
-      const advice = /app \(\/data\): .*drydock\.overlap.*embedded database/
+      const advice = /app \(\/data\): .*\n.*drydock\.overlap.*embedded database/
       expect(await update(shop, app(2, { labels: { "drydock.share": "true" } }, more), false)).toMatch(advice)
       expect(await update(shop, app(3, { labels }, more), true)).not.toMatch(/stops before|stop-first/)
     },

@@ -57,9 +57,8 @@ describe.skipIf(process.platform !== "linux")("a project in place", () => {
       web: { ...server, ...three },
     })
     const plan = await shop.deploys(0, "--in-place")
-    expect(plan).toContain(
-      `${realpathSync(shop.folder)} on worker1. After you edit a mounted file, run 'drydock compose restart'`,
-    )
+    expect(plan).toContain(`${realpathSync(shop.folder)} on worker1.`)
+    expect(plan).toContain("After you edit a mounted file, run 'drydock compose restart'")
     expect(plan).toContain("./data: mounted from this folder. Rollbacks and drains leave these files alone")
     expect([shop.hosts("app"), shop.hosts("reader")]).toEqual([["worker1"], ["worker1"]])
     expect(shop.hosts("web")).toHaveLength(3)
