@@ -15,6 +15,7 @@ runBuilt("npm run chaos -- [SUITE] [OPTIONS]", hasSuite ? args : ["raft", ...arg
   serving: { file, about: "requests while a daemon or an engine is away", args: ["serving"] },
   writers: { file, about: "second servers on a database's files", args: ["writers"] },
   stacks: { file, about: "the data of a stack without labels", args: ["stacks"] },
+  advice: { file, about: "an operator who follows the advice of why and of the screen", args: ["advice"] },
   live: { file: "bench/live/chaos.js", about: "real daemons" },
   drains: { file: "bench/live/drains.js", about: "drains of real hosts under Postgres and a web service" },
   redeploy: { file: "bench/live/redeploy.js", about: "repeated deployments on real engines, under load" },

@@ -5,6 +5,7 @@ import * as Result from "effect/Result"
 import { parseArguments } from "../../sim/chaos/arguments.ts"
 import { publicSuites, type Runner, runnerOf } from "../../sim/chaos/runner.ts"
 import { type SeedJob, seedsOnThreads } from "../../sim/chaos/seed-threads.ts"
+import { adviceSuite } from "./advice/run.ts"
 import { dependencySuite } from "./dependencies/run.ts"
 import { servingSuite } from "./serving/run.ts"
 import { shippingSuite } from "./shipping/run.ts"
@@ -15,6 +16,7 @@ import { writerSuite } from "./writers/run.ts"
 
 const suites: Readonly<Record<string, Runner>> = {
   ...publicSuites,
+  advice: runnerOf(adviceSuite),
   dependencies: runnerOf(dependencySuite),
   serving: runnerOf(servingSuite),
   shipping: runnerOf(shippingSuite),
