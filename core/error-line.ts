@@ -31,6 +31,9 @@ const cause =
 const farewell =
   /\b(?:abort|exit|shut(?:ting)? ?down|terminat|giving up|failed to (?:boot|start)|contains errors|(?:see|check) .{0,80}\blogs?\b|log of)/i
 
+/** Matches a line that says nothing but that the program exits. */
+const lastWord = /^\W*(?:abort|exit|shutting down|terminat|giving up|stopp)\w*(?: now)?\W*$/i
+
 /** Matches the lines of a stack trace: frames, the fields of an error, and what runtimes print around them. */
 const trace =
   /^(?:\s|[}\])]+[;,]?$|#\d+ |\d+: 0x|goroutine \d+ \[|Node\.js v\d|Emitted 'error' event .*at:$|(?:Stack trace|Traceback \(.*\)):$)/
@@ -76,7 +79,7 @@ export function errorLineOf(lines: ReadonlyArray<string>): ErrorLine | undefined
   const statements = statementsOf(lines).slice(-statements_max)
   const errors = lastErrorsOf(statements)
   const [last] = errors
-  if (last === undefined) return statements.at(-1) ?? lastOf(lines)
+  if (last === undefined) return lastNewsOf(statements) ?? lastOf(lines)
 
   const reason = errors.find(saysWhy)
   if (reason === undefined) return withNeighbours(statements, errors.at(-1) ?? last)
@@ -88,6 +91,12 @@ export const isErrorLine = (line: string): boolean => statementsOf([line])[0]?.i
 
 /** The last line that is no part of a stack trace. */
 export const lastStatementOf = (lines: ReadonlyArray<string>): ErrorLine | undefined => statementsOf(lines).at(-1)
+
+/** The last statement, or the one before it if the last only says that the program exits. */
+function lastNewsOf(statements: ReadonlyArray<Statement>): Statement | undefined {
+  const [before, last] = statements.slice(-2)
+  return last === undefined || (lastWord.test(last.text) && !farewell.test(before?.text ?? "")) ? before : last
+}
 
 const lastOf = (lines: ReadonlyArray<string>): ErrorLine | undefined =>
   lines.length === 0 ? undefined : { text: lines.at(-1) ?? "", at: lines.length - 1, isMarked: false }
@@ -147,7 +156,7 @@ function withNeighbours(statements: ReadonlyArray<Statement>, error: Statement):
  * A line's message without its timestamp, which would fill a screen's row. For a JSON line: its level, message and
  * error.
  */
-function messageOf(line: string): string {
+export function messageOf(line: string): string {
   const fields = fieldsOf(line)
   const texts = (...keys: ReadonlyArray<string>): ReadonlyArray<string> =>
     keys.map((key) => fields[key]).filter((value) => typeof value === "string")

@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [raft, cluster, dependencies, volumes, shipping]
+        suite: [raft, cluster, dependencies, volumes, shipping, advice]
     steps:
       - uses: actions/checkout@v7
         with:

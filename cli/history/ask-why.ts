@@ -2,6 +2,7 @@ import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { needing } from "../../client/missing-routes.ts"
 import { quoteLog, readQuotes } from "../../client/problems/last-lines.ts"
+import { quotesOfCrash } from "../../nodes/diagnosis/evidence.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import { type Problem, quotedLines } from "../../nodes/protocol/problem.ts"
 
@@ -17,8 +18,7 @@ export async function askWhy(engine: Engine, name: string): Promise<Why> {
     // Skip a service's summary, whose problem already quotes the same crash, unless the manager is too old to report
     // problems.
     if (CrashedTask === undefined || (Problems && State)) return []
-    const quote = await quoteLog(engine, CrashedTask)
-    return quote?.Line ? quotedLines({ ...quote, LastLine: quote.Line }) : []
+    return quotedLines(quotesOfCrash(await quoteLog(engine, CrashedTask)))
   }
   const withLines = async (statement: WhyStatement): Promise<ReadonlyArray<WhyStatement>> => [
     statement,

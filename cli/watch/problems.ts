@@ -1,4 +1,4 @@
-import { evidenceOf, type Problem, quotationsOf } from "../../nodes/protocol/problem.ts"
+import { evidenceOf, type Problem, quotationsOf, stepsOf } from "../../nodes/protocol/problem.ts"
 import { withShortImages } from "../format/short-images.ts"
 import type { Glyphs } from "./glyphs.ts"
 import { listRow, titleStyle, windowStart } from "./table.ts"
@@ -12,13 +12,14 @@ interface Form {
   /** How many quotes from logs are shown. */
   readonly quotes: number
   readonly advice: number
+  readonly furtherSteps: number
   readonly hasCommand: boolean
 }
 
-const oneLine: Form = { cause: 1, evidence: 0, quotes: 0, advice: 0, hasCommand: false }
-const brief: Form = { cause: 2, evidence: 1, quotes: 1, advice: 1, hasCommand: true }
+const oneLine: Form = { cause: 1, evidence: 0, quotes: 0, advice: 0, furtherSteps: 0, hasCommand: false }
+const brief: Form = { cause: 2, evidence: 1, quotes: 1, advice: 1, furtherSteps: 0, hasCommand: true }
 const quoting: Form = { ...brief, quotes: 5 }
-const full: Form = { cause: 3, evidence: 2, quotes: 5, advice: 3, hasCommand: true }
+const full: Form = { cause: 3, evidence: 2, quotes: 5, advice: 3, furtherSteps: 2, hasCommand: true }
 
 /** The most problems whose height is measured, which is more than any screen shows in full. */
 const measured_max = 30
@@ -42,14 +43,17 @@ function linesOf(problem: Problem, form: Form, width: number, glyphs: Glyphs): P
   const level = levelOf(problem)
   const label = (text: string): Line => [span(`  ${text}`, { fg: "faint" })]
   const evidence = evidenceOf(problem).slice(0, Math.min(form.quotes, Math.max(1, quotationsOf(problem).length)))
-  const command = form.hasCommand ? problem.Repair?.Command : undefined
+  const steps = stepsOf(problem).flatMap(({ label: name, text }) => {
+    if (name === "run")
+      return part(label("run: "), text, form.hasCommand ? Number.POSITIVE_INFINITY : 0, { fg: "title", bold: true })
+    return part(label(`${name}: `), text, name === "fix" ? form.advice : form.furtherSteps, {})
+  })
   return [
     ...part([span(`${glyphs.health[level]} `, { fg: level })], withShortImages(problem.Cause), form.cause, {
       fg: level,
     }),
     ...evidence.flatMap((text) => part(label(""), text, form.evidence, {})),
-    ...part(label("fix: "), problem.Advice, form.advice, {}),
-    ...part(label("run: "), command, Number.POSITIVE_INFINITY, { fg: "title", bold: true }),
+    ...steps,
   ]
 }
 

@@ -49,7 +49,8 @@ export function shownCondition(
   const isStuck = problem?.Level === "failure" && problem.Subject.ID === service.ID && level !== "bad"
   const reason = problem?.Cause ?? progressOf(service, condition)
   const shown: Condition = isStuck ? { level: "bad", state: "degraded", reason } : { level, state, reason }
-  if (service.UpdateStatus?.State === "rollback_paused") return { ...shown, state: "rollback paused" }
+  if (condition.state === "paused" && service.UpdateStatus?.State === "rollback_paused")
+    return { ...shown, state: "rollback paused" }
   const hasNoTask = !service.JobStatus && condition.running + condition.completed === 0
   if (shown.state === "degraded" && hasNoTask) return { ...shown, state: "down" }
   return condition.state === "running" && condition.desired === 0 ? { ...shown, state: "no tasks" } : shown

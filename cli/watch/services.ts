@@ -91,7 +91,8 @@ export function serviceRows(
   const earlier = earlierImages(status)
   return serviceVerdicts(status, counts, problems)
     .map(({ service, own, problem, done, desired, condition }) => {
-      const update = updateWords[service.UpdateStatus?.State ?? "completed"]
+      const updateState = service.UpdateStatus?.State ?? "completed"
+      const update = updateState.endsWith("paused") && own.state !== "paused" ? "" : updateWords[updateState]
       return {
         id: service.ID,
         name: printable(service.Spec.Name, glyphs.unicode),

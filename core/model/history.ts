@@ -179,6 +179,21 @@ export interface RecoveryEvent extends OfNode {
   readonly BackupAt?: string
 }
 
+/** A user's decision about the data of a volume or host folder. The node is the one that has the data from then on. */
+export interface VolumeEvent extends OfNode {
+  readonly Kind: "volume"
+  readonly Volume: string
+  /** What the user has put in place of the data: that node's copy, an empty volume, or an archive's files. */
+  readonly Action: "chosen" | "emptied" | "imported"
+  /** The names of the services that used the volume. */
+  readonly Services: ReadonlyArray<string>
+  /** The host name of another node on which the earlier data stays. */
+  readonly LeftOn?: string
+  /** The volume that now has the files which the node itself had before. */
+  readonly SetAside?: string
+  readonly By?: Actor
+}
+
 export type HistoryEvent =
   | DeployEvent
   | ServiceEvent
@@ -188,6 +203,7 @@ export type HistoryEvent =
   | RebalanceEvent
   | BackupEvent
   | RecoveryEvent
+  | VolumeEvent
 
 /** An event in the table "history". IDs count up from "1", and `CreatedAt` is the event's time. */
 export interface HistoryRecord extends Meta {

@@ -19,7 +19,7 @@ export function assertionProblems({ reader, now }: ClusterFacts): ReadonlyArray<
         `at ${toRfc3339(At)}. The leader discards such a change, unless a rollback or a cancelled move needs it`,
       ],
       Services: servicesOf(reader, Subject),
-      Advice: "this is a bug in Drydock. Please report it, with the leader's log",
+      Advice: "this is a bug in Drydock: please report it, with the leader's log",
     }))
 }
 

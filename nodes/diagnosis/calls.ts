@@ -3,12 +3,16 @@
 import { addressesOf, type ContainerFile, withoutTasks } from "../../core/model/addresses.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
+import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import type { Reader } from "../../core/store/reader.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
+import { isReady } from "../../scheduler/condition/readiness.ts"
 import { serviceNamed } from "../../scheduler/volumes/users.ts"
 
 export interface Call {
   readonly service: Service
+  /** The name by which the client calls it. */
+  readonly host: string
   readonly isOfHealthCheck: boolean
 }
 
@@ -24,10 +28,41 @@ function configsOf(reader: Reader, { ContainerSpec }: TaskSpec): ReadonlyArray<C
 }
 
 /** The services on a task's networks that its variables, command, health check or configs name as hosts. */
-export function callsOf(reader: Reader, client: Service, spec = client.Spec.TaskTemplate): ReadonlyArray<Call> {
-  const networks = new Set(spec.Networks?.map(({ Target }) => Target))
-  const sharedWith = ({ Spec }: Service) =>
-    Spec.TaskTemplate.Networks?.filter(({ Target }) => networks.has(Target)) ?? []
+export const callsOf = (reader: Reader, client: Service, spec = client.Spec.TaskTemplate): ReadonlyArray<Call> =>
+  callsWithin(reader, client, spec, (network) => spec.Networks?.some(({ Target }) => Target === network) ?? false)
+
+/** The services that a task names as hosts, but cannot resolve, because it shares no network with them. */
+export function unreachableServers(reader: Reader, client: Service, spec: TaskSpec): ReadonlyArray<Service> {
+  // A name may also be that of another stack's service on the task's networks, or come from `extra_hosts`.
+  const networks = (spec.Networks ?? []).map(({ Target = "" }) => Target)
+  const neighbours = networks.flatMap((network) =>
+    reader.find("services", "network", network).filter((service) => !runsOnlyElsewhere(reader, service, network)),
+  )
+  const resolvable = new Set([
+    ...neighbours.flatMap(({ Spec }) => Spec.TaskTemplate.Networks?.flatMap(({ Aliases = [] }) => Aliases) ?? []),
+    ...neighbours.map(({ Spec }) => Spec.Name),
+    ...(spec.ContainerSpec?.Hosts ?? []).flatMap((entry) => entry.split(/\s+/)),
+  ])
+  const calls = callsWithin(reader, client, spec, () => true).filter(({ host }) => !resolvable.has(host))
+  return [...new Set(calls.map(({ service }) => service))]
+}
+
+/** Whether a service has running tasks, and none is on a network of its spec, as in an update that is paused. */
+function runsOnlyElsewhere(reader: Reader, { ID }: Service, network: string): boolean {
+  const running = reader.find("tasks", "service", ID).filter(isReady)
+  const isAttached = (task: Task): boolean =>
+    specOf(reader, task)?.Networks?.some(({ Target }) => Target === network) ?? false
+  return running.length > 0 && !running.some(isAttached)
+}
+
+/** The services that a task names as hosts, among those that are on a network for which `isShared` holds. */
+function callsWithin(
+  reader: Reader,
+  client: Service,
+  spec: TaskSpec,
+  isShared: (network: string | undefined) => boolean,
+): ReadonlyArray<Call> {
+  const sharedWith = ({ Spec }: Service) => Spec.TaskTemplate.Networks?.filter(({ Target }) => isShared(Target)) ?? []
   const stack = stackNameOf(client.Spec)
   const byAlias = new Map<string, Service>()
   for (const other of stack === undefined ? [] : reader.find("services", "stack", stack))
@@ -38,8 +73,9 @@ export function callsOf(reader: Reader, client: Service, spec = client.Spec.Task
     return service && service.ID !== client.ID && sharedWith(service).length > 0 ? service : undefined
   }
   const names = { has: (host: string): boolean => resolve(host) !== undefined }
-  return addressesOf(spec.ContainerSpec ?? {}, names, configsOf(reader, spec)).flatMap(({ host, key, isSure }) => {
-    const service = isSure && resolve(withoutTasks(host))
-    return service ? [{ service, isOfHealthCheck: key === "healthcheck" }] : []
+  return addressesOf(spec.ContainerSpec ?? {}, names, configsOf(reader, spec)).flatMap((address) => {
+    const host = withoutTasks(address.host)
+    const service = address.isSure && resolve(host)
+    return service ? [{ service, host, isOfHealthCheck: address.key === "healthcheck" }] : []
   })
 }

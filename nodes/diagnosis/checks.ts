@@ -9,7 +9,9 @@ import { conditionIn } from "../../scheduler/condition/in-store.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { releasesOf } from "../manager/stacks/records.ts"
 import type { Problem } from "../protocol/problem.ts"
+import { callsOf } from "./calls.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
+import { weaknessOf } from "./health-check.ts"
 import { describeEnd, incidentOf } from "./task-end.ts"
 import { lastPassOf, witnessesOf } from "./witnesses.ts"
 
@@ -43,10 +45,18 @@ function failingCheck(
   return {
     ...about("check", ofService(service)),
     Cause: `the check ${service.Spec.Name} fails${Reason ? `: ${Reason}` : ""}`,
-    Evidence: [...output, `it runs on ${hostOf(facts.reader, task.NodeID)}`],
+    Evidence: [...output, ...weakHealthChecks(facts, service), `it runs on ${hostOf(facts.reader, task.NodeID)}`],
     Witnesses: witnessesOf(facts.reader, service, lastPassOf(service, task)),
     Advice: adviceFor(facts, service),
   }
+}
+
+/** The evidence about the services that a check calls, and that count as healthy even if they answer with errors. */
+function weakHealthChecks({ reader }: ClusterFacts, check: Service): ReadonlyArray<string> {
+  return [...new Set(callsOf(reader, check).map(({ service }) => service))].flatMap(({ Spec }) => {
+    const weakness = weaknessOf(Spec.TaskTemplate)
+    return weakness ? `it calls ${Spec.Name}: ${weakness}` : []
+  })
 }
 
 function unsteadyCheck(facts: ClusterFacts, service: Service, { Failed, Runs, Reason, Since }: FailureRate): Problem {
@@ -55,7 +65,7 @@ function unsteadyCheck(facts: ClusterFacts, service: Service, { Failed, Runs, Re
     Level: "warning",
     Cause: `the check ${service.Spec.Name} often fails (${Failed} of ${Runs} runs): ${Reason}`,
     Witnesses: witnessesOf(facts.reader, service, Since),
-    Advice: "look for a single broken replica, or for a service that is overloaded",
+    Advice: "look for a single broken replica or an overloaded service",
   }
 }
 

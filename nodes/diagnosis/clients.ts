@@ -1,7 +1,7 @@
 // The clients of a service that is down. Their crashes are a consequence of its problem, and no problems of their own.
 
 import { type Instant, minutes } from "../../core/instant.ts"
-import { dependenciesOf, isRunOnce } from "../../core/model/labels/values/dependencies.ts"
+import { isRunOnce } from "../../core/model/labels/values/dependencies.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -11,18 +11,14 @@ import { isReady } from "../../scheduler/condition/readiness.ts"
 import { hasEndedByItself } from "../../scheduler/condition/slot.ts"
 import { restartDelayOf } from "../../scheduler/orchestrator/restart-policy.ts"
 import { isDesiredRunning, newestOf } from "../../scheduler/tasks.ts"
-import { serviceNamed } from "../../scheduler/volumes/users.ts"
 import { recordsOfService } from "../manager/history/records.ts"
 import { describeHealthCheck, type Problem } from "../protocol/problem.ts"
-import { callsOf } from "./calls.ts"
 import { about, type ClusterFacts, isOutOfAction, ofService } from "./facts.ts"
 import { failsMeanwhile } from "./outages.ts"
-import { incidentOf } from "./task-end.ts"
+import { notice_ms_max, serversOf } from "./server-outages.ts"
+import { incidentOf, mayLackServer } from "./task-end.ts"
 
 const working_ms_min = minutes(1)
-
-/** How much earlier than the managers a client may notice that a service is down. */
-const notice_ms_max = minutes(1)
 
 /** A problem that follows from that of `server`. */
 interface Link {
@@ -88,10 +84,9 @@ function linkOf(facts: ClusterFacts, problem: Problem, causes: ReadonlyMap<strin
   const client = reader.get("services", problem.Subject.ID)
   if (client === undefined || problem.ID !== about("task", ofService(client)).ID) return undefined
   const task = newestOf(reader.find("tasks", "service", client.ID).filter(hasEndedByItself))
-  if (task === undefined || !mayLackServer(reader, task)) return undefined
+  if (task === undefined || !mayLackServer(incidentOf(reader, task))) return undefined
 
-  const required = dependenciesOf(client.Spec).flatMap(({ Service }) => serviceNamed(reader, Service) ?? [])
-  for (const server of [...required, ...callsOf(reader, client).map(({ service }) => service)]) {
+  for (const server of serversOf(reader, client)) {
     const cause = causes.get(server.Spec.Name)
     if (cause === undefined || !isDown(facts, server, cause)) continue
     // A client that was failing before has a fault of its own.
@@ -100,12 +95,6 @@ function linkOf(facts: ClusterFacts, problem: Problem, causes: ReadonlyMap<strin
     if (!failedBefore) return { server, cause, task }
   }
   return undefined
-}
-
-/** Whether a task has ended as one does that cannot reach a server. 126 and 127 mean that its program cannot be run. */
-function mayLackServer(reader: Reader, task: Task): boolean {
-  const { Type, ExitCode = 0, Gap } = incidentOf(reader, task)
-  return Gap === undefined && (Type === "unhealthy" || (Type === "exit" && ExitCode < 126))
 }
 
 /** Whether a service serves no requests. A single replica that crashes counts also between two crashes. */

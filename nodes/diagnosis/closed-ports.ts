@@ -24,6 +24,6 @@ export function explainClosedPort(error: string): { readonly state: string; read
   if (!error.includes("EADDRINUSE")) return { state: "cannot be opened", advice: "publish another port" }
   return {
     state: "is in use by another program",
-    advice: "stop that program, or publish another port. The simulation opens the port once it is free",
+    advice: "stop that program, and the simulation opens the port. Or publish another port",
   }
 }

@@ -1,7 +1,7 @@
 // Warnings about services that run now, but have lately lost tasks or processes.
 
 import { counted } from "../../core/counted.ts"
-import { fromRfc3339, hours, type Instant, minutes } from "../../core/instant.ts"
+import { fromRfc3339, type Instant, minutes } from "../../core/instant.ts"
 import type { TaskEvent } from "../../core/model/history.ts"
 import { minuteText } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -17,9 +17,9 @@ import { hostOf } from "../../scheduler/volumes/records.ts"
 import { recordsOfService } from "../manager/history/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, clockStepsOf, ofService } from "./facts.ts"
-import { describeEnd } from "./task-end.ts"
+import { coincideWithOutage, outageAt, outagesOfServers, window_ms } from "./server-outages.ts"
+import { describeEnd, mayLackServer } from "./task-end.ts"
 
-const window_ms = hours(1)
 const crashes_min = 3
 
 /**
@@ -30,7 +30,8 @@ const burst_ms = minutes(1)
 
 /**
  * Warnings about services that have crashed repeatedly in the last hour, but recover too quickly for any one crash to
- * be reported. A service that fails now is skipped, because it has its own problem.
+ * be reported. A service that fails now is skipped, because it has its own problem. Crashes during the outage of a
+ * server do not count.
  */
 export function* repeatedCrashes(facts: ClusterFacts, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
@@ -43,13 +44,19 @@ export function* repeatedCrashes(facts: ClusterFacts, known: ReadonlyArray<Probl
     if (incidents.length < crashes_min || failing.has(service.ID)) continue
     yield incidents.length
 
-    const crashes = crashesOf(reader, service).filter(({ at }) => now - at < window_ms)
+    const recent = crashesOf(reader, service).filter(({ at }) => now - at < window_ms)
+    const outages = recent.length < crashes_min ? [] : outagesOfServers(facts, service)
+    const crashes = recent.filter(
+      ({ at, event: { Cause } }) => !(typeof Cause === "object" && mayLackServer(Cause) && outageAt(outages, at)),
+    )
     const count = countBursts(crashes.map(({ at }) => at))
     const last = crashes.at(-1)?.event
     if (count < crashes_min || typeof last?.Cause !== "object") continue
     if (count < replicaCountOf(reader, service) || !shouldRun(reader, service)) continue
+    const times = crashes.map(({ at }) => at)
+    if (mayLackServer(last.Cause) && coincideWithOutage(facts, service, times)) continue
 
-    const end = describeEnd(reader, service, last.Cause, reader.get("tasks", last.Stopped?.ID ?? ""))
+    const end = describeEnd(reader, service, last.Cause, reader.get("tasks", last.Stopped?.ID ?? ""), true)
     problems.push({
       ...about("task", ofService(service), "crashes"),
       ...end,

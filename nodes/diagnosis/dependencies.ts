@@ -33,7 +33,7 @@ export function* withDependencies(facts: ClusterFacts, known: ReadonlyArray<Prob
       byId.set(cause.ID, { ...cause, Services: [...cause.Services, Spec.Name], Evidence: [...cause.Evidence, waiting] })
     } else if (blocked) {
       const heading = about("dependency", ofService(service))
-      const Advice = `deploy a working ${blocked.Service}, or remove it from depends_on`
+      const Advice = `deploy a working ${blocked.Service}. Or remove it from depends_on`
       byId.set(heading.ID, { ...heading, Cause: waiting, Advice })
     }
   })

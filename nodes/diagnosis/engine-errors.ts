@@ -23,10 +23,13 @@ function commandWithLogin(spec: ServiceSpec | undefined): string {
 }
 
 export const loginAdvice = (spec: ServiceSpec | undefined): string =>
-  `run 'docker login', and then ${commandWithLogin(spec)}`
+  `run 'docker login'. Then run ${commandWithLogin(spec)}`
 
 /** The known errors. The first that matches counts, because the engine wraps a precise error in general ones. */
 const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownError["advice"]]> = [
+  // The leader rejects such a task itself, while the old one keeps running.
+  [/cannot hold the new task \(insufficient resources/, "placement", () => "lower deploy.resources.reservations"],
+  [/cannot hold the new task/, "placement", (host) => `free what the new task needs on ${host}, which has its data`],
   [
     /no space left/i,
     "host",
@@ -35,12 +38,12 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
   [
     /source path does not exist/,
     "mounts",
-    (host) => `create that path on ${host}, correct it under volumes, or constrain the service to a node that has it`,
+    (host) => `create that path on ${host}. If it is wrong, correct it under volumes`,
   ],
   [
     /port is already allocated|address already in use/,
     "ports",
-    (host) => `stop what holds that port on ${host} (ss -lntup names it), or publish another`,
+    (host) => `stop what holds that port on ${host} (ss -lntup names it). Or publish another`,
   ],
   [/no matching manifest|exec format error/, "image", () => "build the image for the platform of your nodes"],
   [
@@ -48,7 +51,7 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
     "container",
     () => "correct command or entrypoint: the image must have that program, and it must be executable",
   ],
-  [/unable to find (user|group)/, "container", () => "set user to a name that the image has, or to a number"],
+  [/unable to find (user|group)/, "container", () => "set user to a number or to a name that the image has"],
   [
     /failed to mount|error while mounting/,
     "mounts",
@@ -62,7 +65,7 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
   [
     /toomanyrequests|429 Too Many Requests|pull rate limit/,
     "image",
-    (_, spec) => `log in to the registry and run ${commandWithLogin(spec)}, or wait until its rate limit ends`,
+    (_, spec) => `log in to the registry and run ${commandWithLogin(spec)}. Or wait until its rate limit ends`,
   ],
   [
     /access denied|unauthorized|401 Unauthorized|no basic auth|error from registry: .*(denied|authentication required)/,
@@ -72,7 +75,7 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
   [
     /addresses may be exhausted/,
     "container",
-    () => "run fewer tasks on its networks, or create them again with larger subnets",
+    () => "run fewer tasks on its networks. Or create them again with larger subnets",
   ],
   [
     /\b50[0234] (Internal Server|Bad Gateway|Service Unavailable|Gateway Time)/,
@@ -88,7 +91,7 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
   [
     /ip6?tables|nftables|IP tables/i,
     "host",
-    (host) => `restart Docker on ${host}. That restores its firewall rules, which a reload of the firewall removes`,
+    (host) => `restart Docker on ${host}, which restores the rules that a reload of the firewall removes`,
   ],
   [
     /unable to retrieve OCI runtime error|runc did not terminate/,
@@ -98,7 +101,7 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
   [
     /input\/output error|too many open files|cannot allocate memory/i,
     "host",
-    (host) => `check the kernel's log on ${host}, and restart Docker there`,
+    (host) => `check the kernel's log on ${host}. Then restart Docker there`,
   ],
 ]
 

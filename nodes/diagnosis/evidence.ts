@@ -105,12 +105,19 @@ export const logsWantedBy = ({ CrashedTask, Witnesses = [] }: Problem): Readonly
  * not be read.
  */
 export function quotesFor({ CrashedTask, Witnesses = [] }: Problem, quotes: ReadonlyArray<Quote | undefined>): Quotes {
-  if (CrashedTask !== undefined) {
-    const { Line, FinalLine } = quotes[0] ?? {}
-    return { ...(Line !== undefined && { LastLine: Line }), ...(FinalLine !== undefined && { FinalLine }) }
-  }
+  if (CrashedTask !== undefined) return quotesOfCrash(quotes[0])
   const LoggedErrors = describeNews(Witnesses, quotes)
   return LoggedErrors.length === 0 ? {} : { LoggedErrors }
+}
+
+/** The quotes from the log of a task that has ended: the likeliest error, its neighbours and the last line. */
+export function quotesOfCrash({ Line, Before = [], After = [], FinalLine }: Partial<Quote> = {}): Quotes {
+  const LoggedErrors = [...Before.map((line) => `before it: ${line}`), ...After.map((line) => `after it: ${line}`)]
+  return {
+    ...(Line !== undefined && { LastLine: Line }),
+    ...(LoggedErrors.length > 0 && { LoggedErrors }),
+    ...(FinalLine !== undefined && { FinalLine }),
+  }
 }
 
 /**

@@ -26,6 +26,14 @@ export interface ClusterFacts {
    * offered.
    */
   readonly listed?: boolean
+  /** The names of the services that somebody has asked about. Absent if the question is about the whole cluster. */
+  readonly asked?: ReadonlyArray<string> | undefined
+}
+
+/** How to run a service again if its data is lost. */
+export interface Recovery {
+  readonly advice: string
+  readonly LastResort?: Problem["LastResort"]
 }
 
 /** What a lost node does to a service. It becomes part of that node's problem. */
@@ -33,7 +41,8 @@ export interface Consequence {
   readonly nodeId: string
   readonly service: string
   readonly text: string
-  readonly lastResort?: Problem["LastResort"]
+  /** Set if the service waits for data on that node. */
+  readonly recovery?: Recovery
 }
 
 export type ProblemOrConsequence = Problem | Consequence

@@ -3,11 +3,11 @@ import type { Incident } from "../../core/model/history.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { updatedAt } from "../../core/store/steady-time.ts"
 import type { Work } from "../../core/work.ts"
 import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { wasInterrupted } from "../../scheduler/condition/slot.ts"
 import { nodesWithData } from "../../scheduler/data/whereabouts.ts"
-import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { acceptsNode } from "../../scheduler/volumes/users.ts"
 import { isOwnFailure, recordsOfService } from "../manager/history/records.ts"
 import type { Problem } from "../protocol/problem.ts"
@@ -15,8 +15,9 @@ import { blameFor } from "./blame.ts"
 import { repairedBy } from "./commands.ts"
 import { knownErrorOf } from "./engine-errors.ts"
 import { about, type ClusterFacts, isOpen, ofNode, ofService } from "./facts.ts"
-import { rollbackFor } from "./rollback.ts"
-import { describeEnd, incidentOf, pointOf, signalCodes } from "./task-end.ts"
+import { lastChangeOf, withRollback } from "./rollback.ts"
+import { outageAt, outagesOfServers } from "./server-outages.ts"
+import { describeEnd, incidentOf, mayLackServer, pointOf, signalCodes } from "./task-end.ts"
 
 /** How a service suffers from tasks that have ended. `task` is absent if the cluster no longer keeps it. */
 interface Failure {
@@ -41,10 +42,17 @@ export function* failingService(
   const symptom = symptomOf(service, state)
   if (incident === undefined) {
     const Cause = `${symptom}: ${service.UpdateStatus?.Message ?? "a task has failed"}`
-    return [{ ...heading, Cause, Advice: "deploy it again, or roll it back" }]
+    return [{ ...heading, Cause, Advice: "deploy it again. Or roll it back" }]
   }
 
-  const ending = describeEnd(facts.reader, service, incident, task)
+  const outage =
+    task && mayLackServer(incident) ? outageAt(outagesOfServers(facts, service), updatedAt(task)) : undefined
+  const isOver = outage !== undefined && outage.until < Number.POSITIVE_INFINITY
+  const runsAgain = condition.running >= condition.desired
+  if (isOver && runsAgain && state !== "paused") return []
+
+  const isOwnLoop = outage === undefined && hasCrashLoop(condition)
+  const ending = describeEnd(facts.reader, service, incident, task, isOwnLoop)
   const end = state === "given up" ? { ...ending, Advice: withPolicyAdvice(service, incident, ending.Advice) } : ending
   const blame = isOwnFailure(incident) ? blameFor(facts.reader, service, incident, task) : undefined
   const node = facts.reader.get("nodes", task?.NodeID ?? "")
@@ -54,23 +62,36 @@ export function* failingService(
     ...heading,
     ...end,
     Cause: `${symptom}: ${end.Cause}`,
-    Evidence: [...(state === "given up" ? ["its restart policy allows no further attempt"] : []), ...end.Evidence],
+    Evidence: [
+      ...(state === "given up" ? ["its restart policy allows no further attempt"] : []),
+      ...end.Evidence,
+      ...(isOver ? [`it needs ${outage.server}, which was not ready at that time`] : []),
+      ...lastChangeOf(facts, service),
+    ],
   }
 
   if (checkKindOf(service.Spec) === "watching" && task?.Status.State === "complete" && isOwnFailure(incident)) {
     const Advice =
-      "a check with a healthcheck has to keep running. If this one is a script, remove its healthcheck, or set healthcheck.disable: true"
+      "a check with a healthcheck has to keep running, so if this is a script, set healthcheck.disable: true"
     return [{ ...problem, Advice }]
   }
-  if (state === "given up" && mayStartAgain(facts, service, incident)) {
-    const advice = "start it again. With restart_policy.condition: any and no max_attempts, that is automatic"
+  if (state === "given up" && mayStartAgain(facts, service, incident, isOver)) {
+    const advice = "start it again. Then make that automatic with restart_policy.condition: any and no max_attempts"
     return [{ ...problem, ...repairedBy(advice, { Type: "restart-service", Service: service.Spec.Name }) }]
   }
   if (blame === undefined || blame === "host") return [problem]
   if (blame === "unknown")
     return [{ ...problem, Advice: `${end.Advice}. If it names none, restart Docker on ${incident.Node ?? "its node"}` }]
-  return [{ ...problem, ...(yield* rollbackFor(facts, service, blame, end.Advice)) }]
+
+  const undoable = yield* withRollback(facts, service, blame, problem)
+  if (undoable.Repair || !isOver || state === "given up") return [undoable]
+  const Advice = `wait for its restart, because ${outage.server} is ready now`
+  return [{ ...problem, Advice: state === "paused" ? `${Advice}. If its update stays paused, deploy again` : Advice }]
 }
+
+/** Whether a replica has crashed twice in a row. */
+const hasCrashLoop = ({ slots }: ServiceCondition<Task>): boolean =>
+  slots.some(({ failures }) => failures.length > 1 && !failures.slice(0, 2).some(wasInterrupted))
 
 /** Names the limit that keeps a service down. A single crash is enough to reach it, so the program may well be correct. */
 function withPolicyAdvice({ Spec, JobStatus }: Service, { ExitCode }: Incident, advice: string): string {
@@ -95,8 +116,7 @@ interface Victim {
  */
 function brokenEngine(node: Node, { Detail = "" }: Incident, { service, state, evidence }: Victim): Problem {
   const host = nodeName(node)
-  const advice =
-    knownErrorOf(Detail)?.advice(host) ?? `read Docker's log on ${host}, and restart it: the same task has run before`
+  const advice = knownErrorOf(Detail)?.advice(host) ?? `restart Docker on ${host}, because the same task has run before`
   const needsDeploy = state === "paused" || state === "given up"
   return {
     ...about("node", ofNode(node), "engine"),
@@ -107,11 +127,8 @@ function brokenEngine(node: Node, { Detail = "" }: Incident, { service, state, e
   }
 }
 
-function failureOf(
-  { reader }: ClusterFacts,
-  service: Service,
-  { reasons, slots }: ServiceCondition<Task>,
-): Failure | undefined {
+function failureOf({ reader }: ClusterFacts, service: Service, condition: ServiceCondition<Task>): Failure | undefined {
+  const { reasons } = condition
   const tasksOf = (type: "failing" | "crash-loop" | "given-up"): ReadonlyArray<Task> =>
     reasons.flatMap((reason) => (reason.type === type && "tasks" in reason ? reason.tasks : []))
   const of = (state: Failure["state"], task: Task): Failure => ({ state, task, incident: incidentOf(reader, task) })
@@ -121,7 +138,7 @@ function failureOf(
     (task) => isOwnFailure(incidentOf(reader, task)) && !hasObeyed(task),
   )
 
-  if (isPaused(service) && !service.Hold) {
+  if (condition.state === "paused" && !service.Hold) {
     // The message of a paused update ends with the ID of the failed task, as in Swarm.
     const task = crashed ?? reader.get("tasks", service.UpdateStatus?.Message?.split(" ").at(-1) ?? "")
     if (task) return of("paused", task)
@@ -132,8 +149,7 @@ function failureOf(
   // A task that an update has stopped does not count as given up, because its slot is empty only for a moment.
   const abandoned = tasksOf("given-up").find(({ StopCause }) => typeof StopCause !== "number")
   if (abandoned) return of("given up", abandoned)
-  const isRepeated = slots.some(({ failures }) => failures.length > 1 && !failures.slice(0, 2).some(wasInterrupted))
-  return crashed && of(isRepeated ? "repeated" : "first", crashed)
+  return crashed && of(hasCrashLoop(condition) ? "repeated" : "first", crashed)
 }
 
 function symptomOf({ Spec: { Name }, UpdateStatus }: Service, state: Failure["state"]): string {
@@ -150,12 +166,12 @@ function symptomOf({ Spec: { Name }, UpdateStatus }: Service, state: Failure["st
 }
 
 /**
- * Whether to offer a restart of the service. A program that has failed by itself would do so again, and a job may not
- * be safe to repeat.
+ * Whether to offer a restart of the service. A program that has failed by itself would do so again, unless it only
+ * lacked a server. A job may not be safe to repeat.
  */
-function mayStartAgain(facts: ClusterFacts, service: Service, incident: Incident): boolean {
+function mayStartAgain(facts: ClusterFacts, service: Service, incident: Incident, hasLackedServer: boolean): boolean {
   const wasKilled = incident.Type === "exit" && signalCodes.includes(incident.ExitCode)
-  if (service.JobStatus || (isOwnFailure(incident) && !wasKilled)) return false
+  if (service.JobStatus || (isOwnFailure(incident) && !wasKilled && !hasLackedServer)) return false
 
   const { reader } = facts
   const suits = (node: Node | undefined): boolean => isOpen(facts, node) && acceptsNode(service, node)

@@ -57,15 +57,14 @@ function waitsForRival({ reader }: ClusterFacts, task: Task): boolean {
 }
 
 function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string): string {
-  if (hasEmptiedHome(reader, task))
-    return "mount its disk, or restore the files. It starts by itself when they are back"
+  if (hasEmptiedHome(reader, task)) return "mount its disk, and it starts by itself. Or restore the files"
   // The task's volumes may have been moved without the folder, and they do not return by themselves.
   const volume = volumeHomeOf(reader, task)
   const move =
     volume && !volume.nodes.includes(nodeId)
       ? ` ('drydock volume move ${shellWord(volume.data)} ${shellWord(nodeArgument(reader, nodeId))}')`
       : ""
-  return `let it run on the node with its data again${move}, or copy the folder before you run that command`
+  return `let it run on the node with its data again${move}. Or copy the folder before you run that command`
 }
 
 /**
@@ -110,6 +109,6 @@ export const secondServers = (facts: ClusterFacts, service: Service): ReadonlyAr
       ...problem,
       ...(CanShare && { Level: "warning" }),
       Cause: `${both} run on one data directory, ${harm}`,
-      Advice: CanShare ? "give each its own folder or volume" : `${Remedy}. Then check the data, or restore a backup`,
+      Advice: CanShare ? "give each its own folder or volume" : `${Remedy}. Then check the data`,
     }
   })

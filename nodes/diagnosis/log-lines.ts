@@ -1,4 +1,4 @@
-import { errorLineOf, lastStatementOf } from "../../core/error-line.ts"
+import { errorLineOf, lastStatementOf, messageOf } from "../../core/error-line.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { secretLength_min } from "../../core/redaction/values.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
@@ -10,6 +10,9 @@ import type { LogEntry } from "../protocol/log-entry.ts"
 export const logLinesRead_max = 200
 
 const lines_max = 10
+
+/** The most lines that are quoted on each side of an error. */
+const neighbours_max = 2
 
 /** How many characters at the end of a log are examined. A manager searches it for secrets on its only thread. */
 const logLength_max = 65_536
@@ -75,6 +78,9 @@ export interface Quote {
   readonly Line?: string
   /** Whether the program has marked `Line` as an error. */
   readonly IsError?: true
+  /** The lines just before and after `Line`. Together with `Line` and `FinalLine`, there are five at most. */
+  readonly Before?: ReadonlyArray<string>
+  readonly After?: ReadonlyArray<string>
   /** The last line, if it is not `Line`. */
   readonly FinalLine?: string
   /** Only for a log since some time: whether no earlier line is like `Line`. */
@@ -95,8 +101,17 @@ export function quoteOfLines(lines: ReadonlyArray<string>, secrets: Secrets): Qu
   const Line = failureWithDetail("exit", error.text, secrets).Detail
   const last = lastStatementOf(lines)?.text ?? ""
   const FinalLine = error.text.includes(last) ? undefined : failureWithDetail("exit", last, secrets).Detail
+
+  const shown = (part: ReadonlyArray<string>): ReadonlyArray<string> =>
+    part
+      .flatMap((line) => failureWithDetail("exit", messageOf(line.trim()), secrets).Detail ?? [])
+      .filter((text) => text !== FinalLine && text !== "..." && !Line?.includes(text))
+  const Before = shown(lines.slice(Math.max(0, error.at - neighbours_max), error.at))
+  const After = shown(lines.slice(error.at + 1, error.at + 1 + neighbours_max - (FinalLine ? 1 : 0)))
   return {
     Lines,
+    ...(Before.length > 0 && { Before }),
+    ...(After.length > 0 && { After }),
     ...(Line !== undefined && { Line }),
     ...(error.isMarked && { IsError: true }),
     ...(FinalLine && { FinalLine }),

@@ -23,7 +23,7 @@ export function managersProblem(facts: ClusterFacts): Problem | undefined {
   }
   const Advice = unwritable
     .map(({ name, fault }) => diskAdvice(name, fault === "disk full" ? "full" : "failing"))
-    .join(". ")
+    .join(". Then ")
   const Evidence = ["containers keep running, but nothing can be changed or restarted"]
   return { ...heading, Cause, Evidence, Advice, Nodes: unwritable.map(({ nodeId }) => nodeId) }
 }
@@ -63,6 +63,6 @@ function quorumRemedy({ hosts }: ClusterFacts, absent: ReadonlyArray<Member>): R
     return { Advice: "unlock each locked manager with the swarm's unlock key" }
   return {
     Advice:
-      "bring those managers back: check their hosts, their daemons and port 2377, and unlock them if they are locked",
+      "bring those managers back: check their hosts, their daemons and port 2377. If they are locked, unlock them",
   }
 }

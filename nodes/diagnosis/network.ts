@@ -42,11 +42,11 @@ export function* networkProblems(facts: ClusterFacts): Work<ReadonlyArray<Proble
 const faultWords = {
   nat: (host: string) => ({
     Cause: `containers on ${host} cannot reach the outside: Docker's NAT rules are missing`,
-    Advice: `restart Docker on ${host}. 'nft flush ruleset' removes those rules, and so does a restart of nftables`,
+    Advice: `restart Docker on ${host}, which restores what 'nft flush ruleset' or a restart of nftables removes`,
   }),
   dns: (host: string) => ({
     Cause: `containers on ${host} cannot resolve names: its DNS server does not work`,
-    Advice: `read the daemon's log on ${host}, which has the reason. The daemon keeps trying to start the server`,
+    Advice: `read the daemon's log on ${host}, which has the reason`,
   }),
 }
 
@@ -80,7 +80,7 @@ function staleRules(reader: Reader, node: Node): ReadonlyArray<Problem> {
       Cause: `${host} cannot update its network rules, so it may send connections to tasks that are gone`,
       Evidence: [error],
       Services: servicesOn(reader, node.ID),
-      Advice: `check that the daemon on ${host} can run nft and ip, and that the host has free memory and process IDs. The daemon keeps trying`,
+      Advice: `check that the daemon on ${host} can run nft and ip, and has free memory and process IDs`,
     },
   ]
 }
@@ -91,8 +91,8 @@ const serviceNamesOf = (reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArr
 
 function adviceFor(node: Node, { Type, Subject }: NodeProblem): string {
   if (Type === "port-taken")
-    return `stop the program that holds ${Subject} on ${nodeName(node)} (ss -lntup names it), or publish another port. If none does, the daemon's log there has the reason, such as its limit of open files`
-  if (Type === "cloned") return `give the host at ${Subject} an empty data directory, and join it as a new node`
+    return `stop the program that holds ${Subject} on ${nodeName(node)} (ss -lntup names it). Or publish another port. If no program holds it, read the reason in the daemon's log there`
+  if (Type === "cloned") return `give the host at ${Subject} an empty data directory. Then join it as a new node`
   return "let the overlay's traffic pass between the two hosts: UDP port 4789 by default, and ESP if it is encrypted"
 }
 

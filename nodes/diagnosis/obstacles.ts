@@ -48,7 +48,7 @@ export function describeObstacle(
       return {
         cause: `it reserves ${wanted.join(" and ") || "a generic resource"}, and ${host} is ${shortage(request, info).join(" and ")} short`,
         evidence: holders ? [`reserved there by ${holders}`] : [],
-        advice: "lower deploy.resources.reservations or deploy.replicas, or add a node",
+        advice: "lower deploy.resources.reservations. Or add a node",
       }
     }
     case "host port": {
@@ -57,14 +57,15 @@ export function describeObstacle(
       return {
         cause: `host port ${port.split("/").reverse().join("/")} is in use by ${holders} on ${host}`,
         evidence: [],
-        advice: "publish another port, or use mode: ingress. With mode: host, a node runs only one task for each port",
+        advice:
+          "use mode: ingress, because with mode: host, a node runs only one task for each port. Or publish another port",
       }
     }
     case "max replicas":
       return {
         cause: `max_replicas_per_node allows ${counted(request.maxReplicas, "task")} on each node`,
         evidence: [],
-        advice: "raise deploy.placement.max_replicas_per_node, lower deploy.replicas, or add a node",
+        advice: "add a node. Or lower deploy.replicas",
       }
     case "platform": {
       const platforms = listed(request.platforms.map(({ OS, Architecture }) => `${OS}/${Architecture}`))
@@ -79,8 +80,8 @@ export function describeObstacle(
         cause: `it ${detailOf(filter, request, info)}, which ${host} lacks`,
         evidence: [],
         advice:
-          nearestChange(new Pipeline(request), [info])?.join(", and ") ??
-          "add a node that has it, or remove it from the service",
+          nearestChange(new Pipeline(request), [info])?.join(". Then ") ??
+          "add a node that has it. Or remove it from the service",
       }
   }
 }
@@ -94,7 +95,7 @@ function constraintObstacle(nodes: NodeIndex, request: Request, info: NodeInfo, 
     return {
       cause: `${host} does not meet the constraint ${texts(unmet(request, info))}`,
       evidence: [],
-      advice: "change deploy.placement.constraints, or move its data to a node that meets them",
+      advice: "change deploy.placement.constraints. Or move its data to a node that meets them",
     }
   }
   const never = request.constraints.filter((constraint) => !areMet([constraint]))
@@ -103,6 +104,6 @@ function constraintObstacle(nodes: NodeIndex, request: Request, info: NodeInfo, 
   return {
     cause: `none meets ${never.length > 0 ? "the constraint" : "all of the constraints"} ${texts(blamed)}`,
     evidence: [],
-    advice: `${isLabel ? "label a node that qualifies" : "add such a node"}, or change deploy.placement.constraints`,
+    advice: `${isLabel ? "label a node that qualifies" : "add such a node"}. Or change deploy.placement.constraints`,
   }
 }

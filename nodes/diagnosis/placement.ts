@@ -25,7 +25,7 @@ import type { Problem } from "../protocol/problem.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
 import { about, type ClusterFacts, isOpen, isOutOfAction, ofService, type ProblemOrConsequence } from "./facts.ts"
 import { describeObstacle } from "./obstacles.ts"
-import { rollbackFor } from "./rollback.ts"
+import { withRollback } from "./rollback.ts"
 import type { Room } from "./room.ts"
 
 /** The number of nodes whose reasons are listed. */
@@ -130,7 +130,7 @@ const lackOf = ({ service, tasks }: Search): string =>
 const unexplained = (search: Search): Problem => ({
   ...about("placement", ofService(search.service)),
   Cause: `${lackOf(search)}: ${search.tasks[0]?.Status.Err}`,
-  Advice: "make room on the node that it needs, or change deploy.placement",
+  Advice: "free capacity on the node that it needs. Or change deploy.placement",
 })
 
 /** The problem when some nodes would fit, but each is lost, drained or paused. */
@@ -159,7 +159,7 @@ function closedNodes(
         Type: "activate-node",
         Node: nodeArgument(facts.reader, chosen.ID),
       })
-    : { Advice: "make enough nodes active again, first those that have its data" }
+    : { Advice: `make enough nodes active again${search.hasData ? ", first those that have its data" : ""}` }
   return [
     {
       ...about("placement", ofService(service)),
@@ -185,22 +185,24 @@ function* noSuitableNode(facts: ClusterFacts, room: Room, search: Search, neares
     ? `its old task has to stop first: set update_config.order to stop-first. Or ${remedy}`
     : remedy
 
-  return {
+  const problem: Problem = {
     ...about("placement", ofService(service)),
     Cause: `${lackOf(search)}: ${cause}`,
     Evidence: [...evidence, ...dataEvidence(facts, search), ...nodeEvidence(search)],
-    ...(lostLabel(facts, search) ?? (yield* rollbackFor(facts, service, "placement", Advice))),
+    Advice,
   }
+  const relabel = lostLabel(facts, search)
+  return relabel ? { ...problem, ...relabel } : yield* withRollback(facts, service, "placement", problem)
 }
 
 /** What helps a task that can run only on the node with its data. Another node would not. */
 function adviceAtHome({ reader }: ClusterFacts, task: Task, { node, failed: [filter] }: Candidate): string | undefined {
   if (requiredNodeOf(reader, task) !== node.ID) return undefined
   const volume = volumeHomeOf(reader, task)?.data
-  const orMove = volume ? `, or run 'drydock volume move ${shellWord(volume)} NODE'` : ""
+  const orMove = volume ? `. Or run 'drydock volume move ${shellWord(volume)} NODE'` : ""
   if (filter?.name === "constraint") return `let its constraints allow ${nodeName(node)}, which has its data${orMove}`
   if (filter?.name !== "resources") return undefined
-  return `lower deploy.resources.reservations, or make room on ${nodeName(node)}, which has its data${orMove}`
+  return `lower deploy.resources.reservations. Or free capacity on ${nodeName(node)}, which has its data${orMove}`
 }
 
 /**

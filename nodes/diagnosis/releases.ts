@@ -1,10 +1,15 @@
 import { fromRfc3339, minutes } from "../../core/instant.ts"
+import { isCheck } from "../../core/model/check.ts"
 import type { Service } from "../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../core/model/stack.ts"
 import { hasFailed } from "../../core/model/worked.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { each, type Work } from "../../core/work.ts"
+import { checkStateOf } from "../../scheduler/condition/check.ts"
+import { outlooks } from "../../scheduler/condition/condition.ts"
+import { conditionIn } from "../../scheduler/condition/in-store.ts"
 import { hasCompleted, hasEndedByItself } from "../../scheduler/condition/slot.ts"
+import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 import { latestOf } from "../../scheduler/tasks.ts"
 import { serviceNamed } from "../../scheduler/volumes/users.ts"
 import { describeIncident } from "../manager/history/words.ts"
@@ -33,16 +38,36 @@ export function* releaseProblems(facts: ClusterFacts, known: ReadonlyArray<Probl
       problems.push(rolledBackUpdate(reader, service))
   })
 
-  yield* each(stacks, (stack) => {
+  for (const stack of stacks) {
+    yield
     const releases = releasesOf(reader, stack)
     const last = releases.at(-1)
-    if (last === undefined) return
+    if (last === undefined) continue
     const undone = releases.find(({ Release }) => Release.Number === last.Release.Undoes)
     if (undone && isNews(last.CreatedAt)) problems.push(undoneRelease(reader, undone, last.CreatedAt))
-    if (isStillFailed(last) && !reader.find("services", "stack", stack).some(({ Spec }) => unwell.has(Spec.Name)))
-      problems.push(failedRelease(last))
-  })
+    if (!isStillFailed(last) || reader.find("services", "stack", stack).some(({ Spec }) => unwell.has(Spec.Name)))
+      continue
+    if (!(yield* hasRecovered(facts, last))) problems.push(failedRelease(last))
+  }
   return problems
+}
+
+/**
+ * Whether a release has only been slow or has lost a task on its way, and all its services now run as it specifies. Its
+ * checks and jobs must have completed, because a failed release skips them.
+ */
+function* hasRecovered({ reader, now }: ClusterFacts, { Release, Services }: ReleaseRecord): Work<boolean> {
+  const { Failures = [] } = Release.Outcome ?? {}
+  if (Failures.length === 0 || Failures.some(({ Verdict }) => Verdict !== "paused" && Verdict !== "timed out"))
+    return false
+  for (const spec of Services) {
+    const service = serviceNamed(reader, spec.Name)
+    if (service === undefined || !isEqualSpec(spec.TaskTemplate, service.Spec.TaskTemplate)) return false
+    const condition = yield* conditionIn(reader, service, now)
+    if (outlooks[condition.state] !== "well") return false
+    if (isCheck(spec) && checkStateOf(service, condition).state !== "passed") return false
+  }
+  return true
 }
 
 /**
@@ -58,7 +83,7 @@ const failedRelease = ({ Stack, Release }: ReleaseRecord): Problem => ({
   ...about("release", named("stack", Stack)),
   Cause: `release ${Release.Number} of ${Stack} failed`,
   Evidence: Release.Outcome?.Reason ? [Release.Outcome.Reason] : [],
-  Advice: "deploy the stack again or roll it back, so that all its services run one release",
+  Advice: "deploy the stack again, so that all its services run one release. Or roll it back",
 })
 
 function undoneRelease(reader: Reader, record: ReleaseRecord, undoneAt: string): Problem {

@@ -1,14 +1,18 @@
 import { fromRfc3339 } from "../../core/instant.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
+import { revisionId } from "../../core/model/revision.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../core/model/stack.ts"
 import { isGood } from "../../core/model/worked.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Work } from "../../core/work.ts"
+import { presentDeploy } from "../../scheduler/orchestrator/revisions.ts"
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
+import { shownChanges } from "../manager/history/changes.ts"
 import { guardedServices } from "../manager/stacks/outcomes.ts"
 import { releasesOf } from "../manager/stacks/records.ts"
-import { type Remedy, repairedBy } from "./commands.ts"
+import type { Problem, RepairAction } from "../protocol/problem.ts"
+import { repairedBy } from "./commands.ts"
 import type { ClusterFacts } from "./facts.ts"
 import { riskOf } from "./rollback-risk.ts"
 import { failureTimes, lastWorkingRevision } from "./working-revision.ts"
@@ -29,11 +33,15 @@ const suspects = {
 export type Suspect = keyof typeof suspects
 
 /**
- * Builds a remedy around `advice`. It includes a rollback if the last change is to blame, an earlier spec has worked,
- * and going back is safe.
+ * Puts a rollback before a problem's advice, if the last change is to blame, an earlier spec has worked, and going back
+ * is safe. If it is not safe, the evidence says why.
  */
-export function* rollbackFor(facts: ClusterFacts, service: Service, part: Suspect, advice: string): Work<Remedy> {
+export function* withRollback(facts: ClusterFacts, service: Service, part: Suspect, problem: Problem): Work<Problem> {
   const { reader } = facts
+  const rollBack = (target: string, action: RepairAction): Problem => ({
+    ...problem,
+    ...repairedBy(`return to ${target}, which worked. Then ${problem.Advice}`, action),
+  })
   const { Name } = service.Spec
   const stack = stackNameOf(service.Spec) ?? ""
   const releases = releasesOf(reader, stack)
@@ -43,8 +51,7 @@ export function* rollbackFor(facts: ClusterFacts, service: Service, part: Suspec
   const isUndoneAnyway =
     last?.Release.Outcome?.Undo?.State === "pending" || guardedServices(reader, stack).includes(Name)
   const isOfBadRelease = last !== undefined && !isGood(last) && hasBrought(last, service)
-  if (facts.listed || isUndoneAnyway || !(isOfBadRelease || hasFailedInUpdate(reader, service)))
-    return { Advice: advice }
+  if (facts.listed || isUndoneAnyway || !(isOfBadRelease || hasFailedInUpdate(reader, service))) return problem
 
   // The services of a release belong together, so they are rolled back together. If the last release is itself a
   // rollback, no release after its target is offered: the user or the leader has just left those.
@@ -53,7 +60,7 @@ export function* rollbackFor(facts: ClusterFacts, service: Service, part: Suspec
   const before = good?.Services.find((spec) => spec.Name === Name)
   if (good && before && helps(before) && (yield* isSafeRelease(facts, good))) {
     const Release = good.Release.Number
-    return repairedBy(`return to release ${Release}, which worked. Then ${advice}`, {
+    return rollBack(`release ${Release}`, {
       Type: "roll-back-stack",
       Stack: stack,
       Release,
@@ -61,15 +68,33 @@ export function* rollbackFor(facts: ClusterFacts, service: Service, part: Suspec
   }
 
   const revision = yield* lastWorkingRevision(reader, service)
-  if (revision === undefined || !helps(revision.Spec)) return { Advice: advice }
+  if (revision === undefined || !helps(revision.Spec)) return problem
   const { Revision } = revision.Deploy
   const risk = riskOf(facts, service, revision.Spec)
-  if (risk !== undefined) return { Advice: `${advice}. Revision ${Revision} worked, but ${risk}` }
-  return repairedBy(`return to revision ${Revision}, which worked. Then ${advice}`, {
+  if (risk !== undefined)
+    return { ...problem, Evidence: [`revision ${Revision} worked, but ${risk}`, ...problem.Evidence] }
+  return rollBack(`revision ${Revision}`, {
     Type: "roll-back-service",
     Service: Name,
     Revision,
   })
+}
+
+/** The most settings that are named as the last change of a service. */
+const changes_max = 4
+
+/** The evidence of what the last revision has changed, if the failure began with it. Values may be secret, and are left out. */
+export function lastChangeOf({ reader, listed: isPartial }: ClusterFacts, service: Service): ReadonlyArray<string> {
+  if (isPartial || !hasFailedInUpdate(reader, service)) return []
+  const { Revision, TasksRevision = Revision } = presentDeploy(service)
+  const before = reader.get("revisions", revisionId(service.ID, TasksRevision - 1))?.Spec
+  const paths = (before ? shownChanges(reader, before, service.Spec) : []).flatMap(({ Path }) =>
+    Path.startsWith("TaskTemplate.") ? Path.replace(/^TaskTemplate\.(ContainerSpec\.)?/, "") : [],
+  )
+  const more = paths.length > changes_max ? ` and ${paths.length - changes_max} more` : ""
+  return paths.length === 0
+    ? []
+    : [`revision ${TasksRevision} has changed ${paths.slice(0, changes_max).join(", ")}${more}`]
 }
 
 const hasBrought = ({ Release, Services }: ReleaseRecord, { Spec }: Service): boolean =>

@@ -4,12 +4,15 @@ import { isSpared } from "../../core/model/health.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { kindOf, kindRules } from "../../core/model/service-kind.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
+import { hasFailed } from "../../core/model/worked.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { specOf } from "../../core/store/reader.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { hasServingVersion } from "../../scheduler/current-task.ts"
+import { awaitsUpload } from "../../scheduler/dependencies/run-once.ts"
 import { waitsForFolder } from "../../scheduler/folders/advice.ts"
 import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { isDesiredRunning, mayBeAlive } from "../../scheduler/tasks.ts"
@@ -18,6 +21,7 @@ import { hostOf } from "../../scheduler/volumes/records.ts"
 import { acceptsNode } from "../../scheduler/volumes/users.ts"
 import { containerName } from "../agent/container-request.ts"
 import { taskName } from "../manager/history/why-task.ts"
+import { releasesOf } from "../manager/stacks/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import {
   about,
@@ -76,7 +80,7 @@ export function* examineService(
     )),
     ...heldStarts(facts, service, next),
     ...unallocated(service, next),
-    ...slowStart(facts, service, next),
+    ...(unfinishedUpload(facts, service, next) ?? slowStart(facts, service, next)),
     ...(kind === "script-check" ? [] : yield* failingService(facts, service, condition)),
   ]
 }
@@ -92,7 +96,7 @@ function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<Readon
   return [
     ...(yield* examinePending(facts, room, job, [task])),
     ...unallocated(job, [task]),
-    ...slowStart(facts, job, [task]),
+    ...(unfinishedUpload(facts, job, [task]) ?? slowStart(facts, job, [task])),
   ]
 }
 
@@ -112,7 +116,7 @@ export function* revivedContainers(facts: ClusterFacts, service: Service): Work<
       Evidence: [
         "it was started again, as by 'docker restart'. It does not count as a replica, and no deploy updates it",
       ],
-      Advice: `run 'docker stop ${shellWord(name)}' on ${host}. To restart a service, use 'drydock service update --force'`,
+      Advice: `run 'docker stop ${shellWord(name)}' on ${host}`,
     })
   })
   return problems
@@ -130,9 +134,11 @@ export function* sparedReplicas(facts: ClusterFacts, service: Service): Work<Rea
       Nodes: [NodeID],
       Cause: `${taskName(facts.reader, task)} is unhealthy and gets no requests`,
       ...healthCheckOf(facts.reader, specOf(facts.reader, task) ?? service.Spec.TaskTemplate),
-      Evidence: ["it was not stopped, because a command of 'exec' was running in it"],
-      Advice:
-        "let the command finish. Then, or after an hour, its health check has its retries again. A deploy or a drain does not wait",
+      Evidence: [
+        "it was not stopped, because a command of 'exec' was running in it",
+        "after that command, or after an hour, its health check has its retries again. A deploy or a drain does not wait",
+      ],
+      Advice: "let the command finish",
     })
   })
   return problems
@@ -203,7 +209,29 @@ function unallocated(service: Service, tasks: ReadonlyArray<Task>): ReadonlyArra
       ...about("network", ofService(service)),
       Cause: `${service.Spec.Name} cannot start ${counted(stuck.length, "task")}: ${stuck[0].Status.Err}`,
       Advice:
-        "run fewer tasks on that network, or create it again with a larger, free subnet. For a port, publish another",
+        "run fewer tasks on that network. Or create it again with a larger, free subnet. If a port is taken, publish another",
+    },
+  ]
+}
+
+/**
+ * The problem of tasks that wait for the upload of their image. Managers cannot tell an interrupted upload from a slow
+ * one, so this is a warning until the release has given up.
+ */
+function unfinishedUpload(
+  { reader }: ClusterFacts,
+  service: Service,
+  tasks: ReadonlyArray<Task>,
+): ReadonlyArray<Problem> | undefined {
+  if (!tasks.some((task) => awaitsUpload(reader, task))) return undefined
+  const { Name } = service.Spec
+  const isGivenUp = hasFailed(releasesOf(reader, stackNameOf(service.Spec) ?? "").at(-1)?.Release ?? {})
+  return [
+    {
+      ...about("task", ofService(service), "slow"),
+      Level: isGivenUp ? "failure" : "warning",
+      Cause: `${Name} waits for the upload of its image`,
+      Advice: `${isGivenUp ? "" : "unless a deploy is still running, "}run 'drydock deploy' again, which goes on with the upload`,
     },
   ]
 }

@@ -66,6 +66,6 @@ function skippedJob(
     SkippedJob: Name,
     Cause: `a rollback has skipped the job ${Name}, whose output is read by ${readers.join(", ")}`,
     Evidence: [`what the undone release wrote is still in ${outputs.join(", ")}`],
-    Advice: `if the job may overwrite that, run only it with ${force(Name)}. If the failure stays, run ${readers.map(force).join(" and ")}. For later rollbacks, add "${rollbackLabel}: rerun" to the job's deploy.labels`,
+    Advice: `if the job may overwrite that, run only it with ${force(Name)}. If the failure stays, run ${readers.map(force).join(". Then run ")}. Then, for later rollbacks, add "${rollbackLabel}: rerun" to the job's deploy.labels`,
   }
 }

@@ -5,20 +5,21 @@ import type { Task } from "../../core/model/task.ts"
 import { servesOnDownNode } from "../../core/model/task.ts"
 import { isToRun } from "../../core/model/task-state.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
-import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { MoveReason, VolumeRecord } from "../../core/model/volume.ts"
 import { commandLine } from "../../core/shell-word.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { each, type Work } from "../../core/work.ts"
 import { requiredVolumes } from "../../scheduler/data/whereabouts.ts"
+import { hostFoldersOf } from "../../scheduler/folders/anchors.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
-import { isLatest, nodeArgument, oneEachAdvice, optOutAdvice } from "../../scheduler/volumes/advice.ts"
+import { isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
 import type { WithoutData } from "../../scheduler/volumes/left-data.ts"
 import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { reconnectWaitOf } from "../../scheduler/volumes/recovery.ts"
 import { acceptsNode, liveUsers, serviceNamed } from "../../scheduler/volumes/users.ts"
 import { type ShownVolume, showVolume } from "../../scheduler/volumes/view.ts"
-import { dataOfOtherServer, replicaAdvice, volumeOfOtherReplica } from "../../scheduler/volumes/waiting.ts"
+import { dataOfOtherServer, volumeOfOtherReplica } from "../../scheduler/volumes/waiting.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
 import {
@@ -31,6 +32,7 @@ import {
   ofService,
   type ProblemOrConsequence,
 } from "./facts.ts"
+import { recoveryOf, withRecovery } from "./lost-volumes.ts"
 import { hostAnswers } from "./nodes.ts"
 
 /** Services that run without their data or have lost it, and moves that are stuck. */
@@ -79,6 +81,14 @@ export const dataOnLostNodes = (facts: ClusterFacts): ReadonlyArray<Consequence>
     }),
   )
 
+/** For each reason of a move: the alternative with which the volume stays on its node. */
+const staying: Readonly<Record<MoveReason, (host: string) => string>> = {
+  drain: (host) => `. Or make ${host} active again`,
+  constraints: (host) => `. Or let its constraints allow ${host} again`,
+  resources: (host) => `. Or lower deploy.resources.reservations to what ${host} can hold`,
+  request: () => "",
+}
+
 function stuckMove(
   { Name, Move, Status, Services }: ShownVolume,
   record: VolumeRecord | undefined,
@@ -90,9 +100,12 @@ function stuckMove(
     {
       ...about("volume", named("volume", Name), "move"),
       Cause: `volume ${Name} cannot leave ${Move.From}: ${obstacle ?? Status}`,
-      ...(obstacle && { Evidence: [`the last attempt to move it failed: ${Move.Error}`] }),
+      Evidence: [
+        ...(obstacle ? [`the last attempt to move it failed: ${Move.Error}`] : []),
+        `keep ${Move.From} running, because it has the data`,
+      ],
       Services,
-      Advice: `keep ${Move.From} running, because it has the data, and provide a node with enough space that suits the service`,
+      Advice: `provide another node that suits the service and has enough space${staying[record?.Move?.Reason ?? "request"](Move.From)}`,
     },
   ]
 }
@@ -104,14 +117,14 @@ function leftData(facts: ClusterFacts, volume: string, { Service, Node, DataOn }
   const holder = reader.get("nodes", user?.DataOn ?? "")
 
   const wayBack = (): Remedy => {
-    const advice = `return to the data on ${DataOn}. What was written on ${Node} stays there, and is not merged`
+    const advice = `return to the data on ${DataOn}, without later writes: those stay on ${Node}, and are not merged`
     if (facts.listed || service === undefined) return { Advice: advice }
     if (holder === undefined)
-      return { Advice: "join the host that has the data again, or import a backup of the volume" }
+      return { Advice: "join the host that has the data again. Or restore a backup, without later writes" }
     if (!acceptsNode(service, holder))
-      return { Advice: `let the constraints of ${Service} allow ${DataOn}, and then ${advice}` }
-    if (isOutOfAction(facts, holder.ID)) return { Advice: `bring ${DataOn} back, and then ${advice}` }
-    if (!isOpen(facts, holder)) return { Advice: `make ${DataOn} active, and then ${advice}` }
+      return { Advice: `let the constraints of ${Service} allow ${DataOn}. Then ${advice}` }
+    if (isOutOfAction(facts, holder.ID)) return { Advice: `bring ${DataOn} back. Then ${advice}` }
+    if (!isOpen(facts, holder)) return { Advice: `make ${DataOn} active. Then ${advice}` }
     return repairedBy(advice, { Type: "use-volume", Volume: volume, Node: nodeArgument(reader, holder.ID) })
   }
 
@@ -150,19 +163,18 @@ export function examineVolumeWait(
     { ...about("volume", ofService(service)), Cause, Advice },
   ]
   if (facts.listed) return own(`${Name} is ${task.Status.Err}`, "make the node with its data available")
+  // A setting that lets further replicas run would start them on empty data, under the same name.
+  const scaleBack = `run one replica: ${commandLine(["service", "scale"], `${Name}=1`)}`
   const taken = volumeOfOtherReplica(reader, task)
-  if (taken)
-    return own(
-      `${Name} has several replicas, but only one may write to its volume`,
-      `run one replica, or ${replicaAdvice(reader, taken)}`,
-    )
-
+  if (taken) {
+    const [folder] = hostFoldersOf(reader, [taken])
+    const constraint = `node.hostname==${hostOf(reader, taken.Home)}`
+    const sharing =
+      folder && taken.Home ? `. If replicas can share ${folder.path}, add the constraint ${constraint}` : ""
+    return own(`${Name} has several replicas, but only one may write to its volume`, scaleBack + sharing)
+  }
   const data = dataOfOtherServer(reader, task)
-  if (data)
-    return own(
-      `${Name} has several replicas, but only one has its data in ${data}`,
-      `run one replica, or ${oneEachAdvice}`,
-    )
+  if (data) return own(`${Name} has several replicas, but only one has its data in ${data}`, scaleBack)
 
   const records = requiredVolumes(reader, task)
   for (const record of records) {
@@ -172,8 +184,9 @@ export function examineVolumeWait(
     if (Fixed && exists && isOutOfAction(facts, nodeId)) {
       const isServed = reader.find("tasks", "slot", slotKey(task)).some(servesOnDownNode) && hostAnswers(facts, nodeId)
       const state = isServed ? "cannot move without" : "waits for"
-      const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}${optOutAdvice(reader, record)}`
-      return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
+      const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
+      const others = records.filter((other) => other !== record && other.Home === nodeId).map((other) => other.ID)
+      return [{ nodeId, service: Name, text, recovery: recoveryOf(facts, service, record, others) }]
     }
     // A wait for a move, an import, a new volume, a confirmation or reconnecting nodes ends by itself, and is no
     // problem.
@@ -212,41 +225,27 @@ function homeless(facts: ClusterFacts, service: Service, record: VolumeRecord): 
     const action = { Type: "use-volume", Volume: ID, Node: nodeArgument(reader, node.ID) } as const
     return { ...problem, ...repairedBy(`use the copy on ${nodeName(node)}, which is the latest`, action) }
   }
-  const LastResort = lastResortOf(facts, service, record)
-  return LastResort ? { ...problem, LastResort } : problem
+  return { ...problem, ...withRecovery(Advice, recoveryOf(facts, service, record)) }
 }
 
+/** The state of a volume without a usable home, and how to get its data back unharmed. */
 function homeStateOf({ reader }: ClusterFacts, record: VolumeRecord): readonly [state: string, advice: string] {
   const { Home = "", Fixed, Unconfirmed, Older } = record
   const home = reader.get("nodes", Home)
   if (Unconfirmed || !Fixed) {
     const areAllUp = [...reader.all("nodes")].every(({ Status }) => Status.State === "ready")
     const choose =
-      candidatesOf(reader, record).length > 0 ? "compare the copies and choose one" : "import a backup of the volume"
+      candidatesOf(reader, record).length > 0 ? "compare the copies and choose one" : "look for the disk with the data"
     return [
       "and the managers cannot tell which copy is the data",
-      areAllUp ? choose : `start the nodes that are down, or ${choose}`,
+      areAllUp ? choose : `start the nodes that are down. Or ${choose}`,
     ]
   }
-  if (home === undefined)
-    return ["which is on a removed node", "join that host again, or import a backup of the volume"]
+  if (home === undefined) return ["which is on a removed node", "join that host again"]
   return [
     `which is ${Older ? "outdated" : "missing"} on ${nodeName(home)}`,
-    `check that the right disk is mounted on ${nodeName(home)}, or import a backup of the volume`,
+    `check that the right disk is mounted on ${nodeName(home)}`,
   ]
-}
-
-function lastResortOf(facts: ClusterFacts, service: Service, record: VolumeRecord): Problem["LastResort"] {
-  const { reader } = facts
-  const copy = candidatesOf(reader, record).find(({ nodeId }) => !isOutOfAction(facts, nodeId))
-  if (copy) {
-    const Command = commandLine(["volume", "use"], record.ID, nodeArgument(reader, copy.nodeId))
-    return { Command, Loses: `all that the copy on ${hostOf(reader, copy.nodeId)} lacks` }
-  }
-  const node = [...reader.all("nodes")].find((other) => isOpen(facts, other) && acceptsNode(service, other))
-  if (node === undefined) return undefined
-  const Command = commandLine(["volume", "use", "--empty"], record.ID, nodeArgument(reader, node.ID))
-  return { Command, Loses: `all data in ${record.ID}` }
 }
 
 /** Warnings about services that share data or a socket, but run on different nodes. */
@@ -259,7 +258,7 @@ export function* splitGroups({ reader, listed: isPartial }: ClusterFacts): Work<
     // Most services are tied to nothing, and need no graph.
     const mayBeInGroup = mayHaveTies(Spec) || reader.find("volumes", "service", Spec.Name).length > 0
     if (!mayBeInGroup || seen.has(Spec.Name)) return
-    for (const { Services, Split } of showGroups(reader, [service])) {
+    for (const { Services, Split, Commands = [] } of showGroups(reader, [service])) {
       for (const name of Services) seen.add(name)
       if (Split === undefined) continue
       const heading = about("placement", ofService(service), "group")
@@ -268,9 +267,18 @@ export function* splitGroups({ reader, listed: isPartial }: ClusterFacts): Work<
         Level: "warning",
         Services,
         Cause: `${listed(Services)} do not run together`,
-        Advice: Split,
+        ...uniting(Split, Commands),
       })
     }
   })
   return problems
+}
+
+/** The evidence and advice for a split group. `split` describes it, and ends with the commands if there are any. */
+function uniting(split: string, commands: ReadonlyArray<string>): Pick<Problem, "Evidence" | "Advice"> {
+  if (commands.length === 0) return { Evidence: [split], Advice: "let them all run on the node that has their data" }
+  return {
+    Evidence: [split.replace(/\. To unite them, run .*'/, "")],
+    Advice: `unite them with ${commands.map((command) => `'${command}'`).join(". Then run ")}`,
+  }
 }

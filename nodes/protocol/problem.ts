@@ -33,7 +33,7 @@ export interface Problem {
   readonly MayStillServe?: true
   /** The IDs of further nodes that are involved. */
   readonly Nodes?: ReadonlyArray<string>
-  /** The command of a health check that has failed, without passwords. */
+  /** The program, host and port of a health check that has failed. */
   readonly HealthCheck?: string
   /** The ID of a task whose log may say more, and can be shown. */
   readonly CrashedTask?: string
@@ -52,11 +52,16 @@ export interface Problem {
    */
   readonly Witnesses?: ReadonlyArray<Witness>
   /**
-   * What is new in the logs of `Witnesses`, in sentences that name the service. A client adds these, like `LastLine`.
+   * Further lines of logs, each with its source: those around `LastLine`, or what is new in the logs of `Witnesses`. A
+   * client adds these, like `LastLine`.
    */
   readonly LoggedErrors?: ReadonlyArray<string>
   /** The published TCP port that a simulation cannot open on the user's machine. */
   readonly ClosedPort?: number
+  /**
+   * What to do, as sentences that each name one action. `Repair` carries out the first. Each further sentence begins
+   * with "Then" if it is a later step, and with "Or", "Otherwise", "If" or "To" if it is an alternative.
+   */
   readonly Advice: string
   readonly Repair?: Repair
   /** A command that gives up data. It is never shown without `Loses`, or before the advice. */
@@ -105,13 +110,13 @@ export type Quotes = Pick<Problem, "LastLine" | "FinalLine" | "LoggedErrors">
 
 export const quotedLines = ({ LastLine, FinalLine, LoggedErrors = [] }: Quotes): ReadonlyArray<string> => [
   ...(LastLine === undefined ? [] : [describeLastLine(LastLine)]),
-  ...(FinalLine === undefined ? [] : [`its last line: ${FinalLine}`]),
   ...LoggedErrors,
+  ...(FinalLine === undefined ? [] : [`its last line: ${FinalLine}`]),
 ]
 
 export const describeHealthCheck = (command: string): string => `its health check: ${command}`
 
-/** What is quoted from a service itself: its health check's command, and then lines of logs. */
+/** What is quoted from a service itself: its health check, and then lines of logs. */
 export const quotationsOf = (problem: Problem): ReadonlyArray<string> => [
   ...(problem.HealthCheck === undefined ? [] : [describeHealthCheck(problem.HealthCheck)]),
   ...quotedLines(problem),
@@ -122,10 +127,29 @@ export const evidenceOf = (problem: Problem): ReadonlyArray<string> => [...quota
 export const describeLastResort = ({ Loses, Command }: NonNullable<Problem["LastResort"]>): string =>
   `last resort, which loses ${Loses}: ${Command}`
 
-export const remediesOf = ({ Advice, Repair, LastResort }: Problem): ReadonlyArray<string> => [
-  `fix: ${Advice}`,
-  ...(Repair ? [`run: ${Repair.Command}`] : []),
-  ...(LastResort ? [describeLastResort(LastResort)] : []),
+/** A line of advice without its indentation. */
+export interface Step {
+  readonly label: "fix" | "run" | "or" | "then"
+  readonly text: string
+}
+
+/** A problem's advice with one action for each line. The command follows the action that it carries out. */
+export function stepsOf({ Advice, Repair }: Pick<Problem, "Advice" | "Repair">): ReadonlyArray<Step> {
+  const [first = "", ...others] = Advice.split(/\. (?=(?:Then|Or|Otherwise|If|To),? )/)
+  const stepOf = (sentence: string): Step => ({
+    label: sentence.startsWith("Then") ? "then" : "or",
+    text: sentence.replace(/^(?:Then|Or|Otherwise),? /, "").replace(/^(?:If|To) /, (word) => word.toLowerCase()),
+  })
+  const command: ReadonlyArray<Step> = Repair ? [{ label: "run", text: Repair.Command }] : []
+  return [{ label: "fix", text: first }, ...command, ...others.map(stepOf)]
+}
+
+export const adviceLines = (remedy: Pick<Problem, "Advice" | "Repair">): ReadonlyArray<string> =>
+  stepsOf(remedy).map(({ label, text }) => `${label}: ${text}`)
+
+export const remediesOf = (problem: Problem): ReadonlyArray<string> => [
+  ...adviceLines(problem),
+  ...(problem.LastResort ? [describeLastResort(problem.LastResort)] : []),
 ]
 
 /** A problem's evidence and remedies, as lines. */

@@ -87,7 +87,27 @@ export function* conditionOf<T extends SeenTask>(
     completed: slots.filter(({ state }) => state === "completed").length,
   }
   const reasons = [...reasonsOf(service, counts, facts)]
-  return { ...counts, reasons, state: stateOf(service, counts, reasons) }
+  return {
+    ...counts,
+    reasons,
+    state: stateOf(service, counts, reasons, hasOutlivedPause(service, counts, reasons, facts)),
+  }
+}
+
+/**
+ * Whether a paused update has nothing left to do: every replica has the new spec, and has run for the monitor period.
+ * Swarm keeps the status "paused" until the next update, although the service is healthy.
+ */
+function hasOutlivedPause<T extends SeenTask>(
+  { Spec, UpdateStatus }: SeenService,
+  { slots, desired }: Counts<T>,
+  reasons: ReadonlyArray<Reason<T>>,
+  { now, isCurrent }: Facts<T>,
+): boolean {
+  if (!UpdateStatus?.State?.endsWith("paused") || reasons.length > 0 || desired === 0) return false
+  const isSteady = ({ state, task, next }: SlotCondition<T>): boolean =>
+    state === "running" && next === task && isCurrent(task) && now - changedAt(task) >= monitorOf(Spec)
+  return slots.length === desired && slots.every(isSteady)
 }
 
 type Counts<T> = Omit<ServiceCondition<T>, "state" | "reasons">
@@ -173,11 +193,12 @@ function stateOf(
   { Spec, UpdateStatus }: SeenService,
   { slots, desired, running, completed }: Counts<SeenTask>,
   reasons: ReadonlyArray<Reason<SeenTask>>,
+  isPauseOver: boolean,
 ): ServiceState {
   const update = UpdateStatus?.State
   const isJob = isJobMode(modeOf(Spec))
   const has = (type: Reason<SeenTask>["type"]): boolean => reasons.some((reason) => reason.type === type)
-  if (update === "paused" || update === "rollback_paused") return "paused"
+  if ((update === "paused" || update === "rollback_paused") && !isPauseOver) return "paused"
   // A slot is over only once its task has ended, because a task on a node that is down may come back with it.
   const isOver = ({ state, task }: SlotCondition<SeenTask>): boolean =>
     (state === "given-up" || state === "stopped") && isTerminal(task.Status.State)

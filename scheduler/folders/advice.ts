@@ -59,7 +59,7 @@ function describeStart(
 ): readonly [found: string, remedy: string] {
   const here = hostOf(reader, Node)
   const doubt = Doubts?.[path]
-  const remedy = "stop the service and then copy the files, or constrain it to their node"
+  const remedy = "constrain it to the node with the files. Or copy them while the service is stopped"
   switch (doubt?.Kind) {
     case undefined:
       return [`an empty folder: the files of ${path} are on ${hostOf(reader, Left[path])}, not ${here}`, remedy]
@@ -71,7 +71,7 @@ function describeStart(
     case "twin":
       return [
         `a disk that was moved or cloned: ${path} is local on both ${here} and ${hostOf(reader, doubt.Node)}`,
-        `a clone is a copy that lacks the later writes. If it is one, ${remedy}`,
+        `if it is a clone, which lacks the later writes, ${remedy}`,
       ]
     case "emptied":
       return [

@@ -78,7 +78,7 @@ export function secondServerAdvice(reader: Reader, task: Task, holder: Holder | 
   if (project && other && !holder.JobIteration && stackNameOf(other) === project)
     return stopAndStartAdvice(project, other.Name)
 
-  const advice = `only one server may run on a data directory. Stop one, or give it its own folder. If both may run, give one the label ${shareLabel}=true`
+  const advice = `stop one, because only one server may run on a data directory. Or give it its own, empty folder. If both may run, give one the label ${shareLabel}=true`
   return own && mayBeApplication(programOf(own)) ? `${readOnlyAdvice}. Otherwise, ${advice}` : advice
 }
 
@@ -114,6 +114,6 @@ export function sideBySide(
   if (sharing.length < 2) return []
   const names = sharing.map(({ Slot, NodeID }) => `${Spec.Name}${Slot ? `.${Slot}` : ""} on ${hostOf(reader, NodeID)}`)
   const cause = `${listed(names.sort())} run on one data directory on network storage, which destroys the data of most databases`
-  const advice = `run one replica, or give each its own folder. If they keep their files apart, set the label ${shareLabel}=true`
+  const advice = `run one replica. Or give each its own, empty folder. If they keep their files apart, set the label ${shareLabel}=true`
   return [{ key: "side by side", cause, advice }]
 }

@@ -8,7 +8,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { bindingOf } from "./binding.ts"
 import { type Candidate, candidatesOf, compareAges, unseenNodes } from "./other-copies.ts"
 import { ageOf, expectedCopy, hostOf } from "./records.ts"
-import { acceptsNode } from "./users.ts"
+import { acceptsNode, liveUsers } from "./users.ts"
 
 /* What a user can do about a volume whose data is not at its home. */
 
@@ -84,18 +84,20 @@ export function downAdvice(reader: Reader, record: VolumeRecord): string {
   const copy = describeCopy(reader, record, newest)
   if (newest && isLatest(record, newest)) return `${copy}; ${useAdvice(reader, record)}`
   return bindingOf(reader, record).isImplied
-    ? `${copy}; if that node is lost for good, ${useAdvice(reader, record)}`
+    ? `${copy}; if that node is lost for good, ${useAdvice(reader, record)}${newest ? ", which loses later writes" : ""}`
     : copy
 }
 
 /** The way out for whoever did not ask for a volume's protection, and prefers a failover. A database does not. */
 export function optOutAdvice(reader: Reader, record: VolumeRecord): string {
-  const { owners, isImplied } = bindingOf(reader, record)
-  const isDatabase = owners.some(({ service: { Spec } }) => isKnownDatabase(Spec) && !serverOfService(Spec)?.canShare)
+  const { isImplied } = bindingOf(reader, record)
+  const isDatabase = liveUsers(reader, record).some(
+    ({ service: { Spec } }) => isKnownDatabase(Spec) && !serverOfService(Spec)?.canShare,
+  )
   return isImplied && !isDatabase ? `; ${failoverAdvice}` : ""
 }
 
-const failoverAdvice = `for a cache or a proxy's certificates, give the service the label ${volumeLabel}=per-node`
+const failoverAdvice = `for a cache or a proxy's certificates, give the service the label ${volumeLabel}=per-node, and it starts empty elsewhere`
 
 function describeReplacement({ Replaced, Older }: VolumeRecord): string {
   if (!Replaced) return ""
@@ -116,7 +118,8 @@ function describeCopy(reader: Reader, record: VolumeRecord, candidate: Candidate
 }
 
 /** How to give each replica of a database its own volume. */
-export const replicaSetAdvice = "set max_replicas_per_node: 1, or put {{.Task.Slot}} into the volume's name"
+export const replicaSetAdvice =
+  "set max_replicas_per_node: 1, or put {{.Task.Slot}} into the volume's name. Each new volume starts empty"
 
 /** How to give each replica of a database its own host folder or unnamed volume. */
-export const oneEachAdvice = "for a replica set, set max_replicas_per_node: 1"
+export const oneEachAdvice = "for a replica set, set max_replicas_per_node: 1. Each new server starts empty"

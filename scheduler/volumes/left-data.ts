@@ -62,7 +62,7 @@ export function apartFromHome(reader: Reader, service: Service): ReadonlyArray<D
     const [here, home] = [hostOf(reader, node.ID), hostOf(reader, record.Home)]
     const remedy = isExcluded
       ? `let its constraints allow ${home}`
-      : `move its other volumes to ${home}, or free its host ports there`
+      : `move its other volumes to ${home}. Or free its host ports there`
     return {
       key: `apart ${record.ID}`,
       cause: `${service.Spec.Name} runs without its data: volume ${record.ID} is on ${home}, not ${here}`,

@@ -5,6 +5,7 @@ import type { Mount } from "../../core/model/container-spec.ts"
 import { sharedPathOf } from "../../core/model/data/kept-volumes.ts"
 import { filesImageOf } from "../../core/model/data/project-files.ts"
 import type { VolumeImport } from "../../core/model/data/volume-import.ts"
+import type { Actor } from "../../core/model/history.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
@@ -98,6 +99,7 @@ export function useCopy(
   record: VolumeRecord,
   node: Node,
   isEmpty: boolean,
+  By?: Actor,
 ): Answer<null> {
   const { ID, Home, Fixed, Missing, Replaced, Unconfirmed } = record
   const name = nodeName(node)
@@ -124,7 +126,7 @@ export function useCopy(
   // old seed.
   const isSeeded = bound.some(({ claim }) => seedsFolder(claim.mount))
   if (isEmpty && (copyOn(record, node.ID) || (isHome && hasFiles) || isSeeded))
-    return beginImport(tx, ID, node, { ID: newId(random), IsEmpty: true })
+    return beginImport(tx, ID, node, { ID: newId(random), IsEmpty: true, By })
 
   endImport(tx, record, { Error: `${name} was made its home` })
   // The other volumes of an install have their new home already, so they must still be installed or taken back.
@@ -190,7 +192,7 @@ export function beginImport(tx: Transaction, name: string, node: Node, what: Omi
     const { policy } = bindingOf(tx, record)
     endMove(tx, record, { Result: "cancelled", Error: `${name} is being imported` })
     changeVolume(tx, name, {
-      Import: { ...what, To: node.ID },
+      Import: { ...what, To: node.ID, From: record.Home },
       ...(!protects(policy) && { Policy: defaultPolicy(tx) === undefined ? "follow" : "stay" }),
     })
     return null

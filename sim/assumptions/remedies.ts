@@ -12,4 +12,5 @@ export const remedies = {
   "wrong-port": "Use the port at which the container listens, whichever is published.",
 } as const
 
-export const fixOf = (id: keyof typeof remedies): string => `fix: ${remedies[id]}`
+/** A remedy as a line of a test's report, which names only its first action. */
+export const fixOf = (id: keyof typeof remedies): string => `fix: ${remedies[id].split(/(?<=\.) /)[0]}`

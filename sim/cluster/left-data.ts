@@ -29,7 +29,7 @@ interface Move {
 export function watchLeftData(world: World): void {
   const { knowsVolumes } = world.policy
   const advice = knowsVolumes
-    ? `let only services with one replica write to it, or add ${volumeLabel}=follow to its deploy.labels`
+    ? `set ${volumeLabel}=follow in its deploy.labels`
     : "add a placement constraint that names its node"
   const report = ({ service, volume, from, to }: Move): void => {
     const moved = `${service} has moved to ${to} and started on an empty volume${knowsVolumes ? ", as in Docker's swarm" : ""}`

@@ -57,9 +57,10 @@ export class HostGateways {
     return {
       request: (request) => {
         const answer = this.#requests.request(host, request)
-        if (request.op !== "why") return answer
+        const name = request.op === "why" ? request.name : undefined
+        if (name === undefined) return answer
         // Answers lose their type on the way between hosts.
-        return Effect.map(answer, (found) => this.#explain(host, request.name, found as Why))
+        return Effect.map(answer, (found) => this.#explain(host, name, found as Why))
       },
       local: () => localViewOf(this.#world, host),
       engine: localEngineOf(this.#requests, host, this.#hostFolders),

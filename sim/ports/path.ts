@@ -4,6 +4,7 @@
 import { counted, joined } from "../../core/counted.ts"
 import { formatDuration } from "../../core/go/duration.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
+import { checkOf } from "../../core/model/container-texts.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -11,12 +12,12 @@ import { shownLine } from "../../core/shown-text.ts"
 import { listReader } from "../../core/store/list-reader.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
-import { cannotFail, healthCheckOf } from "../../nodes/diagnosis/health-check.ts"
+import { cannotFail, healthCheckOf, weaknessOf } from "../../nodes/diagnosis/health-check.ts"
 import { logLinesRead_max, type Quote, quoteOf, secretsOfTask, textOf } from "../../nodes/diagnosis/log-lines.ts"
 import { abandonmentOf, isWell, stateOf, taskName } from "../../nodes/manager/history/why-task.ts"
 import { sentence } from "../../nodes/protocol/history.ts"
 import { describeHealthCheck } from "../../nodes/protocol/problem.ts"
-import { isReady } from "../../scheduler/condition/readiness.ts"
+import { wasReady } from "../../scheduler/condition/readiness.ts"
 import { isDesiredRunning, latestOf } from "../../scheduler/tasks.ts"
 import { fixOf } from "../assumptions/remedies.ts"
 import { containerOf, containerRuns, lastFailedCheck } from "../cluster/convergence/tasks.ts"
@@ -140,14 +141,23 @@ class Path {
     if (task) yield* this.#state(task)
     if (host && container && state === "refused" && isUp(container.State) && (!task || isDesiredRunning(task)))
       yield* this.#whyClosed(host, container, hop.server?.port)
-    const check = task && isReady(task) && this.#checkOf(task)
-    if (check && cannotFail(check)) yield `its health check cannot fail: ${check}`
+    const hasAnsweredBadly = state === "open" && outcome.startsWith("answered with HTTP 5")
+    if (task && wasReady(task) && container?.Healthcheck) yield* this.#passedCheck(task, hasAnsweredBadly)
     const line = this.#quote(hop, state === "open").Line
     if (line) yield `it logs: ${line}`
 
     const next = state === "open" && hops < hops_max ? this.#nextOf(hop) : undefined
     if (next) return yield* this.#fromInside(name, service && stackNameOf(service.Spec), next, hops + 1)
     if (service && this.#serving(service).length === 0) yield* this.#cause(service)
+  }
+
+  /** What to say about the health check of a task that has failed a request, although that check had passed. */
+  *#passedCheck(task: Task, hasAnsweredBadly: boolean): Lines {
+    const spec = specOf(this.#store, task) ?? {}
+    if (!hasAnsweredBadly && !cannotFail(checkOf(spec.ContainerSpec ?? {}))) return
+    yield weaknessOf(spec) ?? "its health check had passed nevertheless"
+    const summary = this.#checkOf(task)
+    if (summary) yield describeHealthCheck(summary)
   }
 
   #checkOf(task: Task): string | undefined {

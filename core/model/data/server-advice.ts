@@ -9,5 +9,5 @@ export const readOnlyAdvice = "if this service is no database, make its mount re
 /** Advice for a job that waits for a database of its own project. */
 export function stopAndStartAdvice(project: string, service: string): string {
   const name = descope(project, service)
-  return `stop that database with 'drydock compose stop ${shellWord(name)}', and once this job has finished, run 'drydock compose start ${shellWord(name)}'`
+  return `stop that database with 'drydock compose stop ${shellWord(name)}'. Then, once this job has finished, run 'drydock compose start ${shellWord(name)}'`
 }

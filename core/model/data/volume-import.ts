@@ -1,3 +1,5 @@
+import type { Actor } from "../history.ts"
+
 /**
  * An import in progress, which replaces a volume's data. The home changes only when the node has reported that it is
  * done.
@@ -8,6 +10,9 @@ export interface VolumeImport {
   readonly To: string
   /** Set if there is no archive, and the volume is to be emptied. */
   readonly IsEmpty?: true | undefined
+  /** For the history: the volume's home when the import began, and who asked for the import. */
+  readonly From?: string | undefined
+  readonly By?: Actor | undefined
 }
 
 export interface ImportOutcome {

@@ -10,7 +10,7 @@ import { reportUnless } from "../../../core/unexpected.ts"
 import { exportSource, importTarget } from "../../../scheduler/volumes/archives.ts"
 import { resolve } from "../../manager/controlapi/resolve.ts"
 import type { ArchiveUpload, Gateway, NodeAccess } from "../backend.ts"
-import { ask } from "../control-request.ts"
+import { actorOf, ask } from "../control-request.ts"
 import { json, streamed } from "../http/reply.ts"
 import { type Call, fromAnswer } from "../http/route.ts"
 
@@ -67,8 +67,9 @@ export const importVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes
     Effect.sync(() => reportUnless("cannot remove the files of a refused import", error)),
   )
   // The staged files stay after a server error (5xx), because the import may still take effect.
-  yield* Effect.tapError(ask(gateway, { op: "volume.import", name, node: node.ID, id }), ({ status }) =>
-    status < 500 ? discard : Effect.void,
+  yield* Effect.tapError(
+    ask(gateway, { op: "volume.import", name, node: node.ID, id, by: actorOf(gateway, call) }),
+    ({ status }) => (status < 500 ? discard : Effect.void),
   )
   return accepted
 })

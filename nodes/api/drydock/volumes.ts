@@ -3,7 +3,7 @@ import { apiError } from "../../../core/errors.ts"
 import { isVolumePolicy } from "../../../core/model/volume.ts"
 import type { ControlRequest } from "../../manager/controlapi/request.ts"
 import type { Gateway } from "../backend.ts"
-import { ask } from "../control-request.ts"
+import { actorOf, ask } from "../control-request.ts"
 import { json } from "../http/reply.ts"
 import { type Call, type Route, route } from "../http/route.ts"
 
@@ -28,7 +28,13 @@ export function clusterVolumeRoutes(gateway: Gateway): ReadonlyArray<Route> {
       )
     }),
     route("POST", "/drydock/volumes/:name/use", (call) =>
-      change({ op: "volume.use", name: name(call), node: call.query("node") ?? "", empty: call.flag("empty") }),
+      change({
+        op: "volume.use",
+        name: name(call),
+        node: call.query("node") ?? "",
+        empty: call.flag("empty"),
+        by: actorOf(gateway, call),
+      }),
     ),
     route("POST", "/drydock/folders/use", (call) =>
       change({
@@ -36,6 +42,7 @@ export function clusterVolumeRoutes(gateway: Gateway): ReadonlyArray<Route> {
         name: call.query("path") ?? "",
         node: call.query("node") ?? "",
         empty: call.flag("empty"),
+        by: actorOf(gateway, call),
       }),
     ),
     route("POST", "/drydock/volumes/:name/move", (call) => {

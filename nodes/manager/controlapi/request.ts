@@ -114,11 +114,11 @@ export type ControlRequest =
   /** Lists the homes of volumes. Unlike in other requests, `name` is a volume's whole name. */
   | { readonly op: "volume.homes"; readonly stack?: string; readonly name?: string }
   | { readonly op: "volume.default"; readonly policy: DefaultPolicy }
-  | { readonly op: "volume.use"; readonly name: string; readonly node: string; readonly empty: boolean }
+  | ({ readonly op: "volume.use"; readonly name: string; readonly node: string; readonly empty: boolean } & Attributed)
   | { readonly op: "volume.move"; readonly name: string; readonly node?: string; readonly verify: boolean }
   | { readonly op: "volume.forget"; readonly name: string }
   /** Reports that the node has unpacked the archive of the import `id`. */
-  | { readonly op: "volume.import"; readonly name: string; readonly node: string; readonly id: string }
+  | ({ readonly op: "volume.import"; readonly name: string; readonly node: string; readonly id: string } & Attributed)
   | { readonly op: "volume.cancel"; readonly name: string }
   | { readonly op: "swarm.inspect" }
   | { readonly op: "swarm.unlockkey" }
@@ -131,7 +131,7 @@ export type ControlRequest =
   /** Adds to the history that this manager has made a backup. */
   | ({ readonly op: "backup.record"; readonly nodeId: string } & Attributed)
   /** What led to the present state of a service, a task or a node. */
-  | { readonly op: "why"; readonly name: string }
+  | { readonly op: "why"; readonly name?: string }
   /** The last events of the cluster, or of a service. `since`: milliseconds since 1970. */
   | { readonly op: "history"; readonly service?: string; readonly since?: number; readonly limit?: number }
   /** A dry run of requests. */

@@ -9,7 +9,8 @@ import { presentDeploy, revisionsOf } from "../../../scheduler/orchestrator/revi
 import type { History, ShownEvent } from "../../protocol/history.ts"
 import { resolve } from "../controlapi/resolve.ts"
 import { shownChanges } from "./changes.ts"
-import { foldRepeats, type Run, recordsOfService, showRun } from "./records.ts"
+import { byNumber, foldRepeats, type Run, recordsOfService, showRun } from "./records.ts"
+import { decisionsAbout } from "./volume-events.ts"
 
 export interface HistoryQuery {
   readonly service?: string
@@ -29,7 +30,7 @@ const diffs_max = 100
 /** GET /drydock/history. The individual steps of rolling updates are left out: their deploy stands for them. */
 export function listHistory(reader: Reader, query: HistoryQuery): Answer<History> {
   if (query.service === undefined) return Result.succeed(historyOf(reader, notableRecords(reader), query))
-  const records = recordsOfService(reader, query.service, ["deploys", "incidents"])
+  const records = eventsOfService(reader, query.service)
   const found = resolve(reader, "services", query.service)
   if (Result.isFailure(found))
     return records.length === 0 ? Result.fail(found.failure) : Result.succeed(historyOf(reader, records, query))
@@ -44,14 +45,17 @@ export const recentEvents = (reader: Reader, limit: number): ReadonlyArray<Shown
     .slice(-limit)
     .map((run) => showRun(reader, run))
 
+const eventsOfService = (reader: Reader, name: string): ReadonlyArray<HistoryRecord> =>
+  [...recordsOfService(reader, name, ["deploys", "incidents"]), ...decisionsAbout(reader, name)].sort(byNumber)
+
 const notableRecords = (reader: Reader): ReadonlyArray<HistoryRecord> =>
   [...reader.all("history")].filter(({ Event }) => Event.Kind !== "task" || !isRoutine(Event.Cause))
 
 /**
- * A service's deploys and incidents. The deploy of each kept spec is always listed, even if the history has dropped it.
+ * A service's deploys, incidents and decisions about data. The deploy of each kept spec is always listed, even if the history has dropped it.
  */
 function withKeptDeploys(reader: Reader, service: Service): ReadonlyArray<HistoryRecord> {
-  const records = recordsOfService(reader, service.Spec.Name, ["deploys", "incidents"])
+  const records = eventsOfService(reader, service.Spec.Name)
   const isListed = ({ Revision }: Deploy): boolean =>
     records.some(
       ({ Event }) => Event.Kind === "deploy" && Event.ServiceID === service.ID && Event.Deploy.Revision === Revision,

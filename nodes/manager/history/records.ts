@@ -1,8 +1,11 @@
 import * as Result from "effect/Result"
+import { fromRfc3339, seconds } from "../../../core/instant.ts"
 import type { Cause, Deploy, HistoryEvent, HistoryRecord, Incident, ServiceGroup } from "../../../core/model/history.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import { revisionId } from "../../../core/model/revision.ts"
+import type { Task } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { wasReady } from "../../../scheduler/condition/readiness.ts"
 import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
 import type { ShownEvent } from "../../protocol/history.ts"
 import { resolve } from "../controlapi/resolve.ts"
@@ -54,7 +57,8 @@ export function showRecord(reader: Reader, record: HistoryRecord): ShownEvent {
 
 /**
  * Fills in the present names of an event's nodes. The first leader is elected before it has a host name, and a task may
- * get its node after it was created.
+ * get its node after it was created. A task on another node has moved there only once it has started, and an event from
+ * long before that does not say so.
  */
 function withPresentNodes(reader: Reader, event: HistoryEvent): HistoryEvent {
   if (event.Kind === "election") return { ...event, Node: hostnameOf(reader, event.NodeID) ?? event.Node }
@@ -67,10 +71,25 @@ function withPresentNodes(reader: Reader, event: HistoryEvent): HistoryEvent {
       Created: { ...event.Created, Node: joined.Node },
       Cause: joined,
     }
-  if (event.Created.Node !== undefined) return event
-  const node = hostnameOf(reader, reader.get("tasks", event.Created.ID)?.NodeID)
-  return node === undefined ? event : { ...event, Created: { ...event.Created, Node: node } }
+  const task = reader.get("tasks", event.Created.ID)
+  if (task === undefined) return event
+  const node = hostnameOf(reader, task.NodeID) ?? event.Created.Node
+  const isMove = event.Stopped !== undefined && event.Stopped.Node !== node
+  const isKnown =
+    node !== undefined && (!isMove || (hasStarted(task) && (event.Created.Node === node || !hasWaited(task))))
+  return { ...event, Created: { ID: task.ID, ...(isKnown && { Node: node }) } }
 }
+
+/** Whether a task's container has been started. */
+export const hasStarted = (task: Task): boolean =>
+  task.Status.State === "starting" || wasReady(task) || task.Status.State === "failed"
+
+/** The longest time from a task's creation to its start for which both count as one event. */
+const start_ms_max = seconds(30)
+
+/** Whether a running task has started long after it was created, as when it has waited for its volume. */
+export const hasWaited = ({ Status, CreatedAt }: Task): boolean =>
+  Status.State === "running" && fromRfc3339(Status.Timestamp) - fromRfc3339(CreatedAt) > start_ms_max
 
 /**
  * Returns a cause with its node's name in place of the beginning of the node's ID. A node that joins gets the tasks of

@@ -19,6 +19,7 @@ import type { Problem } from "../../protocol/problem.ts"
 import { describeReason } from "./condition-words.ts"
 import { pausedBy } from "./object-events.ts"
 import { isOwnFailure, recordsOfService, showRecord } from "./records.ts"
+import { decisionsAbout } from "./volume-events.ts"
 import { problemStatements } from "./why-problems.ts"
 import {
   abandonmentOf,
@@ -36,6 +37,8 @@ import { becauseFailed, describeDeploy } from "./words.ts"
 
 /** The number of groups of tasks that are described. The rest are only counted. */
 const groups_max = 6
+
+const decisions_max = 3
 
 /** The task that represents a slot: the newest that should run, or else the newest of all. */
 export const currentTask = (slot: ReadonlyArray<Task>): Task | undefined =>
@@ -56,6 +59,7 @@ export function* whyService(
   const statements = [
     ...(yield* summaryOf(reader, service, now)),
     ...problemStatements(problems.filter(({ Services }) => Services.includes(service.Spec.Name))),
+    ...decisionsOf(reader, service),
     ...keptDataOf(reader, service)
       .slice(0, groups_max)
       .flatMap(({ Details = [], ...remark }) => [
@@ -88,6 +92,13 @@ export function* whyService(
   const deploy = describeDeploy(service.Spec.Name, presentDeploy(service))
   return isNew(deploy) ? [...statements, main(deploy)] : statements
 }
+
+/** The latest decisions of users about a service's data, the latest first. */
+export const decisionsOf = (reader: Reader, { Spec }: Service): ReadonlyArray<WhyStatement> =>
+  decisionsAbout(reader, Spec.Name)
+    .slice(-decisions_max)
+    .toReversed()
+    .map((record) => main(showRecord(reader, record)))
 
 /** The current task of each slot. */
 function* slotsIn(reader: Reader, service: Service): Work<ReadonlyArray<Task>> {

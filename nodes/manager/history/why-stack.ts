@@ -9,7 +9,7 @@ import type { Statement, WhyStatement } from "../../protocol/history.ts"
 import type { Problem } from "../../protocol/problem.ts"
 import { releasesOf } from "../stacks/records.ts"
 import { problemStatements } from "./why-problems.ts"
-import { summaryOf, whyService } from "./why-service.ts"
+import { decisionsOf, summaryOf, whyService } from "./why-service.ts"
 import { main } from "./why-task.ts"
 
 /**
@@ -29,7 +29,7 @@ export function* whyStack(
   for (const service of services) {
     const summary = yield* summaryOf(reader, service, now)
     const state = summary[0]?.State
-    if (state && outlooks[state] === "well") well.push(summary)
+    if (state && outlooks[state] === "well") well.push([...summary, ...decisionsOf(reader, service)])
     else unwell.push(yield* whyService(reader, service, now, []))
   }
   const What = `stack ${stack} has ${well.length} of ${services.length} services running or complete`

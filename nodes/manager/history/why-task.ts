@@ -8,10 +8,19 @@ import { slotKey } from "../../../core/store/tables.ts"
 import { endOf, slotName } from "../../../scheduler/causes.ts"
 import { hasCompleted } from "../../../scheduler/condition/slot.ts"
 import { writtenSources } from "../../../scheduler/data/sharing.ts"
+import { awaitsUpload } from "../../../scheduler/dependencies/run-once.ts"
 import { mayRestart } from "../../../scheduler/orchestrator/restart-policy.ts"
 import { isDesiredRunning, newestOf } from "../../../scheduler/tasks.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
-import { deployFinder, foldRepeats, joinedNodeOf, recordsOfService, showRecord } from "./records.ts"
+import {
+  deployFinder,
+  foldRepeats,
+  hasStarted,
+  hasWaited,
+  joinedNodeOf,
+  recordsOfService,
+  showRecord,
+} from "./records.ts"
 import { hostnameOf } from "./task-events.ts"
 import { because, describeDeploy, describeReplacement } from "./words.ts"
 
@@ -36,11 +45,14 @@ function causePart(reader: Reader, task: Task, cause: Cause): ReturnType<typeof 
 export function creationOf(reader: Reader, task: Task, all?: string): Statement {
   const name = taskName(reader, task)
   const node = hostnameOf(reader, task.NodeID)
-  const { Cause, CreatedAt: At } = task
+  const { Cause } = task
   const isReplacement = typeof Cause === "object" && Cause.Type !== "node-available"
+  const isMove = isReplacement && all === undefined && Cause.Node !== node
+  const At = isMove && hasWaited(task) ? task.Status.Timestamp : task.CreatedAt
   let What = `${name} was created${node ? ` on ${node}` : ""}`
   if (all !== undefined) What = `${all} were ${isReplacement ? "replaced" : "created"}`
-  else if (isReplacement) What = describeReplacement(name, Cause, Cause.Node, node)
+  else if (isReplacement)
+    What = describeReplacement(name, Cause, Cause.Node, isMove && !hasStarted(task) ? undefined : node)
   if (Cause === undefined) return { What: `${What}, before causes were recorded,`, At, Level: "info" }
   return { What, At, ...causePart(reader, task, Cause), ...(all === undefined && repeatsOf(reader, task)) }
 }
@@ -130,6 +142,7 @@ export function stateOf(reader: Reader, task: Task): Statement {
 function progressOf(reader: Reader, task: Task, on: string): string {
   const { State } = task.Status
   if (task.WaitsFor) return "is waiting for the nodes to report where its volumes are"
+  if (awaitsUpload(reader, task)) return `is waiting${on} for the upload of its image`
   if (State === "preparing") return `is pulling its image or creating its container${on}`
   if (task.DesiredState === "ready") return `is waiting${on} for its restart delay, or for the old task to stop`
   const [test = "NONE"] = specOf(reader, task)?.ContainerSpec?.Healthcheck?.Test ?? []

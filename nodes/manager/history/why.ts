@@ -27,10 +27,16 @@ type Statements = ReadonlyArray<WhyStatement>
 
 /**
  * GET /drydock/why/NAME. A name is that of a service, a stack or a node, a task as `docker service ps` or `docker ps`
- * shows it, or an ID or its beginning. What was removed is looked up in the history.
+ * shows it, or an ID or its beginning. What was removed is looked up in the history. Without a name, the answer has all
+ * problems of the cluster.
  */
-export function* why(facts: ClusterFacts, name: string): Work<Answer<Why>> {
-  const problems = yield* diagnose(facts)
+export function* why(facts: ClusterFacts, name?: string): Work<Answer<Why>> {
+  const problems = yield* diagnose({
+    ...facts,
+    asked: name === undefined ? undefined : servicesNamed(facts.reader, name),
+  })
+  if (name === undefined) return Result.succeed({ Statements: problemStatements(problems), Problems: problems })
+
   // A failed assertion of the whole cluster is listed in every answer, because it may have affected anything.
   const bugs = problems.filter(({ Kind, Subject }) => Kind === "assertion" && Subject.Kind === "cluster")
   return Result.map(yield* statementsAbout(facts, name, problems), (own) => {
@@ -38,6 +44,16 @@ export function* why(facts: ClusterFacts, name: string): Work<Answer<Why>> {
     const stated = new Set(Statements.map(({ Problem }) => Problem))
     return { Statements, Problems: problems.filter(({ ID }) => stated.has(ID)) }
   })
+}
+
+/** The names of the services that a question is about. Undefined if it is about none, as for a node. */
+function servicesNamed(reader: Reader, name: string): ReadonlyArray<string> | undefined {
+  const [serviceOfSlot = ""] = name.split(".")
+  const named = [...byName(reader, "services", serviceOfSlot), ...reader.find("services", "stack", name)]
+  if (named.length > 0) return named.map(({ Spec }) => Spec.Name)
+  const byId =
+    byName(reader, "nodes", name).length > 0 ? undefined : Result.getOrUndefined(resolve(reader, "services", name))
+  return byId && [byId.Spec.Name]
 }
 
 function* statementsAbout({ reader, now }: ClusterFacts, name: string, problems: Problems): Work<Answer<Statements>> {
@@ -85,6 +101,7 @@ const idLength_min = 6
 function namesIn(event: HistoryEvent): ReadonlyArray<string> {
   if (event.Kind === "task") return [event.Task]
   if (event.Kind === "rebalance") return []
+  if (event.Kind === "volume") return event.Services
   return ["Service" in event ? event.Service : event.Node]
 }
 

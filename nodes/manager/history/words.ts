@@ -7,6 +7,7 @@ import type {
   NodeEvent,
   ServiceEvent,
   TaskEvent,
+  VolumeEvent,
 } from "../../../core/model/history.ts"
 import { leftDataAdvice } from "../../../scheduler/volumes/left-data.ts"
 import type { Statement } from "../../protocol/history.ts"
@@ -123,14 +124,14 @@ export function describeDeploy(service: string, deploy: Deploy): Statement {
   }
 }
 
-/** What happened in a slot. `from` and `to` are the nodes of the old and the new task, where they are known. */
+/** What happened in a slot. `from` is the node of the old task, and `to` the one on which the new task has run. */
 export function describeReplacement(
   task: string,
   cause: Cause,
   from: string | undefined,
   to: string | undefined,
 ): string {
-  // A new task without a node may still be waiting for one.
+  // A new task that has not run may still be waiting.
   if (to === undefined) return `${task} had to be replaced`
   if (typeof cause === "number") return `${task} was replaced on ${to}`
   // "Restarted" needs no node, because the cause that follows it names the node.
@@ -182,6 +183,20 @@ export function describeNodeEvent({ Node, Action, Detail, By }: NodeEvent): Stat
   }
 }
 
+function describeVolumeEvent({ Volume, Action, Node, LeftOn, SetAside, By }: VolumeEvent): Statement {
+  const decisions: Readonly<Record<VolumeEvent["Action"], string>> = {
+    chosen: `the copy of ${Volume} on ${Node} was chosen with 'volume use'`,
+    emptied: `${Volume} was started empty on ${Node} with 'volume use --empty'`,
+    imported: `${Volume} was restored on ${Node} with 'volume import'`,
+  }
+  const earlier = [
+    ...(LeftOn ? [`the data on ${LeftOn} was given up`] : []),
+    ...(SetAside ? [`the files on ${Node} were set aside as ${SetAside}`] : []),
+  ]
+  const What = earlier.length === 0 ? decisions[Action] : `${earlier.join(", ")}, and ${decisions[Action]}`
+  return { What, ...(By && { By }), Level: earlier.length > 0 ? "warning" : "info" }
+}
+
 /** An event in words, without its time. */
 export function describeEvent(event: HistoryEvent, findDeploy: FindDeploy): Statement {
   switch (event.Kind) {
@@ -200,6 +215,8 @@ export function describeEvent(event: HistoryEvent, findDeploy: FindDeploy): Stat
       return { What: describeTaskEvent(event), ...because(event, event.Cause, findDeploy) }
     case "node":
       return describeNodeEvent(event)
+    case "volume":
+      return describeVolumeEvent(event)
     case "election": {
       const after = event.Previous === undefined ? "" : ` after ${event.Previous}`
       return { What: `${event.Node} was elected leader${after} (term ${event.Term})`, Level: "info" }

@@ -184,7 +184,8 @@ export class Judge<Task extends JudgedTask> {
     const { state, reasons } = condition
     this.#degradedSince = state === "degraded" ? (this.#degradedSince ?? look.now) : undefined
     this.hasGivenUp = this.#failsFast && state === "degraded" && (this.hasGivenUp || this.#isHopeless(condition, look))
-    if (state === "paused")
+    // The update has failed, even if its tasks have recovered since.
+    if (update === "paused" || update === "rollback_paused")
       return { verdict: "paused", reason: reasons[0]?.type === "dependency" ? this.reason : Message }
     if (update === "rollback_completed") return { verdict: "rolled back", reason: Message }
     if (state === "down" && look.now - this.#since >= down_ms_min)

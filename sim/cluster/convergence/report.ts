@@ -4,7 +4,7 @@ import { shownLine } from "../../../core/shown-text.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { stateOf } from "../../../nodes/manager/history/why-task.ts"
 import { sentence } from "../../../nodes/protocol/history.ts"
-import { evidenceOf } from "../../../nodes/protocol/problem.ts"
+import { adviceLines, evidenceOf } from "../../../nodes/protocol/problem.ts"
 import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
 import { runsOnce } from "../../../scheduler/dependencies/run-once.ts"
 import { isDesiredRunning, latestOf } from "../../../scheduler/tasks.ts"
@@ -22,7 +22,7 @@ export function reportOf(world: World, missed: ReadonlyArray<Problem>): Readonly
 
   // A test has no shell, so commands are left out.
   const entry = (line: string, problem: (typeof diagnosis)[number]): string => {
-    const details = untold.delete(problem) ? [...evidenceOf(problem), `fix: ${problem.Advice}`] : []
+    const details = untold.delete(problem) ? [...evidenceOf(problem), ...adviceLines({ Advice: problem.Advice })] : []
     return [line, ...details].map(shownLine).join("\n  ")
   }
 

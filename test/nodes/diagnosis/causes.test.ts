@@ -60,7 +60,11 @@ describe("a new service has one problem, and no command, if its container", () =
     ["has a wrong program", { reject: 'exec: "nosuch": executable file not found' }, /"nosuch".*correct command/],
     ["mounts a missing path", { reject: "bind source path does not exist: /srv" }, /\/srv.*create that path on node1/],
     ["finds its port taken", { reject: "port is already allocated" }, /stop what holds that port on node1/],
-    ["meets an unknown error", { reject: "odd" }, /setting that the engine's error names. If it names none, restart/],
+    [
+      "meets an unknown error",
+      { reject: "odd" },
+      /setting that the engine's error names +or: if it names none, restart/,
+    ],
   ])("%s", ([, behaviour, text, deploy = {}]) => {
     const world = new StackWorld(["node1"])
     world.behaviours.set("app:x", behaviour)

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { problemLines } from "../../../nodes/protocol/problem.ts"
 import { on, StackWorld } from "../manager/stacks/stack-world.ts"
-import { app, problemsOf, type Story } from "./diagnosed.ts"
+import { app, commandsOf, problemsOf, type Story } from "./diagnosed.ts"
 
 const calling = (host: string) => ({ environment: { DB_HOST: host } })
 
@@ -84,4 +84,45 @@ describe("the crash of a client is a problem of its own", () => {
     const world = shop(calling("db"), app({}, "app:1", calling("app")))
     expect(summaryOf(world.exit("db").exit("app").after(1))).toEqual(["shop_app: app", "shop_db: db"])
   })
+})
+
+describe("once its database is back, a client", () => {
+  /** Crashes the client every 70 s for six minutes. */
+  function crashOften(world: StackWorld): StackWorld {
+    for (let round = 0; round < 5; round++) world.exit("app").after(70)
+    return world
+  }
+  const regainDatabase = (world: StackWorld): StackWorld => world.availability("node2", "active").after(600)
+
+  it("has no problem if it has crashed only meanwhile", () => {
+    expect(summaryOf(crashOften(loseDatabase(shop())))).not.toContain("shop_app: app")
+    expect(summaryOf(regainDatabase(crashOften(loseDatabase(shop()))))).toEqual([])
+  })
+
+  it("has no problem either if its spec does not name the database", () => {
+    const world = regainDatabase(crashOften(loseDatabase(shop({}))))
+    expect(summaryOf(world)).toEqual([])
+    expect(summaryOf(world.exit("app").after(600))).toEqual(["shop_app: app"])
+  })
+
+  it.each<readonly [string, Story]>([
+    ["before", (world) => regainDatabase(loseDatabase(crashOften(world).after(120)))],
+    ["afterwards", (world) => crashOften(regainDatabase(loseDatabase(world))).after(600)],
+  ])("keeps the warning about the crashes that it had %s", (_, story) => {
+    const world = shop()
+    story(world)
+    expect(problemsOf(world)).toMatchObject([
+      { Level: "warning", Subject: { Name: "shop_app" }, Advice: expect.stringContaining("correct the command") },
+    ])
+  })
+
+  it("is offered a restart if its restart policy has given up meanwhile", () => {
+    const client = { ...calling("db"), deploy: { ...on("node1"), restart_policy: { condition: "none" } } }
+    const world = regainDatabase(loseDatabase(shop(client)).exit("app").after(30))
+    expect(commandsOf(problemsOf(world))).toEqual(["drydock service update --force shop_app"])
+  })
+})
+
+it("a single crash is not blamed on the command", () => {
+  expect(problemsOf(shop().exit("app").after(1))).toMatchObject([{ Advice: "look for the cause in its log" }])
 })

@@ -1,7 +1,9 @@
+import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { shellWord, shellWords } from "../../../core/shell-word.ts"
 import { listReader } from "../../../core/store/list-reader.ts"
 import { failureOfCheck } from "../../../nodes/agent/failure.ts"
-import { cannotFail, healthCheckOf } from "../../../nodes/diagnosis/health-check.ts"
+import { cannotFail, healthCheckOf, weaknessOf } from "../../../nodes/diagnosis/health-check.ts"
 import { problemLines } from "../../../nodes/protocol/problem.ts"
 import { Cluster } from "../../../sim/cluster/cluster.ts"
 import { problemsOf } from "../../../sim/cluster/problems.ts"
@@ -16,10 +18,10 @@ describe("the problem of a service that fails its health check", () => {
     return problemsOf(cluster.world, cluster.world.bestStore()).flatMap(problemLines)
   }
 
-  it("has the command and its exit code, and names another service that the command needs", () => {
+  it("has the program, its address and its exit code, and names another service that the command needs", () => {
     const lines = linesAfter("curl -fs http://search:81/")
     expect(lines[0]).toBe("shop_web keeps failing: it failed its health check on manager1: no output (exit code 7)")
-    expect(lines[1]).toBe("  its health check: curl -fs http://search:81/")
+    expect(lines[1]).toBe("  its health check: curl search:81")
     expect(lines.at(-1)).toMatch(/fix: its health check also needs shop_search/)
   })
 
@@ -28,32 +30,61 @@ describe("the problem of a service that fails its health check", () => {
   })
 
   it("does not suggest a start period if the check had passed", () => {
-    expect(linesAfter("mkdir /tmp/once").at(-1)).toMatch(/fix: find why its health check no longer passed/)
+    expect(linesAfter("mkdir /tmp/once").at(-2)).toMatch(/fix: find why its health check no longer passed/)
   })
 })
 
+const shownCheck = (Test: ReadonlyArray<string>): string | undefined =>
+  healthCheckOf(listReader({}), { ContainerSpec: { Healthcheck: { Test } } }).HealthCheck
+
 it.each([
-  [["CMD", "redis-cli", "-a", "tulip-1", "ping"], "redis-cli -a *** ping"],
-  [["CMD", "probe", "--password", "x"], "probe --password ***"],
-  [["CMD-SHELL", "mysqladmin ping -uroot -ptulip-1"], "mysqladmin ping -uroot -p***"],
-  [["CMD-SHELL", "curl -f http://me:tulip-1@localhost/"], "curl -f http://me:***@localhost/"],
-  [["CMD-SHELL", "curl -fH 'Authorization: Bearer tulip-1' localhost"], "curl -fH 'Authorization: ***"],
-  [["CMD-SHELL", "probe from-a-variable\n\x1b[2J|| exit 1"], "probe *** || exit 1"],
-  [["CMD-SHELL", "curl -fsu me:tulip-1 localhost"], "curl -fsu me:*** localhost"],
-  [["CMD", "curl", "-f", "-ume:tulip-1", "localhost"], "curl -f -ume:*** localhost"],
-  [["CMD", "curl", "--proxy-user", "me:tulip-1", "localhost"], "curl --proxy-user me:*** localhost"],
-  [["CMD-SHELL", "/opt/mssql-tools/bin/sqlcmd -U sa -P 'tulip-1'"], "/opt/mssql-tools/bin/sqlcmd -U sa -P '***'"],
-  [["CMD-SHELL", "mosquitto_sub -p 1883 -u me -P tulip-1"], "mosquitto_sub -p 1883 -u me -P ***"],
-  [["CMD-SHELL", "cypher-shell -u neo4j -p tulip-1"], "cypher-shell -u neo4j -p ***"],
-  [["CMD-SHELL", "cqlsh -u me -p tulip-1"], "cqlsh -u me -p ***"],
-  [["CMD-SHELL", "ldapwhoami -x -w tulip-1"], "ldapwhoami -x -w ***"],
-  [["CMD-SHELL", "sqlplus -s me/tulip-1@localhost"], "sqlplus -s me/***@localhost"],
-  [["CMD-SHELL", "redis-cli auth tulip-1"], "redis-cli auth ***"],
-  [["CMD-SHELL", "echo 'AUTH tulip-1' | nc localhost 6379"], "echo 'AUTH ***' | nc localhost 6379"],
+  [["CMD", "redis-cli", "-a", "tulip-1", "ping"], "redis-cli"],
+  [["CMD", "/opt/mssql-tools/bin/sqlcmd", "-P", "tulip-1"], "sqlcmd"],
+  [["CMD", "sh", "-ec", "pg_isready -h localhost -p 5433"], "pg_isready localhost:5433"],
+  [["CMD-SHELL", "curl -f http://127.0.0.1:81/health?key=tulip -H 'X-Api-Key: tulip'"], "curl 127.0.0.1:81"],
+  [["CMD-SHELL", "curl -f http://me:1234/tulip@localhost/"], "curl localhost"],
+  [["CMD-SHELL", "mc alias set local http://localhost:9000 admin tulip"], "mc localhost:9000"],
+  [["CMD-SHELL", "PGPASSWORD='tulip one' psql"], "psql"],
+  [["CMD-SHELL", "KEY=$(echo $(echo a) tulip) probe"], "a script"],
   [["NONE"], undefined],
 ])("the health check %j is shown as %j", (Test, shown) => {
-  const ContainerSpec = { Env: ["DB_PASSWORD=from-a-variable"], Healthcheck: { Test } }
-  expect(healthCheckOf(listReader({}), { ContainerSpec }).HealthCheck).toBe(shown)
+  expect(shownCheck(Test)).toBe(shown)
+})
+
+it("no argument of a health check is shown, whatever its program is", () => {
+  const word = fc.stringMatching(/^[a-z]{1,8}$/)
+  const key = fc.stringMatching(/^[ -~]{0,8}$/).map((more) => `tulip${more}tulip`)
+  const places: ReadonlyArray<(key: string, flag: string) => string> = [
+    (key) => key,
+    (key, flag) => `--${flag}=${key}`,
+    (key, flag) => `X-${flag}: ${key}`,
+    (key, flag) => `http://localhost:81/${flag}?id=${encodeURIComponent(key)}`,
+    (key, flag) => `http://${flag}:${encodeURIComponent(key)}@localhost/`,
+  ]
+  const argument = fc.tuple(fc.constantFrom(...places), key, word).map(([place, key, flag]) => place(key, flag))
+  fc.assert(
+    fc.property(word, key, fc.array(argument, { maxLength: 4 }), (program, value, operands) => {
+      const script = `KEY=${shellWord(value)} ${shellWords([program, ...operands])}`
+      for (const Test of [
+        ["CMD", program, ...operands],
+        ["CMD-SHELL", script],
+        ["CMD", "sh", "-c", script],
+      ])
+        expect(shownCheck(Test)).not.toContain("tulip")
+    }),
+  )
+})
+
+it.each([
+  ["curl -s http://localhost/", true],
+  ["curl http://localhost/ || exit 1", true],
+  ["curl -sf http://localhost/", false],
+  ["curl --fail-with-body http://localhost/", false],
+  ["curl -s http://localhost/ | grep ok", false],
+  ["wget -qO- http://localhost/", false],
+])("that the health check %j passes for any HTTP status is %s", (command, expected) => {
+  const weakness = weaknessOf({ ContainerSpec: { Healthcheck: { Test: ["CMD-SHELL", command] } } })
+  expect(weakness?.includes("lacks -f") ?? false).toBe(expected)
 })
 
 it("the exit code of a health check stays when its output is cut, and a timeout has none", () => {

@@ -3,7 +3,9 @@
 import { readdirSync, readFileSync } from "node:fs"
 import fc from "fast-check"
 import { expect, it } from "vitest"
+import { quotesOfCrash } from "../../../nodes/diagnosis/evidence.ts"
 import { quoteOf } from "../../../nodes/diagnosis/log-lines.ts"
+import { quotedLines } from "../../../nodes/protocol/problem.ts"
 
 const folder = new URL("./quoted-logs/fixtures/failures/", import.meta.url)
 const quoted = (log: string) => quoteOf(log, { spec: {} })
@@ -100,4 +102,20 @@ it("any log with a word in it has a quote of one line", () => {
       expect(quoted([...before, "word", ...after].join("\n")).Line).toMatch(/^.+$/)
     }),
   )
+})
+
+it("a program's last word is not taken for its error", () => {
+  const quote = quoted("A server is already running. Check /app/server.pid.\nExiting")
+  expect(quote).toMatchObject({ Line: "A server is already running. Check /app/server.pid.", FinalLine: "Exiting" })
+})
+
+it("an error is quoted with its neighbours, in five lines at most", () => {
+  const log = ["one", "two", "three", "error: no config", "four", "five", "six"].join("\n")
+  expect(quotedLines(quotesOfCrash(quoted(log)))).toEqual([
+    "in its log: error: no config",
+    "before it: two",
+    "before it: three",
+    "after it: four",
+    "its last line: six",
+  ])
 })

@@ -98,7 +98,7 @@ describe("the rollback that is offered for a database", () => {
     ],
   ])("%s is: %s", ([, expected, story, warning = ""]) => {
     const { commands, problems } = offeredAfter(db, story)
-    expect([commands, problems[0]?.Advice]).toEqual([expected, expect.stringContaining(warning)])
+    expect([commands, problems[0]?.Evidence.join()]).toEqual([expected, expect.stringContaining(warning)])
   })
 })
 

@@ -110,10 +110,19 @@ describe("a release that is committed during its upload", () => {
     const { shop, cluster, image, outcome, settled, upload } = await announced({ chunks: 6 })
     shop.release(oneTry(image), { duringUpload: true })
     await expect(upload()).rejects.toThrow("interrupted")
+    const problems = () => cluster.request({ op: "why" }).Problems
+    const waiting = {
+      Cause: expect.stringMatching(/waits for the upload/),
+      Advice: expect.stringMatching(/deploy' again/),
+    }
+    await cluster.run("5s")
+    expect(problems()).toMatchObject([{ ...waiting, Level: "warning" }])
     await cluster.run(minutes(4))
     expect(outcome()?.State).toBe("deploying")
     await cluster.run(minutes(2))
     expect(outcome()).toMatchObject({ State: "failed", Reason: expect.stringContaining("no progress for 5 minutes") })
+    await cluster.run(minutes(10))
+    expect(problems()).toMatchObject([{ ...waiting, Level: "failure" }])
 
     expect(await shop.ship()).toMatchObject({ image })
     shop.release(oneTry(image))

@@ -31,7 +31,7 @@ describe("a task on a node that is refused for its release", () => {
       {
         Cause: expect.stringContaining("node1 is refused: it last ran Drydock 0.12.0"),
         Advice: expect.stringMatching(
-          /upgrade every node to .* or stop the daemons.*until it is upgraded, drained or removed/,
+          /upgrade every node to .* Or stop the daemons.*To move its tasks elsewhere, drain it/,
         ),
       },
     ])

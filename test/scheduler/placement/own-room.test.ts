@@ -171,7 +171,7 @@ describe("the room of a replica with data", () => {
       problemsOf(world)
         .map(({ Advice }) => Advice)
         .join(),
-    ).toContain("make room on node1, which has its data")
+    ).toContain("free capacity on node1, which has its data")
     expect(nodesOf(world.setReplicas("web", 4).after(10), "web")).toHaveLength(4)
   })
 })

@@ -38,20 +38,28 @@ const repairHost: Reading = ({ cluster }, name) => {
 
 const correctFile: Reading = (scene) => () => scene.deployShop()
 
-const labelHost =
-  (name: string): Reading =>
-  ({ cluster }) => {
-    const host = cluster.world.host(name)
-    return host && (() => cluster.labelNode(name, { disk: "ssd" }))
+/** Lets the services with data run on a worker that is up, or on the one that the advice names. */
+const provideNode: Reading = ({ cluster }, named) => {
+  const name = named || labelled.find((host) => cluster.world.host(host)?.running)
+  if (name === undefined || cluster.world.host(name) === undefined) return undefined
+  return () => {
+    cluster.labelNode(name, { disk: "ssd" })
+    cluster.activate(name)
   }
+}
 
 const readings: ReadonlyArray<readonly [RegExp, Reading]> = [
   [/check that (\w+) is on/, repairHost],
   [/(?:restart Docker|the daemon and Docker run) on (\w+)/, repairHost],
-  [/correct the command|on one network|lower deploy\.resources\.reservations|run one replica/, correctFile],
-  [/scale it up/, ({ cluster }) => () => cluster.scale("shop_db", 1)],
-  [/label a node/, (scene) => labelled.map((name) => labelHost(name)(scene, "")).find(Boolean)],
-  [/let its constraints allow (\w+)/, (scene, name) => labelHost(name)(scene, "")],
+  [/correct the command|on one network|lower deploy\.resources\.reservations/, correctFile],
+  [
+    /scale it up/,
+    ({ cluster }) =>
+      () =>
+        cluster.scale("shop_db", 1),
+  ],
+  [/label a node|provide an active node|let its constraints allow (\w+)/, provideNode],
+  [/make (\w+) active/, provideNode],
   [/^ {2}fix: wait /, () => () => {}],
 ]
 
@@ -59,14 +67,14 @@ const readings: ReadonlyArray<readonly [RegExp, Reading]> = [
 export const commandIn = (line: string): string | undefined =>
   /'(drydock [^']+)'/.exec(line)?.[1] ?? /: (drydock .+)$/.exec(line)?.[1]
 
-/** The first advice that the operator can follow. */
-export function firstStep(scene: Scene, lines: ReadonlyArray<string>): Step | undefined {
+/** The first advice about a service that the operator can follow. */
+export function firstStep(scene: Scene, service: string, lines: ReadonlyArray<string>): Step | undefined {
   for (const [at, line] of lines.entries()) {
     // A "run:" line is the command for the line above it.
     if (!isAdvice(line) || line.startsWith("  then:") || lines[at + 1]?.startsWith("  run:")) continue
     const command = commandIn(line)
-    const other = /^drydock why (\S+)$/.exec(command ?? "")?.[1]
-    if (other) return firstStep(scene, linesAbout(scene, "why", other))
+    const other = /^drydock why (\S+)$/.exec(command ?? "")?.[1]?.replace("SERVICE", service)
+    if (other) return firstStep(scene, other, linesAbout(scene, "why", other))
 
     const follow = command === undefined ? readingOf(scene, line) : commandStep(scene, command)
     if (follow) return { line, follow, hasSequel: lines[at + 1]?.startsWith("  then:") ?? false }
@@ -75,7 +83,6 @@ export function firstStep(scene: Scene, lines: ReadonlyArray<string>): Step | un
 }
 
 function commandStep(scene: Scene, command: string): Step["follow"] | undefined {
-  if (command.startsWith("drydock service logs")) return undefined
   if (command.includes("volume import") && scene.backups.size === 0) return undefined
   return () => runCommand(scene, command)
 }

@@ -14,10 +14,11 @@ import { type Instant, seconds } from "../../../core/instant.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { OrchestrationViolation } from "../../../sim/chaos/cluster/observation.ts"
+import type { ContainerView } from "../../../sim/cluster/containers.ts"
 import type { Host } from "../../../sim/world/host.ts"
 import { isAdvice, type Step } from "./operator.ts"
 import { lastMark, type Scene, stores } from "./scene.ts"
-import { flawOf } from "./wording.ts"
+import { admitsLoss, flawOf } from "./wording.ts"
 
 export const checks = ["works", "names its losses", "own stack", "no false alarm", "short"] as const
 
@@ -27,9 +28,7 @@ export type CheckName = (typeof checks)[number]
 const steady_ms = seconds(50)
 
 /** Matches a command or a setting after which a server may lack writes. */
-const risky = /volume use|volume import|per-node|max_replicas_per_node: 1|\{\{\.Task\.Slot\}\}/
-
-const admitsLoss = /\bloses\b|\bempty\b(?! \w+_)|without (?:data|later writes)/
+const risky = /drydock volume (?:use|import)|per-node|max_replicas_per_node: 1|\{\{\.Task\.Slot\}\}/
 
 const stackOf = (name: string): string => name.split("_")[0] ?? ""
 
@@ -69,12 +68,21 @@ export class Referee {
   /** Whether a service has all its containers, which run the first program and have done so for a while. */
   works(service: string): boolean {
     const { cluster } = this.#scene
+    const { Spec } = cluster.service(service)
     const containers = cluster.containers(service)
     const isFirstProgram = containers.every(({ host, id }) => {
       const spec = cluster.world.host(host)?.engine.container(id)?.Request.spec
-      return spec !== undefined && programOf(spec) === this.#programs.get(service)
+      const isCurrent = JSON.stringify(spec?.Resources ?? {}) === JSON.stringify(Spec.TaskTemplate.Resources ?? {})
+      return spec !== undefined && isCurrent && programOf(spec) === this.#programs.get(service)
     })
-    const isWhole = containers.length === Math.max(1, replicasOf(cluster.service(service).Spec))
+    // A task keeps running on a node that it should leave, as long as its volume cannot move.
+    const isMisplaced = ({ host }: ContainerView): boolean => {
+      const { Labels, Availability } = cluster.node(host).Spec
+      return (
+        Availability === "drain" || (Labels.disk === undefined && stores.some((store) => store.service === service))
+      )
+    }
+    const isWhole = containers.length === Math.max(1, replicasOf(Spec)) && !containers.some(isMisplaced)
     const hasEngines = containers.every(({ host }) => cluster.world.host(host)?.hasEngine)
     return isWhole && hasEngines && isFirstProgram && cluster.now - (this.#changedAt.get(service) ?? 0) >= steady_ms
   }

@@ -100,7 +100,7 @@ function followAdvice(scene: Scene, referee: Referee, { view, seed }: AdvicePlan
     const lines = linesAbout(scene, view, service)
     for (const line of [`$ ${view} ${service}`, ...lines]) log(line)
     referee.read(service, lines)
-    const step = firstStep(scene, lines)
+    const step = firstStep(scene, service, lines)
     if (step === undefined) continue
 
     log(`the operator follows: ${step.line.trim()}`)

@@ -11,3 +11,6 @@ export function flawOf(line: string): string | undefined {
   const text = line.replace(/^ *\w+: /, "")
   return secondAction.test(text) || text.split("drydock ").length > 2 ? "names more than one action" : undefined
 }
+
+/** Matches the words with which a line says that data is lost. The flag --empty alone does not count. */
+export const admitsLoss = /\bloses\b|(?<!--)\bempty\b|without (?:data|later writes)/

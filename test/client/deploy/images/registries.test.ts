@@ -349,7 +349,7 @@ describe("a drain", () => {
     shop.input = undefined
     expect((await shop.run("node", "drain", node)).text).toMatch(/Warning: no other node can pull.*Draining/s)
     expect((await shop.run("why", "shop_db")).text).toMatch(
-      /probably expired: run 'docker login', and then 'drydock deploy'/,
+      /probably expired: run 'docker login'\s+then: run 'drydock deploy'/,
     )
   })
 

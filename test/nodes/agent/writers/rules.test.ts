@@ -211,7 +211,7 @@ describe("the advice", () => {
 
   it("for a job is to stop and start its project's database", () => {
     expect(adviceFor({ service: "shop_upgrade" }, true)).toBe(
-      "stop that database with 'drydock compose stop db', and once this job has finished, run 'drydock compose start db'",
+      "stop that database with 'drydock compose stop db'. Then, once this job has finished, run 'drydock compose start db'",
     )
   })
 

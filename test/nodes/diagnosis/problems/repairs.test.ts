@@ -141,7 +141,7 @@ it("an empty volume is only the last resort for a lost one, and has no key", asy
   expect(await world.screen()).not.toContain("--empty")
   expect(await world.screen("r")).toContain("no command repairs this")
   expect(unwrapped(await world.screen("enter"))).toMatch(
-    /import a backup.*loses all data in shop_data: drydock volume use --empty/,
+    /restore a backup.*loses all data in shop_data: drydock volume use --empty/,
   )
 })
 

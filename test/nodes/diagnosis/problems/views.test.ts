@@ -31,7 +31,8 @@ it("all views give the same cause, log line and advice, and none the password", 
   )
   const [problem] = world.problems
   for (const view of views) {
-    for (const part of [problem?.Cause, "cannot use ***", problem?.Advice]) expect(view).toContain(part)
+    for (const part of [problem?.Cause, "cannot use ***", "set restart_policy.condition to any", "look for the cause"])
+      expect(view).toContain(part)
     expect(view).not.toContain("hunter22")
   }
 })

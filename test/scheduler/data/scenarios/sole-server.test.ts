@@ -36,7 +36,7 @@ describe.each([
     const { cluster, scale } = deployed(postgres(volumes))
     expect([scale(3), scale(0, 2)]).toEqual([1, 1])
     expect(JSON.stringify(cluster.request({ op: "why", name: "shop_db" }).Problems)).toContain(
-      "max_replicas_per_node: 1",
+      "drydock service scale shop_db=1",
     )
   })
 

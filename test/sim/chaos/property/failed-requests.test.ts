@@ -58,7 +58,37 @@ it("says that the health check of a task that fails requests cannot fail", () =>
   const healthcheck = { test: "curl -fs http://localhost/ || true", interval: "1s" }
   const setup = (cluster: Cluster) => withProxy(cluster, "return 503;", {}, { healthcheck })
 
-  expect(reportOf([wait], { setup })).toContain("its health check cannot fail: curl -fs http://localhost/ || true")
+  expect(reportOf([wait], { setup })).toContain(
+    "its health check cannot fail, because its last command always succeeds",
+  )
+})
+
+it.each([
+  ["curl -s http://localhost/", "its health check passes for any HTTP status, because its curl lacks -f"],
+  ["test -e /etc/nginx/nginx.conf", "its health check had passed nevertheless"],
+])("says that a task which answers with errors has passed the health check %j", (test, expected) => {
+  const setup = (cluster: Cluster) => withProxy(cluster, "return 503;", {}, { healthcheck: { test, interval: "1s" } })
+
+  expect(reportOf([wait], { setup })).toContain(expected)
+})
+
+it("the advice to use a virtual IP lets a proxy find a new task", () => {
+  const setup = (cluster: Cluster) => withProxy(cluster, "proxy_pass http://api;", { deploy: { endpoint_mode: "vip" } })
+  const steps: Array<ClusterStep> = [{ do: "exit", service: "shop_api", exitCode: 1, wait_ms: 60_000 }]
+
+  assertSchedule({ target: "cluster", seed: 1, managers: 1, workers: 2, steps }, [outageAtMost(url, "40s")], { setup })
+})
+
+it("the advice to add a health check and start first lets an update of a slow service lose no request", () => {
+  const healthcheck = { test: "curl -f http://localhost/", interval: "1s", start_period: "30s" }
+  const services = { web: { ...web, healthcheck, deploy: { update_config: { order: "start-first" } } } }
+  const images = { nginx: { startup: "12s", ports: [80] } }
+  const setup = (cluster: Cluster) => deploy(cluster, services)
+
+  assertSchedule({ target: "cluster", seed: 1, managers: 1, workers: 2, steps: [update] }, [noLostRequests(url)], {
+    setup,
+    images,
+  })
 })
 
 it("names the task that refused because it starts slowly and has no health check", () => {

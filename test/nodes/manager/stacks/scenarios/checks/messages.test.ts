@@ -34,7 +34,7 @@ it("a check that still waits at the timeout does not quote its earlier run", asy
 
 it("a script that has inherited a healthcheck is told to remove it", async () => {
   expect(await open().push({ web: web(1), check: watching({ command: "true" }) }, 2)).toContain(
-    "remove its healthcheck",
+    "set healthcheck.disable: true",
   )
 })
 
