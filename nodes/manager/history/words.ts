@@ -186,7 +186,7 @@ export function describeNodeEvent({ Node, Action, Detail, By }: NodeEvent): Stat
 function describeVolumeEvent({ Volume, Action, Node, LeftOn, SetAside, By }: VolumeEvent): Statement {
   const decisions: Readonly<Record<VolumeEvent["Action"], string>> = {
     chosen: `the copy of ${Volume} on ${Node} was chosen with 'volume use'`,
-    emptied: `${Volume} was started empty on ${Node} with 'volume use --empty'`,
+    emptied: `${Volume} was started empty on ${Node} with 'volume use'`,
     imported: `${Volume} was restored on ${Node} with 'volume import'`,
   }
   const earlier = [

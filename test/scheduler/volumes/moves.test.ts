@@ -83,6 +83,7 @@ describe("a volume that follows", () => {
         [
           "volume data cannot leave worker1: no other node can take it (worker2: drained; manager1: node.role==worker does not hold)",
           "the last attempt to move it failed: worker2 is drained",
+          "keep worker1 running, because it has the data",
         ],
       ]
     `)

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
 
-const said = /^drydock: moved_db has moved to \w+ and started on an empty volume.* add drydock\.volume=follow [^\n]*$/
+const said = /^drydock: moved_db has moved to \w+ and started on an empty volume.* set drydock\.volume=follow [^\n]*$/
 
 it.each([
   [
