@@ -36,7 +36,8 @@ it.each<readonly [string, string, SeenService, ReadonlyArray<object>]>([
   ["that is scaled to zero", "running 0/0", service(replicas(0)), []],
   ["that is being updated", "updating 1/1", updated("updating"), [running]],
   ["that is rolling back", "rolling-back 1/1", updated("rollback_started"), [running]],
-  ["whose rollback is paused", "paused 1/1", updated("rollback_paused"), [running]],
+  ["whose rollback is paused", "paused 1/1", updated("rollback_paused"), [task("running", 58)]],
+  ["whose paused rollback has a steady task", "running 1/1", updated("rollback_paused"), [running]],
   ["that is global, without a node", "degraded 0/0 no-eligible-node", service(globally), []],
   [
     "that is global, and has left a node",
