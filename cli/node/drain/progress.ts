@@ -1,10 +1,10 @@
 import type { Node, Service, Task } from "../../../client/types.ts"
-import { type Instant, minutes } from "../../../core/instant.ts"
+import { type Instant, minutes, nanosToMillis } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import { isOnNode, isToRun } from "../../../core/model/task-state.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
-import { slotCondition } from "../../../scheduler/condition/slot.ts"
+import { type SlotCondition, slotCondition } from "../../../scheduler/condition/slot.ts"
 import { waitsForFolder } from "../../../scheduler/folders/advice.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import { DrainMoves, type MovesProgress, volumeLine } from "./moves.ts"
@@ -104,7 +104,8 @@ export class DrainProgress {
     this.#replicas = [...slots.values()]
       .flatMap((slot) => {
         const task = leavingTask(node, slot)
-        if (task === undefined) return []
+        // A periodic task that waits for its next run has nothing to move.
+        if (task === undefined || this.#conditionOf(task.ServiceID, slot)?.state === "completed") return []
         const earlier = new Set(slot.filter(({ DesiredState }) => !isToRun(DesiredState)).map(({ ID }) => ID))
         const place = { name: this.#nameOf(task), serviceId: task.ServiceID, slot: task.Slot ?? 0 }
         return [{ ...place, earlier, failed: new Set<string>(), text: "", since: now }]
@@ -155,8 +156,10 @@ export class DrainProgress {
     ]
 
     // Passing states are left out, and so are those that the drain's result is about to list.
+    const isUnderWay = present.length > 0 || moves.moving.length > 0 || sightings.some(({ kind }) => kind === "moving")
     const due = sightings.filter(
-      ({ kind, text, isSettled, replica }) => text !== replica.said && (kind === "done" || (isSettled && !outcome)),
+      ({ kind, text, isSettled, replica }) =>
+        text !== replica.said && (kind === "done" || (isSettled && isUnderWay && !outcome)),
     )
     for (const { replica, text } of due) replica.said = text
     const early = due.filter(({ hasStartedFirst }) => hasStartedFirst).map(({ text }) => text)
@@ -198,7 +201,7 @@ export class DrainProgress {
   /** Notes which tasks are on the node, and returns a line for each that has stopped since the last call. */
   #departures(tasks: ReadonlyArray<Task>): ReadonlyArray<string> {
     const before = this.#present
-    const present = tasks.filter(({ NodeID, Status }) => NodeID === this.#nodeId && isOnNode(Status.State))
+    const present = tasks.filter((task) => task.NodeID === this.#nodeId && mayHaveStarted(task))
     this.#present = new Map(present.map((task) => [task.ID, this.#nameOf(task)]))
     return [...before].flatMap(([id, name]) =>
       this.#present.has(id) ? [] : `${name} has stopped on ${this.#nodeName}`,
@@ -211,16 +214,17 @@ export class DrainProgress {
       return { kind: "done", text: `${name} is no longer needed` }
 
     const successors = slot.filter(({ ID, NodeID }) => NodeID !== this.#nodeId && !earlier.has(ID))
-    const spec = this.#specs.get(replica.serviceId)
+    const own = slot.filter(({ NodeID }) => NodeID === this.#nodeId)
     const isDown = (id: string): boolean => isNodeDown(nodes.get(id))
-    const condition = spec && slotCondition(spec, successors, { isDown, isCurrent: () => true })
-    if (condition?.state === "completed") return { kind: "done", text: `${name} has completed` }
+    const condition = this.#conditionOf(replica.serviceId, successors, isDown)
+    // A periodic task may have finished its run on the node just before the drain began.
+    const ownCondition = this.#conditionOf(replica.serviceId, own)
+    if ((condition ?? ownCondition)?.state === "completed") return { kind: "done", text: `${name} has completed` }
 
     const { state, next, failures = [] } = condition ?? {}
     for (const { ID } of failures) failed.add(ID)
     const host = nodes.get(next?.NodeID ?? "")?.Description.Hostname
     const on = `on ${host ?? "another node"}`
-    const own = slot.filter(({ NodeID }) => NodeID === this.#nodeId)
     const held = own.find(({ DesiredState }) => isToRun(DesiredState))
     if (failed.size >= failures_max && (state !== "running" || !held))
       return { kind: "failed", text: `${name} keeps failing${reasonOf(failures)}` }
@@ -242,8 +246,17 @@ export class DrainProgress {
       return { kind: next.NodeID ? "blocked" : "unplaced", text: `${name} is pending: ${next.Status.Err}${meanwhile}` }
     }
     if (next) return { kind: "moving", text: `${name} is waiting for a node` }
+    if (held?.DesiredState === "ready" && ownCondition?.state === "failing")
+      return this.#stateOfDelayed(replica, ownCondition.failures)
     if (held) return this.#stateOfHeld(name, held, moves)
     return { kind: "blocked", text: `${name} is not replaced: its restart policy allows no further attempt` }
+  }
+
+  /** The state of a replica that has failed on the node. The managers replace it only after its restart delay. */
+  #stateOfDelayed({ name, serviceId }: Replica, failures: ReadonlyArray<Task>): State {
+    const delay_ms = nanosToMillis(this.#specs.get(serviceId)?.TaskTemplate.RestartPolicy?.Delay ?? 0)
+    const kind = delay_ms > limits.drainHandover_ms ? "blocked" : "moving"
+    return { kind, text: `${name} waits for its restart delay${reasonOf(failures)}` }
   }
 
   /** The state of a replica that still runs on the node, and has no replacement yet. */
@@ -257,11 +270,23 @@ export class DrainProgress {
     return { kind: "moving", text: reason || `${name} is waiting for a node` }
   }
 
+  #conditionOf(
+    serviceId: string,
+    tasks: ReadonlyArray<Task>,
+    isDown = (_nodeId: string) => false,
+  ): SlotCondition<Task> | undefined {
+    const spec = this.#specs.get(serviceId)
+    return spec && slotCondition(spec, tasks, { isDown, isCurrent: () => true })
+  }
+
   #nameOf({ ServiceID, Slot }: Task): string {
     const service = this.#specs.get(ServiceID)?.Name ?? ServiceID
     return Slot ? `${service}.${Slot}` : service
   }
 }
+
+/** Whether a task's container may be running. A task that waits for its restart delay never starts on a drained node. */
+const mayHaveStarted = ({ DesiredState, Status }: Task): boolean => isOnNode(Status.State) && DesiredState !== "ready"
 
 /** The tasks of each numbered slot, oldest first. */
 function slotsOf(tasks: ReadonlyArray<Task>): ReadonlyMap<string, ReadonlyArray<Task>> {
@@ -274,12 +299,12 @@ function slotsOf(tasks: ReadonlyArray<Task>): ReadonlyMap<string, ReadonlyArray<
 }
 
 /**
- * Returns the slot's task that serves or is starting on the node. If the node is already drained or down, a task that has no successor
- * yet counts too.
+ * Returns the slot's task that serves, is starting or is about to restart on the node. If the node is already drained
+ * or down, a task that has no successor yet counts too.
  */
 function leavingTask(node: Node, slot: ReadonlyArray<Task>): Task | undefined {
   const here = slot.findLast(({ NodeID }) => NodeID === node.ID)
-  if (here?.DesiredState === "running" && isOnNode(here.Status.State)) return here
+  if (here && isToRun(here.DesiredState) && isOnNode(here.Status.State)) return here
   const hasLostTasks = node.Spec.Availability === "drain" || node.Status.State === "down"
   if (!hasLostTasks || here?.DesiredState !== "shutdown") return undefined
   const wasStopped = here.Status.State === "running" || here.Status.State === "shutdown"

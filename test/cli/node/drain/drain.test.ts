@@ -187,6 +187,64 @@ describe("drydock node drain", () => {
     expect(lastLine((await drain("worker1")).text)).toBe("worker1 is drained, but web.1 waits for its return")
   })
 
+  describe("with a replica that waits for its restart delay", () => {
+    /** The service "backup" has exited on worker1, and its next task waits there. */
+    async function exited(code: number, delay_s: number, Placement = {}) {
+      const scene = await started({})
+      const ContainerSpec = { Image: "alpine", Command: ["sh", "-c", `sleep 5; exit ${code}`] }
+      const RestartPolicy = { Delay: delay_s * 1e9 }
+      scene.cluster.pause("manager1")
+      scene.cluster.createService({ Name: "backup", TaskTemplate: { ContainerSpec, RestartPolicy, Placement } })
+      scene.cluster.run(seconds(15))
+      scene.cluster.activate("manager1")
+      return scene
+    }
+
+    it("does not wait for the next run of a periodic task, which then starts on another node", async () => {
+      const { cluster, drain } = await exited(0, 600)
+      const { code, text } = await drain("--timeout 1m worker1")
+      expect([code, lastLine(text)]).toEqual([0, "worker1 is drained: 0 tasks moved"])
+      cluster.runUntil(() => cluster.running("backup").length > 0, { within: "11m" })
+      expect(cluster.running("backup").map((task) => cluster.hostOf(task))).toEqual(["manager1"])
+    })
+
+    it("exits with 8 if only the drained node suits it", async () => {
+      const { drain } = await exited(1, 30, pinned.TaskTemplate.Placement)
+      const { code, text } = await drain("worker1")
+      expect([code, lastLine(text)]).toEqual([8, "worker1 is drained, but backup.1 waits for its return"])
+    })
+
+    it("fails without a long wait if the replica has failed, and its delay is long", async () => {
+      const { drain } = await exited(1, 86_400)
+      const { code, text } = await drain("--timeout 1m worker1")
+      expect([code, lastLine(text)]).toEqual([1, "The drain of worker1 has failed: backup.1 is down"])
+      expect(text).toContain("backup.1 waits for its restart delay: task: non-zero exit (1)")
+    })
+  })
+
+  it("lets a migration finish on the node, and succeeds", async () => {
+    const shop = new Shop()
+    const pinnedHere = { placement: { constraints: ["node.hostname==worker1"] } }
+    const migrate = { ...server, command: "sleep 60", restart: "no", deploy: pinnedHere }
+    shop.save({ migrate, web: { ...server, depends_on: { migrate: { condition: "service_completed_successfully" } } } })
+    await shop.does("stack deploy --detach --compat spec -c compose.yaml shop")
+    shop.cluster.run("10s")
+    await shop.does("node drain worker1")
+    expect(shop.started("migrate").map(({ State }) => [State.Status, State.ExitCode])).toEqual([["exited", 0]])
+  })
+
+  it("names each waiting replica once if nothing else is left to wait for", async () => {
+    const shop = new Shop({ workers: 0 })
+    shop.save(
+      { db: { ...server, volumes: ["data:/data"] }, web: { ...server, deploy: { replicas: 3 } } },
+      { volumes: { data: {} } },
+    )
+    await shop.does("stack deploy --compat spec -c compose.yaml shop")
+    shop.parts = { sleep: async (milliseconds) => shop.cluster.run(milliseconds) }
+    const pending = lines(await shop.does("node drain manager1", 8)).filter((line) => line.includes("is pending"))
+    expect(pending).toHaveLength(4)
+  })
+
   it("waits for the other tasks if a volume cannot move, and then names the task that stays", async () => {
     const Healthcheck = { Test: ["CMD", "true"], Interval: 90e9 }
     const Placement = { Constraints: ["node.role==worker"] }
