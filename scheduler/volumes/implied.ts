@@ -169,7 +169,7 @@ function sharesHostPort(users: ReadonlyArray<LiveUser>): boolean {
 }
 
 /** Whether some node could run these writers at the same time, if it were empty. */
-function fitTogether(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): boolean {
+export function fitTogether(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): boolean {
   if (writers.length <= 1) return true
   // A new volume does not tie services whose data is on different nodes already.
   const homes = record.Fixed && !record.NewBy ? [] : writers.flatMap((writer) => otherHomesOf(reader, record, writer))

@@ -7,7 +7,7 @@ import type { DataWarning } from "../folders/advice.ts"
 import { isServing } from "../tasks.ts"
 import { bindingOf } from "./binding.ts"
 import { hostOf } from "./records.ts"
-import { acceptsNode, liveUsers } from "./users.ts"
+import { acceptsNode, isApart, liveUsers } from "./users.ts"
 
 /** A service whose task has started on another node than its data. Nodes are given by their host names. */
 export interface WithoutData {
@@ -53,6 +53,8 @@ export function apartFromHome(reader: Reader, service: Service): ReadonlyArray<D
     if (!isImplied || !record.Fixed || isBound) return []
     const own = liveUsers(reader, record).find((user) => user.service.ID === service.ID)
     if (own === undefined || own.claim.isShared || own.claim.label || own.user.DataOn) return []
+    // A writer's own copy is its data. The deploy warns that this copy does not move (data/own-copy-warnings.ts).
+    if (isApart(record, own)) return []
 
     const node = reader.get("nodes", own.tasks.find(isServing)?.NodeID ?? "")
     if (node === undefined || node.ID === record.Home) return []

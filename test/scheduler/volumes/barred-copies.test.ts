@@ -120,6 +120,12 @@ it("an assertion stops a writer that would start on neither its own copy nor the
   expect(assignTo("node3")).toThrow("shop_db would start on node3, but has written volume shop_data on node2")
 })
 
+it("a database on its own copy is not reported as running without its data, nor told to use per-node", () => {
+  const ports = [{ target: 80, published: 80, mode: "host" }]
+  const world = apart({ ...postgres({}), ports }, { ...app({}), ports })
+  expect([nodesOf(world), problemsOf(world.after(60))]).toEqual([["node2"], []])
+})
+
 describe("an application whose constraints keep it from a protected volume's home", () => {
   const perNode = { labels: { "drydock.volume": "per-node" } }
   const second = (deploy: object = elsewhere) => ({ ...app(deploy), image: "other:1" })

@@ -345,6 +345,17 @@ describe("an upgrade from a release that implied nothing", () => {
     }
   })
 
+  it("does not send a writer to the copy of an owner beside which it cannot run", () => {
+    const ports = [{ target: 80, published: 80, mode: "host" }]
+    const [a, b] = [
+      { ...app(), ports },
+      { ...app(), image: "other:1", ports },
+    ]
+    const world = earlier().deployStack({ a }).after(10).join("node2").deployStack({ a, b }).after(10)
+    expect(volumeOf(world)?.WithoutData).toMatchObject([{ Service: "shop_b", DataOn: "node1" }])
+    expect(volumeOf(upgrade(world))?.WithoutData).toBeUndefined()
+  })
+
   it("protects a running writer although the first one is stopped, and its node is drained", () => {
     const b = { ...app(placed("node.hostname!=node1")), image: "other:1" }
     const world = earlier().deployStack({ a: postgres() }).after(10).join("node2")
