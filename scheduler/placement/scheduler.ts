@@ -83,13 +83,22 @@ export class Scheduler implements ControlLoop {
       const task = tx.get("tasks", one.taskId)
       if (task === undefined) continue
       if (isOvertaken(tx, task, one.nodeId)) this.#takeBack(tx, task)
-      else assign(tx, task, one, one.preassigned ? confirmed : chosen)
+      else this.#assign(tx, task, one, one.preassigned ? confirmed : chosen)
     }
     for (const { taskId, reason, isProvisional } of unplaced) {
       yield
       const task = tx.get("tasks", taskId)
       if (task && !(isProvisional && task.Status.Err)) explain(tx, task, withHome(tx, task, reason))
     }
+  }
+
+  /**
+   * Gives a task its node. If that would start a writer without its data, a real manager leaves only this task pending.
+   * It is placed again in the next round, which the failure itself must not cause.
+   */
+  #assign(tx: Transaction, task: Task, placed: Placed, status: TaskStatus): void {
+    if (startsOnItsCopy(tx, task, placed.nodeId)) noteServedData(tx, tx.update("tasks", withNode(task, placed, status)))
+    else this.#placer.take(tx, task.ID, task)
   }
 
   #takeBack(tx: Transaction, task: Task): void {
@@ -116,11 +125,6 @@ const isOvertaken = (tx: Transaction, task: Task, nodeId: string): boolean =>
   holderAgainst(tx, task, nodeId) !== undefined ||
   rivalsByNode(tx, task).has(nodeId) ||
   localFoldersOf(tx, task).some(({ admits }) => !admits(nodeId))
-
-/** Gives a task its node. If that would start a writer without its data, a real manager leaves only this task pending. */
-function assign(tx: Transaction, task: Task, placed: Placed, status: TaskStatus): void {
-  if (startsOnItsCopy(tx, task, placed.nodeId)) noteServedData(tx, tx.update("tasks", withNode(task, placed, status)))
-}
 
 const assigned = (tx: Transaction, Message: string): TaskStatus => ({
   Timestamp: tx.timestamp,

@@ -1,8 +1,9 @@
 // docs/reference/volumes.md, "Keep a service with its data": a writer that cannot run at the volume's home.
 
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { seconds } from "../../../core/instant.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { Placer } from "../../../scheduler/placement/placer.ts"
 import { startsOnItsCopy } from "../../../scheduler/volumes/own-copies.ts"
 import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { on, placed, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
@@ -118,6 +119,39 @@ it("an assertion stops a writer that would start on neither its own copy nor the
   const assignTo = (nodeId: string) => () => world.commit((tx) => startsOnItsCopy(tx, task, nodeId))
   expect(assignTo("node2")).not.toThrow()
   expect(assignTo("node3")).toThrow("shop_db would start on node3, but has written volume shop_data on node2")
+})
+
+it("a real manager notes that assertion, places the other tasks, and starts the writer when its node returns", () => {
+  const world = apart()
+  const failures = new Set<string>()
+  const begin = world.store.begin.bind(world.store)
+  vi.spyOn(world.store, "begin").mockImplementation((...args) => {
+    const tx = begin(...args)
+    tx.assertions = { note: (_, { message }) => void failures.add(message) }
+    return tx
+  })
+  // The placer is shown no volumes, so it takes any node while the writer's own is down.
+  const { decide } = Placer.prototype
+  const blind = vi.spyOn(Placer.prototype, "decide").mockImplementation(function (this: Placer, reader, ...args) {
+    const get = (table: string, id: string) =>
+      table === "volumes" ? undefined : Reflect.apply(reader.get, reader, [table, id])
+    const withoutVolumes = new Proxy(reader, {
+      get(target, key) {
+        const value = key === "get" ? get : Reflect.get(target, key)
+        return typeof value === "function" ? value.bind(target) : value
+      },
+    })
+    return decide.call(this, withoutVolumes, ...args)
+  })
+  onTestFinished(() => blind.mockRestore())
+
+  world.down("node2").after(60)
+  world.deployStack({ first: app(), db: postgres(), web: { image: "web:1" } }).after(10)
+  expect([nodesOf(world), nodesOf(world, "web").length]).toEqual([[], 1])
+  expect([...failures]).toEqual([expect.stringContaining("shop_db would start on node3")])
+
+  blind.mockRestore()
+  expect(nodesOf(world.up("node2").after(60))).toEqual(["node2"])
 })
 
 it("a database on its own copy is not reported as running without its data, nor told to use per-node", () => {
