@@ -5,12 +5,13 @@
  * - old copy: so does each single task that mounts the app's volume.
  * - one server: no agent starts a server beside another on the same files, nor a second replica of the database.
  * - room: after the faults, the database and the app run if some placement of the replicas without data lets them.
- * - no needless wait: a task without data of its own is never held back.
+ * - no needless wait: a task without data of its own, and without reservations, gets a node as soon as one is open.
  * - all run: after the faults, each service has all its containers.
  */
 
 import { type Instant, seconds } from "../../../core/instant.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
+import type { Node } from "../../../core/model/node.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { OrchestrationViolation } from "../../../sim/chaos/cluster/observation.ts"
@@ -31,6 +32,9 @@ const isFirstReplica = ({ container }: Running): boolean =>
 
 const singleReaders = ["shop_proxy", "shop_dump"]
 
+/** How long a task may lack a node although one is open. A new leader first lets the nodes register. */
+const placement_ms_max = seconds(30)
+
 const demandOf = ({ Resources }: TaskSpec, service: ServiceSpec | undefined): Demand => ({
   memoryBytes: Resources?.Reservations?.MemoryBytes ?? 0,
   hostPorts: service?.EndpointSpec?.Ports?.flatMap(({ PublishedPort }) => PublishedPort ?? []) ?? [],
@@ -47,6 +51,8 @@ export class Referee {
   readonly #rows = new Map<string, number>()
   /** The container that has written the last row, by service. */
   readonly #writers = new Map<string, Running>()
+  /** The tasks without data that have no node although one is open, with the time when that was first seen. */
+  #unplaced = new Map<string, Instant>()
   #dueAt: Instant = 0
 
   constructor(world: World, layout: Layout) {
@@ -101,21 +107,28 @@ export class Referee {
       const spec = specs.get(name)
       if (spec === undefined || replicasOf(spec) === 0) continue
       if (running.some((one) => one.service === name && isFirstReplica(one))) continue
-      const home = this.#hostWithRows(writer)
-      const others = this.#world.hosts.filter((host) => host !== home).map(lodgingOf)
-      const moves = fewestMoves(lodgingOf(home), others, demandOf(spec.TaskTemplate, spec))
-      if (Number.isFinite(moves)) return `${name} does not run, although ${home.name} holds it after ${moves} moves`
+      const homes = this.#hostsWithRows(writer)
+      const movesFor = (home: Host): number => {
+        const others = this.#world.hosts.filter((host) => host !== home).map(lodgingOf)
+        return fewestMoves(lodgingOf(home), others, demandOf(spec.TaskTemplate, spec))
+      }
+      // The files do not show which of several complete copies is the home, so each of them has to hold the replica.
+      const moves = Math.max(...homes.map(movesFor))
+      const where = homes.map((home) => home.name).join(" or ")
+      if (Number.isFinite(moves)) return `${name} does not run, although ${where} holds it after ${moves} moves`
     }
     return undefined
   }
 
-  /** The host on which a container wrote, or the one to which its volume has been copied since. */
-  #hostWithRows({ host, container: { Volumes } }: Running): Host {
-    const hasVolume = ({ engine }: Host): boolean => {
-      const mark = engine.volumeMarks.get(Volumes[0] ?? "")
-      return mark !== undefined && mark.left === undefined
-    }
-    return this.#world.hosts.find(hasVolume) ?? host
+  /** The hosts whose copy of a container's volume has its last row. A host folder is only where the container wrote. */
+  #hostsWithRows(writer: Running): ReadonlyArray<Host> {
+    const lastRow = String(this.#rows.get(this.#fileOf(writer) ?? ""))
+    const fileName = this.#fileOf(writer)?.split("/").at(-1) ?? ""
+    const hosts = this.#world.hosts.filter(({ engine }) => {
+      const entry = engine.volumeFiles(writer.container.Volumes[0] ?? "").entries.get(fileName)
+      return entry?.type === "file" && entry.data === lastRow
+    })
+    return hosts.length > 0 ? hosts : [writer.host]
   }
 
   fail(checker: string, what: string): never {
@@ -165,14 +178,28 @@ export class Referee {
     this.counts["rows written"]++
   }
 
+  /** Checks the tasks that fit on any node. Others may have to leave capacity to a replica with data. */
   #checkWaits(): void {
-    const store = this.#world.bestStore()
-    for (const name of withoutData) {
-      const service = store?.find("services", "name", name)[0]
-      const held = store
-        ?.find("tasks", "service", service?.ID ?? "")
-        .find(({ WaitsFor, Status }) => WaitsFor ?? Status.Err?.startsWith("waiting for"))
-      if (held) this.fail("no needless wait", `${name} is held back: ${held.Status.Err ?? held.Status.Message}`)
+    const { now, hosts } = this.#world
+    const store = this.#world.leader()?.manager?.store
+    const isOpen = ({ Spec, Status, Description }: Node): boolean =>
+      Spec.Availability === "active" &&
+      Status.State === "ready" &&
+      hosts.some(({ name, running, hasEngine }) => name === Description.Hostname && running && hasEngine)
+    const before = this.#unplaced
+    this.#unplaced = new Map()
+    if (store === undefined || ![...store.all("nodes")].some(isOpen)) return
+
+    for (const { ID, Spec } of withoutData.flatMap((name) => store.find("services", "name", name))) {
+      const { memoryBytes, hostPorts } = demandOf(Spec.TaskTemplate, Spec)
+      if (memoryBytes > 0 || hostPorts.length > 0) continue
+      for (const task of store.find("tasks", "service", ID)) {
+        if (task.NodeID !== undefined || task.DesiredState !== "running") continue
+        const since = before.get(task.ID) ?? now
+        this.#unplaced.set(task.ID, since)
+        if (now - since > placement_ms_max)
+          this.fail("no needless wait", `${Spec.Name}.${task.Slot} has no node, although one is open`)
+      }
     }
   }
 }

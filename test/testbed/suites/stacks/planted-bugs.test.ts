@@ -1,12 +1,15 @@
 import { afterEach, expect, it, vi } from "vitest"
 import * as policy from "../../../../core/store/policy.ts"
+import { slotKey } from "../../../../core/store/tables.ts"
 import * as whereabouts from "../../../../scheduler/data/whereabouts.ts"
 import { claimsOfTask } from "../../../../scheduler/volumes/claims.ts"
+import * as ownCopies from "../../../../scheduler/volumes/own-copies.ts"
 import { stackSuite } from "../../../../testbed/suites/stacks/run.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
 
 vi.mock("../../../../core/store/policy.ts", { spy: true })
 vi.mock("../../../../scheduler/data/whereabouts.ts", { spy: true })
+vi.mock("../../../../scheduler/volumes/own-copies.ts", { spy: true })
 afterEach(() => void vi.resetAllMocks())
 
 const { requiredVolumes } = await vi.importActual<typeof whereabouts>("../../../../scheduler/data/whereabouts.ts")
@@ -26,6 +29,15 @@ it.each(["rows", "one server"])("managers and nodes that guard only projects are
 it("a scheduler that keeps no room beside the data is found", () => {
   vi.mocked(policy.policyOf).mockReturnValue({ ...policy.policies.drydock, keepsRoom: false })
   expectFound("room", 100)
+})
+
+it("a scheduler that silently holds back the replacements of a service without data is found", () => {
+  vi.mocked(ownCopies.startsOnItsCopy).mockImplementation(
+    (tx, task) =>
+      tx.get("services", task.ServiceID)?.Spec.Name !== "shop_workers" ||
+      tx.find("tasks", "slot", slotKey(task)).length === 1,
+  )
+  expectFound("no needless wait", 20)
 })
 
 it("a reader that starts away from its volume's home is found", () => {
