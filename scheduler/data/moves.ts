@@ -38,8 +38,8 @@ export function hasDataOnNodes(reader: Reader, service: Service): boolean {
 export function leftBy(reader: Reader, task: Task, past: PastData): ReadonlyArray<Whereabouts> {
   const bound = requiredVolumes(reader, task).map(({ ID }) => ID)
   const hasArrived = (name: string): boolean => {
-    const record = reader.get("volumes", name)
-    return record?.Fixed === true && record.Home === task.NodeID && record.LastMove?.To === task.NodeID
+    const { Result, To } = reader.get("volumes", name)?.LastMove ?? {}
+    return Result === "moved" && To === task.NodeID
   }
   return whereabouts(reader, task, { strength: "none", past }).filter(
     ({ source, data, nodes }) =>
