@@ -63,6 +63,16 @@ function* driverSecretsOf(assignment: Secrets | undefined): Generator<string> {
     yield* valuesOfSetting({ name, value })
 }
 
+/**
+ * The arguments of a health check that has a whole command line in the place of its program, as in
+ * `["CMD", "curl -H KEY URL"]`. The engine's error repeats that line, both as it is and with its quotes escaped.
+ */
+function misplacedCheckArguments(assignment: Secrets | undefined): ReadonlyArray<string> {
+  const [kind, program = ""] = assignment?.spec.ContainerSpec?.Healthcheck?.Test ?? []
+  const rest = kind === "CMD" ? /\s+(\S.*)/s.exec(program.trim())?.[1] : undefined
+  return rest === undefined ? [] : [rest, JSON.stringify(rest).slice(1, -1)]
+}
+
 /** The values to hide for a task. */
 export function* secretsOf(assignment: Secrets | undefined): Generator<string | Buffer> {
   for (const { spec } of assignment?.secrets ?? []) {
@@ -84,5 +94,6 @@ export function* secretsOf(assignment: Secrets | undefined): Generator<string | 
   }
 
   yield* secretsInCommands(assignment?.spec)
+  yield* misplacedCheckArguments(assignment)
   yield* driverSecretsOf(assignment)
 }
