@@ -1,5 +1,6 @@
 import { fromRfc3339, minutes } from "../../core/instant.ts"
 import { isCheck } from "../../core/model/check.ts"
+import { revisionId } from "../../core/model/revision.ts"
 import type { Service } from "../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../core/model/stack.ts"
 import { hasFailed } from "../../core/model/worked.ts"
@@ -9,6 +10,7 @@ import { checkStateOf } from "../../scheduler/condition/check.ts"
 import { outlooks } from "../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../scheduler/condition/in-store.ts"
 import { hasCompleted, hasEndedByItself } from "../../scheduler/condition/slot.ts"
+import { presentDeploy, revisionsOf } from "../../scheduler/orchestrator/revisions.ts"
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 import { latestOf } from "../../scheduler/tasks.ts"
 import { serviceNamed } from "../../scheduler/volumes/users.ts"
@@ -96,7 +98,8 @@ function undoneRelease(reader: Reader, record: ReleaseRecord, undoneAt: string):
     ID: `${failed.ID} undone`,
     Level: "warning",
     Services,
-    Advice: "correct the file, and deploy again",
+    Advice:
+      (service && adviceAfterRollback(reader, service, record.CreatedAt)) ?? "correct the file. Then deploy again",
     ...end,
     Cause: `${Cause} and was rolled back${end ? `: ${Services[0]}: ${end.Cause}` : ""}`,
   }
@@ -109,10 +112,21 @@ function rolledBackUpdate(reader: Reader, service: Service): Problem {
   return {
     ...about("release", ofService(service)),
     Level: "warning",
-    Advice: "correct the service, and update it again",
+    Advice: adviceAfterRollback(reader, service, Deploy?.At) ?? "correct the service. Then update it again",
     ...end,
     Cause: `the update of ${Spec.Name} was rolled back${reason ? `: ${reason}` : ""}`,
   }
+}
+
+/**
+ * The advice for the failure that has made the managers roll a service back, at `since` or later. The revision records
+ * that failure, whereas a task that never had a container is soon removed.
+ */
+function adviceAfterRollback(reader: Reader, service: Service, since = ""): string | undefined {
+  const deploys = [...revisionsOf(reader, service.ID).map(({ Deploy }) => Deploy), presentDeploy(service)]
+  const rollback = deploys.findLast(({ Failed, At }) => Failed && !(Date.parse(At) < Date.parse(since)))
+  const Spec = rollback && reader.get("revisions", revisionId(service.ID, rollback.Revision - 1))?.Spec
+  return rollback?.Failed && Spec && describeEnd(reader, { ...service, Spec }, rollback.Failed.Cause, undefined).Advice
 }
 
 /**
