@@ -29,6 +29,13 @@ export const loginAdvice = (spec: ServiceSpec | undefined): string =>
 const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownError["advice"]]> = [
   // The leader rejects such a task itself, while the old one keeps running.
   [/cannot hold the new task \(insufficient resources/, "placement", () => "lower deploy.resources.reservations"],
+  // A paused node is refused before its room is looked at, but only a lack of room rejects a task in this way.
+  [
+    /cannot hold the new task \(1 node not available/,
+    "placement",
+    (host) =>
+      `make ${host} active, because it has the data. Then lower deploy.resources.reservations. If a host port is taken, free that`,
+  ],
   [/cannot hold the new task/, "placement", (host) => `free what the new task needs on ${host}, which has its data`],
   [
     /no space left/i,

@@ -241,7 +241,8 @@ function homeStateOf({ reader }: ClusterFacts, record: VolumeRecord): readonly [
       areAllUp ? choose : `start the nodes that are down. Or ${choose}`,
     ]
   }
-  if (home === undefined) return ["which is on a removed node", "join that host again"]
+  if (home === undefined)
+    return ["which is on a removed node", "join that host again. Then choose its copy, as 'drydock why' will show"]
   return [
     `which is ${Older ? "outdated" : "missing"} on ${nodeName(home)}`,
     `check that the right disk is mounted on ${nodeName(home)}`,
