@@ -17,7 +17,7 @@ import { isOutage } from "./outages.ts"
 import { releaseProblems } from "./releases.ts"
 import { Room } from "./room.ts"
 import { examineService, revivedContainers, sparedReplicas } from "./services.ts"
-import { skippedJobProblems } from "./skipped-jobs.ts"
+import { afterSkippedJob, skippedJobProblems } from "./skipped-jobs.ts"
 import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 
 /**
@@ -45,10 +45,11 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...merged(findings.filter(isProblem)),
     ...(yield* checkProblems(facts)).map((check) => withKilledProcesses(check, ofContainers)),
   ])
+  const skipped = yield* skippedJobProblems(facts, ofObjects)
   const explained = [
     ...(managers ? [managers] : []),
-    ...ofObjects,
-    ...(yield* skippedJobProblems(facts, ofObjects)),
+    ...ofObjects.map((problem) => afterSkippedJob(problem, skipped)),
+    ...skipped,
     ...(yield* releaseProblems(facts, ofObjects)),
     ...(yield* splitGroups(facts)),
     ...(yield* crowdedReplicas(facts)),

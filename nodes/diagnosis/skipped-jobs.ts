@@ -46,6 +46,14 @@ export function* skippedJobProblems(
   return problems
 }
 
+/** A crash that points to a skipped job, if there is one. A rolled-back program has worked before, and is not to blame. */
+export function afterSkippedJob(problem: Problem, skipped: ReadonlyArray<Problem>): Problem {
+  const job = skipped.find(({ Services }) => Services.includes(problem.Subject.Name))?.SkippedJob
+  if (job === undefined || problem.Kind !== "task" || problem.CrashedTask === undefined || problem.Repair)
+    return problem
+  return { ...problem, Advice: `see whether the cause is the job ${job}, which a rollback has skipped` }
+}
+
 const namesOf = (specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> => specs.map(({ Name }) => Name)
 
 /**
