@@ -28,7 +28,7 @@ const retry_ms = 500
 /** The number of chunks or polls after which an upload is announced again, so that a slow one is not cleaned up. */
 const announceEvery = 100
 /** A slow upload is also announced after this long, which tells a release that waits for it of its progress. */
-const announceEvery_ms = 60_000
+const announceEvery_ms = 5_000
 /** How many polls, of a second each, the managers get to copy an image. They get two more for each chunk. */
 const polls_min = 120
 

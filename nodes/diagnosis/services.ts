@@ -1,9 +1,10 @@
 import { counted } from "../../core/counted.ts"
-import { fromRfc3339, minutes } from "../../core/instant.ts"
+import { fromRfc3339, minutes, seconds } from "../../core/instant.ts"
 import { isSpared } from "../../core/model/health.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { kindOf, kindRules } from "../../core/model/service-kind.ts"
+import { shippedImagesOf } from "../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import { hasFailed } from "../../core/model/worked.ts"
@@ -47,6 +48,9 @@ const tiedTasks_max = 20
 
 /** How long a task may be preparing before that is a problem. Few images take longer to pull. */
 const preparing_ms_max = minutes(10)
+
+/** How long an upload may go without being announced before that is a problem. A client does so every five seconds. */
+const quietUpload_ms_max = seconds(15)
 
 export function* examineService(
   facts: ClusterFacts,
@@ -215,17 +219,24 @@ function unallocated(service: Service, tasks: ReadonlyArray<Task>): ReadonlyArra
 }
 
 /**
- * The problem of tasks that wait for the upload of their image. Managers cannot tell an interrupted upload from a slow
- * one, so this is a warning until the release has given up.
+ * The problem of tasks that wait for an upload that makes no progress. Managers cannot tell an interrupted upload from a
+ * very slow one, so this is a warning until the release has given up. Undefined if no task waits for an upload.
  */
 function unfinishedUpload(
-  { reader }: ClusterFacts,
+  { reader, now }: ClusterFacts,
   service: Service,
   tasks: ReadonlyArray<Task>,
 ): ReadonlyArray<Problem> | undefined {
   if (!tasks.some((task) => awaitsUpload(reader, task))) return undefined
   const { Name } = service.Spec
-  const isGivenUp = hasFailed(releasesOf(reader, stackNameOf(service.Spec) ?? "").at(-1)?.Release ?? {})
+  const last = releasesOf(reader, stackNameOf(service.Spec) ?? "").at(-1)
+  const isGivenUp = hasFailed(last?.Release ?? {})
+  // A client uploads one image after the other, so progress with any image of the release counts.
+  const isProgressing = (last?.Services ?? [service.Spec])
+    .flatMap(({ TaskTemplate }) => shippedImagesOf(TaskTemplate))
+    .flatMap((name) => reader.get("images", name) ?? [])
+    .some(({ UpdatedAt }) => now - fromRfc3339(UpdatedAt) < quietUpload_ms_max)
+  if (isProgressing && !isGivenUp) return []
   return [
     {
       ...about("task", ofService(service), "slow"),

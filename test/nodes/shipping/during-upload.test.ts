@@ -115,7 +115,13 @@ describe("a release that is committed during its upload", () => {
       Cause: expect.stringMatching(/waits for the upload/),
       Advice: expect.stringMatching(/deploy' again/),
     }
-    await cluster.run("5s")
+    // An upload that is announced again makes progress, and is no problem.
+    for (let round = 0; round < 6; round++) {
+      cluster.request({ op: "image.announce", image: shop.recorded({ image }) })
+      await cluster.run("5s")
+      expect(problems()).toEqual([])
+    }
+    await cluster.run("11s")
     expect(problems()).toMatchObject([{ ...waiting, Level: "warning" }])
     await cluster.run(minutes(4))
     expect(outcome()?.State).toBe("deploying")
