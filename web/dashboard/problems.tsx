@@ -1,5 +1,5 @@
 import { shownLine } from "../../core/shown-text.ts"
-import { describeLastResort, evidenceOf, type Problem } from "../../nodes/protocol/problem.ts"
+import { describeLastResort, evidenceOf, type Problem, stepsOf } from "../../nodes/protocol/problem.ts"
 import type { Facts } from "./facts.ts"
 
 interface ProblemsProps {
@@ -19,23 +19,26 @@ export const Problems = ({ facts, onCommand }: ProblemsProps) => (
 
 /** A last resort has no button: it has to be typed. */
 function ProblemEntry({ problem, onCommand }: { readonly problem: Problem } & Pick<ProblemsProps, "onCommand">) {
-  const { Level, Cause, Advice, Repair, LastResort } = problem
+  const { Level, Cause, LastResort } = problem
   const [first, ...others] = evidenceOf(problem)
   const more = LastResort ? [...others, describeLastResort(LastResort)] : others
   return (
     <article>
       <p class={`strong ${Level === "failure" ? "bad" : "warn"}`}>{shownLine(Cause)}</p>
       {first !== undefined && <p>{shownLine(first)}</p>}
-      <p>
-        <span class="faint">fix:</span> {shownLine(Advice)}
-      </p>
-      {Repair && (
-        <p>
-          <code>{Repair.Command}</code>{" "}
-          <button type="button" disabled={onCommand === undefined} onClick={() => onCommand?.(Repair.Command)}>
-            Repair
-          </button>
-        </p>
+      {stepsOf(problem).map(({ label, text }, i) =>
+        label === "run" ? (
+          <p key={i}>
+            <code>{text}</code>{" "}
+            <button type="button" disabled={onCommand === undefined} onClick={() => onCommand?.(text)}>
+              Repair
+            </button>
+          </p>
+        ) : (
+          <p key={i}>
+            <span class="faint">{label}:</span> {shownLine(text)}
+          </p>
+        ),
       )}
       {more.length > 0 && (
         <details class="faint">
