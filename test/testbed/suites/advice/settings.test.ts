@@ -44,6 +44,9 @@ function crashTwice(cluster: Cluster): void {
   }
 }
 
+/** Simulated programs use no memory of their own, so the kernel's kill is injected. */
+const exceedLimit = (cluster: Cluster): void => cluster.oomKill(cluster.running("shop_app")[0])
+
 const loseNode = (cluster: Cluster): void => cluster.crash(cluster.containers("shop_app")[0]?.host ?? "")
 
 /** The trials, by the words of the advice. */
@@ -111,6 +114,15 @@ const trials: Readonly<Record<string, Trial>> = {
     broken: db({ replicas: 2 }),
     fixed: db({ replicas: 2 }, { volumes: ["slotted:/var/lib/postgresql/data"] }),
     startsEmpty: true,
+  },
+  "raise deploy.resources.limits.memory": {
+    broken: web({ resources: { limits: { memory: "16M" } } }),
+    incident: exceedLimit,
+    fixed: web({ resources: { limits: { memory: "256M" } } }),
+  },
+  "set user to a number": {
+    broken: script("sleep infinity", { user: "shopkeeper" }),
+    fixed: script("sleep infinity", { user: "1000" }),
   },
   "run one replica": { working: db({}), broken: db({ replicas: 2 }), fixed: db({ replicas: 1 }) },
 }
