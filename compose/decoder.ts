@@ -11,7 +11,7 @@ import {
   Timestamp,
 } from "./document.ts"
 import type { ComposeError, Position } from "./errors.ts"
-import type { Lookup } from "./interpolate/lookup.ts"
+import type { EnvFile, Lookup } from "./interpolate/lookup.ts"
 import { goText } from "./scalar-text.ts"
 
 export type Texts = ReadonlyMap<string, string>
@@ -37,6 +37,7 @@ export interface LoadContext {
   readonly document: Document
   readonly workingDir: string
   readonly lookup: Lookup
+  readonly onEnvFile?: ((file: EnvFile) => void) | undefined
   /** Reads the file at an absolute path, or returns Go's error message. */
   readonly readFile: (path: string) => Result.Result<Uint8Array, string>
   readonly errors: Array<ComposeError>

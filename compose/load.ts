@@ -3,7 +3,7 @@ import type { StackConfig } from "./config.ts"
 import type { LoadContext, WidenedPort } from "./decoder.ts"
 import type { Document } from "./document.ts"
 import type { ComposeError } from "./errors.ts"
-import { type Environment, lookupIn } from "./interpolate/lookup.ts"
+import { type Environment, type Lookup, lookupIn, onEnvFileKey } from "./interpolate/lookup.ts"
 import { interpolate } from "./interpolate.ts"
 import { parse, type SourceFile } from "./parse.ts"
 import { forbiddenProperties, type Ignored, ignoredProperties } from "./properties.ts"
@@ -105,8 +105,8 @@ const loadDocument = (
   const mismatch = versionMismatch(first, document)
   if (mismatch !== undefined) return Result.fail([mismatch])
   const forbidden = forbiddenProperties(document)
-  const lookup = (name: string, isBare?: boolean): string | undefined => {
-    const value = lookupIn(input.env)(name, isBare)
+  const lookup: Lookup = (name, use) => {
+    const value = lookupIn(input.env)(name, use)
     if (value === undefined) input.onUnset?.(name)
     return value
   }
@@ -125,6 +125,7 @@ const loadDocument = (
     document: interpolated.document,
     workingDir,
     lookup,
+    onEnvFile: input.env[onEnvFileKey],
     readFile,
     errors,
     warnings,

@@ -15,7 +15,7 @@ import { sharedPathOf } from "../../core/model/data/kept-volumes.ts"
 import { pathKey } from "../../core/model/data/project-files.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { describePausedSchedules } from "../../core/model/job-advice.ts"
-import { createPathLabel, optionalPath } from "../../core/model/labels/project-labels.ts"
+import { createPathLabel, noRetryLabel, optionalPath } from "../../core/model/labels/project-labels.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { anchorTarget, imageVolume, isMeantToSpread, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
@@ -104,12 +104,12 @@ function localFileRows({ name, source, kind, treatment, by }: ProjectPath): Read
 }
 
 /**
- * Warns that services restart despite `restart: "no"`. Servers may rely on the restart, so the behaviour stays. Every
+ * Warns that servers restart despite `restart: "no"`. They may rely on the restart, so the behaviour stays. Every
  * deploy warns, because adding `restart: "no"` changes no spec, and so cannot be recognised as new.
  */
 function restartRows({ specs, namespace, loaded }: BuiltDeployment): ReadonlyArray<Row> {
   const restarted = specs.services
-    .filter((spec) => kindOf(spec) === "service")
+    .filter((spec) => kindOf(spec) === "service" && !spec.Labels?.[noRetryLabel])
     .map(({ Name }) => descope(namespace, Name))
     .filter((key) => {
       const { restart, deploy } = loaded.project.services.get(key) ?? {}
@@ -378,7 +378,9 @@ function serviceRows(
     ...rowFor("ports", open, "open on every node, to everyone who can reach it"),
     ...rowFor(
       "restart",
-      where(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Labels?.[mayFinishLabel]),
+      where(
+        ({ Labels, TaskTemplate }) => !Labels?.[noRetryLabel] && TaskTemplate.ContainerSpec?.Labels?.[mayFinishLabel],
+      ),
       "restarted after a crash, but not after exiting with 0. If it should always run, write restart: always",
     ),
     ...rowFor(

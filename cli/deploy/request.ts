@@ -15,7 +15,7 @@ import { shellWord, shellWords } from "../../core/shell-word.ts"
 import { bool, type Flag, type FlagValues, list, text } from "../args/flag.ts"
 import { projectFlags } from "../compose/project.ts"
 import { foldUnsetVariables } from "../stack/plan/fold.ts"
-import { jobOptions, releaseFlags, timeoutOf } from "../stack/release-flags.ts"
+import { allowMissingFlag, jobOptions, releaseFlags, timeoutOf } from "../stack/release-flags.ts"
 import type { PrintOptions } from "./printer.ts"
 
 /** The option --in-place. It is undefined if not given, and the cluster's remembered choice then applies. */
@@ -26,6 +26,7 @@ const inPlaceFlag: Flag<boolean | undefined> = {
 
 export const deployFlags = {
   ...releaseFlags,
+  "allow-missing": allowMissingFlag,
   "build-on": text(
     'Engine that builds: "manager", a docker context or an address (default: the local one, if it has the nodes\' platform)',
   ),
@@ -50,6 +51,7 @@ export const deployOptionsOf = (flags: DeployFlags, services: ReadonlyArray<stri
   ...jobOptions(flags),
   services,
   paths: parsePaths(flags.path),
+  allowMissing: flags["allow-missing"],
   inPlace: flags["in-place"],
   buildOn: flags["build-on"],
   noBuild: flags["no-build"],

@@ -1,22 +1,29 @@
 import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import { blankedValueRefusals, type Reconvert, VariableUses } from "../../client/release/blanked-values.ts"
+import { blankedValueRefusals } from "../../client/release/blanked-values.ts"
 import { historyIfKept } from "../../client/release/commit.ts"
 import { stackFilter } from "../../client/release/namespace.ts"
 import { checkManager } from "../../client/release/submit.ts"
+import type { Reconvert } from "../../client/release/variable-places.ts"
+import { VariableUses } from "../../client/release/variable-uses.ts"
 import { stackTarget } from "../../client/stack-target.ts"
 import { convertStack, type StackSpecs } from "../../compose/convert.ts"
 import type { UsedVariables } from "../../core/model/stack.ts"
 import type { Cli } from "../cli.ts"
 import { readFile, type StackFiles } from "./files.ts"
 
-/** Throws if a blank variable would empty or cut a value of a deployed service. Returns what the release records. */
-export async function checkBlankVariables(cli: Cli, { reload }: StackFiles, specs: StackSpecs): Promise<UsedVariables> {
+/** Throws if a variable has lost its value, and is not `allowed` to. Returns what the release records. */
+export async function checkBlankVariables(
+  cli: Cli,
+  { reload, source }: StackFiles,
+  specs: StackSpecs,
+  allowed: ReadonlyArray<string>,
+): Promise<UsedVariables | undefined> {
   const { namespace } = specs
-  const uses = new VariableUses()
-  reload?.(uses.standIn)
-  if (uses.missing.length === 0) return uses.names
+  const uses = new VariableUses(source?.directory ?? cli.cwd)
+  reload?.(uses.standIn, uses.onEnvFile)
+  if (!uses.lacksValues) return uses.names
 
   await checkManager(cli)
   const services = await api.listServices(cli.engine, { filters: [stackFilter(namespace)] })
@@ -29,7 +36,14 @@ export async function checkBlankVariables(cli: Cli, { reload }: StackFiles, spec
     return loaded && Result.getOrUndefined(convertStack(loaded, { namespace, readFile, target }))
   }
   const recorded = (await historyIfKept(cli, namespace))?.Variables
-  const refusals = await blankedValueRefusals(cli.engine, { wanted: specs, uses, reconvert, deployed, recorded })
+  const refusals = await blankedValueRefusals(cli.engine, {
+    wanted: specs,
+    uses,
+    reconvert,
+    deployed,
+    recorded,
+    allowed,
+  })
   if (refusals.length > 0) throw new CliError(`${refusals.join("\n")}\n\nNothing was changed.`)
   return uses.names
 }

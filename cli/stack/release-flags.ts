@@ -1,5 +1,5 @@
 import { timeout_ms_default } from "../../client/release/deadline.ts"
-import { bool, duration } from "../args/flag.ts"
+import { bool, commaList, duration } from "../args/flag.ts"
 
 /** The flags that `deploy`, `stack deploy` and `stack rollback` share. */
 export const releaseFlags = {
@@ -10,6 +10,9 @@ export const releaseFlags = {
   "stop-migrations": bool("Stop running migrations instead of waiting for them"),
   timeout: duration("Maximum time to wait (default 10m0s; 0s for no limit)"),
 }
+
+/** The flag --allow-missing of `deploy` and `stack deploy`. */
+export const allowMissingFlag = commaList("Deploy although this variable has lost its value since the last deploy")
 
 export const jobOptions = (
   flags: Readonly<Record<"rerun-jobs" | "stop-migrations", boolean>>,

@@ -72,10 +72,7 @@ export const controlJob = (engine: Engine, name: string, action: JobAction): Pro
 export const listReleases = (engine: Engine, stack: string, options?: RequestOptions): Promise<StackHistory> =>
   getObject(engine, at("drydock/stacks", stack, "/releases"), options)
 
-/**
- * Deploys a stack as a new release. Query: the fields of PlanOptions and ReleaseOptions, and the names of UsedVariables
- * as `set` and `blank`, separated by commas.
- */
+/** Deploys a stack as a new release. Query: the fields of PlanOptions and ReleaseOptions. */
 export const deployRelease = (engine: Engine, stack: string, options: RequestOptions): Promise<Deployed> =>
   postObject(engine, at("drydock/stacks", stack, "/releases"), options)
 

@@ -4,7 +4,7 @@ import type { Project } from "../../compose/spec/types.ts"
 import { isCheck } from "../../core/model/check.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { mayStopFirstLabel } from "../../core/model/labels/project-labels.ts"
+import { mayStopFirstLabel, noRetryLabel } from "../../core/model/labels/project-labels.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { mountsOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -83,7 +83,8 @@ export function withSafeUpdates(spec: ServiceSpec, imageHasCheck = false): Servi
 
 /**
  * Lets a service finish if it has `restart: on-failure`, or has no restart policy and nothing that marks it as a
- * server. Docker compose runs a script once, but a swarm would run it every five seconds.
+ * server. Docker compose runs a script once, but a swarm would run it every five seconds. With `restart: "no"`, a
+ * script is not run again after a failure either.
  */
 export function withRestartDefault(
   spec: ServiceSpec,
@@ -97,10 +98,12 @@ export function withRestartDefault(
   if (isJobMode(modeOf(spec))) return spec
   if (TaskTemplate.RestartPolicy?.Condition === "on-failure")
     return present && lacksOnlyMayFinish(present.spec) ? spec : withMayFinish(spec)
-  if (TaskTemplate.RestartPolicy || isServer) return spec
+  if (isServer || TaskTemplate.RestartPolicy?.Condition || TaskTemplate.RestartPolicy?.MaxAttempts) return spec
+  if (restart === "no") return withMayFinish({ ...spec, Labels: { ...spec.Labels, [noRetryLabel]: "true" } })
+  if (TaskTemplate.RestartPolicy) return spec
 
   // A service that has been running as a server is left alone: a new policy would restart it, and it may be a database.
-  if (present && !present.spec.TaskTemplate.RestartPolicy && !present.isLooping && restart !== "no") return spec
+  if (present && !present.spec.TaskTemplate.RestartPolicy && !present.isLooping) return spec
   return withMayFinish(spec)
 }
 
@@ -115,6 +118,6 @@ function withMayFinish(spec: ServiceSpec): ServiceSpec {
   const { TaskTemplate } = spec
   const Labels = { ...TaskTemplate.ContainerSpec?.Labels, [mayFinishLabel]: "true" }
   const ContainerSpec = { ...TaskTemplate.ContainerSpec, Labels }
-  const RestartPolicy = TaskTemplate.RestartPolicy ?? { Condition: "on-failure" }
+  const RestartPolicy = { ...TaskTemplate.RestartPolicy, Condition: "on-failure" } as const
   return { ...spec, TaskTemplate: { ...TaskTemplate, ContainerSpec, RestartPolicy } }
 }

@@ -38,7 +38,7 @@ export interface PlannedDeployment extends Omit<ProjectOptions, "shipped">, Plan
   readonly after: number
   /** Whether one of the stack's releases has worked. */
   readonly hasWorked: boolean
-  readonly variables: UsedVariables
+  readonly variables: UsedVariables | undefined
   readonly images: ImageSources
   readonly builds: BuildChoices
   readonly ranges: ClusterRanges

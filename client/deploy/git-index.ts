@@ -43,23 +43,56 @@ function entriesOf(index: Buffer, hash_bytes: number): { readonly names: Readonl
 /** The longest path. Without a limit, compressed names could make a small index take gigabytes. */
 const name_bytes_max = 4_096
 
-/** The hash of the shared index, if this one is split. */
-function sharedIndexOf(index: Buffer, extensionsAt: number, hash_bytes: number): string | undefined {
+/** The data of the extension that links a split index to its shared one. */
+function linkOf(index: Buffer, extensionsAt: number, hash_bytes: number): Buffer | undefined {
   for (let at = extensionsAt; at + 8 + hash_bytes < index.length; at += 8 + index.readUInt32BE(at + 4))
-    if (index.toString("latin1", at, at + 4) === "link") return index.toString("hex", at + 8, at + 8 + hash_bytes)
+    if (index.toString("latin1", at, at + 4) === "link")
+      return index.subarray(at + 8, at + 8 + index.readUInt32BE(at + 4))
   return undefined
 }
 
-/** The paths that the repository at `root` tracks, relative to that. In a worktree or a submodule, `.git` is a file. */
-export function trackedPaths(root: string): ReadonlyArray<string> {
+/**
+ * The positions below `count` that are set in an EWAH bitmap. After two counts, it has groups of 64-bit words: a marker
+ * with a run of equal words and a number of literal words, and then those.
+ */
+function bitsOf(bitmap: Buffer, count: number): ReadonlySet<number> {
+  const bits = new Set<number>()
+  const end = bitmap.length < 8 ? 0 : Math.min(bitmap.length, 8 + 8 * bitmap.readUInt32BE(4))
+  let position = 0
+  let literals = 0
+  for (let at = 8; at + 8 <= end && position < count; at += 8) {
+    const word = bitmap.readBigUInt64BE(at)
+    const isMarker = literals === 0
+    const length = isMarker ? 64 * Number((word >> 1n) & 0xffffffffn) : 64
+    for (let bit = 0; bit < length && position + bit < count; bit++)
+      if ((isMarker ? word : word >> BigInt(bit)) & 1n) bits.add(position + bit)
+    position += length
+    literals = isMarker ? Number(word >> 33n) : literals - 1
+  }
+  return bits
+}
+
+/**
+ * The folders with git's data for the checkout at `root`: its own, and the one that all worktrees share. In a worktree or a
+ * submodule, `.git` is a file that names the first.
+ */
+export function gitFoldersOf(root: string): { readonly own: string; readonly common: string } {
   const link = /^gitdir: (.+)/.exec(bytesOf(join(root, ".git")).toString())?.[1]
-  const folder = resolve(root, link ?? ".git")
-  const common = resolve(folder, bytesOf(join(folder, "commondir")).toString().trim())
+  const own = resolve(root, link ?? ".git")
+  return { own, common: resolve(own, bytesOf(join(own, "commondir")).toString().trim()) }
+}
+
+/** The paths that the repository at `root` tracks, relative to that. */
+export function trackedPaths(root: string): ReadonlyArray<string> {
+  const { own, common } = gitFoldersOf(root)
   const hash_bytes = /^\s*objectformat\s*=\s*sha256/im.test(bytesOf(join(common, "config")).toString()) ? 32 : 20
 
-  const index = bytesOf(join(folder, "index"))
+  const index = bytesOf(join(own, "index"))
   const { names, end } = entriesOf(index, hash_bytes)
-  const shared = sharedIndexOf(index, end, hash_bytes)
-  const inherited = shared ? entriesOf(bytesOf(join(folder, `sharedindex.${shared}`)), hash_bytes).names : []
-  return [...inherited, ...names].filter((name) => name !== "")
+  const link = linkOf(index, end, hash_bytes)
+  if (link === undefined) return names.filter((name) => name !== "")
+
+  const shared = entriesOf(bytesOf(join(own, `sharedindex.${link.toString("hex", 0, hash_bytes)}`)), hash_bytes).names
+  const deleted = bitsOf(link.subarray(hash_bytes), shared.length)
+  return [...shared.filter((_, at) => !deleted.has(at)), ...names].filter((name) => name !== "")
 }

@@ -4,7 +4,7 @@ import { homedir } from "node:os"
 import { basename, dirname, join, relative } from "node:path"
 import { withSlashes } from "../../core/client-path.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
-import { trackedPaths } from "./git-index.ts"
+import { gitFoldersOf, trackedPaths } from "./git-index.ts"
 import { type IgnoreRule, isIgnored, parseIgnoreRules } from "./gitignore.ts"
 
 /** The folders from the root of the repository, or else of the file system, down to the path itself. */
@@ -21,7 +21,9 @@ function readRules(file: string, folder: string): ReadonlyArray<IgnoreRule> {
 
 /** The rules that begin in a folder. */
 export const rulesOf = (folder: string): ReadonlyArray<IgnoreRule> =>
-  [".git/info/exclude", ".gitignore"].flatMap((name) => readRules(join(folder, name), folder))
+  [join(gitFoldersOf(folder).common, "info/exclude"), join(folder, ".gitignore")].flatMap((file) =>
+    readRules(file, folder),
+  )
 
 const userFolder = (): string => join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "git")
 

@@ -53,6 +53,8 @@ export interface DeployOptions {
   readonly pull?: boolean
   /** Removes the services that the project no longer has. */
   readonly prune?: boolean
+  /** The variables that may have lost their value since the last deploy. */
+  readonly allowMissing?: ReadonlyArray<string>
   readonly rerunJobs?: boolean
   readonly stopMigrations?: boolean
   readonly skipChecks?: boolean

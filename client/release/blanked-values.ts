@@ -1,80 +1,29 @@
 /*
- * Refuses a deploy in which a missing variable would empty or cut a value that is in use.
+ * Refuses a deploy in which a variable that the files still use has lost its value.
  *
- * The files are converted again with a mark in the place of each blank variable, which shows the fields that it is in.
- * A release records which variables had a value. Where none says so, because the variable is new in the files or the
- * service has its spec from elsewhere, the deployed text is searched for something in the place of the mark.
+ * | the service's last deploy     | the variable is now                    | refused if                              |
+ * |-------------------------------|----------------------------------------|-----------------------------------------|
+ * | had a secret in it            | unset or empty                         | always, even if the file has a default  |
+ * | had another value in it       | unset                                  | the file has no default                 |
+ * | says nothing of it            | unset, or empty under a secret's name  | the service has text in its place       |
+ * | gave the container a secret   | empty in an `env_file`                 | always                                  |
+ * | had it from an optional file  | gone with that file                    | it was secret, or has no other value    |
+ *
+ * A service that is not deployed yet may have been renamed, so it is judged by the others.
  */
 
 import type { StackSpecs } from "../../compose/convert.ts"
-import type { StandIn } from "../../compose/interpolate/lookup.ts"
 import { listed } from "../../core/counted.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, type UsedVariables } from "../../core/model/stack.ts"
 import { isHiddenName } from "../../core/secret-name.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { StackHistory } from "../../nodes/protocol/release.ts"
-import { type Change, diffSpecs } from "../../scheduler/spec-diff.ts"
-import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
-import { hasTextAt } from "./cut-text.ts"
-import { stackFilter } from "./namespace.ts"
-
-/** Converts the files again with a stand-in for their blank variables. Undefined if they are then invalid. */
-export type Reconvert = (standIn: StandIn) => StackSpecs | undefined
-
-const word = "drydockblank"
-
-/** Values for a variable, each with its mark in the specs. The first that the files accept is used. */
-const probes: ReadonlyArray<readonly [value: string, mark: string]> = [
-  [word, word],
-  ["54321", "54321"],
-  ["127.0.2.231", "127.0.2.231"],
-  ["127.0.2.231:", "127.0.2.231"],
-  ["54321:", "54321"],
-  [`/${word}`, `/${word}`],
-  [`:${word}`, `:${word}`],
-  // A port's protocol leaves no mark, and is found only for a variable that is known to have had a value.
-  ["/udp", word],
-]
-
-/**
- * The fields that are not deployed as the file has them, because they get a digest or a version. The image's name is
- * also in a label.
- */
-const resolvedField = /\.(Image|SecretName|ConfigName)$/
-
-/** A deployed service that the deploy changes. */
-interface Changed {
-  readonly spec: ServiceSpec
-  /** The paths of the fields that change. */
-  readonly paths: ReadonlyArray<string>
-  /** The deployed contents of its configs, by target. */
-  readonly configs: ReadonlyMap<string, string>
-}
-
-/** Notes the variables that files use while they are loaded with `standIn`. */
-export class VariableUses {
-  readonly #set = new Set<string>()
-  readonly #blank = new Map<string, string | undefined>()
-
-  readonly standIn: StandIn = (name, value) => {
-    if (value) this.#set.add(name)
-    else this.#blank.set(name, value)
-    return undefined
-  }
-
-  /** The blank ones that may not be meant, with their values. CI systems pass a missing secret as an empty variable. */
-  get missing(): ReadonlyArray<readonly [name: string, value: string | undefined]> {
-    return [...this.#blank].filter(([name, value]) => value === undefined || isHiddenName(name))
-  }
-
-  /** What the release records. It leaves out a name that has a value in only some of the files. */
-  get names(): UsedVariables {
-    const plain = [...this.#set, ...this.#blank.keys()].filter((name) => /^\w+$/.test(name)).sort()
-    return { Set: plain.filter((name) => !this.#blank.has(name)), Blank: plain.filter((name) => !this.#set.has(name)) }
-  }
-}
+import { changedServices, cutValues } from "./cut-values.ts"
+import { type Reconvert, usersOf } from "./variable-places.ts"
+import { type BlankVariable, isSecretValue, type VariableUses } from "./variable-uses.ts"
 
 /** A deploy, and the stack that it finds. */
 export interface BlankingDeploy {
@@ -83,115 +32,123 @@ export interface BlankingDeploy {
   readonly reconvert: Reconvert
   readonly deployed: ReadonlyArray<ServiceSpec>
   readonly recorded: StackHistory["Variables"]
+  /** The variables that the user means to deploy without. */
+  readonly allowed: ReadonlyArray<string>
 }
 
-/** One refusal for each blank variable that `wanted` would take out of a deployed service. No value is quoted. */
+/** A variable whose value a service would lose. */
+interface Loss {
+  readonly name: string
+  readonly service: string
+  /** What has become of the variable, such as "empty". */
+  readonly state: string
+  readonly hasDefault: boolean
+}
+
+/** One refusal for each variable whose value `wanted` would take from a service. No value is quoted. */
 export async function blankedValueRefusals(engine: Engine, deploy: BlankingDeploy): Promise<ReadonlyArray<string>> {
-  const { wanted, uses, deployed } = deploy
-  const changed = uses.missing.length > 0 ? await changedServices(engine, wanted, deployed) : []
-  return uses.missing.flatMap(([name, value]) => {
-    const losers = servicesThatLose(name, changed, deploy).map((service) => descope(wanted.namespace, service))
-    return losers.length === 0 ? [] : shownLine(refusalOf(name, value, losers))
-  })
+  const blank = deploy.uses.blank.filter(({ name }) => !deploy.allowed.includes(name))
+  const losses = [
+    ...recordedLosses(blank, deploy),
+    ...(await unrecordedLosses(engine, blank, deploy)),
+    ...deploy.wanted.services.flatMap((spec) => envFileLosses(spec, deploy)),
+  ].filter(({ name }) => !deploy.allowed.includes(name))
+
+  return losses
+    .filter((loss) => losses.find(({ name }) => name === loss.name) === loss)
+    .map((first) => {
+      const services = losses.flatMap(({ name, service }) => (name === first.name ? service : []))
+      return shownLine(
+        refusalOf(
+          first,
+          [...new Set(services)].map((name) => descope(deploy.wanted.namespace, name)),
+        ),
+      )
+    })
 }
 
-function refusalOf(name: string, value: string | undefined, services: ReadonlyArray<string>): string {
-  const ifMeant = isHiddenName(name) ? `write \${${name}:-} in the file` : `set it to nothing, as in ${name}=`
-  const problem = `the variable ${name} is ${value === undefined ? "not set" : "empty"}`
-  return `${problem}, which would empty or cut a value that ${listed(services)} ${services.length > 1 ? "use" : "uses"} now. Set it. To remove that value, ${ifMeant}`
+function refusalOf({ name, state, hasDefault }: Loss, services: ReadonlyArray<string>): string {
+  const effect = hasDefault ? "put a default in place of a secret" : "empty or cut a value"
+  const users = `${listed(services)} ${services.length > 1 ? "use" : "uses"}`
+  return `the variable ${name} is ${state}, which would ${effect} that ${users} now. Set it. To deploy without it, add --allow-missing ${shellWord(name)}`
 }
 
-const changesOf = (before: ServiceSpec, after: ServiceSpec): ReadonlyArray<Change> =>
-  diffSpecs(before, after, (network) => network).filter(({ path }) => !resolvedField.test(path))
+const lossOf = ({ name, isUnset, isBare }: BlankVariable, service: string): Loss => ({
+  name,
+  service,
+  state: isUnset ? "not set" : "empty",
+  hasDefault: !isBare,
+})
 
-async function changedServices(
+/** The records by which a service is judged. */
+function recordsOf(service: string, { recorded = {}, deployed }: BlankingDeploy): ReadonlyArray<UsedVariables> {
+  const isDeployed = deployed.some(({ Name }) => Name === service)
+  return Object.entries(recorded).flatMap(([name, record]) => (name === service || !isDeployed ? record : []))
+}
+
+function isLostSince({ Set: set, Secret }: UsedVariables, { name, isUnset, isBare }: BlankVariable): boolean {
+  if (!set.includes(name)) return false
+  return (Secret?.includes(name) ?? isHiddenName(name)) || (isUnset && isBare)
+}
+
+function recordedLosses(blank: ReadonlyArray<BlankVariable>, deploy: BlankingDeploy): ReadonlyArray<Loss> {
+  const records = new Map(deploy.wanted.services.map(({ Name }) => [Name, recordsOf(Name, deploy)]))
+  const isLostFor = (service: string, variable: BlankVariable): boolean =>
+    records.get(service)?.some((record) => isLostSince(record, variable)) ?? false
+
+  const services = [...records.keys()]
+  const lost = blank.filter((variable) => services.some((service) => isLostFor(service, variable)))
+  const users = usersOf(
+    lost.map(({ name }) => name),
+    services,
+    deploy.reconvert,
+  )
+  return lost.flatMap((variable) =>
+    (users.get(variable.name) ?? []).flatMap((service) =>
+      isLostFor(service, variable) ? lossOf(variable, service) : [],
+    ),
+  )
+}
+
+async function unrecordedLosses(
   engine: Engine,
-  wanted: StackSpecs,
-  deployed: ReadonlyArray<ServiceSpec>,
-): Promise<ReadonlyArray<Changed>> {
-  const hasConfigs = deployed.length > 0 && wanted.configs.length > 0
-  const stored = hasConfigs ? await api.listConfigs(engine, { filters: [stackFilter(wanted.namespace)] }) : []
-  const storedSpecs = stored.map(({ Spec }) => Spec)
+  blank: ReadonlyArray<BlankVariable>,
+  { wanted, deployed, recorded, reconvert }: BlankingDeploy,
+): Promise<ReadonlyArray<Loss>> {
+  const isUnknown = (name: string, service: string): boolean =>
+    !recorded?.[service]?.Set.includes(name) && !recorded?.[service]?.Blank.includes(name)
+  // CI systems pass a missing secret as an empty variable.
+  const missing = blank.filter(({ name, isUnset, isBare }) => isBare && (isUnset || isHiddenName(name)))
+  const names = missing.flatMap(({ name }) => (deployed.some(({ Name }) => isUnknown(name, Name)) ? name : []))
+  if (names.length === 0) return []
 
-  return deployed.flatMap((spec) => {
-    const next = wanted.services.find(({ Name }) => Name === spec.Name)
-    if (next === undefined) return []
-    const paths = changesOf(spec, next).map(({ path }) => path)
-    const nextConfigs = configsOf(next, wanted.configs)
-    const configs = new Map(
-      [...configsOf(spec, storedSpecs)].filter(([target, text]) => text !== nextConfigs.get(target)),
+  const losers = new Map(cutValues(names, await changedServices(engine, wanted, deployed), reconvert, isUnknown))
+  return missing.flatMap((variable) => (losers.get(variable.name) ?? []).map((service) => lossOf(variable, service)))
+}
+
+const valueIn = ({ TaskTemplate }: ServiceSpec, name: string): string | undefined =>
+  TaskTemplate.ContainerSpec?.Env?.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1)
+
+/** What a service would lose through its `env_file`s. Their lines are the container's variables, so the specs show that. */
+function envFileLosses(spec: ServiceSpec, { wanted, uses, deployed, recorded }: BlankingDeploy): ReadonlyArray<Loss> {
+  const service = spec.Name
+  const own = deployed.filter(({ Name }) => Name === service)
+  const isLeftOver = ({ Name }: ServiceSpec): boolean =>
+    !wanted.services.some((other) => other.Name === Name) && !wanted.skipped?.includes(Name)
+
+  return (own.length > 0 ? own : deployed.filter(isLeftOver)).flatMap((former) => {
+    const emptied = [...uses.emptyInFiles].flatMap((name) =>
+      valueIn(spec, name) === "" && isSecretValue(name, valueIn(former, name) ?? "")
+        ? { name, service, state: "empty", hasDefault: false }
+        : [],
     )
-    return paths.length + configs.size > 0 ? { spec, paths, configs } : []
+    const vanished = (recorded?.[former.Name]?.FromOptionalFiles ?? []).flatMap((entry) => {
+      const [, file = "", name = ""] = /^(.*):(.*)$/s.exec(entry) ?? []
+      const [before, after] = [valueIn(former, name), valueIn(spec, name)]
+      if (!uses.missingFiles.has(file) || !before || before === after) return []
+      if (after !== undefined && !isSecretValue(name, before)) return []
+      return { name, service, state: `gone with ${file}`, hasDefault: Boolean(after) }
+    })
+    return [...emptied, ...vanished]
   })
-}
-
-/** The contents of a service's configs, by target. */
-function configsOf({ TaskTemplate }: ServiceSpec, configs: StackSpecs["configs"]): ReadonlyMap<string, string> {
-  return new Map(
-    (TaskTemplate.ContainerSpec?.Configs ?? []).map(({ ConfigName, File }) => {
-      const data = configs.find(({ Name }) => Name === ConfigName)?.Data ?? ""
-      return [File?.Name ?? "", Buffer.from(data, "base64").toString()]
-    }),
-  )
-}
-
-/** The names of the services that now have a value in a place of this variable. */
-function servicesThatLose(
-  name: string,
-  changed: ReadonlyArray<Changed>,
-  { reconvert, recorded }: BlankingDeploy,
-): ReadonlyArray<string> {
-  const suspects = changed.filter(({ spec }) => !recorded?.[spec.Name]?.Blank.includes(name))
-  for (const [value, mark] of suspects.length > 0 ? probes : []) {
-    const marked = reconvert((other) => (other === name ? value : undefined))
-    if (marked === undefined) continue
-
-    const blank = reconvert(() => undefined)
-    const loses = (service: Changed): boolean =>
-      blank && recorded?.[service.spec.Name]?.Set.includes(name)
-        ? changesFieldOf(service, blank, marked)
-        : hasCutValue(service, marked, (before, after) => hasTextAt(before, after, mark, isHiddenName(name)))
-    return suspects.filter(loses).map(({ spec }) => spec.Name)
-  }
-  return []
-}
-
-const isChangedIn = ({ paths }: Changed, path: string): boolean =>
-  paths.some((other) => `${path}.`.startsWith(`${other}.`) || other.startsWith(`${path}.`))
-
-/** Whether the deploy changes a field or a config that depends on the variable, which only `marked` has. */
-function changesFieldOf(service: Changed, blank: StackSpecs, marked: StackSpecs): boolean {
-  const [without, within] = [blank, marked].map(({ services }) =>
-    services.find(({ Name }) => Name === service.spec.Name),
-  )
-  if (without === undefined || within === undefined) return false
-
-  const [blankConfigs, markedConfigs] = [configsOf(without, blank.configs), configsOf(within, marked.configs)]
-  return (
-    changesOf(without, within).some(({ path }) => isChangedIn(service, path)) ||
-    [...service.configs.keys()].some((target) => blankConfigs.get(target) !== markedConfigs.get(target))
-  )
-}
-
-function hasCutValue(
-  service: Changed,
-  marked: StackSpecs,
-  isCut: (deployed: string, marked: string) => boolean,
-): boolean {
-  const { spec, configs } = service
-  const next = marked.services.find(({ Name }) => Name === spec.Name)
-  if (next === undefined) return false
-
-  const nextConfigs = configsOf(next, marked.configs)
-  return (
-    changesOf(spec, next).some(
-      ({ path, before, after }) => isChangedIn(service, path) && isCut(textOf(before), textOf(after)),
-    ) || [...configs].some(([target, text]) => isCut(text, nextConfigs.get(target) ?? ""))
-  )
-}
-
-/** A field's value as one text. The items of a list are separated by spaces, as in a command line. */
-function textOf(value: unknown): string {
-  if (Array.isArray(value)) return value.map(textOf).join(" ")
-  return typeof value === "object" && value !== null ? JSON.stringify(value) : String(value ?? "")
 }

@@ -201,10 +201,11 @@ function resources(service: Service, limits: Resource | undefined, reservations:
   }
 }
 
-/** A container's restart policy. `deploy.restart_policy` takes precedence over `restart`. */
+/** A container's restart policy. A `deploy.restart_policy` that has a condition takes precedence over `restart`. */
 function restartPolicy({ restart = "no", deploy }: Service): object {
   const policy = deploy?.restart_policy
-  const [name = "no", retries = 0] = policy ? [policy.condition, policy.max_attempts] : restart.split(":")
+  const [name = "no", count = 0] = policy?.condition ? [policy.condition] : restart.split(":")
+  const retries = policy?.max_attempts ?? count
   return {
     Name: name === "any" ? "always" : name === "none" ? "no" : name,
     MaximumRetryCount: name === "on-failure" ? Number(retries) : 0,

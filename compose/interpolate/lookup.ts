@@ -1,36 +1,53 @@
-/** Sees each use of a variable without a default. What it returns is used if that variable is unset or empty. */
-export type StandIn = (name: string, value: string | undefined) => string | undefined
+/** How a file uses a variable: "bare" if a blank value goes in as it is, and "defaulted" if the file has another for it. */
+export type Use = "bare" | "defaulted"
+
+/** Sees each use of a variable. What it returns is used if that variable is unset or empty. */
+export type StandIn = (name: string, value: string | undefined, use: Use) => string | undefined
 
 /** The key of an environment's `StandIn`. It is a symbol, so that it passes into derived environments as no variable. */
 export const standInKey = Symbol("stand-in")
 
+/** A service's `env_file`, as it was read. */
+export interface EnvFile {
+  readonly path: string
+  readonly isOptional: boolean
+  /** The variables that the file adds or changes. Undefined if the file is missing. */
+  readonly variables: ReadonlyMap<string, string> | undefined
+}
+
+/** The key of an environment's function that sees each `env_file`. */
+export const onEnvFileKey = Symbol("on env_file")
+
 /** Variables by name, such as those of the command's environment. */
-export type Environment = Readonly<Record<string, string>> & { readonly [standInKey]?: StandIn }
+export type Environment = Readonly<Record<string, string>> & {
+  readonly [standInKey]?: StandIn
+  readonly [onEnvFileKey]?: (file: EnvFile) => void
+}
 
 /**
- * Looks up a variable. Undefined means unset, which differs from empty. `isBare` says that the file has no default
- * for this use.
+ * Looks up a variable. Undefined means unset, which differs from empty. Without `use`, the value goes into no file.
+ * `fallback` is the value that the caller will take for an unset variable.
  */
-export type Lookup = (name: string, isBare?: boolean) => string | undefined
+export type Lookup = (name: string, use?: Use, fallback?: string) => string | undefined
 
 export const lookupIn =
   (env: Environment): Lookup =>
-  (name, isBare) => {
-    const value = Object.hasOwn(env, name) ? env[name] : undefined
-    const standIn = isBare ? env[standInKey]?.(name, value) : undefined
+  (name, use, fallback) => {
+    const value = Object.hasOwn(env, name) ? env[name] : fallback
+    const standIn = use && env[standInKey]?.(name, value, use)
     return value || (standIn ?? value)
   }
 
-/** Whether an empty variable passes the default or the error of `${A-default}` or `${A?error}`. */
-export const keepsEmpty = (operator: string, rest: string, value: string | undefined): boolean =>
-  value === "" && (operator === "?" || (operator === "-" && rest !== ""))
+/** The use of a variable with an operator. An empty one passes the default or the error of `${A-default}` or `${A?error}`. */
+export const useWith = (operator: string, rest: string, value: string | undefined): Use =>
+  value === "" && (operator === "?" || (operator === "-" && rest !== "")) ? "bare" : "defaulted"
 
 /** Adds variables to a lookup, whose own take precedence. */
 export const withFallback =
   (lookup: Lookup, others: ReadonlyMap<string, string | null>): Lookup =>
-  (name, isBare) => {
-    const other = others.get(name) ?? undefined
-    return lookup(name, isBare && (other === undefined || lookup(name) !== undefined)) ?? other
+  (name, use, fallback) => {
+    const other = others.get(name) ?? fallback
+    return lookup(name, use, other) ?? other
   }
 
 /** The most text that variables may put into one file. Variables that use each other twice would double without end. */
@@ -42,8 +59,8 @@ export class LimitedLookup {
   #length = 0
 
   constructor(lookup: Lookup) {
-    this.lookup = (name, isBare) => {
-      const value = lookup(name, isBare)
+    this.lookup = (name, use) => {
+      const value = lookup(name, use)
       this.#length += value?.length ?? 0
       return this.failure ? "" : value
     }

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { isHiddenName } from "../../core/secret-name.ts"
 import { depth_max, expressionsIn } from "./expressions.ts"
-import { keepsEmpty, type Lookup } from "./lookup.ts"
+import { type Lookup, useWith } from "./lookup.ts"
 
 /**
  * Why an expansion failed. `invalid` has a template that cannot be parsed, and `missing` the message for a required
@@ -36,8 +36,8 @@ const expression = (text: string, lookup: Lookup, unset: Unset, depth: number): 
   const variable = text.slice(0, cut)
   const rest = text.slice(cut + operator.length)
   // `${TOKEN:+--token $TOKEN}` drops a secret as surely as a plain use does.
-  const isBare = operator.endsWith("+") ? isHiddenName(variable) : keepsEmpty(operator, rest, lookup(variable))
-  const value = lookup(variable, isBare)
+  const dropsSecret = operator.endsWith("+") && isHiddenName(variable)
+  const value = lookup(variable, dropsSecret ? "bare" : useWith(operator, rest, lookup(variable)))
   const given = operator.startsWith(":") ? value !== undefined && value !== "" : value !== undefined
   if (operator.endsWith("+")) return given ? expand(rest, lookup, unset, depth + 1) : (value ?? "")
   if (given) return value ?? ""
@@ -49,7 +49,7 @@ const expression = (text: string, lookup: Lookup, unset: Unset, depth: number): 
 }
 
 const plain = (variable: string, lookup: Lookup, unset: Unset): string => {
-  const value = lookup(variable, true)
+  const value = lookup(variable, "bare")
   if (value === undefined) unset(variable)
   return value ?? ""
 }

@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { keepsEmpty, type Lookup } from "./lookup.ts"
+import { type Lookup, useWith } from "./lookup.ts"
 
 // A variable's name. The long s and the Kelvin sign are included, because Go's case-insensitive matching folds them to
 // s and k.
@@ -26,13 +26,13 @@ const evaluate = (text: string, lookup: Lookup): Result.Result<string, string> =
   for (const operator of [":-", "-", ":?", "?"]) {
     if (!text.includes(operator)) continue
     const [variable, rest] = split(text, operator)
-    const value = lookup(variable, keepsEmpty(operator, rest, lookup(variable)))
+    const value = lookup(variable, useWith(operator, rest, lookup(variable)))
     const given = operator.startsWith(":") ? value !== undefined && value !== "" : value !== undefined
     if (given) return Result.succeed(value ?? "")
     if (operator.endsWith("-")) return Result.succeed(rest)
     return Result.fail(`required variable ${variable} is missing a value: ${rest}`)
   }
-  return Result.succeed(lookup(text, true) ?? "")
+  return Result.succeed(lookup(text, "bare") ?? "")
 }
 
 /**

@@ -14,8 +14,8 @@ const voidLine = /[#\r\n]|$/y
 const nextComment = /\s{0,512}#/y
 
 /**
- * Finds the tabs that Docker refuses in blank lines and before comments, where YAML 1.2 allows all. Docker allows them
- * only in brackets, between two comments, and where a string without quotes could continue.
+ * Finds the tabs that `docker stack` refuses in blank lines and before comments, where YAML 1.2 and Compose allow all.
+ * It allows them only in brackets, between two comments, and where a string without quotes could continue.
  */
 export class TabChecker {
   readonly #text: string

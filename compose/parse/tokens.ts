@@ -175,7 +175,7 @@ export function* tokensOf(
     if (offset !== undefined) mistakes.push(unclosedBracket(offset, text.charAt(offset)))
   }
 
-  const tabs = new TabChecker(text)
+  const tabs = dialect === "swarm" ? new TabChecker(text) : undefined
   /** The last word that is neither a space nor a comment. */
   let previous = ""
   let isCut = false
@@ -191,7 +191,7 @@ export function* tokensOf(
     if (isCut) continue
 
     const startsItem = text.charAt(open.at(-1) ?? -1) === "[" && (previous === "[" || previous === ",")
-    const mistake = tabs.check(word, offset) ?? mistakeIn(word, { text, offset, dialect, startsItem })
+    const mistake = tabs?.check(word, offset) ?? mistakeIn(word, { text, offset, dialect, startsItem })
     if (mistake !== undefined) mistakes.push(mistake)
     if (word.isBare || /^[^\s#]/.test(sign)) previous = sign
     // Docker takes such a block for the value of its key, and the parser would take it for the next key.

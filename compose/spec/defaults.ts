@@ -105,7 +105,7 @@ const resolveVariables = (node: Node, lookup: Lookup, keepEmpty: boolean): Node 
   if (node.kind === "mapping") {
     return mapFields(node, (value, key) => {
       if (!isNull(value)) return value
-      const found = lookup(key, true)
+      const found = lookup(key, "bare")
       return found === undefined ? (keepEmpty ? value : undefined) : scalarNode(value.at, found)
     })
   }
@@ -113,7 +113,7 @@ const resolveVariables = (node: Node, lookup: Lookup, keepEmpty: boolean): Node 
   const items = node.items.flatMap((item) => {
     const text = goText(item)
     if (text.includes("=")) return [item]
-    const found = lookup(text, true)
+    const found = lookup(text, "bare")
     return found === undefined ? (keepEmpty ? [item] : []) : [scalarNode(item.at, `${text}=${found}`)]
   })
   return sequenceNode(node.at, items)

@@ -4,7 +4,7 @@ import type { Extensions, LoadContext } from "../decoder.ts"
 import { defined, extensionsOf } from "../decoder.ts"
 import { isNull, type MappingNode, positionOf } from "../document.ts"
 import type { ComposeError } from "../errors.ts"
-import { type Environment, lookupIn, type StandIn } from "../interpolate/lookup.ts"
+import { type Environment, lookupIn, onEnvFileKey, type StandIn } from "../interpolate/lookup.ts"
 import { expandNested } from "../interpolate/nested.ts"
 import { inOrder, specDecoder } from "../keys/collections.ts"
 import * as keys from "../keys/file.ts"
@@ -217,6 +217,7 @@ const withFilesRead = (
 ): Project => {
   const files = {
     lookup: lookupIn(env),
+    onEnvFile: env[onEnvFileKey],
     readFile: (path: string) => input.readFile(absolutePath(input.directory, path)),
     onRead: (path: string) => {
       read.push(path)

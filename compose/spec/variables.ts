@@ -22,7 +22,7 @@ const mapSection = (root: MappingNode, section: string, change: (one: MappingNod
  */
 export const withVariables = (root: MappingNode, lookup: Lookup): MappingNode => {
   const named = (entry: Node): Node => {
-    const value = goText(entry).includes("=") ? undefined : lookup(goText(entry), true)
+    const value = goText(entry).includes("=") ? undefined : lookup(goText(entry), "bare")
     return value === undefined ? entry : scalarNode(entry.at, `${goText(entry)}=${value}`)
   }
   const withValue = (object: MappingNode): Node => {

@@ -18,7 +18,7 @@ const variableOf = (line: string, lookup: Lookup): Result.Result<ReadonlyArray<V
   if (/\s/.test(name)) return Result.fail(`variable '${name}' contains whitespaces`)
   if (name === "") return Result.fail(`no variable name on line '${trimmed}'`)
   if (cut >= 0) return Result.succeed([[name, trimmed.slice(cut + 1)]])
-  const own = lookup(name, true)
+  const own = lookup(name, "bare")
   return Result.succeed(own === undefined ? [] : [[name, own]])
 }
 
@@ -51,7 +51,10 @@ const readEnvFile = (cursor: Cursor, file: string): ReadonlyArray<Variable> => {
     return []
   }
   const parsed = parseEnvFile(text, cursor.load.lookup)
-  if (Result.isSuccess(parsed)) return parsed.success
+  if (Result.isSuccess(parsed)) {
+    cursor.load.onEnvFile?.({ path, isOptional: false, variables: new Map(parsed.success) })
+    return parsed.success
+  }
   fail(cursor, "file", `invalid env file (${path}): ${parsed.failure}`)
   return []
 }
@@ -68,7 +71,7 @@ export const resolveEnvironment = (
   const { lookup } = cursor.load
   const resolved = new Map<string, string | null>()
   const take = ([name, value]: readonly [string, string | null]): void => {
-    const own = value === null || value === "" ? lookup(name, value === null) : undefined
+    const own = value === null || value === "" ? lookup(name, value === null ? "bare" : "defaulted") : undefined
     resolved.set(name, own ?? value)
   }
   const written = fieldOf(cursor.node, "env_file")

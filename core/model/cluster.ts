@@ -189,4 +189,6 @@ export interface CutImport {
   /** The name of the volume, or the path of the host folder. */
   readonly Data: string
   readonly NodeID: string
+  /** Whether the node had evidence. A node of 0.15.0 took any log without the official last line for a cut. */
+  readonly HasEvidence?: true
 }

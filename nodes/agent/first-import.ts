@@ -1,4 +1,4 @@
-import { checksOverTcp, type ImportEnd, logsEndOfImport } from "../../core/model/data/databases.ts"
+import { checksOverTcp, type ImportEnd, type LoggedImport, logsEndOfImport } from "../../core/model/data/databases.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 
@@ -7,7 +7,7 @@ export interface FirstContainer {
   readonly spec: ServiceSpec
   readonly status: TaskStatus
   /** What its log shows. */
-  readonly logged: ImportEnd
+  readonly logged: LoggedImport
   /** Whether it has exited with an error, and nobody has stopped it. */
   readonly hasFailed: boolean
 }
@@ -18,7 +18,8 @@ export interface FirstContainer {
  */
 export function importEndOf({ spec, status, logged, hasFailed }: FirstContainer): ImportEnd {
   const isOverTcp = checksOverTcp(spec.TaskTemplate.ContainerSpec)
-  if (logged === "done" || (isOverTcp && status.State === "running")) return "done"
-  if (logged === "cut" && logsEndOfImport(spec)) return "cut"
-  return isOverTcp && hasFailed && status.State === "starting" ? "cut" : "unknown"
+  if (logged === "done" || logged === "served" || (isOverTcp && status.State === "running")) return "done"
+  if (logged === "cut" || (logged === "begun" && logsEndOfImport(spec))) return "cut"
+  const hasFailedAtStart = hasFailed && status.State === "starting"
+  return hasFailedAtStart && (isOverTcp || logged === "begun") ? "cut" : "unknown"
 }

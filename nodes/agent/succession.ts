@@ -20,7 +20,7 @@ import type { Network } from "../../core/model/network.ts"
 import { isTerminal, type Task, type TaskStatus } from "../../core/model/task.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import { databaseFoldersOf } from "../../scheduler/folders/rules.ts"
-import { allowsRestart } from "../../scheduler/orchestrator/restart-policy.ts"
+import { allowsRestart, hasFailedForGood } from "../../scheduler/orchestrator/restart-policy.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { serviceSpecOf } from "./service-spec.ts"
 
@@ -187,8 +187,9 @@ function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): Slo
     .flatMap(({ assignment, status }): Task | [] => (assignment ? { ...assignment.task, Status: status } : []))
     .sort((a, b) => createdAt(a) - createdAt(b))
   const last = tasks.at(-1)
-  const spec = node.controllers.get(last?.ID ?? "")?.assignment?.spec
-  const isDue = last !== undefined && (last.Status.State === "shutdown" || allowsRestart(spec, last, () => tasks))
+  const { spec, serviceLabels } = node.controllers.get(last?.ID ?? "")?.assignment ?? {}
+  const isRestarted = last && !hasFailedForGood(serviceLabels, last) && allowsRestart(spec, last, () => tasks)
+  const isDue = last?.Status.State === "shutdown" || isRestarted
   if (isDue && hasLeader) return { state: "due" }
   return { state: "ended", hasCompleted: !isDue && last?.Status.State === "complete" }
 }

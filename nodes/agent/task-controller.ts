@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
-import type { ImportEnd } from "../../core/model/data/databases.ts"
+import type { LoggedImport } from "../../core/model/data/databases.ts"
 import { isRandomName, type TaskVolume } from "../../core/model/data/kept-volumes.ts"
 import type { Incident } from "../../core/model/history.ts"
 import { reportStartLabel } from "../../core/model/labels/values/dependencies.ts"
@@ -579,7 +579,7 @@ export class TaskController implements LocalTask {
     return this.status.FirstImport === "begun" && this.#container?.state === "exited"
   }
 
-  #noteImportEnd(logged: ImportEnd): void {
+  #noteImportEnd(logged: LoggedImport): void {
     const { wasStopped, wasKilled, failure } = this.#progress
     const isInterrupted = this.#shouldStop || wasStopped || wasKilled || failure !== undefined
     const hasFailed = !isInterrupted && this.#container?.exitCode !== 0

@@ -1,5 +1,5 @@
 import type { Instant } from "../../core/instant.ts"
-import type { FirstStart, ImportEnd } from "../../core/model/data/databases.ts"
+import type { FirstStart, LoggedImport } from "../../core/model/data/databases.ts"
 import type { MountTimes } from "../../core/model/data/file-times.ts"
 import type { TaskVolume } from "../../core/model/data/kept-volumes.ts"
 import type { UpcomingFiles } from "../../core/model/data/project-files.ts"
@@ -221,7 +221,7 @@ export type EngineReply =
    * container unhealthy.
    */
   | { readonly op: "activity"; readonly runsCommand: boolean; readonly failures: number; readonly retries: number }
-  | { readonly op: "import"; readonly end: ImportEnd }
+  | { readonly op: "import"; readonly end: LoggedImport }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
   /** The reply to `logs`. `isCut` means that the log goes on, and another command has to read the rest. */

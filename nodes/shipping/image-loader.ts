@@ -5,8 +5,9 @@ import { pullStopped } from "../engine/engine.ts"
 import { Fetcher, type Sources } from "./fetcher.ts"
 import type { Done, EngineImages, ShippingContext } from "./host.ts"
 import { Load, type LoadOptions, type OwnManager } from "./load.ts"
+import { LoadQueue } from "./load-queue.ts"
 import { attempt, call, Failure, type Routine, Routines } from "./routine.ts"
-import { mayHaveStages } from "./stages.ts"
+import { bytesFrom, mayHaveStages } from "./stages.ts"
 
 /** How long a fetch is retried. This is longer than an election or a manager's restart. */
 const retry_ms = 30_000
@@ -23,11 +24,8 @@ export class ImageLoader {
   readonly #pulls = new Map<string, Array<Done<void>>>()
   /** The image of each pull command that is still wanted, by the command's number. */
   readonly #wanted = new Map<number, string>()
-  /**
-   * The queues of loads, each with the first in progress. Images are loaded one at a time, which bounds memory and
-   * fetches a common base once. A stack whose upload is awaited has a queue of its own, so that it holds up no other.
-   */
-  readonly #queues = new Map<string, Array<Done<void>>>()
+  /** The queues of loads. A stack whose upload is awaited has a queue of its own, so that it holds up no other. */
+  readonly #queues = new Map<string, LoadQueue>()
   /** Images whose last load had every layer. A task that keeps failing for another reason must not reload them. */
   readonly #whole = new Set<string>()
   readonly #loads = new Set<Load>()
@@ -77,17 +75,21 @@ export class ImageLoader {
     const image = yield* this.fetcher.describe(name, this.#sources)
     if ((image.Format ?? 1) > imageFormat)
       throw new Failure(apiError(500, "a later release has shipped it: upgrade this node"))
+    const sharedAtFirst = reload ? 0 : yield* this.#sharedLayers(image)
     const [, stack = ""] = name.split("/")
     const key = image.IsAwaited || this.#queues.has(stack) ? stack : ""
-    const turns = this.#queues.get(key) ?? []
-    this.#queues.set(key, turns)
+    const queue = this.#queues.get(key) ?? new LoadQueue()
+    this.#queues.set(key, queue)
+    const isAlone = queue.isEmpty
+    let endTurn = (): void => {}
     yield* call<void>((done) => {
-      if (turns.push(done) === 1) done(Result.succeed(undefined))
+      endTurn = queue.add(bytesFrom(image, sharedAtFirst), () => done(Result.succeed(undefined)))
     })
     try {
       if (this.#whole.size >= remembered_max) this.#whole.clear()
       this.#whole.delete(name)
-      const shared = reload ? 0 : yield* this.#sharedLayers(image)
+      // An earlier load may have brought this image's base.
+      const shared = reload || isAlone ? sharedAtFirst : yield* this.#sharedLayers(image)
       const isStaged = !reload && mayHaveStages(image, shared)
       // The shared layers may have been pruned meanwhile, or belong to an image that was never unpacked.
       const isLoaded =
@@ -97,9 +99,8 @@ export class ImageLoader {
       yield* this.#loadFrom(image, 0)
       this.#whole.add(name)
     } finally {
-      turns.shift()
-      if (turns.length === 0) this.#queues.delete(key)
-      turns[0]?.(Result.succeed(undefined))
+      endTurn()
+      if (queue.isEmpty && this.#queues.get(key) === queue) this.#queues.delete(key)
     }
   }
 

@@ -37,5 +37,9 @@ export function stagesOf(image: ShippedImage, shared: number, configText: string
   return [...stages, { image, firstLayer }]
 }
 
-export const mayHaveStages = ({ Layers }: ShippedImage, shared: number): boolean =>
-  Layers.slice(shared).reduce((sum, { Size }) => sum + Size, 0) >= 2 * stage_bytes_min
+/** The size of an image's layers from `first` on. */
+export const bytesFrom = ({ Layers }: ShippedImage, first: number): number =>
+  Layers.slice(first).reduce((sum, { Size }) => sum + Size, 0)
+
+export const mayHaveStages = (image: ShippedImage, shared: number): boolean =>
+  bytesFrom(image, shared) >= 2 * stage_bytes_min

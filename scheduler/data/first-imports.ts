@@ -5,13 +5,15 @@
  * | the node reports             | recorded with | until                                             | effect                  |
  * |------------------------------|---------------|---------------------------------------------------|-------------------------|
  * | that the import was cut      | the data      | the data is emptied, replaced or accepted         | fails a release         |
+ * | that, but without evidence   | the data      | the same                                          | a warning               |
  * | an end that it cannot judge  | the service   | a new import, or for a day                        | a warning               |
  */
 
 import { cleanPath } from "../../core/go/path.ts"
 import { fromRfc3339, hours, type Instant } from "../../core/instant.ts"
 import type { CutImport } from "../../core/model/cluster.ts"
-import { importFolderOf, initFolder, isWithin } from "../../core/model/data/databases.ts"
+import { importFolderOf, initFolder, isWithin, logsEndOfImport } from "../../core/model/data/databases.ts"
+import { runsThisRelease } from "../../core/model/features.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -79,7 +81,9 @@ function noteImport(tx: Transaction, task: Task): void {
   const { NodeID = "", Status } = task
   if (Data === undefined) return
   forget(tx, (cut) => isSameData(tx, cut, Data, NodeID))
-  if (Status.FirstImport === "cut") put(tx, [...cutImportsIn(tx), { Data, NodeID }].slice(-remembered_max))
+  if (Status.FirstImport !== "cut") return
+  const cut: CutImport = { Data, NodeID, ...(runsThisRelease(tx.get("nodes", NodeID)) && { HasEvidence: true }) }
+  put(tx, [...cutImportsIn(tx), cut].slice(-remembered_max))
 }
 
 const cutImportsIn = (reader: Reader): ReadonlyArray<CutImport> => [...reader.all("clusters")][0]?.CutImports ?? []
@@ -130,24 +134,39 @@ function isSameData(reader: Reader, { Data, NodeID }: CutImport, name: string, n
 }
 
 /**
- * The problem of a service that runs on data whose import is known to be cut. A task that does not run yet may still
+ * The problem of a service that runs on data whose import is recorded as cut. A task that does not run yet may still
  * find the data empty, and import again.
  */
-export function knownCutImport(reader: Reader, { ID, Spec }: Pick<Service, "ID" | "Spec">): DataWarning | undefined {
+function recordedCutImport(
+  reader: Reader,
+  { ID, Spec }: Pick<Service, "ID" | "Spec">,
+): { readonly warning: DataWarning; readonly isKnown: boolean } | undefined {
   const cuts = cutImportsIn(reader)
   if (cuts.length === 0) return undefined
 
   for (const task of reader.find("tasks", "service", ID)) {
     const { NodeID = "", Status } = task
     const data = Status.State === "running" && !Status.FirstImport && isDesiredRunning(task) && dataOf(reader, task)
-    if (!data || !cuts.some((cut) => isSameData(reader, cut, data, NodeID))) continue
-    return {
-      key: "import",
-      cause: `the first import of ${Spec.Name} is incomplete: its first container ended before the scripts in ${initFolder} did, and later starts skip them`,
-      advice: `to import again, remove the service and empty ${data}. To keep the data as it is: ${acceptCommand(reader, data, NodeID)}`,
-    }
+    const cut = data && cuts.find((one) => isSameData(reader, one, data, NodeID))
+    if (!data || !cut) continue
+
+    const isKnown = cut.HasEvidence ?? logsEndOfImport(Spec)
+    const cause = isKnown
+      ? `the first import of ${Spec.Name} is incomplete: its first container ended before the scripts in ${initFolder} did, and later starts skip them`
+      : `the first import of ${Spec.Name} may be incomplete: the log of its first container does not show the end of the scripts in ${initFolder}`
+    const accept = acceptCommand(reader, data, NodeID)
+    const advice = isKnown
+      ? `to import again, remove the service and empty ${data}. To keep the data as it is: ${accept}`
+      : `check its data. If that is complete: ${accept}`
+    return { warning: { key: "import", cause, advice }, isKnown }
   }
   return undefined
+}
+
+/** The problem of a service that runs on data whose import is known to be cut. */
+export function knownCutImport(reader: Reader, service: Pick<Service, "ID" | "Spec">): DataWarning | undefined {
+  const recorded = recordedCutImport(reader, service)
+  return recorded?.isKnown ? recorded.warning : undefined
 }
 
 export const cutImportWarning = (service: string): DataWarning => ({
@@ -158,8 +177,8 @@ export const cutImportWarning = (service: string): DataWarning => ({
 
 /** What is known or suspected about a service's first import. */
 export function cutImports(reader: Reader, service: Service, now: Instant): ReadonlyArray<DataWarning> {
-  const known = knownCutImport(reader, service)
-  if (known) return [known]
+  const recorded = recordedCutImport(reader, service)
+  if (recorded) return [recorded.warning]
   const { Spec, ImportCutAt } = service
   return ImportCutAt && now - fromRfc3339(ImportCutAt) < warning_ms ? [cutImportWarning(Spec.Name)] : []
 }

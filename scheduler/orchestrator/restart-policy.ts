@@ -1,11 +1,15 @@
 import { type Millis, nanosToMillis } from "../../core/instant.ts"
+import type { Labels } from "../../core/model/common.ts"
 import { defaultRestartPolicy } from "../../core/model/defaults.ts"
+import { noRetryLabel } from "../../core/model/labels/project-labels.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { RestartPolicy, TaskSpec } from "../../core/model/task-spec.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import { wasInterrupted } from "../condition/slot.ts"
+import { isOwnFailure } from "../tasks.ts"
 
 /** Delay before a replacement starts. */
 export const restartDelayOf = (spec: TaskSpec | undefined): Millis =>
@@ -14,6 +18,13 @@ export const restartDelayOf = (spec: TaskSpec | undefined): Millis =>
 /** A container label that makes exit code 0 count as a failure if a reboot or a health check has caused it. */
 export const mayFinishLabel = "drydock.may-finish"
 
+/** Whether the program of a script that runs once has exited with an error. `labels` are those of its service. */
+export function hasFailedForGood(labels: Labels | undefined, task: Task): boolean {
+  const { State, ContainerStatus } = task.Status
+  if (labels?.[noRetryLabel] !== "true" || State !== "failed" || !ContainerStatus?.ExitCode) return false
+  return isOwnFailure(task) && !wasInterrupted(task)
+}
+
 /**
  * Whether the restart policy allows another attempt. Attempts are counted from the tasks in the slot's history,
  * excluding the first of each spec version and job iteration, so that a new leader gets the same count. The reaper
@@ -21,6 +32,7 @@ export const mayFinishLabel = "drydock.may-finish"
  * manager/orchestrator/restart/restart.go shouldRestart.
  */
 export function mayRestart(reader: Reader, task: Task): boolean {
+  if (hasFailedForGood(reader.get("services", task.ServiceID)?.Spec.Labels, task)) return false
   return allowsRestart(specOf(reader, task), task, () => {
     // Swarm never counts a global job's restarts: it records them by node, but looks them up without one.
     const isUncounted = task.JobIteration !== undefined && task.Slot === undefined && !policyOf(reader).givesUpJobs

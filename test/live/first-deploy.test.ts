@@ -100,14 +100,14 @@ describe.skipIf(missingDockerd() !== undefined)(
       await fleet?.end()
     })
 
-    it("ships zstd layers unread, leaves no stage, and an equal build restarts nothing", async () => {
+    it("ships gzip layers unread, leaves no stage, and an equal build restarts nothing", async () => {
       const project = new Project("whole")
       const { stdout, stderr } = await project.deploy()
       expect(stdout + stderr).toMatch(/Plan for whole.*uploaded 3\d/s)
       const containers = await project.containers()
       expect((await project.layers()).map((layer) => [layer.IsZstd, isUnread(layer)])).toEqual([
-        [true, true],
-        [true, true],
+        [undefined, true],
+        [undefined, true],
       ])
       for (const { docker } of fleet.engines) expect(await docker("images")).not.toContain("stage-")
       expect(await laptop.docker("images")).not.toContain("drydock-build")

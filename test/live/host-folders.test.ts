@@ -155,7 +155,12 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
 
   it.each([
     ["its health check over TCP", "unlogged", "", {}],
-    ["its log", "logged", "echo running /docker-entrypoint-initdb.d/rows.sql", { healthcheck: undefined }],
+    [
+      "its log",
+      "logged",
+      "echo /usr/local/bin/docker-entrypoint.sh: running /docker-entrypoint-initdb.d/rows.sql",
+      { healthcheck: undefined },
+    ],
   ])(
     "fails a release whose init script has failed, as %s shows, until the folder is accepted",
     async (_, name, log, more) => {

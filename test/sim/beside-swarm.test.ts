@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import type { differences } from "../../core/model/differences.ts"
 import { describeVerdict, judge } from "../../testbed/beside-swarm/judge.ts"
 import { readRecordings } from "../../testbed/beside-swarm/recordings.ts"
-import { drawScenario } from "../../testbed/beside-swarm/scenario.ts"
+import { drawScenario, lateCrashes } from "../../testbed/beside-swarm/scenario.ts"
 
 /** The recordings that none of the seeds explains, with the row of the table of differences that says why. */
 const remaining: Readonly<Record<string, keyof typeof differences>> = {
@@ -30,4 +30,9 @@ it("the recorded scenarios are those that the generator draws", () => {
 it("the comparison tells Drydock from Docker, which ran two containers on one volume", async () => {
   const { differences } = await judge(named("1.15"), { orchestrator: "drydock" })
   expect(differences).toContain("step 1, sharing of db: 2 on Docker, 1 in the simulation")
+})
+
+it.each(lateCrashes)("Drydock ends the update of scenario $name as Docker did", async ({ name }) => {
+  const { differences } = await judge(named(name), { orchestrator: "drydock" })
+  expect(differences.filter((difference) => difference.includes("update of"))).toEqual([])
 })

@@ -14,6 +14,8 @@ export interface Service {
   readonly hasHealthCheck: boolean
   /** It ignores SIGTERM, and so runs until its grace period ends. */
   readonly stopsSlowly: boolean
+  /** How long the containers of a crashing release run. Default: a second. */
+  readonly crashesAfter_s?: number
 }
 
 /** "refused" changes the service's mode, which no manager accepts. */
@@ -45,7 +47,33 @@ export interface Scenario {
   readonly steps: ReadonlyArray<Step>
 }
 
+/** A release that crashes after the monitor period, in an update whose delay is longer than that period. */
+const lateCrash = (name: string, replicas: number, delay_s: number, crashesAfter_s: number): Scenario => ({
+  name,
+  managers: 1,
+  services: {
+    web: {
+      replicas,
+      needs: "nothing",
+      order: "stop-first",
+      parallelism: 1,
+      delay_s,
+      onFailure: "rollback",
+      hasHealthCheck: false,
+      stopsSlowly: false,
+      crashesAfter_s,
+    },
+  },
+  steps: [[{ do: "deploy", releases: { web: "crashing" } }]],
+})
+
+/** Sample 0 is written by hand. */
+export const lateCrashes = [lateCrash("0.1", 1, 10, 7), lateCrash("0.2", 1, 10, 15), lateCrash("0.3", 2, 30, 20)]
+
 export function drawScenario(name: string): Scenario {
+  const written = lateCrashes.find((scenario) => scenario.name === name)
+  if (written) return written
+
   const random = new Random(name)
   const managers = random.chance(0.2) ? 3 : 1
   const services = { web: drawWeb(random), ...(random.chance(0.5) && { db: drawDatabase(random) }) }

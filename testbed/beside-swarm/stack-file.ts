@@ -36,8 +36,8 @@ function serviceKeys(service: Service, { number, release }: Version): object {
   }
 }
 
-function script({ stopsSlowly }: Service, release: Release): string {
-  if (release === "crashing") return "sleep 1; exit 1"
+function script({ stopsSlowly, crashesAfter_s = 1 }: Service, release: Release): string {
+  if (release === "crashing") return `sleep ${crashesAfter_s}; exit 1`
   return `trap '${stopsSlowly ? "" : "exit 0"}' TERM; sleep 100000 & wait`
 }
 

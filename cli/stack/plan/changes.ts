@@ -54,7 +54,7 @@ export function describeChanges(step: ShownStep, isRollback: boolean, isFolded =
 }
 
 const bookkeeping =
-  /^Labels\.drydock\.(checkout-owner|container-name|early-names|ignored|image-name|in-place|keep|may-stop-first|pulled|rotate-logs|run-once|umask)$/
+  /^Labels\.drydock\.(checkout-owner|container-name|early-names|ignored|image-name|in-place|keep|may-stop-first|no-retry|pulled|rotate-logs|run-once|umask)$/
 
 function verbOf({ before, after }: Change): string {
   if (before === undefined) return "added"

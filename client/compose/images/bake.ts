@@ -26,7 +26,7 @@ export interface BuildOptions {
   readonly isToRun?: boolean
   /** Leaves out compose's labels, so that equal sources give one image, whatever the service or Drydock's version. */
   readonly isUnlabelled?: boolean
-  /** Whether the images only travel to a cluster, from containerd's store. Only the engine's own builder heeds it, since another may lack zstd. */
+  /** Whether the images only travel to a cluster, from containerd's store. Only the engine's own builder heeds it. */
   readonly isToShip?: boolean
   /** Called before the classic builder begins a service, because the builder's output does not name the service. */
   readonly onBuild?: (service: string) => void
@@ -78,10 +78,10 @@ export function namedBases(
 }
 
 /**
- * zstd packs a new layer several times faster than gzip, to about the same size, and engines unpack it faster. Layers
- * that already have a file keep it.
+ * The output of an image that is only shipped. BuildKit reuses a layer's first file for all later exports, including the
+ * user's own. So the compression has to be one that every engine reads.
  */
-const shippedOutput = "type=docker,compression=zstd,compression-level=1,unpack=false"
+const shippedOutput = "type=docker,compression=gzip,compression-level=1,unpack=false"
 
 /** The JSON file by which `docker buildx bake` builds these targets. */
 export function bakeFile(project: Project, targets: ReadonlyArray<BuildTarget>, options: BuildOptions): string {

@@ -19,14 +19,7 @@ import { removeOldBuilds } from "../../shipping/old-builds.ts"
 import { BaseIndexes } from "../../shipping/patches/bases.ts"
 import { type LinkMeter, linkMeter } from "../../shipping/patches/link.ts"
 import { inspectForPlatform } from "../../shipping/platform.ts"
-import {
-  checkShipping,
-  repositoryFor,
-  type ShipOptions,
-  type Shipped,
-  shipFiles,
-  shipImage,
-} from "../../shipping/ship.ts"
+import { repositoryFor, type ShipOptions, type Shipped, shipFiles, shipImage } from "../../shipping/ship.ts"
 import type { Shipments } from "../adapt.ts"
 import type { BuiltDeployment, Deployment, ImagePlan } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
@@ -118,8 +111,7 @@ export async function shipImages(
   let failure: BuildFailure | undefined
   try {
     if (built.length > 0) {
-      const { TakesZstd } = await checkShipping(caller.engine)
-      const isToShip = TakesZstd === true && (await hasContainerdStore(builder.engine))
+      const isToShip = await hasContainerdStore(builder.engine)
       const building = build(builder, deployment, built, (key) => ownTags.get(nameOf(key)), isToShip)
       const repositories = [...new Set(patchable)].map((name) => repositoryFor(namespace, name))
       failure = await indexes.during(building, repositories, link.isFast)

@@ -1,3 +1,4 @@
+import * as Result from "effect/Result"
 import { absolutePath } from "../../../core/client-path.ts"
 import { zoneOfAbbreviation } from "../../../core/cron.ts"
 import { asksForCheck } from "../../../core/model/check.ts"
@@ -8,6 +9,7 @@ import type { ProjectSource, ReadFile } from "../../load.ts"
 import { triggeredJobs } from "../../spec/jobs.ts"
 import { startOrder } from "../../spec/start-order.ts"
 import { type ConvertContext, descope, scope } from "../context.ts"
+import { convertRestart } from "../deploy.ts"
 import { withContainerKeys } from "./container-keys.ts"
 import { withDependencies, withRoles } from "./dependencies.ts"
 import { withHooks, withInitJobs } from "./hooks.ts"
@@ -44,7 +46,10 @@ export function withProjectKeys(
     const service = project.services.get(name)
     if (plain === undefined || service === undefined) return []
     const keys = new ServiceKeys(name, service, plain, target, remarks)
-    const spec = withHooks(withContainerKeys(withMountOptions(plain, keys), keys, project, readFile), keys)
+    const spec = withHooks(
+      withContainerKeys(withMountOptions(withRestartKey(plain, service.restart), keys), keys, project, readFile),
+      keys,
+    )
     adviseOn(keys, spec)
     checkNetworks(keys, context)
     for (const network of service.networks?.keys() ?? [])
@@ -65,6 +70,21 @@ export function withProjectKeys(
     }
   }
   return { services, ...remarks }
+}
+
+/** Takes the condition from `restart` if `restart_policy` has none, as Compose does. */
+function withRestartKey(spec: ServiceSpec, restart = ""): ServiceSpec {
+  const { TaskTemplate } = spec
+  const own = TaskTemplate.RestartPolicy
+  const fromKey = Result.getOrUndefined(convertRestart(restart))
+  if (own === undefined || own.Condition || fromKey === undefined) return spec
+  return {
+    ...spec,
+    TaskTemplate: {
+      ...TaskTemplate,
+      RestartPolicy: { ...own, ...fromKey, ...(own.MaxAttempts && { MaxAttempts: own.MaxAttempts }) },
+    },
+  }
 }
 
 /** Drops, refuses or adds a note about the keys that cannot mean on a cluster what they mean on one host. */

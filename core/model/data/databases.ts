@@ -94,17 +94,33 @@ export const importEnds = ["done", "cut", "unknown"] as const
 export type ImportEnd = (typeof importEnds)[number]
 
 /**
- * What is known of an import after the next line of its container's log. The official images of PostgreSQL, MySQL,
- * MariaDB and MongoDB log each script and the end of all. Nothing else shows that end once the container has exited.
+ * What a container's log shows of its import, so far.
+ *
+ * - "cut": the official entrypoint has begun a script. It would log the end of all.
+ * - "begun": another entrypoint has begun a script. It may end them without a line that is known here.
+ * - "served": a server has started since. That is the end, unless a script has only restarted it and another follows.
  */
-export function importEndAfter(known: ImportEnd, line: string): ImportEnd {
+export type LoggedImport = ImportEnd | "begun" | "served"
+
+const scriptLine = /(\/usr\/local\/bin\/docker-entrypoint\.sh: )?\b(?:running|sourcing) \/docker-entrypoint-initdb\.d\//
+const serverLine = /ready to accept connections|ready for connections|waiting for connections/i
+
+/** What is known of an import after the next line of its container's log. Nothing else shows that once it has exited. */
+export function importEndAfter(known: LoggedImport, line: string): LoggedImport {
   if (known === "done" || /init process (complete|done)/i.test(line)) return "done"
-  return /\b(running|sourcing) \/docker-entrypoint-initdb\.d\//.test(line) ? "cut" : known
+  const script = scriptLine.exec(line)
+  if (script) return script[1] ? "cut" : "begun"
+  return known !== "unknown" && serverLine.test(line) ? "served" : known
 }
 
-/** Whether a service's database is one that logs the end of its import. Others log only each script. */
-export const logsEndOfImport = (spec: ServiceSpec): boolean =>
-  /^(postgres|mysql|mongo)$/.test(rowOfService(spec)?.family ?? "")
+const officialImage = /^((docker\.io\/)?library\/|docker\.io\/)?(postgres|mysql|mariadb|mongo)$/
+
+/** Whether a service is sure to log the end of its import: it lets an official image's own entrypoint start the server. */
+export function logsEndOfImport(spec: ServiceSpec): boolean {
+  const { Command = [], Args: [first = "-"] = [], Image = "" } = spec.TaskTemplate.ContainerSpec ?? {}
+  const isOfficial = !isShipped(Image) && officialImage.test(repositoryOf(imageNameOf(spec)))
+  return isOfficial && Command.length === 0 && /^(-|(postgres|mysqld|mariadbd|mongod)$)/.test(first)
+}
 
 /**
  * Whether a database's health check connects over TCP. During its first import a database listens only on its socket,

@@ -9,6 +9,7 @@ import {
   earlyNamesLabel,
   imageNameLabel,
   mayStopFirstLabel,
+  noRetryLabel,
   rotateLogsLabel,
 } from "./project-labels.ts"
 
@@ -39,6 +40,7 @@ const descriptiveLabels: ReadonlySet<string> = new Set([
   ignoredLabel,
   imageNameLabel,
   mayStopFirstLabel,
+  noRetryLabel,
   pulledLabel,
   rotateLogsLabel,
   sourcesLabel,

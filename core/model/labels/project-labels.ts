@@ -77,6 +77,12 @@ export const imageNameLabel = "drydock.image-name"
 export const containerNameLabel = "drydock.container-name"
 
 /**
+ * Marks a script with `restart: "no"`. A task whose program has failed is not replaced, but one that was interrupted is.
+ * It is a label of the service, so that adding it does not run the script again.
+ */
+export const noRetryLabel = "drydock.no-retry"
+
+/**
  * Marks a service whose order `start-first` is only a default: an old task stops first if there is no room for both.
  */
 export const mayStopFirstLabel = "drydock.may-stop-first"

@@ -6,7 +6,7 @@ import { limits } from "../../../core/limits.ts"
 import { NetworkCreate } from "../../../core/model/network.ts"
 import { ConfigSpec, SecretSpec } from "../../../core/model/secrets-and-configs.ts"
 import { ServiceSpec } from "../../../core/model/service.ts"
-import { namespaceLabel, stackNameOf } from "../../../core/model/stack.ts"
+import { namespaceLabel, stackNameOf, type UsedVariables } from "../../../core/model/stack.ts"
 import type { PlanOptions, ReleaseOptions, StackHistory, WantedStack } from "../../protocol/release.ts"
 import type { Gateway } from "../backend.ts"
 import { actorOf, ask } from "../control-request.ts"
@@ -39,14 +39,14 @@ export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
   route("POST", "/drydock/stacks/:name/releases", (call) =>
     Effect.gen(function* () {
-      const stack = yield* fromAnswer(readStack(call.param("name"), yield* call.body))
+      const { Variables, ...stack } = yield* fromAnswer(readStack(call.param("name"), yield* call.body))
       const names = [...stack.ExternalNetworks, ...stack.Networks.map(({ Name }) => Name)]
       const local = gateway.localNetworks ? yield* gateway.localNetworks(names) : gateway.local().networks
-      const [set = [], blank = []] = ["set", "blank"].map((name) => call.query(name)?.match(/\w+/g) ?? [])
+      const variables = Variables ?? variablesInQuery(call)
       const deployed = yield* ask(gateway, {
         op: "stack.deploy",
         stack,
-        ...(set.length + blank.length > 0 && { variables: { Set: set, Blank: blank } }),
+        ...(variables && { variables }),
         prune: call.flag("prune"),
         rotate: call.flag("rotate"),
         keepImages: call.flag("keepImages"),
@@ -71,6 +71,12 @@ export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
     }),
   ),
 ]
+
+/** The variables as a client of 0.15.0 names them. */
+function variablesInQuery(call: Call): UsedVariables | undefined {
+  const [set = [], blank = []] = ["set", "blank"].map((name) => call.query(name)?.match(/\w+/g) ?? [])
+  return set.length + blank.length > 0 ? { Set: set, Blank: blank } : undefined
+}
 
 const originLength_max = 100
 
@@ -108,11 +114,19 @@ const Stack = struct("Stack", {
   Retired: listOf(text),
   Checkout: pointer(struct("Checkout", { NodeID: always(text), Hostname: always(text), Folder: always(text) })),
   LeavesCheckout: bool,
+  Variables: pointer(
+    struct("Variables", {
+      Set: always(listOf(text)),
+      Blank: always(listOf(text)),
+      Secret: always(listOf(text)),
+      FromOptionalFiles: listOf(text),
+    }),
+  ),
   /** The value of X-Registry-Auth for each service that has one. */
   Logins: always(texts),
 })
 
-function readStack(Name: string, body: unknown): Answer<WantedStack> {
+function readStack(Name: string, body: unknown): Answer<WantedStack & { readonly Variables?: UsedVariables }> {
   if (JSON.stringify(body).length > limits.releaseBytes)
     return refuse(413, `a release may have at most ${limits.releaseBytes / 2 ** 20} MiB`)
   return Result.flatMap(readAs(Stack, body, highestApiVersion), ({ value: { Logins, ...stack }, unknown }) => {

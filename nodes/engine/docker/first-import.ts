@@ -1,10 +1,10 @@
 import * as Effect from "effect/Effect"
 import {
   type FirstStart,
-  type ImportEnd,
   importEndAfter,
   importFolderOf,
   initFolder,
+  type LoggedImport,
 } from "../../../core/model/data/databases.ts"
 import { placeholderNames } from "../../../core/model/data/folders.ts"
 import { headerNumber, headerPath, headerText } from "../../../core/tar/tar-header.ts"
@@ -32,18 +32,18 @@ export const firstStartOf: (docker: DockerClient, containerId: string) => Effect
   )
 
 /** Reads a container's log up to the end of its import. */
-export const readImportEnd: (docker: DockerClient, containerId: string) => Effect.Effect<ImportEnd, EngineError> =
+export const readImportEnd: (docker: DockerClient, containerId: string) => Effect.Effect<LoggedImport, EngineError> =
   Effect.fnUntraced(function* (docker: DockerClient, containerId: string) {
     const path = `/containers/${containerId}`
     const { Config } = yield* docker.call<ContainerInspect>({ path: `${path}/json` })
     const lines = new LogLines(Config.Tty)
     const next = yield* docker.reader({ path: `${path}/logs`, query: { stdout: true, stderr: true, timestamps: true } })
 
-    let end: ImportEnd = "unknown"
+    let end: LoggedImport = "unknown"
     for (let chunk = yield* next; chunk !== undefined && end !== "done"; chunk = yield* next)
       for (const { data } of lines.take(chunk)) end = importEndAfter(end, data)
     // A damaged log may lack the line that ends the import.
-    return end === "cut" && lines.error !== undefined ? "unknown" : end
+    return (end === "cut" || end === "begun") && lines.error !== undefined ? "unknown" : end
   }, Effect.scoped)
 
 /** Whether a container's folder has any file. Reads the folder's archive only up to its first file. */

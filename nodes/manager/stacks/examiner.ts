@@ -3,6 +3,7 @@ import { isCheck } from "../../../core/model/check.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
 import type { Task } from "../../../core/model/task.ts"
+import { hasWorked } from "../../../core/model/worked.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import type { Work } from "../../../core/work.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
@@ -219,13 +220,14 @@ export class Examiner {
 }
 
 /**
- * The verdict on a database that runs on a cut import, in a release that creates or changes it. An automatic rollback
- * is spared, since it has only undone another release.
+ * The verdict on a database that runs on a cut import, in a release that creates or changes it, or in any release of a
+ * stack that has never had a good one. An automatic rollback is spared, since it has only undone another release.
  */
-function importFailure(tx: Transaction, { Release }: ReleaseRecord, service: Service): Judgement | undefined {
+function importFailure(tx: Transaction, { Release, Stack }: ReleaseRecord, service: Service): Judgement | undefined {
   if (!knownCutImport(tx, service) || Release.Action === "found" || Release.Undoes !== undefined) return undefined
   const isChanged = [...Release.Created, ...Release.Updated].includes(service.Spec.Name)
-  return isChanged ? { verdict: "failed", reason: "its first import is incomplete" } : undefined
+  const isAtFault = isChanged || !tx.find("releases", "stack", Stack).some(hasWorked)
+  return isAtFault ? { verdict: "failed", reason: "its first import is incomplete" } : undefined
 }
 
 function situationOf(

@@ -7,6 +7,7 @@ import { rollbackLabelError, volumeLabelError } from "../../../core/model/labels
 import { labelWarnings } from "../../../core/model/labels/label-warnings.ts"
 import { isRunOnce } from "../../../core/model/labels/values/dependencies.ts"
 import { hasTriggers, retiredLabel } from "../../../core/model/labels/values/triggers.ts"
+import { stoppedLabel } from "../../../core/model/lifecycle.ts"
 import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { type ReferenceIds, serviceWithIds } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -80,9 +81,10 @@ export function* planServices(
   return steps
 }
 
-/** The step that pauses the schedule of a job that is no longer in the file. */
+/** The step that pauses a job's schedule, or stops a check, because it is no longer in the file. */
 export function retirement({ ID, Spec: present }: PresentService): ServiceStep {
-  const Spec = { ...present, Labels: { ...present.Labels, [retiredLabel]: "true" } }
+  const stopped = isCheck(present) && { [stoppedLabel]: "true" }
+  const Spec = { ...present, Labels: { ...present.Labels, [retiredLabel]: "true", ...stopped } }
   return { Action: "update", Kind: "service", Name: Spec.Name, ID, Spec, Changes: diffSpecs(present, Spec, (id) => id) }
 }
 

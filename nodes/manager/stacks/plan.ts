@@ -1,6 +1,7 @@
 import { dependsOnCheckError, isCheck } from "../../../core/model/check.ts"
 import { type External, externalsOf } from "../../../core/model/externals.ts"
 import { pauseOf } from "../../../core/model/job-runs.ts"
+import { isOfProject } from "../../../core/model/labels/project-labels.ts"
 import { dependenciesOf } from "../../../core/model/labels/values/dependencies.ts"
 import { isRetired, triggersOf } from "../../../core/model/labels/values/triggers.ts"
 import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
@@ -32,7 +33,7 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
     .filter(({ Spec }) => stackNameOf(Spec) === wanted.Name && !names.has(Spec.Name))
     .sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1))
   const pruned = new Set(options.prune ? leftOver : [])
-  const retired = options.prune ? [] : leftOver.filter(({ Spec }) => wanted.Retired?.includes(Spec.Name))
+  const retired = options.prune ? [] : leftOver.filter(({ Spec }) => hasLeftFiles(wanted, Spec))
   for (const service of options.prune ? [] : leftOver)
     remarks.Warnings.push(
       `${describeLeftOver(wanted.Name, service, retired.includes(service))}; use --prune to remove it`,
@@ -146,8 +147,12 @@ function refuseWaitsForChecks({ Services }: WantedStack, staying: ReadonlyArray<
       if (checks.has(Service)) remarks.Refusals.push({ Message: dependsOnCheckError(spec.Name, Service) })
 }
 
+/** Whether a job with triggers or a check is gone from the files. Only a project's client knows its inactive profiles. */
+const hasLeftFiles = ({ Retired = [] }: WantedStack, spec: ServiceSpec): boolean =>
+  Retired.includes(spec.Name) || (isCheck(spec) && !isOfProject(spec.Labels))
+
 function describeLeftOver(stack: string, { Spec }: PresentService, isRetiring: boolean): string {
   const fact = `${descope(stack, Spec.Name)} is not in the files`
-  if (isRetiring) return `job ${fact}, so it is paused`
+  if (isRetiring) return isCheck(Spec) ? `check ${fact}, so it is stopped` : `job ${fact}, so it is paused`
   return triggersOf(Spec).Cron && !pauseOf({ Spec }) ? `job ${fact}, but keeps its schedule` : `service ${fact}`
 }

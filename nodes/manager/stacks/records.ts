@@ -71,7 +71,8 @@ export function recordRelease(
 
   checkRelease(tx, Stack, number, successorError(earlier.at(-1), { Number: number, ...release }))
 
-  const needed = neededReleases(earlier)
+  const undeployed = Services.filter(({ Name }) => !more.Variables?.Services?.includes(Name))
+  const needed = [...neededReleases(earlier), ...undeployed.map(({ Name }) => withVariablesOf(earlier, Name))]
   const excess = Math.max(0, earlier.length + 1 - limits.releases)
   for (const { ID } of earlier.filter((record) => !needed.includes(record)).slice(0, excess)) tx.delete("releases", ID)
   const dropsLastGood = earlier.some(isGood) && !releasesOf(tx, Stack).some(isGood)
@@ -97,6 +98,17 @@ function neededReleases(records: ReadonlyArray<ReleaseRecord>): ReadonlyArray<Re
   const good = records.findLast(isGood)
   const spare = records.findLast((record) => isGood(record) && !isEqualSpec(record.Services, good?.Services))
   return [records.findLast(hasWorked), good, spare]
+}
+
+/** The services to which a release's variables apply. */
+export function deployedBy({ Variables, Release: { Action, Created, Updated } }: ReleaseRecord): ReadonlyArray<string> {
+  return Variables?.Services ?? (Action === "deploy" ? [...Created, ...Updated] : [])
+}
+
+/** The last deploy of a service, if that has recorded its variables. It is kept while only other services are deployed. */
+function withVariablesOf(records: ReadonlyArray<ReleaseRecord>, service: string): ReleaseRecord | undefined {
+  const last = records.findLast((record) => deployedBy(record).includes(service))
+  return last?.Variables && last
 }
 
 function inDependencyOrder(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {

@@ -10,7 +10,7 @@ export interface UpdateSettings {
   readonly parallelism: number
   readonly delay: Millis
   readonly monitor: Millis
-  /** How long to monitor for failures after the last slot. It is longer than the update's delay. */
+  /** The monitor period of the last batch, and the wait after it. It is longer than the update's delay. */
   readonly lastMonitor: Millis
   readonly maxFailureRatio: number
   readonly failureAction: "pause" | "continue" | "rollback"

@@ -11,6 +11,8 @@ export class Monitor {
   /** The monitored tasks by ID, with the time at which each was seen running. */
   readonly #tasks: Map<string, Instant | undefined>
   readonly #period: Millis
+  /** The monitor period of the last batch once that has begun, and the tasks that came before it. */
+  #lastBatch: { readonly period: Millis; readonly earlier: ReadonlySet<string> } | undefined
   readonly #createdAt: Instant
   #nextEnd: Instant | undefined
   /** Whether any task has survived, completed or failed yet, and so shown whether the spec works. */
@@ -38,9 +40,20 @@ export class Monitor {
     if (this.#tasks.has(taskId)) this.#tasks.set(taskId, now)
   }
 
+  /** Gives the last batch its own period. A task that has already waited out the update's delay is not in that batch. */
+  beginLastBatch(now: Instant, period: Millis, delay: Millis): void {
+    if (this.#lastBatch || period === this.#period) return
+    const earlier = [...this.#tasks].filter(([, startedAt = now]) => now - startedAt >= delay)
+    this.#lastBatch = { period, earlier: new Set(earlier.map(([id]) => id)) }
+  }
+
+  #periodOf(taskId: string): Millis {
+    return this.#lastBatch && !this.#lastBatch.earlier.has(taskId) ? this.#lastBatch.period : this.#period
+  }
+
   /** Whether the task's monitor period has passed, by the leader's clock. */
   isPastPeriod(taskId: string, now: Instant): boolean {
-    return now - (this.#tasks.get(taskId) ?? now) > this.#period
+    return now - (this.#tasks.get(taskId) ?? now) > this.#periodOf(taskId)
   }
 
   /**
@@ -73,7 +86,7 @@ export class Monitor {
       if (task.Status.State !== "running") return
       if (startedAt === undefined) this.#tasks.set(id, now)
 
-      const end = (startedAt ?? now) + this.#period
+      const end = (startedAt ?? now) + this.#periodOf(id)
       if (now < end) this.#nextEnd = earliest(this.#nextEnd, end)
       else if (hasConfirmed(task.NodeID ?? "", end)) this.conclude(id)
     })

@@ -85,6 +85,11 @@ export class ServiceUpdate {
     this.#queue = [...dirty]
     this.#active = [...inProgress.slots.values()]
     this.#monitor = new Monitor(now, this.#rollout.monitor, inProgress.made)
+    this.#noteLastBatch(now)
+  }
+
+  #noteLastBatch(now: Instant): void {
+    if (this.#queue.length === 0) this.#monitor.beginLastBatch(now, this.#rollout.lastMonitor, this.#rollout.delay)
   }
 
   get stopped(): boolean {
@@ -131,6 +136,7 @@ export class ServiceUpdate {
     }
     this.#queue.splice(0, started)
     this.#active = active
+    this.#noteLastBatch(turn.now)
     if (this.#rejection && !this.#stopped) return this.#rejection
 
     const needsProof = policyOf(turn.tx).asksNodes && this.#rollout.failureAction !== "continue"

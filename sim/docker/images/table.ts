@@ -114,16 +114,20 @@ const nginx: ImageRow = {
   command: ["nginx"],
 }
 
+const postgresClients = "psql pg_isready pg_dump pg_dumpall pg_restore createdb dropdb createuser"
+const postgresPrograms = `postgres pg_ctl ${postgresClients} gosu /bin/bash`
+
 const postgres: ImageRow = {
   version: ["17.7", "PG_VERSION"],
-  programs: "postgres psql pg_isready pg_dump pg_dumpall pg_restore pg_ctl createdb dropdb createuser gosu /bin/bash",
+  // Debian's package has the clients in /usr/bin. The Alpine variant is built from source, and does not.
+  programs: `${postgresPrograms} ${postgresClients.replace(/\S+/g, "/usr/bin/$&")}`,
   bookwormSince: "12",
   users: "postgres:999:999:/var/lib/postgresql:/bin/bash",
   folders: "/var/lib/postgresql /var/lib/postgresql/data /var/run/postgresql",
   files: entrypoint("postgres"),
   command: ["postgres"],
   env: "PGDATA=/var/lib/postgresql/data LANG=en_US.utf8",
-  alpine: { users: "postgres:70:70:/var/lib/postgresql:/bin/sh" },
+  alpine: { programs: postgresPrograms, users: "postgres:70:70:/var/lib/postgresql:/bin/sh" },
 }
 
 export const builtOnPostgres: ReadonlyArray<string> = [
@@ -235,7 +239,8 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     mongo: {
       distribution: "ubuntu",
       version: ["8.2.2", "MONGO_VERSION"],
-      programs: "/usr/bin/mongod /usr/bin/mongosh /usr/bin/mongo mongodump mongorestore mongoimport gosu",
+      programs:
+        "/usr/bin/mongod /usr/bin/mongosh /usr/bin/mongo /usr/bin/mongodump /usr/bin/mongorestore /usr/bin/mongoimport gosu",
       users: "mongodb:999:999:/data/db",
       folders: "/data/db /data/configdb /docker-entrypoint-initdb.d",
       files: entrypoint("mongod"),

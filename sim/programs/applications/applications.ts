@@ -31,7 +31,7 @@ const applications: ReadonlyMap<string, Application> = new Map<string, Applicati
 ])
 
 const streamServers: ReadonlyMap<string, StreamServer> = new Map([
-  ..."redis redis/redis-stack-server redislabs/redismod valkey/valkey"
+  ..."redis redis/redis-stack redis/redis-stack-server redislabs/redismod valkey/valkey"
     .split(" ")
     .map((name) => [name, redisServer] as const),
   ["postgres", postgresServer],

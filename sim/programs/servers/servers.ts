@@ -18,7 +18,7 @@ type FirstStart = (process: Process, begin: () => Run<void>) => Run<number | und
 /** The server answers scripts while they run. */
 function* announceScript(process: Process, path: string): Run<void> {
   process.kernel.listen(true)
-  yield* process.write(`running ${path}\n`)
+  yield* process.write(`/usr/local/bin/docker-entrypoint.sh: running ${path}\n`)
 }
 
 /** What the entrypoint gives its scripts. It has replaced each `*_FILE` with that file's content. */

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { dirname, join } from "node:path"
+import { dirname, join, resolve } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { ignoredByGit, trackedIn, withoutGit } from "../../../client/deploy/checkout.ts"
 import { trackedPaths } from "../../../client/deploy/git-index.ts"
@@ -55,6 +55,30 @@ it.each([
     expect(await withoutGit(async () => listings())).toEqual(listings())
   },
 )
+
+it.each([
+  ["a worktree", "", "worktree add ../other", "other"],
+  ["a checkout whose .git is a file, as a submodule's is,", "--separate-git-dir ../data", "", "main"],
+])("without git, %s ignores what info/exclude names", async (_, init, after, checkout) => {
+  const root = repository(init, after, checkout)
+  const exclude = execFileSync("git", ["rev-parse", "--git-path", "info/exclude"], { cwd: root, encoding: "utf8" })
+  writeFileSync(resolve(root, exclude.trim()), "notes.txt\n")
+  writeFileSync(join(root, "site/notes.txt"), "")
+  expect(await withoutGit(async () => ignoredByGit(join(root, "site")))).toContain("notes.txt")
+})
+
+it("a split index does not track what it has deleted from its shared index", () => {
+  const root = repository()
+  const git = (...args: Array<string>): string =>
+    execFileSync("git", ["-c", "splitIndex.maxPercentChange=100", ...args], { cwd: root, encoding: "utf8" })
+  // Enough files for runs of equal words in the bitmap.
+  const names = Array.from({ length: 400 }, (_, index) => `file${1000 + index}`)
+  for (const name of names) writeFileSync(join(root, name), "")
+  git("add", ".")
+  git("update-index", "--split-index")
+  git("rm", "-qf", "--cached", "site/schema.sql", "file1003", ...names.slice(170, 350))
+  expect(trackedPaths(root).toSorted()).toEqual(git("ls-files", "-z").split("\0").filter(Boolean).sort())
+})
 
 it("an index that is cut off anywhere gives only names that it had", () => {
   const root = repository("", "update-index --index-version 4")

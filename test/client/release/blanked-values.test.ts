@@ -1,5 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: variables of compose files
+import { rmSync } from "node:fs"
+import { join } from "node:path"
 import { describe, expect, it } from "vitest"
+import { limits } from "../../../core/limits.ts"
 import { Shop, server } from "../../support/shop.ts"
 
 const commands = {
@@ -22,7 +25,7 @@ type Variables = Readonly<Record<string, string>>
 
 /** Returns a function that deploys the service web with these keys and variables. */
 function deployer(command: ReadonlyArray<string>, shop = new Shop({ workers: 0 })) {
-  return (keys: object, env: Variables, more: object = {}) => {
+  return (keys: object, env: Variables, more: object = {}, ...flags: ReadonlyArray<string>) => {
     shop.write(
       "compose.yaml",
       JSON.stringify({
@@ -32,7 +35,7 @@ function deployer(command: ReadonlyArray<string>, shop = new Shop({ workers: 0 }
       }),
     )
     shop.parts = { env: { ...env, DOCKER_CONFIG: shop.folder } }
-    return shop.run(...command)
+    return shop.run(...command.slice(0, -1), ...flags, ...command.slice(-1))
   }
 }
 
@@ -84,14 +87,59 @@ describe.each(Object.entries(commands))("%s", (_, command) => {
     expect(await deploy(later, { ...env, GONE: "" })).toMatchObject({ code: 0 })
   })
 
-  it("refuses an empty secret until the file has a default, also beside a new flag", async () => {
+  it("refuses an empty secret beside a new flag until it is allowed, which holds for one deploy", async () => {
     const deploy = deployer(command)
+    const keys = { command: "sleep 1d --pass ${DB_PASSWORD} --new" }
     await deploy({ command: "sleep 1d --pass ${DB_PASSWORD}" }, { DB_PASSWORD: "tulip" })
 
-    const refused = await deploy({ command: "sleep 1d --pass ${DB_PASSWORD} --new" }, { DB_PASSWORD: "" })
+    const refused = await deploy(keys, { DB_PASSWORD: "" })
 
-    expect(refused).toMatchObject({ code: 1, text: expect.stringMatching(/DB_PASSWORD is empty.*\$\{DB_PASSWORD:-\}/) })
-    expect(await deploy({ command: "sleep 1d --pass ${DB_PASSWORD:-}" }, {})).toMatchObject({ code: 0 })
+    expect(refused).toMatchObject({ code: 1, text: expect.stringMatching(/is empty.*--allow-missing DB_PASSWORD/) })
+    expect(await deploy({ command: "sleep 1d --pass ${DB_PASSWORD:-}" }, {})).toMatchObject({ code: 1 })
+    expect(await deploy(keys, {}, {}, "--allow-missing", "DB_PASSWORD")).toMatchObject({ code: 0 })
+    expect(await deploy(keys, {})).toMatchObject({ code: 0 })
+    await deploy(keys, { DB_PASSWORD: "tulip" })
+    expect(await deploy(keys, {})).toMatchObject({ code: 1 })
+  })
+
+  it.each<[string, string, string, string | undefined, number]>([
+    ["${DB_PASSWORD:-changeme}", "DB_PASSWORD", "tulip", undefined, 1],
+    ["${DATABASE_URL}", "DATABASE_URL", "postgres://shop:tulip-42@db/shop", "", 1],
+    ["${DATABASE_URL}", "DATABASE_URL", "postgres://db/shop", "", 0],
+    ["${MAX_TOKENS}", "MAX_TOKENS", "100", "", 0],
+    ["${MAX_TOKENS}", "MAX_TOKENS", "100", undefined, 1],
+    ["${COOKIE_SECURE:-false}", "COOKIE_SECURE", "true", undefined, 0],
+    ["${ADMIN_PIN}", "ADMIN_PIN", "1234", "", 1],
+    ["${LEVEL:-info}", "LEVEL", "debug", undefined, 0],
+  ])("with %s, a change of %s from %j to %j exits with %i", async (A, name, before, after, code) => {
+    const deploy = deployer(command)
+    await deploy({ environment: { A } }, { [name]: before })
+    expect(await deploy({ environment: { A } }, after === undefined ? {} : { [name]: after })).toMatchObject({ code })
+  })
+
+  it.each([
+    ["an empty secret", "DB_PASSWORD=\nTITLE=shop\n", 1],
+    ["another empty value", "DB_PASSWORD=tulip\nTITLE=\n", 0],
+    ["a deleted line", "TITLE=shop\n", 0],
+  ])("an env_file with %s (%j) exits with %i, also for a renamed service", async (_, text, code) => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(command, shop)
+    const keys = { env_file: "app.env" }
+    shop.write("app.env", "DB_PASSWORD=tulip\nTITLE=shop\n")
+    await deploy(keys, {})
+    shop.write("app.env", text)
+    expect(await deploy({}, {}, { services: { site: { ...server, ...keys } } })).toMatchObject({ code })
+    expect(await deploy(keys, {})).toMatchObject({ code })
+  })
+
+  it("refuses a renamed service that has lost its secret", async () => {
+    const deploy = deployer(command)
+    const keys = { environment: { A: "${DB_PASSWORD}" } }
+    await deploy(keys, { DB_PASSWORD: "tulip" })
+    expect(await deploy({}, {}, { services: { site: { ...server, ...keys } } })).toMatchObject({
+      code: 1,
+      text: expect.stringContaining("that site uses"),
+    })
   })
 
   it.each<[string, object, object]>([
@@ -199,5 +247,73 @@ describe("a project's deploy refuses to blank", () => {
     const more = { secrets: { s: { environment: "DB_PASSWORD" } } }
     expect(await deploy({ secrets: ["s"] }, env, more)).toMatchObject({ code: 0 })
     expect(await deploy({ secrets: ["s"] }, { DB_PASSWORD: "" }, more)).toMatchObject({ code: 1 })
+  })
+})
+
+describe("a project's deploy", () => {
+  const secret = { environment: { A: "${DB_PASSWORD:-changeme}" } }
+
+  it.each<[string, string, string, number]>([
+    ["a secret that the base file has too", "DB_PASSWORD=changeme", "DB_PASSWORD=tulip", 1],
+    ["a setting that no other file has", "", "LEVEL=debug", 1],
+    ["a setting that the base file has too", "LEVEL=info", "LEVEL=debug", 0],
+  ])("without the optional env_file that had %s (%j, %j) exits with %i", async (_, base, local, code) => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(commands.deploy, shop)
+    const keys = { env_file: ["base.env", { path: "local.env", required: false }] }
+    shop.write("base.env", base)
+    shop.write("local.env", local)
+    await deploy(keys, {})
+    rmSync(join(shop.folder, "local.env"))
+    expect(await deploy(keys, {})).toMatchObject({ code })
+  })
+
+  it("refuses a secret that .env empties and uses in another line", async () => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(commands.deploy, shop)
+    for (const [value, code] of [
+      ["tulip", 0],
+      ["", 1],
+    ] as const) {
+      shop.write(".env", `DB_PASSWORD=${value}\nURL=pg://app:\${DB_PASSWORD}@db\n`)
+      expect(await deploy({ environment: { A: "${URL}" } }, {})).toMatchObject({ code })
+    }
+  })
+
+  it("refuses an unset build argument", async () => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(commands.deploy, shop)
+    shop.write("app/Dockerfile", "FROM alpine:3.20\nARG API\nENV API=$API\n")
+    const keys = { image: undefined, build: { context: "app", args: ["API"] } }
+    expect(await deploy(keys, { API: "https://example.org" })).toMatchObject({ code: 0 })
+    expect(await deploy(keys, {})).toMatchObject({ code: 1, text: expect.stringContaining("API is not set") })
+  })
+
+  it("judges only the services that it names, and the others keep their records beyond the history's limit", async () => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = (version: number, env: Variables, ...named: ReadonlyArray<string>) => {
+      shop.save({ db: { ...server, ...secret }, web: { ...server, labels: { version: `${version}` } } })
+      shop.parts = { env: { ...env, DOCKER_CONFIG: shop.folder } }
+      return shop.run("deploy", "--detach", ...named)
+    }
+    await deploy(0, { DB_PASSWORD: "tulip" })
+    for (let version = 1; version <= limits.releases; version++)
+      expect(await deploy(version, {}, "web")).toMatchObject({ code: 0 })
+    expect(await deploy(0, {})).toMatchObject({ code: 1, text: expect.stringContaining("a secret that db uses") })
+  })
+
+  it("records a secret although it changes no service", async () => {
+    const deploy = deployer(commands.deploy)
+    await deploy({ environment: { A: "tulip" } }, {})
+    await deploy(secret, { DB_PASSWORD: "tulip" })
+    expect(await deploy(secret, {})).toMatchObject({ code: 1 })
+  })
+
+  it("names each of 300 lost variables", async () => {
+    const deploy = deployer(commands.deploy)
+    const names = Array.from({ length: 300 }, (_, index) => `SERVICE_${index}_PASSWORD`)
+    const keys = { environment: Object.fromEntries(names.map((name) => [name, `\${${name}:-changeme}`])) }
+    await deploy(keys, Object.fromEntries(names.map((name) => [name, "tulip"])))
+    expect((await deploy(keys, {})).text.match(/is not set, which/g)).toHaveLength(300)
   })
 })

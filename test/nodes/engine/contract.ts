@@ -125,7 +125,9 @@ export function engineContract(name: string, options: ContractOptions): void {
 
     test.each([
       ["true", "unknown"],
-      ["echo running /docker-entrypoint-initdb.d/a.sql", "cut"],
+      ["echo /usr/local/bin/docker-entrypoint.sh: running /docker-entrypoint-initdb.d/a.sql", "cut"],
+      ["echo running /docker-entrypoint-initdb.d/a.sql", "begun"],
+      ["echo running /docker-entrypoint-initdb.d/a.sql; echo ready to accept connections", "served"],
       ["echo running /docker-entrypoint-initdb.d/a.sql; echo PostgreSQL init process complete", "done"],
     ])("the log of %j shows that an import's end is %s", async (script, end) => {
       const containerId = await start(["sh", "-c", script])

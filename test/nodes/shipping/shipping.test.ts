@@ -301,3 +301,27 @@ it("a node stops loading the image of a removed service, and loads it for a late
   await cluster.untilConverged()
   expect(cluster.running("shop_web")).toHaveLength(1)
 })
+
+it("a small service fails over while its new node still loads a large image", async () => {
+  const shop = new Shipper(1, 2)
+  const { cluster } = shop
+  await shop.build("small")
+  const { image: smallImage } = await shop.ship()
+  const small = webSpec(smallImage)
+  const onWorkers = { ...small.TaskTemplate, Placement: { Constraints: ["node.role==worker"] } }
+  shop.release({ ...small, TaskTemplate: onWorkers })
+  await cluster.untilConverged()
+  const hasSmall = shop.host("worker1").engine.image(smallImage) !== undefined
+  const [from, to] = hasSmall ? (["worker1", "worker2"] as const) : (["worker2", "worker1"] as const)
+  await shop.build(`large${filler(30)}`)
+  const { image } = await shop.ship({ stack: "other" })
+  cluster.setLink("manager1", to, { latency: 2_000 })
+  cluster.request({ op: "service.create", spec: { ...webSpec(image, to), Name: "other_web", Labels: {} } })
+  await cluster.run("10s")
+  const [first] = cluster.running("shop_web")
+
+  cluster.drain(from)
+  await cluster.until(() => cluster.running("shop_web").some(({ ID }) => ID !== first?.ID))
+
+  expect(shop.host(to).engine.image(image)).toBeUndefined()
+})

@@ -25,6 +25,7 @@ import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import { isPlaceholder } from "./gaps.ts"
 import { hasKnownPorts, standInPortsLabel } from "./policy.ts"
+import { redisStackArguments } from "./server-settings.ts"
 
 interface EngineParts {
   readonly containers: Containers
@@ -204,10 +205,15 @@ export class ContainerServers {
   }
 
   #serverOf(container: SimulatedContainer, run: ContainerRun): ServerRun {
-    const { Command = [], Args = [] } = container.Request.spec.ContainerSpec ?? {}
+    const { Command = [], Args = [], Image = "" } = container.Request.spec.ContainerSpec ?? {}
+    const command = [...Command, ...Args]
     return {
       host: () => this.#hostOf(container),
-      argv: () => [...(run.kernel?.processes.flatMap(({ argv }) => argv) ?? []), ...Command, ...Args],
+      argv: () => [
+        ...(run.kernel?.processes.flatMap(({ argv }) => argv) ?? []),
+        ...command,
+        ...redisStackArguments(Image, command, () => this.#hostOf(container).env),
+      ],
       after: (delay_ms, act) => this.#engine.after(delay_ms, { kind: "call", act, id: container.Id, run: run.number }),
       since: run.since,
       process: run.process,

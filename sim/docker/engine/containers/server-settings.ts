@@ -19,6 +19,18 @@ const table: ReadonlyArray<{
   { names: /^memcached$/, option: / (?:-p ?|--port=)(\d+)/ },
 ]
 
+/** The arguments that Redis Stack's start script gives its server. `command` is the container's own, which replaces that script. */
+export function redisStackArguments(
+  image: string,
+  command: ReadonlyArray<string>,
+  env: () => ReadonlyMap<string, string>,
+): ReadonlyArray<string> {
+  const runsScript = command.length === 0 || command.some((word) => word.includes("/entrypoint.sh"))
+  if (!/(^|\/)redis\/redis-stack(-server)?([:@]|$)/.test(image) || !runsScript) return []
+  // The script expands the variable without quotes, so a shell only splits it.
+  return ["/redis-stack.conf", ...(env().get("REDIS_ARGS")?.match(/\S+/g) ?? [])]
+}
+
 /** The text of the `.conf` file that an argument names. */
 export function settingsOf(process: Process, args: ReadonlyArray<string>): string {
   const path = args.find((word) => word.endsWith(".conf"))?.replace(/.*=/, "")
@@ -31,9 +43,9 @@ export function ignoredSettings(process: Process, args: ReadonlyArray<string>): 
   if (!table.some(({ names }) => names.test(process.name))) return []
   const options = args.flatMap((word, at) => (args[at - 1] === "-c" || /^-(?!c$)/.test(word) ? word : []))
   const lines = settingsOf(process, args).match(/^[a-z][\w-]*/gim) ?? []
-  const names = [...options, ...lines].map((word) => word.replace(/=.*/s, ""))
+  const names = [...options, ...lines].map((word) => word.replace(/[=\s].*/s, ""))
   return [...new Set(names)].filter(
-    (name) => !/^-*(port|[pP]\d*|requirepass|save|appendonly|daemonize|config(_file)?)$/.test(name),
+    (name) => !/^-*(port|[pP]\d*|requirepass|save|appendonly|daemonize|config(_file)?)$/i.test(name),
   )
 }
 

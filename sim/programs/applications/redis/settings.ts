@@ -1,21 +1,22 @@
 import type { StreamHost } from "../../../docker/engine/containers/application.ts"
 
-/** The words of each occurrence of a setting: in the file that the command line names, and then on the command line. */
+/** Splits a line as Redis does: at blanks, except within quotes. */
+const wordsOf = (line: string): ReadonlyArray<string> =>
+  [...line.matchAll(/"((?:\\.|[^"\\])*)"|'([^']*)'|(\S+)/g)].map(
+    ([, double, single, bare]) => double?.replace(/\\(.)/g, "$1") ?? single ?? bare ?? "",
+  )
+
+/**
+ * The words of each occurrence of a setting: in the file that the command line names, and then on the command line. There,
+ * an option's argument may have its value too. Names ignore case.
+ */
 function occurrencesOf(server: StreamHost, name: string): ReadonlyArray<ReadonlyArray<string>> {
-  const argv = server.argv()
+  const argv = server.argv().flatMap((word) => (word.startsWith("--") ? wordsOf(word) : word))
   const path = argv.find((word) => /^\S+\.conf$/.test(word))
   const entry = path === undefined ? undefined : server.host().files.find(path.startsWith("/") ? path : `/data/${path}`)
-  const lines = entry?.type === "file" && entry.data.includes(name) ? entry.data.split("\n") : []
-  const inFile = lines
-    .map((line) => line.trim())
-    .filter((line) => line.startsWith(`${name} `))
-    .map((line) => [
-      line
-        .slice(name.length)
-        .trim()
-        .replace(/^(["'])(.*)\1$/, "$2"),
-    ])
-  return [...inFile, ...argv.flatMap((word, at) => (word === `--${name}` ? [argv.slice(at + 1)] : []))]
+  const lines = entry?.type === "file" ? entry.data.matchAll(new RegExp(`^[ \\t]*${name}[ \\t]+(.*)`, "gim")) : []
+  const inFile = [...lines].map(([, value = ""]) => wordsOf(value))
+  return [...inFile, ...argv.flatMap((word, at) => (word.toLowerCase() === `--${name}` ? [argv.slice(at + 1)] : []))]
 }
 
 /** From the server's command line, else from the file that this names. */

@@ -128,9 +128,19 @@ describe("a failed init script", () => {
     shop.cluster.converge()
   })
 
-  it("fails no release that leaves the database alone, but one that changes it, also after a move", async () => {
+  it("fails every release of a stack that has never had a good one", async () => {
     const shop = failing()
     await shop.deploys(2)
+    shop.save({ db, web: server }, { volumes: { data: {} } })
+    expect(await shop.deploys(2)).toContain(incomplete)
+  })
+
+  it("fails no later release that leaves the database alone, but one that changes it, also after a move", async () => {
+    const shop = failing()
+    shop.write("init/schema.sql", "")
+    shop.write("init/late.sh", "sleep 60; exit 3\n")
+    await shop.deploys()
+    shop.cluster.run("3m")
     shop.save({ db, web: server }, { volumes: { data: {} } })
     await shop.deploys()
 

@@ -142,10 +142,10 @@ it("a deploy says what a zone's abbreviation stands for, and that restart: no ha
   const once = { ...sleeper, restart: "no", deploy: { restart_policy: { condition: "none" } } }
   const text = await shop.push(
     { tick: zoned("BST"), utc: zoned("UTC"), paris: zoned("Europe/Paris") },
-    { script: { ...sleeper, restart: "no" }, once },
+    { web: { ...sleeper, restart: "no", expose: [80] }, script: { ...sleeper, restart: "no" }, once },
   )
   expect(text.match(/\w+ runs by the time of \S+/g)).toEqual(["tick runs by the time of Asia/Dhaka,"])
-  expect(text).toMatch(/warning +script: runs again after a failure.*restart_policy.condition: none/)
+  expect(text).toMatch(/warning +web: runs again after a failure.*restart_policy.condition: none/)
 })
 
 it("converge() and stack wait accept a failed optional job, and ignore the containers of compose run", async () => {

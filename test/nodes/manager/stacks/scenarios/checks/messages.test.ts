@@ -59,3 +59,21 @@ it("--skip-checks keeps --rerun-jobs from running a script, also if nothing has 
   expect(shop.started("check")).toHaveLength(0)
   await shop.push(services)
 })
+
+it.for([
+  ["a watching check", watching(), []],
+  ["a script", script(), []],
+  ["a script, in a deploy of one service,", script(), ["web"]],
+] as const)("%s that has left the file is stopped, and judges again once it is back", async ([, check, named]) => {
+  const shop = open()
+  await shop.push({ web: web(1), check })
+
+  const text = await shop.push({ web: web(2, true) }, 0, ...named)
+
+  expect(text).toContain("check check is not in the files, so it is stopped")
+  expect(text).not.toContain("must pass")
+  await shop.push({ web: web(3, true) })
+  expect(shop.cluster.running("shop_check")).toEqual([])
+  await shop.push({ web: web(4), check })
+  await shop.push({ web: web(5, true), check }, 4)
+})
