@@ -136,16 +136,16 @@ it("commands that need an idle job's container name volume export", async () => 
     expect(await shop.says(line, 1), line).toContain("drydock volume export --output FILE shop_log")
 })
 
-it("a deploy says what a zone's abbreviation stands for, and that restart: no has no effect", async () => {
+it("a deploy says what a zone's abbreviation stands for, and that restart: no has no effect on a server", async () => {
   const shop = new JobShop()
   const zoned = (timezone: string) => job(on("0 3 * * *", { timezone }))
   const once = { ...sleeper, restart: "no", deploy: { restart_policy: { condition: "none" } } }
   const text = await shop.push(
     { tick: zoned("BST"), utc: zoned("UTC"), paris: zoned("Europe/Paris") },
-    { web: { ...sleeper, restart: "no", expose: [80] }, script: { ...sleeper, restart: "no" }, once },
+    { server: { ...sleeper, restart: "no", expose: [80] }, script: { ...sleeper, restart: "no" }, once },
   )
   expect(text.match(/\w+ runs by the time of \S+/g)).toEqual(["tick runs by the time of Asia/Dhaka,"])
-  expect(text).toMatch(/warning +web: runs again after a failure.*restart_policy.condition: none/)
+  expect(text).toMatch(/warning +server: runs again after a failure.*\s+.*restart_policy.condition: none/)
 })
 
 it("converge() and stack wait accept a failed optional job, and ignore the containers of compose run", async () => {
