@@ -15,7 +15,7 @@ const expected: Readonly<Record<string, Facts>> = JSON.parse(
 /** Texts in the output of a script's steps, from which its author learns what has happened, or what to pass. */
 const hints: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "deploy-after-local-tests": { deploy: "./logs" },
-  "drain-strands-volume": { drain: "moves from" },
+  "drain-strands-volume": { drain: "has moved to" },
   "push-private-beside-database": { deploy: "--pull" },
   "push-private-database": { deploy: "--pull" },
   "push-public-with-volume": { diff: "--pull", deploy: "--pull" },
