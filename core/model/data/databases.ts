@@ -97,19 +97,23 @@ export type ImportEnd = (typeof importEnds)[number]
  * What a container's log shows of its import, so far.
  *
  * - "cut": the official entrypoint has begun a script. It would log the end of all.
- * - "begun": another entrypoint has begun a script. It may end them without a line that is known here.
- * - "served": a server has started since. That is the end, unless a script has only restarted it and another follows.
+ * - "begun": a script has begun, and its entrypoint may end the scripts without a line that is known here.
+ * - "served": a server has started since. That is the end, unless later lines show that a script has restarted it.
  */
 export type LoggedImport = ImportEnd | "begun" | "served"
 
 const scriptLine = /(\/usr\/local\/bin\/docker-entrypoint\.sh: )?\b(?:running|sourcing) \/docker-entrypoint-initdb\.d\//
 const serverLine = /ready to accept connections|ready for connections|waiting for connections/i
 
+/** What `pg_ctl` prints when a script has restarted the server. The final server runs in the foreground. */
+const startedByScript = "server started"
+
 /** What is known of an import after the next line of its container's log. Nothing else shows that once it has exited. */
 export function importEndAfter(known: LoggedImport, line: string): LoggedImport {
   if (known === "done" || /init process (complete|done)/i.test(line)) return "done"
   const script = scriptLine.exec(line)
   if (script) return script[1] ? "cut" : "begun"
+  if (known === "served" && line.trim() === startedByScript) return "begun"
   return known !== "unknown" && serverLine.test(line) ? "served" : known
 }
 

@@ -44,6 +44,8 @@ const ready = "LOG:  database system is ready to accept connections"
 it.each<[string, ReadonlyArray<string>, LoggedImport]>([
   ["before the scripts", [ready, script], "cut"],
   ["between two scripts", [script, ready, script], "cut"],
+  ["within a script", [ready, script, ready, "server started"], "begun"],
+  ["within a script and after it", [ready, script, ready, "server started", ready], "served"],
   ["after the scripts", [ready, script, ready], "served"],
 ])("a server that starts %s leaves the log %j as %s", (_, lines, logged) => {
   expect(lines.reduce(importEndAfter, "unknown")).toBe(logged)

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest"
+import type { Reader } from "../../../../core/store/reader.ts"
+import { cutImports, knownCutImport } from "../../../../scheduler/data/first-imports.ts"
 import { Shop, server } from "../../../support/shop.ts"
 
 const scripts = "./init:/docker-entrypoint-initdb.d:ro"
@@ -14,6 +16,16 @@ function importing(pause_s: number, volumes = [scripts, named], test = "pg_isrea
   const db = { image: "postgres:17", restart: "always", environment: { POSTGRES_PASSWORD: "x" }, volumes, healthcheck }
   shop.save({ db }, { volumes: { data: {} } })
   return shop
+}
+
+/** The store with its cut imports as 0.15.0 has recorded them. */
+function withOldMarks(store: Reader): Reader {
+  const clusters = [...store.all("clusters")].map((cluster) => ({
+    ...cluster,
+    CutImports: cluster.CutImports?.map(({ Data, NodeID }) => ({ Data, NodeID })),
+  }))
+  const all = (table: Parameters<Reader["all"]>[0]) => (table === "clusters" ? clusters : store.all(table))
+  return Object.assign(Object.create(null), { all, get: store.get.bind(store), find: store.find.bind(store) })
 }
 
 const rowsOf = (shop: Shop): string => shop.shell("db", "psql -U postgres -tAc 'select count(*) from t'")
@@ -126,6 +138,26 @@ describe("a failed init script", () => {
 
     expect(await shop.deploys()).not.toContain("first import")
     shop.cluster.converge()
+  })
+
+  it.each<[string, object, string]>([
+    ["the official image", {}, incomplete],
+    ["another publisher's image", { Image: "kartoza/postgis:17" }, doubted],
+    ["a wrapped entrypoint", { Command: ["/wrapper.sh"] }, doubted],
+  ])("that 0.15.0 has recorded for %s (%j) says that %s", async (_, keys, cause) => {
+    const shop = failing()
+    await shop.deploys(2)
+    const store = shop.cluster.world.bestStore() ?? expect.unreachable()
+    const reader = withOldMarks(store)
+    const [found = expect.unreachable()] = store.find("services", "name", "shop_db")
+    const ContainerSpec = { Image: "postgres:17", ...keys }
+    const service = { ...found, Spec: { Name: "shop_db", TaskTemplate: { ContainerSpec } } }
+
+    expect(cutImports(reader, service, shop.cluster.now)).toMatchObject([
+      { cause: expect.stringContaining(cause), advice: expect.stringContaining("volume use shop_data") },
+    ])
+    expect(knownCutImport(reader, service) !== undefined).toBe(cause === incomplete)
+    expect(knownCutImport(store, service)).toBeDefined()
   })
 
   it("fails every release of a stack that has never had a good one", async () => {
