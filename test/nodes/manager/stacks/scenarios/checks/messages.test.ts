@@ -77,3 +77,22 @@ it.for([
   await shop.push({ web: web(4), check })
   await shop.push({ web: web(5, true), check }, 4)
 })
+
+it.for([
+  ["a watching check", watching()],
+  ["a script", script()],
+] as const)("stack deploy stops %s that has left the file, and starts it again once it is back", async ([, check]) => {
+  const shop = open()
+  const push = (services: object, exitCode = 0): Promise<string> => {
+    shop.write("stack.yml", JSON.stringify({ services }))
+    return shop.does("stack deploy --detach=false -c stack.yml shop", exitCode)
+  }
+  await push({ web: web(1), check })
+
+  expect(await push({ web: web(2, true) })).toContain("check check is not in the files, so it is stopped")
+
+  await push({ web: web(3, true) })
+  expect(shop.cluster.running("shop_check")).toEqual([])
+  await push({ web: web(4), check })
+  await push({ web: web(5, true), check }, 2)
+})
