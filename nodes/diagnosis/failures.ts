@@ -1,5 +1,6 @@
 import { checkKindOf } from "../../core/model/check.ts"
 import type { Incident } from "../../core/model/history.ts"
+import { noRetryLabel } from "../../core/model/labels/project-labels.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -99,6 +100,8 @@ function withPolicyAdvice({ Spec, JobStatus }: Service, { ExitCode }: Incident, 
   if (JobStatus || ExitCode === 0) return advice
   if (Condition === "none")
     return `if it should outlive a crash, set restart_policy.condition to any. Otherwise ${advice}`
+  if (Spec.Labels?.[noRetryLabel])
+    return `if it should outlive a crash, replace restart: "no" with restart: always. Otherwise ${advice}`
   return MaxAttempts
     ? `remove restart_policy.max_attempts, which is ${MaxAttempts}. If it keeps failing, ${advice}`
     : advice

@@ -20,9 +20,10 @@ export const mayFinishLabel = "drydock.may-finish"
 
 /** Whether the program of a script that runs once has exited with an error. `labels` are those of its service. */
 export function hasFailedForGood(labels: Labels | undefined, task: Task): boolean {
-  const { State, ContainerStatus } = task.Status
+  const { State, ContainerStatus, Err } = task.Status
   if (labels?.[noRetryLabel] !== "true" || State !== "failed" || !ContainerStatus?.ExitCode) return false
-  return isOwnFailure(task) && !wasInterrupted(task)
+  // Its image may have a health check. A program that was stopped for failing that has not ended by itself.
+  return isOwnFailure(task) && !wasInterrupted(task) && !Err?.includes("unhealthy container")
 }
 
 /**

@@ -43,7 +43,8 @@ export function* planServices(
     const isRefused = volumeLabelError(asked, present?.Spec) ?? rollbackLabelError(asked, present?.Spec)
     if (!isRefused) remarks.Warnings.push(...labelWarnings(asked).map((text) => `Warning: service ${Name}: ${text}`))
     const imaged = present && keepImages ? withKeptImage(asked, present.Spec, remarks) : asked
-    const Spec = present ? withForcedUpdates(imaged, present.Spec) : asked
+    const isForced = present && state.failedScripts?.has(present.ID)
+    const Spec = present ? withForcedUpdates(imaged, present.Spec, isForced ? 1 : 0) : asked
     const resolved = serviceWithIds(Spec, wanted.Name, ids)
     if (Result.isFailure(resolved)) {
       remarks.Refusals.push({ Message: resolved.failure.message })
@@ -58,7 +59,7 @@ export function* planServices(
       const runsAgain = rerunJobs && runsInDeploys && !(skipChecks && isCheck(Spec))
       const unchanged = state.stuck.has(present.ID) || runsAgain ? "retry" : "keep"
       const changed = changesRole(present.Spec, Spec) ? "replace" : "update"
-      step = { ...step, Action: Changes.length > 0 ? changed : unchanged, ID: present.ID, Changes }
+      step = { ...step, Action: Changes.length > 0 || isForced ? changed : unchanged, ID: present.ID, Changes }
     }
     const error = changesStack(step) ? stepError(step, stored, named) : undefined
     if (error) remarks.Refusals.push(refusalOf(step, error))
@@ -119,10 +120,10 @@ function stepError(step: ServiceStep, stored: ServiceSpec, named: PresentService
   return step.Action === "update" && modeOf(named.Spec) !== modeOf(stored) ? modeChange : undefined
 }
 
-/** Keeps the present `ForceUpdate` count, because a change of it would restart the tasks. A stack has no --force. */
-export const withForcedUpdates = (wanted: ServiceSpec, { TaskTemplate }: ServiceSpec): ServiceSpec => ({
+/** Keeps the present `ForceUpdate` count, or raises it by `more`, which restarts the tasks. A stack has no --force. */
+export const withForcedUpdates = (wanted: ServiceSpec, { TaskTemplate }: ServiceSpec, more = 0): ServiceSpec => ({
   ...wanted,
-  TaskTemplate: { ...wanted.TaskTemplate, ForceUpdate: TaskTemplate.ForceUpdate ?? 0 },
+  TaskTemplate: { ...wanted.TaskTemplate, ForceUpdate: (TaskTemplate.ForceUpdate ?? 0) + more },
 })
 
 const withoutDigest = (image: string): string => taggedImage(image.replace(/@.*$/, ""))

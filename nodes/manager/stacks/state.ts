@@ -20,6 +20,8 @@ export interface ClusterState {
   readonly services: ReadonlyArray<PresentService>
   /** IDs of the stack's services that make no progress by themselves: the update is paused, or the job has failed. */
   readonly stuck: ReadonlySet<string>
+  /** IDs of the stack's failed scripts that run again even if they are unchanged. A rollback runs none. */
+  readonly failedScripts?: ReadonlySet<string>
   /** The swarm's networks. */
   readonly networks: ReadonlyArray<ApiNetwork>
   /** Names of the networks of the engine that takes the request. */
