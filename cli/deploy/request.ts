@@ -8,6 +8,7 @@ import type { DeployOptions, ProjectToDeploy } from "../../client/deploy/options
 import { isAnswer } from "../../client/deploy/path-error.ts"
 import { checkPrune, loadWith } from "../../client/deploy/selection.ts"
 import { CliError } from "../../client/errors.ts"
+import { VariableUses } from "../../client/release/variable-uses.ts"
 import { missingBaseError } from "../../compose/override.ts"
 import { renderErrors } from "../../compose/render.ts"
 import type { ProjectInput } from "../../compose/spec/load.ts"
@@ -87,11 +88,13 @@ export async function readForDeploy(
   // Report a mistake in the arguments before any in the files.
   checkPrune({ services, prune })
   const read = await readProject(reader, choice, { forSwarm: true, isBrief: true }, (input) => {
-    const result = load(services, input)
+    const uses = new VariableUses(input.directory)
+    const result = load(services, uses.watching(input))
     if (Result.isFailure(result) && choice.files.length > 0) checkHasBase(reader, input)
     return Result.map(result, (loaded) => ({
       ...loaded,
       input,
+      uses,
       warnings: noTrunc ? loaded.warnings : foldUnsetVariables(loaded.warnings),
     }))
   }).catch((error: unknown) => explainNoProject(reader, services, error))

@@ -2,6 +2,7 @@
 
 import type { ProjectInput } from "../../compose/spec/load.ts"
 import type { Caller } from "../caller.ts"
+import type { VariableUses } from "../release/variable-uses.ts"
 import type { DeployableProject } from "./load.ts"
 import type { Answer, Question } from "./path-error.ts"
 
@@ -21,6 +22,8 @@ export interface DeployContext
 export interface ProjectToDeploy extends DeployableProject {
   /** The input that the project was loaded from, to find data under a name that an earlier release gave the project. */
   readonly input?: ProjectInput
+  /** What that load has seen of the variables. */
+  readonly uses?: VariableUses
 }
 
 /**

@@ -7,6 +7,7 @@
  * | had another value in it       | unset                                  | the file has no default                 |
  * | says nothing of it            | unset, or empty under a secret's name  | the service has text in its place       |
  * | gave the container a secret   | empty in an `env_file`                 | always                                  |
+ * | gave the container a secret   | no longer given to it                  | its command or health check expands it  |
  * | had it from an optional file  | gone with that file                    | it was secret, or has no other value    |
  *
  * A service that is not deployed yet may have been renamed, so it is judged by the others.
@@ -22,8 +23,9 @@ import { shownLine } from "../../core/shown-text.ts"
 import type { StackHistory } from "../../nodes/protocol/release.ts"
 import type { Engine } from "../engine-client.ts"
 import { changedServices, cutValues } from "./cut-values.ts"
+import { isSecretValue } from "./recorded-variables.ts"
 import { type Reconvert, usersOf } from "./variable-places.ts"
-import { type BlankVariable, isSecretValue, type VariableUses } from "./variable-uses.ts"
+import type { BlankVariable, VariableUses } from "./variable-uses.ts"
 
 /** A deploy, and the stack that it finds. */
 export interface BlankingDeploy {
@@ -129,6 +131,20 @@ async function unrecordedLosses(
 const valueIn = ({ TaskTemplate }: ServiceSpec, name: string): string | undefined =>
   TaskTemplate.ContainerSpec?.Env?.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1)
 
+/**
+ * The variables that a container's own shell would expand, as in `sh -c 'app --pass $$PASSWORD'`, and that neither its
+ * environment nor that command sets.
+ */
+export function unsetInCommands(spec: ServiceSpec): ReadonlyArray<string> {
+  const { Command = [], Args = [], Healthcheck } = spec.TaskTemplate.ContainerSpec ?? {}
+  const names = [[...Command, ...Args], Healthcheck?.Test ?? []].flatMap((words) => {
+    const text = words.join(" ")
+    const assigned = new Set(text.match(/\b\w+(?==)/g))
+    return (text.match(/(?<=\$\{?)[a-z_]\w*/gi) ?? []).filter((name) => !assigned.has(name))
+  })
+  return [...new Set(names)].filter((name) => valueIn(spec, name) === undefined)
+}
+
 /** What a service would lose through its `env_file`s. Their lines are the container's variables, so the specs show that. */
 function envFileLosses(spec: ServiceSpec, { wanted, uses, deployed, recorded }: BlankingDeploy): ReadonlyArray<Loss> {
   const service = spec.Name
@@ -149,6 +165,9 @@ function envFileLosses(spec: ServiceSpec, { wanted, uses, deployed, recorded }: 
       if (after !== undefined && !isSecretValue(name, before)) return []
       return { name, service, state: `gone with ${file}`, hasDefault: Boolean(after) }
     })
-    return [...emptied, ...vanished]
+    const deleted = unsetInCommands(spec).flatMap((name) =>
+      isSecretValue(name, valueIn(former, name) ?? "") ? { name, service, state: "not set", hasDefault: false } : [],
+    )
+    return [...emptied, ...vanished, ...deleted]
   })
 }

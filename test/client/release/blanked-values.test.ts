@@ -1,7 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: variables of compose files
 import { rmSync } from "node:fs"
-import { join } from "node:path"
+import { basename, join } from "node:path"
 import { describe, expect, it } from "vitest"
+import { requestOf } from "../../../client/connection/request.ts"
 import { limits } from "../../../core/limits.ts"
 import { Shop, server } from "../../support/shop.ts"
 
@@ -130,6 +131,44 @@ describe.each(Object.entries(commands))("%s", (_, command) => {
     shop.write("app.env", text)
     expect(await deploy({}, {}, { services: { site: { ...server, ...keys } } })).toMatchObject({ code })
     expect(await deploy(keys, {})).toMatchObject({ code })
+  })
+
+  it.each<[string, object, number]>([
+    ["its command", { command: "sh -c 'sleep 1d; app --pass $$DB_PASSWORD'" }, 1],
+    ["its command, with a default", { command: "sh -c 'sleep 1d; app --pass $${DB_PASSWORD:-changeme}'" }, 1],
+    ["its health check", { healthcheck: { test: "true $$DB_PASSWORD" } }, 1],
+    ["a command that sets it", { command: "sh -c 'DB_PASSWORD=$$(cat /key); sleep 1d; app $$DB_PASSWORD'" }, 0],
+  ])("without the line of a secret that the container expands in %s (%j) exits with %i", async (_, keys, code) => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = (...flags: ReadonlyArray<string>) =>
+      deployer(command, shop)({ env_file: "app.env", ...keys }, {}, {}, ...flags)
+    shop.write("app.env", "DB_PASSWORD=tulip\nTITLE=shop\n")
+    await deploy()
+    shop.write("app.env", "TITLE=shop\n")
+    expect(await deploy()).toMatchObject({ code })
+    expect(await deploy("--allow-missing", "DB_PASSWORD")).toMatchObject({ code: 0 })
+  })
+
+  it("names its variables in the query for a manager of 0.15.0, which refuses them in the body", async () => {
+    const shop = new Shop({ workers: 0 })
+    shop.intercept = async (request, send) => {
+      if (request.method !== "POST" || !request.url.includes("/releases")) return send()
+      // Under another name, today's manager does not know the field either, and refuses it in the same words.
+      const body: unknown = JSON.parse((await request.text()).replace('"Variables"', '"Unknown"'))
+      const response = await send(requestOf("POST", request.url, body))
+      return new Response((await response.text()).replace(".Unknown", ".Variables"), response)
+    }
+    const deploy = deployer(command, shop)
+    const keys = { environment: { A: "${DB_PASSWORD:-changeme}" } }
+    expect(await deploy(keys, { DB_PASSWORD: "tulip" })).toMatchObject({ code: 0 })
+    expect(await deploy(keys, {})).toMatchObject({ code: 1, text: expect.stringContaining("DB_PASSWORD is not set") })
+  })
+
+  it("records a secret beside a variable that is not set", async () => {
+    const deploy = deployer(command)
+    const keys = { environment: { A: "${DB_PASSWORD:-changeme}", B: "${EXTRA}" } }
+    expect(await deploy(keys, { DB_PASSWORD: "tulip" })).toMatchObject({ code: 0 })
+    expect(await deploy(keys, {})).toMatchObject({ code: 1 })
   })
 
   it("refuses a renamed service that has lost its secret", async () => {
@@ -277,6 +316,47 @@ describe("a project's deploy", () => {
     ] as const) {
       shop.write(".env", `DB_PASSWORD=${value}\nURL=pg://app:\${DB_PASSWORD}@db\n`)
       expect(await deploy({ environment: { A: "${URL}" } }, {})).toMatchObject({ code })
+    }
+  })
+
+  it("refuses a deleted line of an env_file that another line uses", async () => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(commands.deploy, shop)
+    const url = "URL=pg://app:${DB_PASSWORD}@db\n"
+    shop.write("app.env", `DB_PASSWORD=tulip\n${url}`)
+    await deploy({ env_file: "app.env" }, {})
+    shop.write("app.env", url)
+    expect(await deploy({ env_file: "app.env" }, {})).toMatchObject({ code: 1 })
+  })
+
+  it.each<[string, object]>([
+    ["a folder of the project", { volumes: ["./site:/site:ro"] }],
+    ["a folder that it writes", { volumes: ["./site:/site"] }],
+    ["a step before its start", { pre_start: [{ command: "true" }] }],
+  ])("refuses to lose the secret of a service with %s", async (_, keys) => {
+    const shop = new Shop({ workers: 0 })
+    const deploy = deployer(commands.deploy, shop)
+    shop.write("site/index.html", "shop")
+    shop.track("site")
+    expect(await deploy({ ...secret, ...keys }, { DB_PASSWORD: "tulip" })).toMatchObject({ code: 0 })
+    expect(await deploy({ ...secret, ...keys }, {})).toMatchObject({
+      code: 1,
+      text: expect.stringContaining("is not set"),
+    })
+  })
+
+  it("reads each file once, so that its variables may come from a pipe", async () => {
+    const shop = new Shop({ workers: 0 })
+    const names = Array.from({ length: 200 }, (_, index) => `OPTION_${index}`)
+    const environment = { ...secret.environment, ...Object.fromEntries(names.map((name) => [name, `\${${name}}`])) }
+    shop.write(".env", "DB_PASSWORD=tulip")
+    shop.write("app.env", "TITLE=shop")
+    for (const version of ["1", "2"]) {
+      const read: Array<string> = []
+      shop.parts = { onRead: (path) => read.push(basename(path)) }
+      shop.save({ web: { ...server, env_file: "app.env", environment: { ...environment, version } } })
+      await shop.deploys(0, "--detach")
+      expect(read.filter((name) => name.endsWith(".env"))).toEqual([".env", "app.env"])
     }
   })
 
