@@ -325,6 +325,16 @@ export const root: Group = {
       anyManager: true,
       load: () => import("./history/history.ts"),
     },
+    backup: {
+      summary: "Save the swarm's state and its services' data to a folder",
+      anyManager: true,
+      load: () => import("./backup/backup.ts"),
+    },
+    restore: {
+      summary: "Bring back the data of a backup",
+      anyManager: true,
+      load: () => import("./backup/restore.ts"),
+    },
     rebalance: {
       summary: "Move tasks to less busy nodes",
       anyManager: true,

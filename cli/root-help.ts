@@ -3,7 +3,7 @@
 /** The commands that are listed with their summaries. */
 export const commandsByTask: Readonly<Record<string, ReadonlyArray<string>>> = {
   "Start here": ["sim", "deploy", "watch", "why", "rehearse", "machine"],
-  "Run a cluster": ["up", "down", "daemon", "migrate"],
+  "Run a cluster": ["up", "down", "daemon", "migrate", "backup", "restore"],
   "Understand and plan": ["history", "explain", "capacity", "rebalance"],
   Test: ["chaos", "raft", "snapshot"],
   "Set up the command line": ["completion", "install-plugins"],

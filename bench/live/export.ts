@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync } from "node:fs"
 import { loadavg, tmpdir } from "node:os"
 import { join } from "node:path"
 import { promisify } from "node:util"
+import { readManifest } from "../../cli/backup/manifest.ts"
 import { reportUnless } from "../../core/unexpected.ts"
 import { atExit, removeWithMounts } from "../../testbed/clean-up.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
@@ -14,13 +15,18 @@ import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
 
 /*
- * `volume export` and `volume import` beside `docker run ... tar`, with the archive on the client's disk. All of them
+ * `volume export`, `volume import` and `backup` beside `docker run ... tar`, with the archive on the client's disk. All of them
  * flush what they write. With `--workers 1` the volume is on another host than the manager; tar still runs on its host.
  *
  *   npm run bench -- export --megabytes 1000 --rounds 3
  */
 
-const { megabytes, rounds, workers } = readOptions(process.argv.slice(2), { megabytes: 1_000, rounds: 3, workers: 0 })
+const { megabytes, volumes, rounds, workers } = readOptions(process.argv.slice(2), {
+  megabytes: 1_000,
+  volumes: 100,
+  rounds: 3,
+  workers: 0,
+})
 const file_megabytes = 10
 const folder = mkdtempSync(join(tmpdir(), "drydock-export-"))
 atExit(() => removeWithMounts(folder))
@@ -66,9 +72,15 @@ async function measure({ cluster, engines }: Fleet): Promise<void> {
     tar -cf data.tar -C files --remove-files $(ls files)`)
   const idle = memoryOf(home.pid)
 
-  async function row(what: string, script: string, reference?: ReadonlyArray<number>): Promise<ReadonlyArray<number>> {
+  async function row(
+    what: string,
+    script: string,
+    reference?: ReadonlyArray<number>,
+    prepare?: () => Promise<void>,
+  ): Promise<ReadonlyArray<number>> {
     const samples = await repeat(rounds, async () => {
       await shell(`${docker} volume ls --quiet --filter name=aside | xargs --no-run-if-empty ${docker} volume rm`)
+      await prepare?.()
       return sample(script, home?.pid)
     })
     const times = samples.map(({ seconds }) => seconds)
@@ -96,6 +108,34 @@ async function measure({ cluster, engines }: Fleet): Promise<void> {
     `${run} --detach --stop-signal KILL -v data:/v real/nginx sh -c 'for n in $(seq 9000); do date >>/v/log; sleep 0.1; done'`,
   )
   await row("export, under a writer", exporting, packing)
+  await shell(`${docker} ps --quiet --filter volume=data | xargs ${docker} rm --force`)
+
+  const pauses: Array<number> = []
+  async function backupRow(what: string, reference: ReadonlyArray<number>): Promise<void> {
+    await row(what, `${drydock} backup --no-encrypt saved`, reference, async () => {
+      await shell("rm -rf saved")
+    })
+    const { Archives } = readManifest({ cwd: folder }, "saved")
+    pauses.push(...Archives.map(({ Paused_ms }) => Paused_ms))
+  }
+  const create = `${drydock} service create --detach --no-resolve-image --stop-signal KILL --constraint node.hostname==${home.name}`
+  const writing = "real/nginx sh -c 'for n in $(seq 9000); do date >>/v/log; sleep 1; done'"
+  const scale = (replicas: number) => shell(`${drydock} service scale --quiet app=${replicas}`)
+
+  await shell(`${create} --name app --mount src=data,dst=/v ${writing}`)
+  await scale(1)
+  await backupRow("backup, under a writer", packing)
+  await scale(0)
+  await backupRow("backup, idle", packing)
+
+  await shell(`${drydock} service rm app; ${create} --name app --mount 'src=small-{{.Task.Slot}},dst=/v' ${writing}`)
+  await scale(volumes)
+  const loop = `for n in $(seq ${volumes}); do ${run} -v small-$n:/v real/nginx tar -c -C /v . >small.tar || [ $? = 1 ]; sync small.tar; done`
+  const packingAll = await row(`${volumes} times tar -c`, loop)
+  await backupRow("backup of these, writers", packingAll)
+  await scale(0)
+  await backupRow("backup of these, idle", packingAll)
+  console.log(`the longest pause of a writer: ${Math.max(...pauses)} ms`)
   console.log(`${megabytes} MB in files of ${file_megabytes} MB (load ${loadavg()[0]?.toFixed(1)})`)
 }
 

@@ -2,38 +2,22 @@
 
 import type { DataWait } from "../../client/deploy/events.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
-import { shellWord } from "../../core/shell-word.ts"
 import { foldedList } from "../stack/plan/fold.ts"
 
 export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {
   if (waits.length === 0) return []
-  const sentences = [...describeWaits(waits, isFolded), adviceFor(waits, isFolded)]
-  return [...(waits.length === 1 ? [sentences.join(" ")] : sentences), ...exportLines(waits)]
-}
-
-/**
- * An example of `volume export`, for data that was listed by its path in the container. The command needs the volume's
- * name, which that path does not show.
- */
-function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
-  const { key, unnamed } = waits.find((wait) => wait.unnamed) ?? {}
-  if (unnamed === undefined) return []
-  return [
-    `For example, to back up ${unnamed.path} of ${key}: drydock volume export --output FILE ${shellWord(unnamed.volume)}`,
-  ]
+  const sentences = [...describeWaits(waits, isFolded), adviceFor(waits)]
+  return waits.length === 1 ? [sentences.join(" ")] : sentences
 }
 
 /**
  * The advice for services that wait for their data. Any service may hold a database that Drydock does not know, so it
  * has to be safe for one.
  */
-function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
-  const folders = [...new Set(waits.flatMap((wait) => wait.folders))]
-  const names = isFolded ? foldedList(folders) : folders.join(", ")
-  const exception = folders.length > 0 ? [`It cannot export ${names}: copy that with 'drydock compose cp'.`] : []
+function adviceFor(waits: ReadonlyArray<DataWait>): string {
   const optOut = `Only for a cache that may start empty on another node, add "${volumeLabel}: per-node" to its deploy.labels`
   const mayBeCache = waits.some(({ isDatabase }) => !isDatabase)
-  return ["Back up data with 'drydock volume export'.", ...exception, ...(mayBeCache ? [optOut] : [])].join(" ")
+  return ["Back up data with 'drydock backup'.", ...(mayBeCache ? [optOut] : [])].join(" ")
 }
 
 const list_columns_max = 100

@@ -30,7 +30,7 @@ const realFlags = {
   ),
   "advertise-addr": text("IPv4 address at which other nodes reach the server"),
   tunnel: bool("Use the encrypted tunnel even between private addresses"),
-  restore: text("Start the cluster from this file of 'swarm backup', in place of the saved servers"),
+  restore: text("Start the cluster from this backup's folder or file, in place of the saved servers"),
   "passphrase-file": text('Read the backup\'s passphrase from the first line of a file ("-": standard input)'),
 }
 

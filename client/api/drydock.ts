@@ -3,6 +3,7 @@ import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
 import type { Restored } from "../../nodes/node/backup/restore.ts"
+import type { BackupListing, InstallBody } from "../../nodes/protocol/backup.ts"
 import type { History, Why } from "../../nodes/protocol/history.ts"
 import type { NodeFolder } from "../../nodes/protocol/node-folder.ts"
 import type { NodeImage } from "../../nodes/protocol/node-image.ts"
@@ -11,6 +12,7 @@ import type { NodeVolume, VolumeContent } from "../../nodes/protocol/node-volume
 import type { Deployed, StackHistory } from "../../nodes/protocol/release.ts"
 import type { HostOutages } from "../../nodes/protocol/status.ts"
 import type { ContainerUsage } from "../../nodes/protocol/usage.ts"
+import type { RestorePlan, RestoreRequest } from "../../scheduler/data/backups/restore-plan.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
@@ -165,6 +167,28 @@ export const importVolume = (
   options: RequestOptions,
 ): Promise<{ readonly ID: string; readonly NodeID: string; readonly Node: string }> =>
   postObject(engine, at("drydock/volumes", name, "/import"), options)
+
+/** The copies of volumes and host folders that a backup has to save. */
+export const listBackupCopies = (engine: Engine, options?: RequestOptions): Promise<BackupListing> =>
+  postObject(engine, "/drydock/backups/list", options)
+
+export const planRestore = (engine: Engine, body: RestoreRequest): Promise<RestorePlan> =>
+  postObject(engine, "/drydock/backups/plan", { body })
+
+/** Unpacks the archive in `body` into a new volume. Query: `node`, and the `name` of the volume or folder that it is for. */
+export const stageArchive = (
+  engine: Engine,
+  options: RequestOptions,
+): Promise<{ readonly ID: string; readonly Volume: string }> => postObject(engine, "/drydock/backups/stage", options)
+
+/** Gives staged archives to their services. `SetAside` says for each archive where the earlier files are now. */
+export const installArchives = (
+  engine: Engine,
+  body: typeof InstallBody.Type,
+): Promise<{ readonly SetAside: Readonly<Record<string, string>> }> =>
+  postObject(engine, "/drydock/backups/install", { body })
+
+export const endRestore = async (engine: Engine): Promise<void> => void (await engine.post("/drydock/backups/end"))
 
 export const inspectNodeFolder = (engine: Engine, nodeId: string, path: string): Promise<NodeFolder> =>
   postObject(engine, at("drydock/nodes", nodeId, "/folder"), { query: { path } })

@@ -60,10 +60,6 @@ export type UploadProgress = Parameters<NonNullable<ShipOptions["onProgress"]>>[
 export interface DataWait {
   readonly key: string
   readonly data: ReadonlyArray<string>
-  /** The entries of `data` that are host folders. A volume export does not cover those. */
-  readonly folders: ReadonlyArray<string>
-  /** An entry of `data` that is shown by its path in the container, with the name of its volume. */
-  readonly unnamed?: { readonly path: string; readonly volume: string }
   /** Whether the service's image may declare volumes. That is unknown, because no node has the image yet. */
   readonly mayDeclare: boolean
   /** Whether the service is a known database, which must never be told to start empty. */

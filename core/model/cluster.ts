@@ -16,6 +16,7 @@ import {
   word,
 } from "../go/json/types.ts"
 import { Driver, type Meta } from "./common.ts"
+import type { RestoredCopy } from "./data/backup.ts"
 import type { FolderHome } from "./data/folders.ts"
 import type { Checkout } from "./in-place.ts"
 import type { Platform } from "./node.ts"
@@ -146,6 +147,8 @@ export interface Cluster extends Meta {
   readonly FormerFolders?: ReadonlyArray<{ readonly Service: string; readonly Home: FolderHome }>
   /** The data whose first import is known to be cut, the oldest first (not shown by the Engine API). */
   readonly CutImports?: ReadonlyArray<CutImport>
+  /** The archives that have been restored since the last recovery (not shown by the Engine API). */
+  readonly RestoredCopies?: ReadonlyArray<RestoredCopy> | undefined
   /** The latest failed assertions, oldest first (not shown by the Engine API). */
   readonly FailedAssertions?: ReadonlyArray<FailedAssertion>
 }

@@ -5,12 +5,13 @@ import type { Scope } from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import type { ApiError } from "../../core/errors.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
+import type { CopyState } from "../../core/model/data/backup.ts"
 import type { VolumeOrder } from "../../core/model/data/volume-orders.ts"
 import type { Ipam, Network, NetworkCreate } from "../../core/model/network.ts"
 import type { ExportFacts } from "../../core/tar/volume-archive.ts"
 import type { Secrets } from "../agent/failure.ts"
 import type { Replica } from "../agent/succession.ts"
-import type { ExportRequest } from "../engine/archives.ts"
+import type { ExportedCopy, ExportRequest, StagedCopy } from "../engine/archives.ts"
 import type { EventLog } from "../engine/event-log.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
@@ -124,6 +125,9 @@ export interface HostFolders {
  */
 export const guestHeader = "x-drydock-guest"
 
+/** A part of an export of several copies: the facts that begin a copy's archive, or bytes of that archive. */
+export type ExportPart = ExportFacts | Uint8Array
+
 export interface ExportedVolume {
   readonly facts: ExportFacts
   /** A tar archive of the volume as it was at one instant, unless the stream fails. */
@@ -178,7 +182,23 @@ export interface NodeAccess {
   readonly homeElsewhere: (name: string) => Effect.Effect<string | undefined>
   /** Removes a volume. Succeeds if the node has no such volume, and fails if a container uses it. */
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
-  readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>
+  readonly exportVolume: (
+    nodeId: string,
+    request: ExportedCopy & Pick<ExportRequest, "pause_ms_max">,
+  ) => Effect.Effect<ExportedVolume, ApiError>
+  /** Says what a node has under these names of volumes and host folders. */
+  readonly inspectCopies: (
+    nodeId: string,
+    names: ReadonlyArray<string>,
+    withSizes: boolean,
+  ) => Effect.Effect<ReadonlyArray<CopyState>, ApiError>
+  /** Exports volumes and host folders of a node, as they all are at one instant. */
+  readonly exportCopies: (nodeId: string, request: ExportRequest) => Stream.Stream<ExportPart, ApiError>
+  /** Replaces the files of a node's own volumes and host folders. Returns where the earlier files of each are now. */
+  readonly installCopies: (
+    nodeId: string,
+    copies: ReadonlyArray<StagedCopy>,
+  ) => Effect.Effect<ReadonlyArray<string>, ApiError>
   readonly stageVolume: (nodeId: string, volume: string) => Effect.Effect<ArchiveUpload, ApiError, Scope>
   /** Starts or restarts a container's replica on a node, and returns once it runs. */
   readonly startReplica: (nodeId: string, request: ContainerStart) => Effect.Effect<unknown, ApiError>

@@ -1,6 +1,5 @@
 // How to go on without a volume whose node is lost: first from a backup, and only then from an old copy or from nothing.
 
-import { listed } from "../../core/counted.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
@@ -36,11 +35,12 @@ export function recoveryOf(
         Loses: `all data in ${record.ID}`,
       }
 
-  // An anchor volume has no files. It only keeps its service on the node with a host folder.
-  const restore = record.HostFolder
-    ? `restore ${record.HostFolder} on ${hostOf(reader, copy?.nodeId ?? node.ID)} before you use the last resort`
-    : `restore a backup, without later writes: ${commandLine(["volume", "import", "-i", "FILE"], record.ID)}`
-  return { advice: others.length > 0 ? `${restore}. Then do the same for ${listed(others)}` : restore, LastResort }
+  // An anchor volume has no files. It only keeps its service on the node with a host folder, which a backup has instead.
+  const names = [record.ID, ...others].map((name) => reader.get("volumes", name)?.HostFolder ?? name)
+  return {
+    advice: `restore a backup, without later writes: ${commandLine(["restore", "FOLDER"], ...names)}`,
+    LastResort,
+  }
 }
 
 /**

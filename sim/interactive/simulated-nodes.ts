@@ -18,6 +18,7 @@ import { kill, replicaHost } from "../docker/api/start-stop.ts"
 import { measureTasks } from "../docker/api/stats.ts"
 import { removeVolume } from "../docker/api/volumes.ts"
 import { UsageMeter } from "../docker/engine/containers/usage-meter.ts"
+import { inspectCopy, packCopies } from "../docker/engine/volumes/export-copies.ts"
 import { plainVolume } from "../docker/engine/volumes/mounts.ts"
 import { packVolume } from "../docker/engine/volumes/volume-archives.ts"
 import { inspect } from "../docker/engine/volumes/volume-host.ts"
@@ -52,6 +53,8 @@ export class SimulatedNodes {
 
   accessFrom(manager: Host): NodeAccess {
     const linkTo = (nodeId: string) => Effect.suspend(() => fromAnswer(this.link(manager, nodeId)))
+    const hostOf = (nodeId: string) =>
+      Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(Effect.map(({ host }) => host))
     return {
       image: (nodeId, name, data) =>
         Effect.flatMap(linkTo(nodeId), ({ engine }) => fromAnswer(describeImage(engine, name, data))),
@@ -85,6 +88,17 @@ export class SimulatedNodes {
             fromAnswer(packVolume(engine, request, inspect(engine, { ...request, id: "" }))),
           ),
           Effect.map((archive) => ({ facts: { size: archive.length, paused_ms: 0 }, content: Stream.make(archive) })),
+        ),
+      inspectCopies: (nodeId, names) =>
+        Effect.map(hostOf(nodeId), ({ engine }) => names.map((name) => inspectCopy(engine, name, this.#world.now))),
+      exportCopies: (nodeId, { copies }) =>
+        Stream.fromIterableEffect(
+          Effect.flatMap(hostOf(nodeId), ({ engine }) => fromAnswer(packCopies(engine, copies))),
+        ),
+      installCopies: (nodeId, copies) =>
+        Effect.flatMap(linkTo(nodeId), ({ engine }) => engine.request({ op: "install-copies", copies })).pipe(
+          Effect.flatMap(fromAnswer),
+          Effect.map(({ asides }) => asides),
         ),
       stageVolume: (nodeId, volume) => Effect.sync(() => this.#upload(linkTo(nodeId), volume)),
       startReplica: (nodeId, request) =>

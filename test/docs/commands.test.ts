@@ -35,6 +35,8 @@ const guides: Readonly<Record<string, string>> = {
   up: "../guides/daemon.md#try-it-on-one-host",
   "volume default": "volumes.md#keep-a-service-with-its-data",
   "volume export": "../guides/backup.md#export-and-import-a-volume",
+  backup: "../guides/backup.md#back-up-everything",
+  restore: "../guides/backup.md#restore-data",
   "volume import": "../guides/backup.md#export-and-import-a-volume",
   "volume move": "volume-homes.md#move-a-volume",
   "volume use": "volume-homes.md#when-a-home-is-lost",

@@ -64,7 +64,7 @@ export function adviseOn({ context, servers }: SavedCluster, answers: ReadonlyAr
     ].join("\n")
 
   return [
-    "If all managers are gone for good, run this command again with --restore BACKUP, a file of 'drydock swarm backup'.",
+    "If all managers are gone for good, run this command again with --restore BACKUP, a folder of 'drydock backup'.",
     "To start an empty cluster instead, first forget the servers:",
     `  ${drydockAt(context)} machine rm ${servers.map(({ name }) => name).join(" ")}`,
   ].join("\n")
@@ -150,6 +150,6 @@ export function describeRestored(own: Node, cluster: SavedCluster, nodes: Readon
     `The backup also lists ${namesOf(others)}. Their tasks are replaced after ${returnWait_ms / 60_000} minutes, or once you remove the nodes that are gone for good:`,
     removalCommands(cluster, others, nodes),
   ]
-  const rest = `Add more servers, and then import the data of each volume that '${drydockAt(cluster.context)} volume ls --cluster' lists.`
+  const rest = `Add the other servers, and then bring back the data with '${drydockAt(cluster.context)} restore FOLDER'.`
   return `${[...(others.length > 0 ? removal : []), rest].join("\n")}\n`
 }

@@ -10,20 +10,28 @@ import { packBackup } from "../../../nodes/daemon/files/backup-file.ts"
 import { type BackupHeader, stateFormat } from "../../../nodes/node/backup/format.ts"
 import { bool } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
-import { command as define, exactly } from "../../command.ts"
+import { command as define, exactly, type Input } from "../../command.ts"
 import { replaceFile } from "../../replace-file.ts"
 import { counted } from "../../watch/words.ts"
 import { type BackupPart, bytesOf, partsOf } from "./contents.ts"
 import { startsLikeBackup } from "./file.ts"
 import { passphraseFlag, passphraseIn, randomPassphrase } from "./passphrase.ts"
 
+/** The flags that say how a swarm's state is encrypted. */
+export const encryptionFlags = {
+  "no-encrypt": bool("Do not encrypt the swarm's state, which contains all secrets and the root key"),
+  "passphrase-file": passphraseFlag,
+}
+
+/** The passphrase of a backup. A random one has to be shown to the user. */
+export type Passphrase = { readonly text: string; readonly isRandom: boolean } | undefined
+
 export const command = define({
   usage: "[OPTIONS] FILE",
   arity: exactly(1),
   flags: {
     force: bool("Back up this manager's state without a quorum; it may lack the latest changes"),
-    "no-encrypt": bool("Do not encrypt the file, which contains all secrets and the root key"),
-    "passphrase-file": passphraseFlag,
+    ...encryptionFlags,
   },
   examples: [
     ["drydock swarm backup swarm.backup", "Encrypt with a new passphrase, and print it"],
@@ -32,29 +40,51 @@ export const command = define({
       "Use your own passphrase, as in a cron job",
     ],
   ],
-  async run(cli, { flags, changed, args: [path = ""] }) {
-    if (flags["no-encrypt"] && changed.has("passphrase-file"))
-      throw new CliError("--no-encrypt and --passphrase-file cannot be used together")
+  async run(cli, input) {
+    const [path = ""] = input.args
+    const passphrase = await choosePassphrase(cli, input)
     checkTarget(cli, path)
-    const own = await passphraseIn(cli, flags["passphrase-file"], changed.has("passphrase-file"))
-    const passphrase = flags["no-encrypt"]
-      ? undefined
-      : { text: own ?? randomPassphrase(), isRandom: own === undefined }
 
     const summary: Summary = { lacking: [], inUse: [] }
-    await interruptible(cli, (signal) => {
-      const backup = summarized(partsOf("the backup", download(cli, flags.force, signal)), summary)
-      return replaceFile(cli, path, packBackup(backup, passphrase))
-    })
-
+    await interruptible(cli, async (signal) =>
+      Object.assign(summary, await saveState(cli, path, passphrase, { force: input.flags.force, signal })),
+    )
     report(cli, path, summary)
-    if (passphrase === undefined)
-      cli.err("Warning: the file is not encrypted. Whoever reads it can take over the swarm.\n")
-    else if (passphrase.isRandom)
-      cli.out(`\nYou need this passphrase to restore it. It is not stored anywhere:\n\n    ${passphrase.text}\n`)
+    showPassphrase(cli, passphrase, "the file")
     if (summary.inUse.length > 0) throw incomplete(path, summary.inUse)
   },
 })
+
+export async function choosePassphrase(
+  cli: Cli,
+  { flags, changed }: Input<typeof encryptionFlags>,
+): Promise<Passphrase> {
+  if (flags["no-encrypt"] && changed.has("passphrase-file"))
+    throw new CliError("--no-encrypt and --passphrase-file cannot be used together")
+  const own = await passphraseIn(cli, flags["passphrase-file"], changed.has("passphrase-file"))
+  return flags["no-encrypt"] ? undefined : { text: own ?? randomPassphrase(), isRandom: own === undefined }
+}
+
+/** Prints a random passphrase, or warns that there is none. `file` names the file with the state. */
+export function showPassphrase(cli: Cli, passphrase: Passphrase, file: string): void {
+  if (passphrase === undefined)
+    cli.err(`Warning: ${file} is not encrypted. Whoever reads it can take over the swarm.\n`)
+  else if (passphrase.isRandom)
+    cli.out(`\nYou need this passphrase to restore it. It is not stored anywhere:\n\n    ${passphrase.text}\n`)
+}
+
+/** Writes the swarm's state and its shipped images to a file. */
+export async function saveState(
+  cli: Cli,
+  path: string,
+  passphrase: Passphrase,
+  { force, signal }: { readonly force: boolean; readonly signal: AbortSignal },
+): Promise<Summary> {
+  const summary: Summary = { lacking: [], inUse: [] }
+  const backup = summarized(partsOf("the backup", download(cli, force, signal)), summary)
+  await replaceFile(cli, path, packBackup(backup, passphrase))
+  return summary
+}
 
 /**
  * Checks that the backup may be written to this path. The file is replaced by renaming, which must not happen to a
@@ -87,7 +117,7 @@ async function* download(cli: Cli, force: boolean, signal: AbortSignal): AsyncGe
   } catch (error) {
     if (!(error instanceof ResponseError && /does not have a leader|deadline exceeded/.test(error.message)))
       throw explainMissingRoute("backups", error)
-    throw new CliError(`${error.message}\nWith --force, this manager's state is backed up as it is.`)
+    throw new CliError(`${error.message}\n'drydock swarm backup --force FILE' saves this manager's state as it is.`)
   }
 }
 
@@ -117,14 +147,15 @@ const incomplete = (path: string, images: ReadonlyArray<string>): CliError =>
           `the backup lacks ${shownLine(image)}, which a service runs: no reachable manager has all its layers`,
       ),
       `The rest is saved in ${path}. Start the managers that are down, or deploy that service again.`,
-      "A nightly script from before 0.15.0 stops here, and saves no volumes. Replace it with the one in the manual.",
     ].join("\n"),
   )
 
 function report(cli: Cli, path: string, { header, lacking, inUse }: Summary): void {
   const { Nodes = 0, Services = 0, Images = 0, Format } = header ?? {}
   cli.out(`Backed up ${counted(Nodes, "node")} and ${counted(Services, "service")} to ${path}.\n`)
-  cli.out("The backup has the swarm's state, secrets and root key. It does not contain the data in volumes.\n")
+  cli.out(
+    "The backup has the swarm's state, secrets and root key. To save the data in volumes too, use 'drydock backup'.\n",
+  )
   if (Images === 0) return
 
   const images = counted(Images - lacking.length, "shipped image")

@@ -11,7 +11,7 @@ import { passphraseFlag, passphraseIn } from "./passphrase.ts"
 import { checkBackup, sendBackup } from "./send.ts"
 
 export const command = define({
-  usage: "[OPTIONS] FILE",
+  usage: "[OPTIONS] FILE|FOLDER",
   arity: exactly(1),
   flags: {
     ...addressFlags,
@@ -37,7 +37,7 @@ async function report(cli: Cli, restored: Restored): Promise<void> {
   const replaces = Replaces === undefined ? "" : `, in place of ${Replaces}`
   const lines = [
     `Restored the swarm as of ${CreatedAt.replace(/\.\d+Z$/, "Z")}. This node (${NodeID}) is its only manager${replaces}.`,
-    "The data in volumes is not part of a backup.",
+    "If data is lost too, run `drydock restore FOLDER` once all nodes have joined.",
   ]
   const mustJoin = OtherNodes > 0 && !ManagerAddrs.includes(Addr)
   if (mustJoin) {
@@ -60,5 +60,4 @@ async function report(cli: Cli, restored: Restored): Promise<void> {
 
 const outdatedHomes = `Warning: volumes may have moved since the backup. Unless its task still runs, a volume's service waits until you
 say where the data is: check \`drydock volume ls --cluster\`, then run \`drydock volume use VOLUME NODE\`.
-If the data is lost, run \`drydock volume import VOLUME\`.
 `

@@ -6,6 +6,7 @@ import { retrying } from "../../../client/shipping/upload.ts"
 import { messageOf } from "../../../core/thrown.ts"
 import type { ChunkHeader } from "../../../nodes/node/backup/format.ts"
 import type { Restored } from "../../../nodes/node/backup/restore.ts"
+import { stateFileOf } from "../../backup/manifest.ts"
 import type { Cli } from "../../cli.ts"
 import { readHidden } from "../unlock.ts"
 import { type BackupPart, bytesOf, partsOf } from "./contents.ts"
@@ -19,8 +20,9 @@ export interface CheckedBackup {
   parts(): AsyncIterable<BackupPart>
 }
 
-/** Checks the whole file, before anything changes. It asks for a passphrase that it needs and was not given. */
-export async function checkBackup(cli: Cli, path: string, passphrase: string | undefined): Promise<CheckedBackup> {
+/** Checks the whole file, or that in a backup's folder, before anything changes. It asks for a passphrase that it needs and was not given. */
+export async function checkBackup(cli: Cli, given: string, passphrase: string | undefined): Promise<CheckedBackup> {
+  const path = stateFileOf(cli, given)
   const read = await openBackup(cli, path, async () => passphrase ?? readHidden(cli, "Enter the backup's passphrase: "))
   const parts = () => partsOf(path, read())
 

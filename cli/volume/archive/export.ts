@@ -51,7 +51,7 @@ export const command = define({
 
     if (HostFolder === undefined) return
     const lack = `the archive lacks the files of ${HostFolder} on ${Home}, because ${name} only marks their node.`
-    throw new CliError(shownLine(`${lack} Back up that folder there, or with 'drydock compose cp'`))
+    throw new CliError(shownLine(`${lack} 'drydock backup' saves that folder`))
   },
 })
 

@@ -5,18 +5,14 @@ import { needsItsData } from "../../../core/model/data/servers.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import { inPlaceLabel } from "../../../core/model/in-place.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
-import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"
 import type { Deployed } from "../../../nodes/protocol/release.ts"
 import { awaitedData, neededBy } from "../../../scheduler/data/awaited.ts"
-import { writtenFolders } from "../../../scheduler/data/holdings.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
-import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import * as api from "../../api/index.ts"
 import { ifAnswered } from "../../errors.ts"
 import { stackFilter } from "../../release/namespace.ts"
-import { volumesIfKnown } from "../../volumes.ts"
 import { imageOf } from "../convert.ts"
 import type { BuiltDeployment } from "../deployment.ts"
 import type { DataWait, Deployer } from "../events.ts"
@@ -48,8 +44,6 @@ export async function findDataWaits(
   if (candidates.length === 0) return []
 
   const declaredBy = await declaredVolumes(caller, built, candidates)
-  // Read the volumes again, because the release may have created some.
-  const volumes = (await ifAnswered(volumesIfKnown(caller)))?.Volumes ?? []
   const dataNow = (spec: ServiceSpec) =>
     awaitedData(spec, declaredBy(spec) ?? recordedTargets(built, spec), specs.services, built.volumes)
   const dataBefore = (spec: ServiceSpec) => awaitedData(spec, recordedTargets(built, spec), deployed, built.volumes)
@@ -62,29 +56,17 @@ export async function findDataWaits(
 
     const mayDeclare = !declaredBy(spec) && !before && spec.Labels?.[volumeLabel] !== "per-node"
     const data = isNews ? awaited : []
-    const folders = writtenFolders(spec.TaskTemplate).filter((folder) => data.includes(folder))
-    const [unnamed] = data.flatMap((path) => volumesAt(spec, path, volumes).map(({ Name }) => ({ path, volume: Name })))
+
     return isNews || mayDeclare
       ? {
           key: descope(namespace, spec.Name),
           data,
-          folders,
           mayDeclare,
           isDatabase: needsItsData(spec),
-          ...(unnamed && { unnamed }),
         }
       : []
   })
 }
-
-const volumesAt = (spec: ServiceSpec, path: string, volumes: ReadonlyArray<ShownVolume>): ReadonlyArray<ShownVolume> =>
-  volumes.filter(({ Origin, Services }) => {
-    if (!Services.includes(spec.Name)) return false
-    if (Origin?.Kind === "anonymous") return Origin.Target === path
-    return (
-      Origin?.Kind === "path" && usesOf(spec).some(({ target, volume }) => target === path && volume === Origin.Path)
-    )
-  })
 
 /**
  * Returns a function that gives the volumes that a service's image declares, or undefined if neither the builder nor a

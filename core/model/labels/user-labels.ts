@@ -5,7 +5,7 @@ import { togetherLabel } from "../together.ts"
 import { isVolumePolicy } from "../volume.ts"
 import { earlyNamesLabel, rotateLogsLabel } from "./project-labels.ts"
 import { isRollbackChoice, rollbackLabel } from "./rollback-label.ts"
-import { overlapLabel, shareLabel, volumeLabel } from "./volume-labels.ts"
+import { backupLabel, overlapLabel, shareLabel, volumeLabel } from "./volume-labels.ts"
 
 /** The compose key under which a label is written: that of the service, or that of its containers. */
 export type LabelPlace = "deploy.labels" | "labels"
@@ -30,6 +30,7 @@ export interface UserLabel {
 
 const flag: Values = { text: "true or false", accepts: (value) => value === "true" || value === "false" }
 const policy: Values = { text: "follow, stay or per-node", accepts: isVolumePolicy }
+const skip: Values = { text: "skip", accepts: (value) => value === "skip" }
 const ofService: ReadonlyArray<LabelPlace> = ["deploy.labels"]
 const ofEither: ReadonlyArray<LabelPlace> = ["deploy.labels", "labels"]
 
@@ -60,6 +61,13 @@ export const userLabels: ReadonlyArray<UserLabel> = [
     meaning: "Keeps a service [with its data](volumes.md#keep-a-service-with-its-data)",
   },
   { name: `${volumeLabel}.`, suffix: "/PATH", values: policy, places: ofService, meaning: "The same for one mount" },
+  {
+    name: backupLabel,
+    values: skip,
+    places: ofService,
+    meaning: "Leaves a service's data [out of backups](../guides/backup.md#leave-data-out)",
+  },
+  { name: `${backupLabel}.`, suffix: "/PATH", values: skip, places: ofService, meaning: "The same for one mount" },
   {
     name: overlapLabel,
     values: flag,

@@ -34,3 +34,17 @@ export const asksForHomes = (spec: ServiceSpec, before?: ServiceSpec): boolean =
   Object.entries(spec.Labels ?? {}).some(
     ([key, value]) => isPolicyKey(key) && value !== "per-node" && before?.Labels?.[key] !== value,
   )
+
+/** The service label that leaves all its data out of backups. `drydock.backup./path` leaves out one mount. */
+export const backupLabel = "drydock.backup"
+
+export const isBackupKey = (key: string): boolean => key === backupLabel || key.startsWith(`${backupLabel}./`)
+
+/** Whether a service's labels leave the mount at `target` out of backups. */
+export const skipsBackup = (labels: Labels | undefined, target: string): boolean =>
+  Object.entries(labels ?? {}).some(
+    ([key, value]) =>
+      isBackupKey(key) &&
+      value === "skip" &&
+      (key === backupLabel || cleanPath(key.slice(backupLabel.length + 1)) === cleanPath(target)),
+  )

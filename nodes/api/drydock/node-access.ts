@@ -7,6 +7,7 @@ import { ask, noManager } from "../control-request.ts"
 import { objectAt } from "../http/json.ts"
 import { json } from "../http/reply.ts"
 import { type Route, route } from "../http/route.ts"
+import { exportCopies, installCopies, listBackup, planBackupRestore, stageCopy } from "./backups.ts"
 import { exportVolume, importVolume } from "./volume-archives.ts"
 
 /** The most services or tasks that a request for stats may name. Their IDs must fit into the header of a stream. */
@@ -102,6 +103,12 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
     route("POST", "/drydock/volumes/:name/export", (call) => exportVolume(gateway, nodes, call)),
     route("POST", "/drydock/volumes/:name/copies/:node/export", (call) => exportVolume(gateway, nodes, call)),
     route("POST", "/drydock/volumes/:name/import", (call) => importVolume(gateway, nodes, call)),
+    route("POST", "/drydock/backups/list", () => listBackup(gateway, nodes)),
+    route("POST", "/drydock/backups/export", (call) => exportCopies(gateway, nodes, call)),
+    route("POST", "/drydock/backups/plan", (call) => planBackupRestore(gateway, nodes, call)),
+    route("POST", "/drydock/backups/stage", (call) => stageCopy(gateway, nodes, call)),
+    route("POST", "/drydock/backups/install", (call) => installCopies(gateway, nodes, call)),
+    route("POST", "/drydock/backups/end", () => onManager(() => ask(gateway, { op: "data.restored" }))),
     route("POST", "/drydock/tasks/:id/exec", () =>
       Effect.fail(apiError(400, "this request needs the headers Connection: Upgrade and Upgrade: tcp")),
     ),

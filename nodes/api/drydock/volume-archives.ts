@@ -18,10 +18,18 @@ const defaultPause_ms = 30_000
 const pause_ms_limit = 3_600_000
 
 /** Returns the store after a read from the cluster, so that it has every write that was acknowledged before. */
-const currentStore = Effect.fnUntraced(function* (gateway: Gateway, name: string) {
+export const currentStore = Effect.fnUntraced(function* (gateway: Gateway, name: string) {
   yield* ask(gateway, { op: "volume.homes", name })
   return gateway.swarm.store?.() ?? (yield* Effect.fail(apiError(503, "this node is no longer a manager")))
 })
+
+/** The longest time for which an export may pause containers. */
+export function pauseLimitOf(call: Call): Effect.Effect<number, ApiError> {
+  const pause_ms_max = Number(call.query("maxPauseMs") ?? defaultPause_ms)
+  return pause_ms_max > 0 && pause_ms_max <= pause_ms_limit
+    ? Effect.succeed(pause_ms_max)
+    : Effect.fail(apiError(400, "the longest pause must be between 1ms and 1h"))
+}
 
 /**
  * POST /drydock/volumes/NAME/export, and /drydock/volumes/NAME/copies/NODE/export for one node's copy. After an error the
@@ -29,9 +37,7 @@ const currentStore = Effect.fnUntraced(function* (gateway: Gateway, name: string
  */
 export const exportVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes: NodeAccess, call: Call) {
   const name = call.param("name")
-  const pause_ms_max = Number(call.query("maxPauseMs") ?? defaultPause_ms)
-  if (!(pause_ms_max > 0 && pause_ms_max <= pause_ms_limit))
-    return yield* Effect.fail(apiError(400, "the longest pause must be between 1ms and 1h"))
+  const pause_ms_max = yield* pauseLimitOf(call)
   const reference = call.param("node")
   const store = yield* currentStore(gateway, name)
   const chosen = reference ? yield* fromAnswer(resolve(store, "nodes", reference)) : undefined
@@ -77,7 +83,7 @@ export const importVolume = Effect.fnUntraced(function* (gateway: Gateway, nodes
 const importCounts = new WeakMap<Gateway, number>()
 
 /** A new ID for an import. It is unique without randomness, so that a simulation can repeat it. */
-function importId(gateway: Gateway): string {
+export function importId(gateway: Gateway): string {
   const count = (importCounts.get(gateway) ?? 0) + 1
   importCounts.set(gateway, count)
   const { nodeId, now } = gateway.local()
@@ -88,7 +94,7 @@ function importId(gateway: Gateway): string {
  * Uploads the body, and checks that the archive is intact. It reads the body to its end even after an error, because a
  * client that is still sending would not see the response.
  */
-const sendChecked = Effect.fnUntraced(function* (call: Call, upload: ArchiveUpload) {
+export const sendChecked = Effect.fnUntraced(function* (call: Call, upload: ArchiveUpload) {
   const check = new ArchiveCheck()
   let failure: ApiError | undefined
   const note = (error: ApiError) =>

@@ -45,7 +45,7 @@ async function* exported(archives: VolumeArchives, name: string): AsyncGenerator
       if (!pipe.write(bytes)) await once(pipe, "drain", { signal: gone.signal })
     },
   }
-  archives.export({ name, pause_ms_max }, sink, gone.signal).then(
+  archives.export({ copies: [{ name }], pause_ms_max }, sink, gone.signal).then(
     () => pipe.end(),
     (error: Error) => pipe.destroy(error),
   )

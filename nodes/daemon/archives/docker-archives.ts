@@ -1,15 +1,26 @@
 import fs from "node:fs"
 import { join } from "node:path"
+import { type CopyState, describeCopy } from "../../../core/model/data/backup.ts"
+import { isFolderName } from "../../../core/model/data/folders.ts"
 import { replacedName } from "../../../core/model/data/volume-import.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
-import { type ExportRequest, type ExportSink, exportError, type VolumeArchives } from "../../engine/archives.ts"
+import {
+  type ExportedCopy,
+  type ExportRequest,
+  type ExportSink,
+  exportError,
+  type StagedCopy,
+  type VolumeArchives,
+} from "../../engine/archives.ts"
 import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"
-import { IncomingFolder } from "../copier/incoming.ts"
 import { moveFolder } from "../copier/install.ts"
 import { flush } from "../copier/programs.ts"
 import { digestOfStamps, type Entry, isUnchanged, walkTree } from "../copier/tree.ts"
+import { inspectCopies } from "./inspect-copies.ts"
+import { installCopies } from "./install-copies.ts"
 import type { Pauses } from "./pauses.ts"
 import { takeSnapshot } from "./snapshot.ts"
+import { namesOf, realPathWithoutMounts, type Source } from "./sources.ts"
 import { packFolder, unpackInto } from "./tar.ts"
 
 /** Calls `act` with an empty folder on the volumes' disk, and deletes it afterwards. */
@@ -22,7 +33,7 @@ const unpause_ms = 5_000
 const reserve_bytes = 64 * 2 ** 20
 const spaceCheck_bytes = 8 * 2 ** 20
 
-/** Exports the volumes of a Docker engine on this host, and unpacks archives for imports. */
+/** Exports the volumes and host folders of a Docker engine on this host, and unpacks archives for imports and restores. */
 export class DockerArchives implements VolumeArchives {
   readonly #engine: EngineVolumes
   readonly #pauses: Pauses
@@ -44,20 +55,35 @@ export class DockerArchives implements VolumeArchives {
     await this.#queue
   }
 
-  async export(request: ExportRequest, sink: ExportSink, gone: AbortSignal): Promise<void> {
-    const from = await this.#findData(request)
-    if ((await this.#pauses.writers(request.name)).length === 0) return this.#exportIdle(request, from, sink)
+  inspect(names: ReadonlyArray<string>, withSizes: boolean): Promise<ReadonlyArray<CopyState>> {
+    return inspectCopies(this.#engine, names, withSizes)
+  }
 
-    await this.#withScratch(async (to) => {
+  async export({ copies, pause_ms_max }: ExportRequest, sink: ExportSink, gone: AbortSignal): Promise<void> {
+    const find = () => Promise.all(copies.map((copy) => this.#findSource(copy)))
+    const sources = await find()
+    const writers = await this.#pauses.writers(sources.flatMap(namesOf))
+    if (writers.length === 0 && !sources.some(({ isFile }) => isFile)) return exportIdle(sources, find, sink)
+
+    await this.#withScratch(async (scratch) => {
       const signal = AbortSignal.any([gone, this.#closed.signal])
-      const snapshot = this.#inTurn(() => takeSnapshot({ ...request, from, to, signal, pauses: this.#pauses }))
+      const options = { sources, scratch, pause_ms_max, signal, pauses: this.#pauses }
+      const snapshot = this.#inTurn(() => takeSnapshot(options))
       this.#ensureUnpaused()
-      const facts = await snapshot
-      // The volume may have moved away meanwhile.
-      await this.#findData(request)
-      sink.begin(facts)
-      await packFolder(new IncomingFolder(to).data, sink.write)
+      const taken = await snapshot
+      // A volume may have moved away meanwhile.
+      await find()
+      for (const { folder, facts } of taken) {
+        sink.begin(facts)
+        await packFolder(folder, sink.write)
+      }
     })
+  }
+
+  install(copies: ReadonlyArray<StagedCopy>): Promise<ReadonlyArray<string>> {
+    const installed = this.#inTurn(() => installCopies(this.#engine, this.#pauses, copies))
+    this.#ensureUnpaused()
+    return installed
   }
 
   stage(volume: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
@@ -82,30 +108,16 @@ export class DockerArchives implements VolumeArchives {
     fs.chmodSync(root, stats?.mode ?? 0o755)
   }
 
-  /** Exports a volume without writers. It needs no copy, provided that nothing has changed by the end. */
-  async #exportIdle(request: ExportRequest, data: string, sink: ExportSink): Promise<void> {
-    let size = 0
-    function* measured(): Generator<Entry> {
-      for (const entry of walkTree(data)) {
-        size += entry.isFile ? entry.size : 0
-        yield entry
-      }
+  async #findSource(copy: ExportedCopy): Promise<Source> {
+    const { name } = copy
+    if (isFolderName(name)) {
+      const path = await realPathWithoutMounts(name)
+      return { name, path, isFile: !(await fs.promises.stat(path)).isDirectory() }
     }
-    const stamps = await digestOfStamps(measured())
-    await this.#findData(request)
-
-    sink.begin({ size, paused_ms: 0 })
-    await packFolder(data, sink.write)
-    if (!(await isUnchanged(data, stamps)))
-      throw new Error(`something wrote to volume ${request.name} during the export`)
-  }
-
-  async #findData(request: ExportRequest): Promise<string> {
-    const { name } = request
-    const error = exportError(request, await this.#engine.inspect({ name, id: "" }))
-    const data = plainFolder(await this.#engine.find(name))
-    if (error !== undefined || data === undefined) throw new Error(error ?? `volume ${name} was removed`)
-    return data
+    const error = exportError(copy, await this.#engine.inspect({ name, id: "" }))
+    const path = plainFolder(await this.#engine.find(name))
+    if (error !== undefined || path === undefined) throw new Error(error ?? `volume ${name} was removed`)
+    return { name, path, isFile: false }
   }
 
   #ensureUnpaused(): void {
@@ -119,6 +131,37 @@ export class DockerArchives implements VolumeArchives {
     const done = this.#queue.then(act)
     this.#queue = Promise.allSettled([done])
     return done
+  }
+}
+
+/**
+ * Exports copies without writers. They need no snapshot, provided that nothing has changed by the end. `confirm` throws
+ * if one of them is no longer the data.
+ */
+async function exportIdle(
+  sources: ReadonlyArray<Source>,
+  confirm: () => Promise<unknown>,
+  sink: ExportSink,
+): Promise<void> {
+  const measured: Array<Source & { readonly stamps: string; readonly size: number }> = []
+  for (const source of sources) {
+    let size = 0
+    function* entries(): Generator<Entry> {
+      for (const entry of walkTree(source.path)) {
+        size += entry.isFile ? entry.size : 0
+        yield entry
+      }
+    }
+    const stamps = await digestOfStamps(entries())
+    measured.push({ ...source, stamps, size })
+  }
+  await confirm()
+
+  for (const { name, path, stamps, size } of measured) {
+    sink.begin({ size, paused_ms: 0 })
+    await packFolder(path, sink.write)
+    if (!(await isUnchanged(path, stamps)))
+      throw new Error(`something wrote to ${describeCopy(name)} during the export`)
   }
 }
 

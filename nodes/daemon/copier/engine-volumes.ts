@@ -99,9 +99,12 @@ export class EngineVolumes {
       .Mountpoint
   }
 
+  async list(): Promise<ReadonlyArray<typeof Volume.Type & { readonly Name: string }>> {
+    return decodeVolumeList(await this.#call({ path: "/volumes" })).Volumes ?? []
+  }
+
   async listMarks(): Promise<ReadonlyArray<MarkedVolume>> {
-    const { Volumes } = decodeVolumeList(await this.#call({ path: "/volumes" }))
-    return (Volumes ?? []).flatMap((volume) => {
+    return (await this.list()).flatMap((volume) => {
       const data = plainFolder(volume)
       const mark = data && readMark(data)
       return typeof mark === "object" ? { name: volume.Name, mark } : []

@@ -12,15 +12,19 @@ const storages = [
   ["memory", /^(tmpfs|ramfs)$/],
 ] as const
 
+/** The mount points and their types in the text of /proc/self/mounts. */
+export const mountsIn = (mounts: string): ReadonlyArray<{ readonly point: string; readonly type: string }> =>
+  mounts.split("\n").map((line) => {
+    const [, point = "", type = ""] = line.split(" ")
+    return { type, point: point.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8))) }
+  })
+
 /**
  * The kind of storage that a path is on. `mounts` is the text of /proc/self/mounts, in which a later mount covers an
  * earlier one.
  */
 export function storageOf(realPath: string, mounts: string): FolderFacts["Storage"] {
-  const rows = mounts.split("\n").map((line) => {
-    const [, point = "", type = ""] = line.split(" ")
-    return { type, point: point.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8))) }
-  })
+  const rows = mountsIn(mounts)
   const mount =
     rows.findLast(({ point }) => point.length > 1 && isWithin(realPath, point)) ??
     rows.findLast(({ point }) => point === "/")

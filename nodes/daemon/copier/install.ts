@@ -79,7 +79,7 @@ export async function moveFolder(from: string, to: string): Promise<void> {
  * a bind mount has them too. The kernel compares the mounts before it looks for the file, so the test rename needs no
  * real file.
  */
-function renameError(from: string, to: string): unknown {
+export function renameError(from: string, to: string): unknown {
   try {
     fs.renameSync(join(from, ".absent"), join(to, ".absent"))
     return undefined

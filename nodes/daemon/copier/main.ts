@@ -11,7 +11,8 @@ import { Sender } from "./sender.ts"
 const progress_ms = 250
 
 const channel = new Channel(new Socket({ fd: streamDescriptor, allowHalfOpen: true }))
-let sender: Sender | undefined
+/** The senders, by the folder that they fill. The one that sends to the other node has the key "". */
+const senders = new Map<string, Sender>()
 
 const reply = (message: CopierReply): void => void process.send?.(message)
 
@@ -35,7 +36,11 @@ function fail(error: unknown): void {
 async function execute(request: CopierRequest): Promise<void> {
   if (request.type === "receive")
     return reply({ type: "sealed", digest: await new Receiver(channel, request.options).serve() })
-  sender ??= request.type === "pass" ? new Sender(channel, request.options) : localSender(request.from, request.to)
+  const key = request.type === "pass" ? "" : request.to
+  const sender =
+    senders.get(key) ??
+    (request.type === "pass" ? new Sender(channel, request.options) : localSender(request.from, request.to))
+  senders.set(key, sender)
   let reportedAt = Number.NEGATIVE_INFINITY
   const result = await sender.pass(request.pass, (progress) => {
     if (performance.now() - reportedAt < progress_ms) return

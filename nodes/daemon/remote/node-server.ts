@@ -113,7 +113,8 @@ export class NodeServer {
 
   #answer(request: Exclude<NodeRequest, { op: "volume-home" }>, stream: Duplex): void {
     if (request.op === "exec") this.exec(request, stream)
-    else if (request.op === "export-volume" || request.op === "stage-volume") this.archive(request, stream)
+    else if (request.op === "export-volume" || request.op === "stage-volume" || request.op === "copies")
+      this.archive(request, stream)
     else if (request.op === "usage") sendAnswer(stream, this.usage)
     else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
     else if (request.op === "image")

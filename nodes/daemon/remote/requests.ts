@@ -14,7 +14,7 @@ export const requestType = "node-request"
 
 const Id = Schema.String.check(Schema.isPattern(/^\w{1,64}$/))
 
-const ExpectedCopy = Schema.Struct({
+export const ExpectedCopy = Schema.Struct({
   mark: ReportedMark,
   adopts: Schema.optional(Schema.Literals(["any", "new", "own"])),
 })
@@ -49,6 +49,8 @@ const NodeRequest = Schema.Union([
     pause_ms_max: Schema.Finite,
   }),
   Schema.Struct({ op: Schema.Literal("stage-volume"), name: Schema.String }),
+  /** A step of a backup or restore. Its request can be too long for a header, so it is the stream's first frame. */
+  Schema.Struct({ op: Schema.Literal("copies") }),
   /** Asks the leader which node has a volume. It is the only request that a worker may send. */
   Schema.Struct({ op: Schema.Literal("volume-home"), name: Schema.String }),
   /** Asks the leader for the usage of all nodes, which it measures on behalf of all managers. */

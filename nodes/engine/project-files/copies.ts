@@ -17,7 +17,9 @@ import { checkCopy } from "./writes.ts"
 export function enterCopy(files: VolumeFiles, mount: CopyMount, moment: "create" | "start"): boolean {
   const { volume, image, service, isData, isFile } = mount
   const manifest = readManifest(files, volume)
-  const isNew = manifest.image === undefined && (!isData || files.list(dataOf(volume)).length === 0)
+  // A copy that a restore has filled counts as written before it has any image.
+  const holdsData = isData || manifest.written !== undefined
+  const isNew = manifest.image === undefined && (!holdsData || files.list(dataOf(volume)).length === 0)
   // A service that only restarts must not revert the files that another service has brought.
   const isNews = moment === "start" && manifest.services.get(service) !== image
   const needsFiles = isNew || (isNews && manifest.image !== image)

@@ -60,6 +60,8 @@ export interface ControlAnswers {
   "volume.move": null
   "volume.forget": null
   "volume.import": null
+  "data.restore": null
+  "data.restored": null
   "volume.cancel": null
   "swarm.inspect": ApiSwarm
   "swarm.unlockkey": { readonly UnlockKey: string }

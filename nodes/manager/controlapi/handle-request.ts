@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { complete, type Work } from "../../../core/work.ts"
+import { endRestore } from "../../../scheduler/data/backups/restore-commit.ts"
 import { listHistory } from "../history/list.ts"
 import { why } from "../history/why.ts"
 import { stackHistory } from "../stacks/history.ts"
@@ -34,6 +35,7 @@ import {
   cancelVolumeMove,
   forgetVolume,
   moveVolume,
+  restoreData,
   setDefaultPolicy,
   useVolume,
 } from "./volumes.ts"
@@ -96,6 +98,8 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "volume.forget": (context, request) => forgetVolume(context, request.name),
   "volume.import": (context, request) => beginVolumeImport(context, request),
   "volume.cancel": (context, request) => cancelVolumeMove(context, request.name),
+  "data.restore": (context, request) => restoreData(context, request),
+  "data.restored": ({ tx }) => endRestore(tx),
   explain: (context, request) => explain(context, request.name),
   capacity: (context, request) => showCapacity(context, request.service),
   rebalance: (context, request) => rebalance(context, request.moves, request.dryRun),

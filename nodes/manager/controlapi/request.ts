@@ -9,6 +9,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ShippedImage } from "../../../core/model/shipped-image.ts"
 import type { UsedVariables } from "../../../core/model/stack.ts"
 import type { DefaultPolicy } from "../../../core/model/volume.ts"
+import type { ArrivedCopy, Restart } from "../../../scheduler/data/backups/restore-commit.ts"
 import type { HistoryOptions, PlanOptions, ReleaseOptions, WantedStack } from "../../protocol/release.ts"
 import type { RootKeys } from "../../transport/ca/root-ca.ts"
 
@@ -127,6 +128,14 @@ export type ControlRequest =
   | { readonly op: "explain"; readonly name: string }
   /** The nodes' resources and reservations; with `service`, how many more of its tasks would fit. */
   | { readonly op: "capacity"; readonly service: string | undefined }
+  /** Records the copies that a restore has brought to a node, and begins the imports among them. */
+  | ({
+      readonly op: "data.restore"
+      readonly node: string
+      readonly copies: ReadonlyArray<ArrivedCopy>
+      readonly restarts: ReadonlyArray<Restart>
+    } & Attributed)
+  | { readonly op: "data.restored" }
   | ({ readonly op: "rebalance"; readonly moves: number; readonly dryRun: boolean } & Attributed)
   /** Adds to the history that this manager has made a backup. */
   | ({ readonly op: "backup.record"; readonly nodeId: string } & Attributed)

@@ -57,7 +57,7 @@ export function describeIncident({ Type, Node, ExitCode, WasKilled, Detail, Gap 
     case "volume-moved":
       return `its volume ${Detail} had to leave ${node}`
     case "volume-imported":
-      return `its volume ${Detail} was being imported`
+      return Detail?.startsWith("/") ? `its folder ${Detail} was restored` : `its volume ${Detail} was being imported`
     case "volume-unproven":
       return `its volume ${Detail}${on} was not shown to be its data`
     case "volume-left":

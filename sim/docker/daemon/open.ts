@@ -38,7 +38,7 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (opti
     ),
     (running) => Effect.sync(() => running.stop()),
   )
-  const volumes: ReturnType<typeof daemonVolumes> = daemonVolumes(runner.engine, options.copyStreams, clock.now, () =>
+  const volumes: ReturnType<typeof daemonVolumes> = daemonVolumes(runner, options.copyStreams, clock.now, () =>
     file.save(runner.engine, true),
   )
 

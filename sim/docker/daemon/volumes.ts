@@ -2,17 +2,19 @@ import type { Duplex } from "node:stream"
 import { buffer, text } from "node:stream/consumers"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import type { Answer } from "../../../core/errors.ts"
 import { folder } from "../../../core/files/entry.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { archiveError } from "../../../core/tar/tar.ts"
 import type { CopyStreams, DaemonVolumes } from "../../../nodes/daemon/copier/streams.ts"
-import type { SimulatedEngine } from "../engine/simulated-engine.ts"
+import type { Reply } from "../engine/engine-request.ts"
+import { inspectCopy, packCopies } from "../engine/volumes/export-copies.ts"
 import { plainVolume } from "../engine/volumes/mounts.ts"
-import { packVolume } from "../engine/volumes/volume-archives.ts"
-import { inspect, type Parcel, type Receipt, SimulatedVolumes } from "../engine/volumes/volume-host.ts"
+import { type Parcel, type Receipt, SimulatedVolumes } from "../engine/volumes/volume-host.ts"
 import { filesOfArchive } from "../files/unpacked.ts"
 import { changesOf, merged } from "./engine-file.ts"
 import { Files } from "./engine-record.ts"
+import type { SimulatedRunner } from "./runner.ts"
 
 /** A parcel as it travels between two daemons. Its volume and move are in the stream's header. */
 const Sent = Schema.Struct({
@@ -30,13 +32,16 @@ const decodeReceipt = Schema.decodeUnknownSync(
 /** Reads a stream to its end without closing it. */
 const readAll = (stream: Duplex): Promise<string> => text(stream.iterator({ destroyOnReturn: false }))
 
+const orThrow = <A>(answer: Answer<A>): A => Result.getOrThrowWith(answer, ({ message }) => new Error(message))
+
 /** The volumes of a daemon's simulated engine. Incoming copies are kept in memory. */
 export function daemonVolumes(
-  engine: SimulatedEngine,
+  runner: Pick<SimulatedRunner, "engine" | "request">,
   streams: CopyStreams,
   now: () => Instant,
   onWritten: () => void,
 ): DaemonVolumes & Pick<SimulatedVolumes, "removed"> {
+  const { engine } = runner
   const send = async (stream: Duplex, { files, labels, isLast }: Parcel): Promise<Receipt> => {
     const sent: typeof Sent.Type = { root: files, files: changesOf(folder(), files), labels, isLast }
     return decodeReceipt(await readAll(stream.end(JSON.stringify(sent))))
@@ -55,13 +60,19 @@ export function daemonVolumes(
   })
   return {
     archives: {
-      async export(request, sink) {
-        const archive = Result.getOrThrowWith(
-          packVolume(engine, request, inspect(engine, { ...request, id: "" })),
-          ({ message }) => new Error(message),
+      inspect: async (names) => names.map((name) => inspectCopy(engine, name, now())),
+      async export({ copies }, sink) {
+        for (const part of orThrow(packCopies(engine, copies))) {
+          if (part instanceof Uint8Array) await sink.write(part)
+          else sink.begin(part)
+        }
+      },
+      async install(copies) {
+        const reply = orThrow(
+          await new Promise<Answer<Reply>>((done) => runner.request({ op: "install-copies", copies }, done)),
         )
-        sink.begin({ size: archive.length, paused_ms: 0 })
-        await sink.write(archive)
+        onWritten()
+        return reply.op === "install-copies" ? reply.asides : []
       },
       async stage(volume, content) {
         const archive = await buffer(content)

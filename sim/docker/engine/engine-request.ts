@@ -1,4 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
+import type { StagedCopy } from "../../../nodes/engine/archives.ts"
 import type { ContainerNetwork, ContainerRequest, EngineReply } from "../../../nodes/engine/engine.ts"
 import type { AppRequest, AppResponse } from "../http/request.ts"
 import type { ContainerSettings } from "./containers/container.ts"
@@ -87,6 +88,8 @@ export type EngineRequest =
   | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
   /** Creates a volume. `archive` has its files, as tar in base64. */
   | { readonly op: "create-volume"; readonly volume: LocalVolume; readonly archive?: string }
+  /** Gives volumes and host folders the files of staged volumes, and kills the containers that mount them. */
+  | { readonly op: "install-copies"; readonly copies: ReadonlyArray<StagedCopy> }
   /** `isWished`: the user has asked the node's API for it, as opposed to the engine's own socket. */
   | { readonly op: "remove-volume"; readonly name: string; readonly isWished?: true }
   | { readonly op: "create-network"; readonly network: LocalNetwork }
@@ -99,6 +102,7 @@ type Results =
   | EngineReply
   | ({ readonly op: ImageOp } & Omit<ImageOutcome, "error">)
   | { readonly op: "visit"; readonly response: AppResponse }
+  | { readonly op: "install-copies"; readonly asides: ReadonlyArray<string> }
 
 /** The reply to a request has the request's `op`. */
 export type Reply<Op = unknown> = (Results | { readonly op: Exclude<EngineRequest["op"], Results["op"]> }) & {

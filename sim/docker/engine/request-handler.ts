@@ -19,6 +19,7 @@ import type { ImageRequestHandler } from "./images/image-request-handler.ts"
 import type { Attached, OverlayAttachments } from "./networks/overlay-attachments.ts"
 import type { Outbox } from "./outbox.ts"
 import { remember } from "./remember.ts"
+import { installCopies } from "./volumes/install-copies.ts"
 
 type AtConsole = Extract<EngineRequest, { readonly op: "input" | "resize" }>
 
@@ -96,6 +97,8 @@ export class RequestHandler {
         if (request.archive)
           this.#engine.disks.volume(request.volume.Name).set("", filesOfArchive(Buffer.from(request.archive, "base64")))
         break
+      case "install-copies":
+        return installCopies(this.#engine, now, request.copies)
       case "remove-volume":
         lifecycle.removeVolume(request.name)
         break

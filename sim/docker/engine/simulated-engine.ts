@@ -503,8 +503,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
 
   /** The files at a path of the host, which later writes do not change. */
   copyHostFolder(path: string): Entry | undefined {
-    this.#disks.host.snapshot()
-    return this.hostEntry(bytesOf(path))
+    return this.#disks.copyOfHost(bytesOf(path))
   }
 
   /** Creates a volume with these files, or replaces its files. */

@@ -1,4 +1,4 @@
-import { type Folder, folder } from "../../../core/files/entry.ts"
+import { type Entry, type Folder, folder } from "../../../core/files/entry.ts"
 import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import type { SimulatedContainer } from "../engine/containers/container.ts"
 import type { Mount } from "./file-system.ts"
@@ -58,6 +58,12 @@ export class Disks {
 
   volume(name: string): FileTree {
     return this.#made(this.#volumes, name, () => folder())
+  }
+
+  /** The files at a path of the host, which later writes do not change. */
+  copyOfHost(path: string): Entry | undefined {
+    this.host.snapshot()
+    return this.host.get(path)
   }
 
   /** What the daemon keeps beside a volume's files. */

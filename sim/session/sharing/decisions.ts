@@ -120,6 +120,8 @@ export const requests: Decisions<ControlRequest, "op"> = {
   "volume.forget": named,
   "volume.import": { ...named, ...attributed, node: "text", id: "text" },
   "volume.cancel": named,
+  "data.restore": { ...attributed, node: "text", copies: "text", restarts: "text" },
+  "data.restored": {},
   "swarm.inspect": {},
   "swarm.unlockkey": {},
   "swarm.update": {
@@ -190,6 +192,7 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
   "tag-image": { id: "text", reference: "text" },
   "remove-image": { id: "text", reference: "text" },
   "create-volume": { volume: "text", archive: "archive" },
+  "install-copies": { copies: "text" },
   "remove-volume": { ...named, isWished: "plain" },
   "create-network": { network: "text" },
   "remove-network": { id: "text" },

@@ -44,10 +44,14 @@ it("the label in that line lets the services fail over, and ends the line", asyn
   }
 })
 
-it("the advice to export data says that a bind mount has to be copied instead", async () => {
+it("the advice to back up data also saves a bind mount", async () => {
   const shop = new Checkout({ workers: 2 })
   shop.save({ web: { ...server, volumes: ["/srv/a:/a"] } })
-  expect(await shop.deploys()).toContain("'drydock volume export'.\n  It cannot export /srv/a: copy that with")
+  expect(await shop.deploys()).toContain("Back up data with 'drydock backup'.")
+  expect(await shop.run("backup", "--no-encrypt", "saved")).toMatchObject({
+    code: 0,
+    text: expect.stringContaining("Saved /srv/a"),
+  })
 })
 
 it("a plan names a volume once, although the service mounts it twice", async () => {

@@ -9,7 +9,7 @@ import { Laptop } from "./laptop.ts"
 import { prepare } from "./systemd-cluster.ts"
 
 const page = readFileSync(join(root, "docs/guides/nightly-backup.md"), "utf8")
-const [repository = "", timer = "", restore = "", imports = ""] = [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(
+const [repository = "", timer = "", restore = "", restoreData = ""] = [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(
   ([, script]) => script,
 )
 
@@ -18,7 +18,7 @@ const postgres = `if [ ! -f /data/PG_VERSION ]; then
 fi
 exec postgres -D /data -c listen_addresses='*' -c jit=off`
 
-/** Both images are built, so new hosts can get them only from the backup. */
+/** All images are built, so new hosts can get them only from the backup. */
 const project = {
   name: "shop",
   services: {
@@ -33,12 +33,20 @@ const project = {
     app: {
       build: ".",
       command: "httpd -f -h /site",
-      volumes: ["./site:/site:ro", "cache:/cache"],
+      volumes: ["./site:/site:ro", "cache:/cache", "/srv/uploads:/uploads"],
       ports: ["8080:80"],
       deploy: { placement: { constraints: ["node.role==manager"] } },
     },
+    proxy: {
+      build: ".",
+      environment: { HOST: "{{.Node.Hostname}}" },
+      command: ["sh", "-c", "[ -f /certificates/key ] || echo $$HOST >/certificates/key; exec sleep 1000"],
+      stop_signal: "SIGKILL",
+      volumes: ["certificates:/certificates"],
+      deploy: { mode: "global" },
+    },
   },
-  volumes: { data: {}, cache: {} },
+  volumes: { data: {}, cache: {}, certificates: {} },
 }
 
 const sql = "psql -h db -U postgres --quiet --no-align --tuples-only -c"
@@ -46,6 +54,8 @@ const scripts = {
   create: `${sql} 'create table if not exists ledger (id serial)' && echo created`,
   add: `${sql} 'insert into ledger default values returning id'`,
   list: `${sql} 'select id from ledger'`,
+  upload: "echo picture >/uploads/photo && echo uploaded",
+  download: "cat /uploads/photo",
 }
 const request = ({ machine }: DebianHost, script: keyof typeof scripts): string =>
   `timeout 40 busybox wget -qO- http://${machine?.address}:8080/cgi-bin/${script}`
@@ -85,11 +95,16 @@ it.skipIf(lacksDebianHosts() || missingRealImages())(
   async () => {
     const lan = new Lan()
     onTestFinished(() => lan.remove())
-    const [manager, worker] = await Promise.all([startHost(lan, "old1"), startHost(lan, "old2")])
+    const [manager, ...workers] = await Promise.all([
+      startHost(lan, "old1"),
+      startHost(lan, "old2"),
+      startHost(lan, "old3"),
+    ])
     await manager.run("drydock swarm init")
-    await joinAsWorker(manager, worker)
+    for (const worker of workers) await joinAsWorker(manager, worker)
     await deploy(manager)
     await manager.until(`${request(manager, "create")} | grep created`)
+    await manager.until(`${request(manager, "upload")} | grep uploaded`)
     await manager.run(
       `systemd-run bash -c 'while ((SECONDS < 600)); do ${request(manager, "add")} >>/tmp/rows; sleep 0.1; done'`,
     )
@@ -102,16 +117,19 @@ it.skipIf(lacksDebianHosts() || missingRealImages())(
     )
     await manager.run(timer)
     await manager.until("journalctl --unit drydock-backup | grep -E 'Finished|Failed'")
-    expect(await manager.run("journalctl --unit drydock-backup")).toMatch(/were paused.*Finished/s)
+    expect(await manager.run("journalctl --unit drydock-backup")).toMatch(/longest pause.*Finished/s)
 
-    // On the next night, another volume cannot be exported.
+    // On the next night, one volume cannot be saved.
     await manager.run('mknod "$(docker volume inspect --format {{.Mountpoint}} shop_cache)/null" c 1 3')
-    const acknowledged = (await manager.run("cat rows")).split("\n")
     await manager.run(`echo 'DRYDOCK_ON_PROBLEM=echo "$DRYDOCK_MESSAGE" >/tmp/alert' >>/etc/default/drydock`)
     await expect(manager.run("systemctl start drydock-backup")).rejects.toThrow()
     await manager.until("grep 'Problem: the nightly backup has failed' alert")
 
-    await worker.remove()
+    await manager.run('rm "$(docker volume inspect --format {{.Mountpoint}} shop_cache)/null"')
+    const acknowledged = (await manager.run("cat rows")).split("\n")
+    await manager.run("systemctl start drydock-backup")
+
+    for (const worker of workers) await worker.remove()
     const laptop = new Laptop(lan.add())
     onTestFinished(() => laptop.remove())
     const [first, second] = await Promise.all([rentHost(lan, laptop), rentHost(lan, laptop)])
@@ -125,7 +143,17 @@ it.skipIf(lacksDebianHosts() || missingRealImages())(
       `drydock machine create --ssh root@${second.machine?.address} --package drydock.deb --role worker new2`,
     )
     expect(await second.run("docker ps --all --quiet --filter name=shop_db")).toBe("")
-    expect(await laptop.run(`${variables}\n${imports}`)).not.toContain("NOT restored")
+
+    // The proxy has had three nodes with other names, so the restore says how to go on.
+    const refusal = await laptop.run(`! ${restoreData.trim()} 2>&1`)
+    const flags = refusal.match(/--node \S+=\w+|(?<=another copy\. To go without it, add )--exclude \S+/g) ?? []
+    expect(flags, refusal).toHaveLength(3)
+    await laptop.run(restoreData.replace(" restore ", ` restore ${flags.join(" ")} `))
+
+    const keyOn = (host: DebianHost) =>
+      host.run('docker exec "$(docker ps --quiet --filter name=shop_proxy)" cat /certificates/key')
+    expect([await keyOn(first), await keyOn(second)].sort()).toEqual(["old1", "old2"])
+    expect(await first.run(request(first, "download"))).toBe("picture")
 
     await first.until(`${request(first, "list")} | grep .`)
     expect((await first.run(request(first, "list"))).split("\n")).toEqual(expect.arrayContaining(acknowledged))

@@ -26,7 +26,7 @@ it("a node that is down, and whose host answers another node, has tasks that sti
   ])
   expect(remediesOf(problem)).toEqual([
     expect.stringMatching(/daemon and Docker .* 2377/),
-    expect.stringContaining("volume import"),
+    expect.stringContaining("drydock restore"),
     expect.stringContaining("volume use --empty"),
   ])
   expect(messageOf({ state: "firing", problem }, "node2")).toContain("shop_db")

@@ -4,7 +4,8 @@
 import * as Result from "effect/Result"
 import { splitWords } from "../../../core/go/words.ts"
 import { stagedName } from "../../../core/model/data/volume-import.ts"
-import { importTarget } from "../../../scheduler/volumes/archives.ts"
+import { planRestore, type StateOf } from "../../../scheduler/data/backups/restore-plan.ts"
+import { inspectCopy } from "../../../sim/docker/engine/volumes/export-copies.ts"
 import { plainVolume } from "../../../sim/docker/engine/volumes/mounts.ts"
 import type { Scene } from "./scene.ts"
 
@@ -33,7 +34,7 @@ const commands: Readonly<Record<string, Command>> = {
     cluster.request({ op: "volume.use", name, node, empty: true }),
   "volume move _ _": ({ cluster }, name = "", node = "") =>
     cluster.request({ op: "volume.move", name, node, verify: false }),
-  "volume import -i FILE _": importBackup,
+  "restore FOLDER _": restoreBackup,
 }
 
 /** Runs a line that starts with `drydock`. Throws if it is refused, or is no known command. */
@@ -48,14 +49,24 @@ export function runCommand(scene: Scene, line: string): void {
   throw new Error(`the operator does not know the command ${line}`)
 }
 
-function importBackup({ cluster, backups }: Scene, name = ""): void {
+/** Restores a protected volume by the plan of `drydock restore FOLDER NAME`. */
+function restoreBackup({ cluster, backups }: Scene, name = ""): void {
   const store = cluster.world.bestStore()
-  const target = store && importTarget(store, name, undefined)
-  if (target === undefined || Result.isFailure(target)) throw new Error(target?.failure.message ?? "no manager is up")
+  const { copy, archive } = backups.get(name) ?? {}
+  if (store === undefined || copy === undefined) throw new Error(`no manager is up, or the backup lacks ${name}`)
 
-  const id = `i${cluster.now}`
-  const volume = plainVolume(stagedName(name, id), cluster.now)
-  const host = target.success.Description.Hostname
-  cluster.apply({ type: "engine", host, request: { op: "create-volume", volume, archive: backups.get(name) ?? "" } })
-  cluster.request({ op: "volume.import", name, node: target.success.ID, id })
+  const stateOf: StateOf = (nodeId, wanted) => {
+    const host = cluster.world.host(nodeId)
+    return host?.running && host.hasEngine ? inspectCopy(host.engine, wanted, cluster.now) : "it does not answer"
+  }
+  const request = { BackupAt: cluster.now, Archives: [copy], Nodes: {}, Replace: false, IsNamed: true }
+  const [step] = planRestore(store, request, stateOf, cluster.now).Steps
+  const { Action, Reason, Node: host = "", NodeID: node = "" } = step ?? {}
+  if (Action !== "restore" && Action !== "replace") throw new Error(`${name} is not restored: ${Reason ?? Action}`)
+
+  const ImportID = `i${cluster.now}`
+  const volume = plainVolume(stagedName(name, ImportID), cluster.now)
+  cluster.apply({ type: "engine", host, request: { op: "create-volume", volume, archive: archive ?? "" } })
+  const copies = [{ Name: name, BackupAt: request.BackupAt, File: copy.File, From: copy.NodeID, ImportID }]
+  cluster.request({ op: "data.restore", node, copies, restarts: [] })
 }

@@ -83,7 +83,7 @@ export function firstStep(scene: Scene, service: string, lines: ReadonlyArray<st
 }
 
 function commandStep(scene: Scene, command: string): Step["follow"] | undefined {
-  if (command.includes("volume import") && scene.backups.size === 0) return undefined
+  if (command.includes("drydock restore") && scene.backups.size === 0) return undefined
   return () => runCommand(scene, command)
 }
 

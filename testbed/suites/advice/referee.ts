@@ -28,7 +28,7 @@ export type CheckName = (typeof checks)[number]
 const steady_ms = seconds(50)
 
 /** Matches a command or a setting after which a server may lack writes. */
-const risky = /drydock volume (?:use|import)|per-node|max_replicas_per_node: 1|\{\{\.Task\.Slot\}\}/
+const risky = /drydock (?:volume use|restore)|per-node|max_replicas_per_node: 1|\{\{\.Task\.Slot\}\}/
 
 const stackOf = (name: string): string => name.split("_")[0] ?? ""
 
@@ -97,12 +97,12 @@ export class Referee {
 
     for (const line of lines) {
       if (risky.test(line) && !admitsLoss.test(line)) this.fail("names its losses", `"${line}" names no loss`)
-      const named = /drydock (?:volume|service|stack) [^']*?\b(shop|blog)/.exec(line)?.[1]
+      const named = /drydock (?:volume|service|stack|restore) [^']*?\b(shop|blog)/.exec(line)?.[1]
       if (named && named !== stackOf(service)) this.fail("own stack", `the advice for ${service} has "${line}"`)
     }
     for (const [at, line] of advice.entries()) {
       const earlier = advice.slice(0, at).join("\n")
-      if (line.includes("volume use") && !earlier.includes("volume import"))
+      if (line.includes("volume use") && !earlier.includes("drydock restore"))
         this.fail("names its losses", `"${line}" comes before any advice to restore a backup`)
     }
 

@@ -1,6 +1,8 @@
 // Two stacks without any of Drydock's labels, whose volumes are on one node and hold a numbered file.
 
 import * as Result from "effect/Result"
+import type { SavedCopy } from "../../../core/model/data/backup.ts"
+import { listCopies } from "../../../scheduler/data/backups/inventory.ts"
 import { Cluster } from "../../../sim/cluster/cluster.ts"
 import { packVolume } from "../../../sim/docker/engine/volumes/volume-archives.ts"
 import { inspect } from "../../../sim/docker/engine/volumes/volume-host.ts"
@@ -39,7 +41,7 @@ export const passwords = (password: string): Changes => ({
 export class Scene {
   readonly cluster: Cluster
   /** The archive of each volume in base 64. It lacks the last write. */
-  readonly backups = new Map<string, string>()
+  readonly backups = new Map<string, { readonly copy: SavedCopy; readonly archive: string }>()
   /** The host on which both volumes are before any incident. */
   readonly home: string
   readonly #layout: Layout
@@ -93,11 +95,13 @@ export class Scene {
 
   #backUp(): void {
     const engine = this.cluster.world.host(this.home)?.engine
-    if (engine === undefined) throw new Error(`there is no host ${this.home}`)
-    for (const { volume } of stores) {
+    const store = this.cluster.world.bestStore()
+    if (engine === undefined || store === undefined) throw new Error(`there is no host ${this.home}, or no manager`)
+    for (const copy of listCopies(store)) {
+      const volume = copy.Name
       const request = { name: volume, id: "", expected: undefined, pause_ms_max: 0 }
       const archive = Result.getOrThrow(packVolume(engine, request, inspect(engine, request)))
-      this.backups.set(volume, archive.toString("base64"))
+      this.backups.set(volume, { copy: { ...copy, File: `${volume}.tar` }, archive: archive.toString("base64") })
     }
   }
 }

@@ -1,3 +1,4 @@
+import { bytesOf } from "../../../../core/files/bytes.ts"
 import type { Entry } from "../../../../core/files/entry.ts"
 import { cleanPath } from "../../../../core/go/path.ts"
 import { newHexId } from "../../../../core/id.ts"
@@ -7,6 +8,7 @@ import type { ContainerSpec, Mount } from "../../../../core/model/container-spec
 import type { CopyMark } from "../../../../core/model/data/volume-mark.ts"
 import type { PortConfig } from "../../../../core/model/endpoint.ts"
 import { isOptionalMount } from "../../../../core/model/labels/project-labels.ts"
+import { boundDevice } from "../../../../core/model/mounts.ts"
 import type { Random } from "../../../../core/random.ts"
 import {
   type ContainerNetwork,
@@ -152,9 +154,18 @@ export class ContainerLifecycle {
     return mounts.flatMap((mount) => {
       const volume = volumeOf(mount, toRfc3339(now), this.#engine.random)
       if (volume === undefined) return []
-      if (!this.volumes.has(volume.Name)) this.volumes.set(volume.Name, volume)
+      if (!this.volumes.has(volume.Name)) this.#createVolume(volume)
       return [volume.Name]
     })
+  }
+
+  /** Creates a volume. One with `o: bind` begins with the files of its host folder, and then keeps its own. */
+  #createVolume(volume: LocalVolume): void {
+    this.volumes.set(volume.Name, volume)
+    const { disks } = this.#engine
+    const device = boundDevice(volume.Options)
+    const files = device === undefined ? undefined : disks.copyOfHost(bytesOf(device))
+    if (files?.type === "folder") disks.volume(volume.Name).set("", files)
   }
 
   /** Starts a container. Returns the reply, or why it cannot start. */

@@ -18,13 +18,13 @@ interface EngineFiles {
   hostFacts(path: string): FolderFacts
 }
 
-function holdsFiles(entry: Entry | undefined): boolean {
+export function holdsFiles(entry: Entry | undefined): boolean {
   if (entry?.type !== "folder") return entry !== undefined && entry.type !== "device"
   return [...entry.entries].some(([name, inner]) => !placeholderNames.includes(name) && holdsFiles(inner))
 }
 
 /** A measure of a tree that grows with each file and each byte. */
-function sizeOf(entry: Entry | undefined): number {
+export function sizeOf(entry: Entry | undefined): number {
   if (entry?.type === "folder") return [...entry.entries.values()].reduce((sum, inner) => sum + sizeOf(inner), 1)
   return entry?.type === "file" ? 1 + entry.data.length : 1
 }

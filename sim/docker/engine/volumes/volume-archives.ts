@@ -7,14 +7,14 @@ import { type Entry, folder } from "../../../../core/files/entry.ts"
 import { stagedName } from "../../../../core/model/data/volume-import.ts"
 import { asideName } from "../../../../core/model/data/volume-mark.ts"
 import { pack } from "../../../../core/tar/tar.ts"
-import { type ExportRequest, exportError } from "../../../../nodes/engine/archives.ts"
+import { type ExportedCopy, exportError } from "../../../../nodes/engine/archives.ts"
 import { manifestFile } from "../../../../nodes/engine/project-files/manifest.ts"
 import { type Inspected, receiveError, type VolumeCommand } from "../../../../nodes/engine/volumes.ts"
 import { walk } from "../../files/file-system.ts"
 import type { SimulatedEngine } from "../simulated-engine.ts"
 import { plainVolume } from "./mounts.ts"
 
-export function packVolume(engine: SimulatedEngine, request: ExportRequest, found: Inspected): Answer<Buffer> {
+export function packVolume(engine: SimulatedEngine, request: ExportedCopy, found: Inspected): Answer<Buffer> {
   const error = exportError(request, found)
   const files = engine.volumeFiles(request.name)
   return error ? refuse(502, error) : Result.succeed(pack([[".", files], ...walk(files, ".")]))

@@ -60,7 +60,7 @@ describe("drydock swarm backup", () => {
     passphrase = /DRYDOCK-BACKUP-\w{40}/.exec(text)?.[0] ?? ""
     expect([code, passphrase !== ""]).toEqual([0, true])
     expect(text).toContain("Backed up 1 node and 1 service to swarm.backup.")
-    expect(text).toContain("It does not contain the data in volumes.")
+    expect(text).toContain("To save the data in volumes too, use 'drydock backup'.")
     expect(readFileSync(inFolder("swarm.backup"), "latin1")).toMatch(/^age-encryption\.org\/v1\n-> scrypt /)
     expect(statSync(inFolder("swarm.backup")).mode & 0o777).toBe(0o600)
   })
