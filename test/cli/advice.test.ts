@@ -31,6 +31,7 @@ const notAdvice = /^.( --|--no-optional-locks|WARNING: --|unknown flag|\| |servi
 
 /** The commands that print the messages of a file or folder. The first match counts. By default, cli/NAME is the command NAME. */
 const printers: ReadonlyArray<readonly [RegExp, ReadonlyArray<string>]> = [
+  [/^cli\/backup\/restore|^scheduler\/data\/backups\/restore/, ["restore"]],
   [/^cli\/logs\//, ["service logs", "stack logs"]],
   [/^cli\/system\/inspect/, ["inspect"]],
   [/^cli\/system\/watch/, ["watch"]],
