@@ -39,6 +39,7 @@ const printers: ReadonlyArray<readonly [RegExp, ReadonlyArray<string>]> = [
   [/^cli\/stack\/(output|progress|release-flags|release-printer)/, releases],
   // `drydock deploy` always rotates.
   [/^client\/release\/step-by-step/, ["stack deploy"]],
+  [/^client\/release\/blanked-values/, deploys],
   [/^client\/release\//, releases],
   [/^client\/container-nodes\//, ["up", "rehearse"]],
   [/^client\/servers\//, ["machine create"]],

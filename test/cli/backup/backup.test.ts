@@ -143,7 +143,7 @@ it("refuses data that does not fit into its folder before it copies that, and na
   shop.intercept = async (request, send) => {
     if (request.url.includes("/backups/export")) exported.push(await request.clone().text())
     if (!request.url.includes("/backups/list")) return send()
-    const listing = await (await send()).json()
+    const listing = JSON.parse(await (await send()).text())
     listing.Copies.find(({ Name }: { Name: string }) => Name === "/srv/films").Bytes = 1e18
     return Response.json(listing)
   }
