@@ -49,7 +49,7 @@ async function deployed(versions: ReadonlyArray<number>, variant?: Variant): Pro
 
 const served = (shop: Checkout): string => shop.shell("web", "echo app $V, assets $(cat /html/version)")
 
-const copyIn = (text: string): string => /is first copied to the volume (\S+)\. /.exec(text)?.[1] ?? "none"
+const copyIn = (text: string): string => /is first copied to the volume (\S+)\.\s/.exec(text)?.[1] ?? "none"
 
 /** What the copy that a rollback names has in its file "version", on each host that has it. */
 function copiedVersions(shop: Checkout, text: string): ReadonlyArray<string> {
