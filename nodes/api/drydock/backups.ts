@@ -23,8 +23,8 @@ import type { Gateway, NodeAccess } from "../backend.ts"
 import { actorOf, ask } from "../control-request.ts"
 import { json, streamed } from "../http/reply.ts"
 import { type Call, fromAnswer } from "../http/route.ts"
+import { currentStore, importId, pauseLimitOf, sendChecked } from "./archive-requests.ts"
 import { errorFrame } from "./task-exec.ts"
-import { currentStore, importId, pauseLimitOf, sendChecked } from "./volume-archives.ts"
 
 /** How many nodes are asked at the same time. */
 const inspections_max = 16
