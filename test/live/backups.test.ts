@@ -94,6 +94,26 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("backup
     expect(shell(`grep -h later uploads.aside-*/mark disk/.aside-*/mark file.aside-* ${volumes} | wc -l`)).toBe("5")
   })
 
+  it("fails for a host folder that has gone from under its task", async () => {
+    shell("mv uploads renamed")
+    onTestFinished(() => void shell("mv renamed uploads"))
+    await expect(drydock("backup --dry-run unused")).rejects.toThrow(/uploads of worker1: worker1 does not have it/)
+  })
+
+  it("fails for a volume that is still bound to another folder than its service names", async () => {
+    shell("mkdir former present")
+    await engine().docker("volume", "create", "-otype=none", "-oo=bind", `-odevice=${folder}/former`, "bound")
+    const mount = (device: string) =>
+      `src=bound,dst=/bound,volume-opt=type=none,volume-opt=o=bind,volume-opt=device=${folder}/${device}`
+    const flags = "--quiet --name bound --no-resolve-image --stop-signal KILL --constraint node.role==worker"
+    await drydock(`service create ${flags} --mount ${mount("present")} real/nginx sleep 600`)
+    onTestFinished(async () => void (await drydock("service rm bound")))
+    await expect(drydock("backup --dry-run unused")).rejects.toThrow("volume bound was created with other options")
+
+    await drydock(`service update --quiet --mount-add ${mount("former")} bound`)
+    expect(await drydock("backup --dry-run unused")).toMatch(/^save .*former/m)
+  })
+
   it("fails before it fills the disk of its folder", async () => {
     await inTask("head -c 3000000 /dev/urandom >/folder/film")
     await expect(drydock(`backup --no-encrypt ${folder}/small/saved`)).rejects.toThrow(

@@ -63,12 +63,12 @@ export const listBackup = Effect.fnUntraced(function* (gateway: Gateway, nodes: 
   const { now } = gateway.local()
   const copies = listCopies(store)
   const names = new Map<string, Array<string>>()
-  for (const { NodeID, Name, IsSkipped, Problem } of copies)
-    if (!IsSkipped && !Problem) names.set(NodeID, [...(names.get(NodeID) ?? []), Name])
+  for (const { NodeID, Name, Through = [], IsSkipped, Problem } of copies)
+    if (!IsSkipped && !Problem) names.set(NodeID, [...(names.get(NodeID) ?? []), Name, ...Through])
 
   const stateOf = yield* inspect(nodes, names, true)
-  const Copies = applyStates(copies, ({ NodeID, Name, IsSkipped, Problem }) =>
-    IsSkipped || Problem ? undefined : stateOf(NodeID, Name),
+  const Copies = applyStates(copies, ({ NodeID, IsSkipped, Problem }, name) =>
+    IsSkipped || Problem ? undefined : stateOf(NodeID, name),
   )
   return json({ Now: now, Copies } satisfies BackupListing)
 })

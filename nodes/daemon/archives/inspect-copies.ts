@@ -5,6 +5,7 @@ import fs from "node:fs"
 import { dirname, join } from "node:path"
 import type { CopyState } from "../../../core/model/data/backup.ts"
 import { isFolderName, placeholderNames } from "../../../core/model/data/folders.ts"
+import { boundDevice } from "../../../core/model/mounts.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"
 import { readFolderFacts } from "../copier/folder-facts.ts"
@@ -21,9 +22,11 @@ export async function inspectCopies(
   const volumes = new Map((await engine.list()).map((volume) => [volume.Name, volume]))
   const states: Array<CopyState> = []
   for (const name of names) {
-    const path = isFolderName(name) ? name : plainFolder(volumes.get(name))
+    const volume = volumes.get(name)
+    const path = isFolderName(name) ? name : plainFolder(volume)
     if (path !== undefined) states.push(await inspectPath(path, withSizes))
-    else states.push({ State: volumes.has(name) ? "driver" : "missing" })
+    else if (volume === undefined) states.push({ State: "missing" })
+    else states.push({ State: "driver", Facts: { RealPath: boundDevice(volume.Options ?? {}) ?? volume.Mountpoint } })
   }
   return states
 }

@@ -16,7 +16,7 @@ import { mountsOf, useOf } from "../../../core/model/mounts.ts"
 import { type Node, nodeName } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
-import type { Task } from "../../../core/model/task.ts"
+import { isTerminal, type Task } from "../../../core/model/task.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
 import { type Reader, specOf } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
@@ -40,6 +40,10 @@ export interface ListedCopy extends DataCopy {
   readonly IsGuess?: true | undefined
   /** Set for a database's folder that is known to have had files. */
   readonly ExpectsFiles?: true | undefined
+  /** Set for a host folder that a task is to run on now, so that it has to exist. */
+  readonly IsNeeded?: true | undefined
+  /** The volumes with `o: bind` through which services mount a host folder. */
+  readonly Through?: ReadonlyArray<string> | undefined
   readonly Bytes?: number | undefined
 }
 
@@ -49,6 +53,9 @@ interface Finding extends Omit<ListedCopy, "Mounts" | "Node" | "IsSkipped"> {
   readonly slot: number | undefined
   readonly target: string
 }
+
+/** What is known about a copy before its node has been asked. */
+type Known = Pick<ListedCopy, "IsGuess" | "IsNeeded" | "Through">
 
 const driverProblem = "it has a driver or options, so only its own storage can back it up"
 
@@ -93,6 +100,8 @@ function merged(reader: Reader, findings: ReadonlyArray<Finding>): ReadonlyArray
       IsSkipped,
       IsGuess,
       ExpectsFiles: findings.some((finding) => finding.ExpectsFiles) || undefined,
+      IsNeeded: findings.some((finding) => finding.IsNeeded) || undefined,
+      Through: [...new Set(findings.flatMap(({ Through = [] }) => Through))],
       Problem: first.Problem ?? (node && backupError(node)),
     },
   ]
@@ -147,7 +156,7 @@ function ownCopiesOf(reader: Reader, service: Service): ReadonlyArray<Finding> {
     return { Name, NodeID: "", Scope: "share", Problem: driverProblem, service, slot: undefined, target }
   })
 
-  function add(Name: string | undefined, target: string, { node, slot }: TaskPlace, IsGuess?: true): void {
+  function add(Name: string | undefined, target: string, { node, slot }: TaskPlace, known: Known = {}): void {
     if (Name === undefined) return
     const record = reader.get("volumes", Name)
     const isBound = boundUsers(reader, record).some((user) => user.service === service && (user.slot ?? slot) === slot)
@@ -162,16 +171,29 @@ function ownCopiesOf(reader: Reader, service: Service): ReadonlyArray<Finding> {
     const isExpected = home?.Node === node.ID && databaseFoldersOf(Spec).includes(Name) && expectsFiles(home, Name)
     const where = record?.NotLocal
       ? ({ NodeID: "", Scope: "share", Problem: driverProblem } as const)
-      : ({ NodeID: node.ID, Scope: "node", IsGuess } as const)
+      : ({ NodeID: node.ID, Scope: "node", ...known } as const)
     findings.push({ Name, ...where, ExpectsFiles: isExpected || undefined, service, slot, target })
+  }
+
+  function addMount(mount: Mount, place: TaskPlace, known: Known, slot = place.slot): void {
+    const { folder, target, isVolume } = useOf(mount)
+    const nameOf = (one: Mount): string | undefined => mountedName(service, one, { ...place, slot })
+    const volume = folder && isVolume ? nameOf({ ...mount, VolumeOptions: {} }) : undefined
+    add(nameOf(mount), target, place, {
+      ...known,
+      IsNeeded: folder ? known.IsNeeded : undefined,
+      Through: volume ? [volume] : [],
+    })
   }
 
   const tasks = tasksWithData(reader, service)
   for (const { task, node } of tasks) {
     const place = { node, slot: slotOf(service, task), taskId: task.ID }
     const mounts = specOf(reader, task)?.ContainerSpec?.Mounts ?? []
-    for (const mount of mounts.filter(isWritten))
-      add(mountedName(service, mount, { ...place, slot: task.Slot }), useOf(mount).target, place)
+    const isWanted = reader
+      .find("tasks", "slot", slotKey(task))
+      .some((one) => isDesiredRunning(one) && !isTerminal(one.Status.State))
+    for (const mount of mounts.filter(isWritten)) addMount(mount, place, { IsNeeded: isWanted || undefined }, task.Slot)
     for (const { Name, Target, Path, Written } of task.Status.Volumes ?? []) {
       const mount = mounts.find((one) =>
         Path ? sharedPathOf(one) === Path && isWritten(one) : useOf(one).target === Target,
@@ -187,7 +209,7 @@ function ownCopiesOf(reader: Reader, service: Service): ReadonlyArray<Finding> {
     const recorded = recordedPlaces(reader, service, mount)
     const isGuess = recorded.length + tasks.length === 0 || undefined
     for (const place of isGuess ? possiblePlaces(reader, service, mount) : recorded)
-      add(mountedName(service, mount, place), useOf(mount).target, place, isGuess)
+      addMount(mount, place, { IsGuess: isGuess })
   }
   return findings
 }
@@ -243,12 +265,14 @@ function possiblePlaces(reader: Reader, service: Service, mount: Mount): Readonl
  */
 export function applyStates(
   copies: ReadonlyArray<ListedCopy>,
-  stateOf: (copy: ListedCopy) => CopyState | string | undefined,
+  stateOf: (copy: ListedCopy, name: string) => CopyState | string | undefined,
 ): ReadonlyArray<ListedCopy> {
   const found = copies.flatMap((listed) => {
-    const state = stateOf(listed)
+    const stale = listed.Through?.find((volume) => leadsElsewhere(stateOf(listed, volume), listed.Name))
+    const state = stale ? staleProblem(stale) : stateOf(listed, listed.Name)
     const copy = typeof state === "object" ? withState(listed, state) : { ...listed, Problem: listed.Problem ?? state }
-    return copy ? { copy, facts: typeof state === "object" && !copy.Problem ? state.Facts : undefined } : []
+    const isSilent = typeof state === "object" ? state.State === "unknown" : stale === undefined
+    return copy ? { copy, isSilent, facts: typeof state === "object" && !copy.Problem ? state.Facts : undefined } : []
   })
   type Found = (typeof found)[number]
 
@@ -258,7 +282,7 @@ export function applyStates(
     // A node that does not answer has the same share as the others.
     const isSameShare = own
       ? own.Storage === "network" && haveSameIdentity(own, outer.facts)
-      : inner.copy.Problem !== undefined
+      : inner.isSilent && inner.copy.Problem !== undefined
     if (outer.copy.Name === inner.copy.Name) return Storage === "network" && isSameShare
     const isBelow = isWithin(inner.copy.Name, outer.copy.Name) && isWithin(own?.RealPath ?? "", RealPath)
     return outer.copy.NodeID === inner.copy.NodeID && isBelow
@@ -279,13 +303,23 @@ export function applyStates(
   return Array.from(mounts, ([{ copy }, all]) => ({ ...copy, Mounts: distinct(all) }))
 }
 
+/** Whether a volume is not bound to this folder. An engine ignores a mount's options if the volume exists already. */
+function leadsElsewhere(volume: CopyState | string | undefined, folder: string): boolean {
+  if (typeof volume !== "object" || volume.State === "missing") return false
+  return volume.State !== "driver" || (volume.Facts?.RealPath ?? folder) !== folder
+}
+
+const staleProblem = (volume: string): string =>
+  `the data is not there, because volume ${volume} was created with other options than its service has now`
+
 /** A copy with its state, or undefined if it has nothing to save. */
 function withState(copy: ListedCopy, { State, IsFile, Bytes, Facts }: CopyState): ListedCopy | undefined {
   const failing = (Problem: string): ListedCopy => ({ ...copy, Problem })
   if (State === "driver") return failing(driverProblem)
   if (State === "unknown") return failing(`${copy.Node} cannot read it`)
   if (State !== "filled" && copy.ExpectsFiles) return failing("it is a database's folder, and its files are gone")
-  if (State === "missing" && copy.Scope === "cluster") return failing(`${copy.Node} does not have it`)
+  if (State === "missing" && (copy.Scope === "cluster" || copy.IsNeeded))
+    return failing(`${copy.Node} does not have it`)
 
   const isScratch = copy.IsGuess || (copy.Scope === "node" && isRandomName(copy.Name))
   if (State === "missing" || State === "special" || (State === "empty" && isScratch)) return undefined

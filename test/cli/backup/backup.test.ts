@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
+import { folder } from "../../../core/files/entry.ts"
 import { onWorker, Shop, server } from "../../support/shop.ts"
 import { backUp, manifestOf } from "./disaster.ts"
 
@@ -149,4 +150,32 @@ it("refuses data that does not fit into its folder before it copies that, and na
   }
   expect(await backUp(shop, 1)).toMatch(/\/srv\/films of worker.: it needs 1EB.*shop_app: drydock.backup.\/data=skip/s)
   expect(exported).toEqual([expect.stringContaining("shop_data")])
+})
+
+it("fails for a volume with o: bind that exists with other options, so that its data is not in the folder", async () => {
+  const shop = new Shop({ workers: 1 })
+  const services = { app: writing(["data:/data"], { mode: "global" }) }
+  for (const data of [{}, { driver_opts: { type: "none", o: "bind", device: "/srv/store" } }]) {
+    shop.save(services, { volumes: { data } })
+    await shop.does("stack deploy --compat spec -c compose.yaml shop")
+    shop.each("app", "echo kept >>/data/mark")
+  }
+  expect(shop.each("app", "cat /data/mark")).toEqual(["kept kept"])
+  expect(await backUp(shop, 1)).toContain("volume shop_data was created with other options")
+})
+
+it("does not take another node's share for the data of a volume with other options", async () => {
+  const shop = new Shop({ workers: 1 })
+  const bound = { driver_opts: { type: "none", o: "bind", device: "/mnt/share" } }
+  for (const [data, placement] of [
+    [{}, onWorker.placement],
+    [bound, {}],
+  ]) {
+    for (const { engine } of shop.cluster.world.hosts)
+      engine.putHostFolder("/mnt/share", folder(), { Storage: "network", Inode: "7" })
+    shop.save({ app: writing(["data:/data"], { mode: "global", placement }) }, { volumes: { data } })
+    await shop.does("stack deploy --compat spec -c compose.yaml shop")
+    shop.each("app", "echo kept >/data/mark")
+  }
+  expect(await backUp(shop, 1)).toContain("/mnt/share of worker1: the data is not there")
 })
