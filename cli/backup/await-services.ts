@@ -6,7 +6,8 @@ import type { Cli } from "../cli.ts"
 
 /** A task that has to run on a node with restored data. */
 export interface Expectation extends AwaitedTask {
-  readonly NodeID: string | undefined
+  /** The nodes that have the data. */
+  readonly nodeIds: ReadonlyArray<string | undefined>
 }
 
 /** How long a task has to run. A server that cannot read its data usually exits within that time. */
@@ -31,9 +32,9 @@ export async function awaitServices(
       if (Status.State === "running" && !runningSince.has(ID)) runningSince.set(ID, cli.now())
 
     lacking.clear()
-    for (const { ServiceID, Service, Slot, NodeID } of expected) {
+    for (const { ServiceID, Service, Slot, nodeIds } of expected) {
       const own = tasks.filter((task) => task.ServiceID === ServiceID && (Slot ?? task.Slot) === task.Slot)
-      const here = own.filter((task) => task.NodeID === NodeID)
+      const here = own.filter((task) => nodeIds.includes(task.NodeID))
       const isSteady = here.some(
         ({ ID, Status }) => Status.State === "running" && cli.now() - (runningSince.get(ID) ?? 0) >= steady_ms,
       )

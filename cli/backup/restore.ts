@@ -62,7 +62,9 @@ export const command = define({
 
     const restored = await restoreAll(cli, output, { folder, BackupAt: request.BackupAt, planned, problems })
     const inPlace = [...restored, ...planned.filter(({ step }) => step.Action === "done")]
-    const expected = inPlace.flatMap(({ step }) => step.Awaited.map((task) => ({ ...task, NodeID: step.NodeID })))
+    const expected = inPlace.flatMap(({ step: { Awaited, NodeID, Sharers = [NodeID] } }) =>
+      Awaited.map((task) => ({ ...task, nodeIds: Sharers })),
+    )
 
     // The plan is made again, because the node that is suggested for a lacking volume depends on the restored ones.
     const lacking = Lacking.length > 0 ? (await api.planRestore(cli.engine, { ...request, Archives: [] })).Lacking : []

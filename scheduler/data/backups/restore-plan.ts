@@ -20,6 +20,7 @@ import { shellWord } from "../../../core/shell-word.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { type Member, tasksOf } from "../../groups/graph.ts"
 import { mayGetTask } from "../../orchestrator/nodes.ts"
+import { compareRanks } from "../../placement/ranking.ts"
 import { isDesiredRunning, mayBeAlive } from "../../tasks.ts"
 import { importTarget, recordError } from "../../volumes/archives.ts"
 import { bindingOf } from "../../volumes/binding.ts"
@@ -63,6 +64,8 @@ export interface RestoreStep {
   /** Archives with the same number and node are installed together. */
   readonly Batch?: number | undefined
   readonly Awaited: ReadonlyArray<AwaitedTask>
+  /** For a folder on network storage: the IDs of all nodes on which a task sees the data. */
+  readonly Sharers?: ReadonlyArray<string> | undefined
 }
 
 /** A protected volume or pinned folder that has lost its node, and that the restore does not bring back. */
@@ -117,7 +120,7 @@ export function planRestore(reader: Reader, request: RestoreRequest, stateOf: St
     judged.flatMap(({ arrival }) => arrival ?? []),
   )
 
-  const Steps = judged.map(({ archive, use, verdict, arrival }): RestoreStep => {
+  const steps = judged.map(({ archive, use, verdict, arrival }): RestoreStep => {
     const { File, Name } = archive
     const { batch: Batch, node: placed = Result.fail(verdict.reason) } = (arrival && placements.get(arrival)) ?? {}
     const node = reader.get("nodes", Result.getOrUndefined(placed) ?? "")
@@ -127,9 +130,40 @@ export function planRestore(reader: Reader, request: RestoreRequest, stateOf: St
     const name = use.nameOn(node)
     const Action = verdict.action === "restore" && judge.hasFiles(node, name) ? "replace" : verdict.action
     const Awaited = Action === "keep" ? [] : awaitedOf(reader, use.users, node, archive.Scope === "cluster")
-    return { File, Name: name, Action, Reason: verdict.reason, NodeID: node.ID, Node: nodeName(node), Batch, Awaited }
+    const sharers = archive.Scope === "share" ? judge.nodesWithShare(use) : []
+    const Sharers = sharers.includes(node) ? sharers.map(({ ID }) => ID) : undefined
+    const place = { NodeID: node.ID, Node: nodeName(node), Sharers }
+    return { File, Name: name, Action, Reason: verdict.reason, ...place, Batch, Awaited }
   })
+  const Steps = withoutLinkedFolders(steps, stateOf)
   return { Steps, Lacking: lackingData(reader, Steps) }
+}
+
+/**
+ * Fails the steps for folders within another restored one. Such a folder has an archive of its own because it was behind
+ * a symbolic link. Unless the node has a link there already, the outer archive would either displace the restored files,
+ * or lead them to a place that nobody has inspected.
+ */
+function withoutLinkedFolders(steps: ReadonlyArray<RestoreStep>, stateOf: StateOf): ReadonlyArray<RestoreStep> {
+  const writing = steps.filter(({ Action }) => Action === "restore" || Action === "replace")
+  function realPathOf({ NodeID = "", Name }: RestoreStep): string | undefined {
+    const state = stateOf(NodeID, Name)
+    return typeof state === "object" && state.State !== "missing" ? state.Facts?.RealPath : undefined
+  }
+  function covers(outer: RestoreStep, inner: RestoreStep): boolean {
+    if (outer.NodeID !== inner.NodeID || outer.Name === inner.Name || !isWithin(inner.Name, outer.Name)) return false
+    const path = realPathOf(inner)
+    return path === undefined || isWithin(path, realPathOf(outer) ?? outer.Name)
+  }
+
+  return steps.map((step) => {
+    const outer = writing.includes(step) && writing.find((other) => covers(other, step))
+    if (!outer) return step
+    const Reason =
+      `it was behind a link within ${outer.Name}; once that folder is restored, ` +
+      "make sure that the link leads to the right folder, and restore this one by its name"
+    return { File: step.File, Name: step.Name, Action: "fail", Reason, Awaited: [] }
+  })
 }
 
 const failing = (reason: string): Verdict => ({ action: "fail", reason })
@@ -163,7 +197,8 @@ class Judge {
 
     const taken = this.#taken.get(node.ID) ?? []
     if (action === "restore") {
-      const excluding = use.users.find(({ service }) => !acceptsNode(service, node))
+      const isShared = archive.Scope === "share" && this.nodesWithShare(use).includes(node)
+      const excluding = isShared ? undefined : use.users.find(({ service }) => !acceptsNode(service, node))
       if (excluding) return failing(`the constraints of ${excluding.service.Spec.Name} exclude ${nodeName(node)}`)
       const other = taken.find(({ Name, NodeID }) => NodeID !== archive.NodeID && overlap(Name, archive.Name))
       const refusal = other ? `it gets the copy of ${other.Node}` : this.#refusal(archive, use, node)
@@ -190,12 +225,27 @@ class Judge {
     return this.#state(node, name)?.State === "filled"
   }
 
+  /**
+   * The nodes that have network storage at a folder's path. Those on which its writers run come first, because only the
+   * node that exchanges the files can stop its tasks before they write to the new ones.
+   */
+  nodesWithShare({ users, nameOn }: ArchiveUse): ReadonlyArray<Node> {
+    const tasks = users.flatMap((user) => tasksOf(this.#reader, user)).filter(mayBeAlive)
+    const rank = (node: Node): ReadonlyArray<number> => [
+      -tasks.filter(({ NodeID }) => NodeID === node.ID).length,
+      users.filter(({ service }) => !acceptsNode(service, node)).length,
+    ]
+    return this.#nodes
+      .filter((node) => this.#state(node, nameOn(node))?.Facts?.Storage === "network")
+      .sort((a, b) => compareRanks(rank(a), rank(b)))
+  }
+
   #verdictByScope(archive: SavedCopy, use: ArchiveUse): Verdict {
     const chosen = this.#reader.get("nodes", this.#request.Nodes[archive.Node] ?? "")
     if (archive.Scope === "cluster") return this.#verdictOnHome(archive, use, chosen)
     if (archive.Scope === "node") return this.#verdictOnOwnCopy(archive, use, chosen)
 
-    const node = chosen ?? this.#nodes.find((one) => this.#state(one, use.nameOn(one))?.Facts?.Storage === "network")
+    const node = chosen ?? this.nodesWithShare(use)[0]
     if (node === undefined) return failing("it was on network storage, which no node has mounted at that path")
     return this.#unlessKept([node], archive, use) ?? { action: "restore", node }
   }

@@ -193,3 +193,40 @@ it("spreads the replicas of a set", async () => {
   await shop.does(`restore ${savedBy(old)}`)
   expect(shop.hosts("member").toSorted()).toEqual(["worker4", "worker5", "worker6"])
 })
+
+it.each([
+  ["constraints exclude the first node", { constraints: ["node.hostname==worker2"] }],
+  ["replica may run on any worker", onWorker.placement],
+])("restores a share on the node of its writer, whose %s", async (_, placement) => {
+  const shop = await backedUp({ app: writing(["/mnt/share:/data"], { placement }) })
+  const [host = ""] = shop.hosts("app")
+  const files = shop.cluster.world.host(host)?.engine.copyHostFolder("/mnt/share")
+  for (const { engine } of shop.cluster.world.hosts)
+    engine.putHostFolder("/mnt/share", files, { Storage: "network", Inode: "7" })
+  await backUp(shop, 0, "shared")
+  expect(await shop.does("restore --replace shared")).toContain(`Restored /mnt/share on ${host}.`)
+})
+
+it("accepts a task on any node that has the restored share", async () => {
+  const shop = await backedUp({ app: writing(["/mnt/share:/data"]) }, 1)
+  const files = shop.cluster.world.host("worker1")?.engine.copyHostFolder("/mnt/share")
+  for (const { engine } of shop.cluster.world.hosts)
+    engine.putHostFolder("/mnt/share", files, { Storage: "network", Inode: "7" })
+  await backUp(shop, 0, "shared")
+  expect(await shop.does("restore --replace --node worker1=manager1 shared")).toContain("/mnt/share on manager1.")
+  expect(shop.hosts("app")).toEqual(["worker1"])
+})
+
+it("restores a folder that was behind a link only after the folder with that link", async () => {
+  const old = await backedUp({ app: writing(["/srv/app:/app", "/srv/app/linked:/data"]) }, 1)
+  const engine = old.cluster.world.host("worker1")?.engine
+  const facts = { RealPath: "/mnt/disk", Storage: "local", Inode: "7" } as const
+  engine?.putHostFolder("/srv/app/linked", engine.copyHostFolder("/srv/app/linked"), facts)
+  await backUp(old, 0, "linked")
+  expect(await old.does("restore --replace linked")).toContain("Restored 2 archives")
+
+  const saved = join(old.folder, "linked")
+  const shop = await onFreshHosts(old, ["worker1"], saved)
+  expect(await shop.does(`restore ${saved}`, 1)).toContain("it was behind a link within /srv/app")
+  expect(await shop.does(`restore --replace ${saved} /srv/app/linked`)).toContain("Restored 1 archive")
+})
