@@ -82,7 +82,9 @@ async function joinAsWorker(manager: DebianHost, worker: DebianHost): Promise<vo
 
 async function deploy(manager: DebianHost): Promise<void> {
   manager.put(join(testbed, "images/postgres.tar"), "postgres.tar")
-  await manager.run("docker import postgres.tar base; mkdir -p shop/site/cgi-bin; echo 'FROM base' >shop/Dockerfile")
+  await manager.run(
+    "docker import postgres.tar base; mkdir -p /srv/uploads shop/site/cgi-bin; echo 'FROM base' >shop/Dockerfile",
+  )
   for (const [name, script] of Object.entries(scripts))
     await manager.run(
       `install /dev/stdin shop/site/cgi-bin/${name} <<'END'\n#!/bin/sh\nprintf 'Content-Type: text/plain\\r\\n\\r\\n'\n${script}\nEND`,
@@ -138,7 +140,9 @@ it.skipIf(lacksDebianHosts() || missingRealImages())(
     await manager.remove()
 
     const variables = "export RESTIC_REPOSITORY=mnt/backup/restic RESTIC_PASSWORD_FILE=etc/drydock-backup/password"
-    await laptop.follow(await laptop.run(`${variables}\n${restore}`))
+    await laptop.follow(
+      await laptop.run(`${variables}\n${restore.replace("10.77.0.14", first.machine?.address ?? "")}`),
+    )
     await laptop.run(
       `drydock machine create --ssh root@${second.machine?.address} --package drydock.deb --role worker new2`,
     )

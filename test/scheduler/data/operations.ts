@@ -165,7 +165,9 @@ export const operations = {
     }))
     const problems = problemsOf(site.after(20))
     if (commandsOf(problems).some((command) => command.includes("rollback"))) return "offered"
-    return problems.some(({ Advice }) => Advice?.includes("it mounts other data")) ? "withheld" : "unexplained"
+    return problems.some(({ Evidence }) => Evidence.join().includes("it mounts other data"))
+      ? "withheld"
+      : "unexplained"
   },
 } as const
 
