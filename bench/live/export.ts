@@ -120,7 +120,9 @@ async function measure({ cluster, engines }: Fleet): Promise<void> {
   }
   const create = `${drydock} service create --detach --no-resolve-image --stop-signal KILL --constraint node.hostname==${home.name}`
   const writing = "real/nginx sh -c 'for n in $(seq 9000); do date >>/v/log; sleep 1; done'"
-  const scale = (replicas: number) => shell(`${drydock} service scale --quiet app=${replicas}`)
+  const scale = (replicas: number) =>
+    shell(`${drydock} service scale app=${replicas} >/dev/null
+      for _ in $(seq 600); do [ $(${docker} ps --quiet --filter name=app | wc -l) != ${replicas} ] || break; sleep 0.5; done`)
 
   await shell(`${create} --name app --mount src=data,dst=/v ${writing}`)
   await scale(1)

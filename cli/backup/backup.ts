@@ -80,10 +80,13 @@ export const command = define({
       const { Archives, Missing: failed } = await saveData(saver, output, wanted, signal)
       manifest = { ...begun, IsFinished: !signal.aborted, StateError, Archives, Missing: [...Missing, ...failed] }
       await writeManifest(cli, folder, manifest)
-    }).finally(() => output.show(""))
+      summarize(output, folder, manifest)
+    }).finally(() => {
+      output.show("")
+      // The state of an interrupted backup can still be restored, but only with its passphrase.
+      if (existsSync(resolve(cli.cwd, folder, stateFile))) showPassphrase(cli, passphrase, stateFile)
+    })
 
-    summarize(output, folder, manifest)
-    if (existsSync(resolve(cli.cwd, folder, stateFile))) showPassphrase(cli, passphrase, stateFile)
     const lacks = [
       ...(manifest.StateError ? [`the swarm's state: ${manifest.StateError}`] : []),
       ...describe(manifest.Missing),

@@ -187,7 +187,7 @@ function describeVolumeEvent({ Volume, Action, Node, LeftOn, SetAside, By }: Vol
   const decisions: Readonly<Record<VolumeEvent["Action"], string>> = {
     chosen: `the copy of ${Volume} on ${Node} was chosen with 'volume use'`,
     emptied: `${Volume} was started empty on ${Node} with 'volume use'`,
-    imported: `${Volume} was restored on ${Node} with 'volume import'`,
+    imported: `${Volume} was restored on ${Node} from an archive`,
   }
   const earlier = [
     ...(LeftOn ? [`the data on ${LeftOn} was given up`] : []),

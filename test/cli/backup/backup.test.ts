@@ -133,7 +133,7 @@ it("keeps no part of an archive that breaks off, and the restores refuse an inte
   expect(await backUp(shop, 1, "cut")).toContain("the connection broke off")
   expect(readdirSync(join(shop.folder, "cut"))).toEqual(["manifest.json", "swarm.backup"])
   isInterrupted = true
-  await backUp(shop, 130)
+  expect(await shop.does("backup saved", 130)).toContain("You need this passphrase")
   for (const command of ["restore saved", "swarm restore saved"])
     expect(await shop.does(command, 1)).toContain("was interrupted")
 })

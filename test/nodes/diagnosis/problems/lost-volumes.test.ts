@@ -7,7 +7,7 @@ import { database, file, Troubled } from "./troubled.ts"
 async function loseDatabase(world: Troubled): Promise<readonly [lost: string, other: string]> {
   await world.release(file(database("follow")))
   world.shell("app", "echo row > /data/table")
-  await world.type("volume export -o backup.tar shop_data")
+  await world.type("backup --no-encrypt saved")
   const lost = world.home
   world.cluster.act({ do: "crash", host: lost })
   world.cluster.run("5m")
@@ -22,10 +22,10 @@ describe("for a volume on a lost node", () => {
     const [lost, other] = await loseDatabase(world)
     const [, command = ""] =
       /without later writes: (.+)\n {2}last resort/.exec(await output(world, "why shop_app")) ?? []
-    await world.type(command.replace("FILE", "backup.tar"))
+    await world.type(command.replace("FOLDER", "saved"))
     expect(world.shell("app", "cat /data/table")).toBe("row")
 
-    const decision = `the data on ${lost} was given up, and shop_data was restored on ${other} with 'volume import'`
+    const decision = `the data on ${lost} was given up, and shop_data was restored on ${other} from an archive`
     for (const line of ["why shop_app", "why shop", "history", "history shop_app"])
       expect(await output(world, line)).toMatch(new RegExp(`${decision}.* by a client on manager1`))
   })
