@@ -97,7 +97,7 @@ export class Scene {
     const engine = this.cluster.world.host(this.home)?.engine
     const store = this.cluster.world.bestStore()
     if (engine === undefined || store === undefined) throw new Error(`there is no host ${this.home}, or no manager`)
-    for (const copy of listCopies(store)) {
+    for (const copy of listCopies(store).filter(({ Scope }) => Scope === "cluster")) {
       const volume = copy.Name
       const request = { name: volume, id: "", expected: undefined, pause_ms_max: 0 }
       const archive = Result.getOrThrow(packVolume(engine, request, inspect(engine, request)))
