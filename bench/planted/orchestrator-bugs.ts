@@ -273,8 +273,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "a deploy skips changes that restart no task",
     file: "nodes/manager/stacks/plan-services.ts",
-    right: "Action: Changes.length > 0 ?",
-    wrong: "Action: Changes.some(({ restarts }) => restarts) ?",
+    right: "Action: Changes.length > 0 ||",
+    wrong: "Action: Changes.some(({ restarts }) => restarts) ||",
   },
   {
     name: "a release is good once no service is undecided",
