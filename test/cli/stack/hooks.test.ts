@@ -38,7 +38,7 @@ pre_stop: [{ ${logs("stopping")} }]`)
 
   it.each([
     ["pre_start", "", /shop_app-pre-start-1.*exit code 4.*\n {2}\| no luck/],
-    ["pre_start", ", per_replica: true", /pre_start step 1 exited with code 4\n {2}\| no luck/],
+    ["pre_start", ", per_replica: true", /pre_start step 1 exited with code 4\n.*has changed.*\n {2}\| no luck/],
     ["post_start", "", /post_start hook exited with code 4: no luck \*\*\*/],
   ])("fail the release when %s%s fails, and show its output", async (key, more, shown) => {
     const world = single()

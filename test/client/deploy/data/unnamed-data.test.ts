@@ -52,11 +52,11 @@ describe("the volume that an image declares", () => {
     expect(users()).toEqual([["shop_app"]])
   })
 
-  it("is exported by the command that the deploy advises", async () => {
+  it("is saved by the command that the deploy advises", async () => {
     const shop = new Shop({ workers: 1 }, { servesMachines: true })
     shop.save({ app: redis })
-    const [, command] = /to back up \/data of app: drydock (.*)/.exec(await shop.deploys()) ?? []
-    await shop.does(command ?? expect.unreachable())
+    expect(await shop.deploys()).toContain("Back up data with 'drydock backup'")
+    expect(await shop.does("backup --no-encrypt saved")).toContain("Saved volume shop_app.1_data-")
   })
 
   it("is named in the error of an export by its path", async () => {

@@ -49,7 +49,7 @@ it("the dump from before a release survives its rollback, unless the user asks t
 
   // Only the deploy that adds the job says what a rollback will do.
   save(shop, 1)
-  expect(await shop.deploys()).toMatch(/rollback +dump: this job fills shop_dumps .*"drydock.rollback: skip"/)
+  expect(await shop.deploys()).toMatch(/rollback +dump: this job fills shop_dumps .*\n.*"drydock.rollback: skip"/)
   save(shop, 2)
   expect(await shop.deploys()).not.toContain("drydock.rollback")
   expect(await shop.deploys(0, "--dry-run")).toContain("drydock.rollback")
