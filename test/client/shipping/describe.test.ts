@@ -96,15 +96,15 @@ it("the cluster's gzip file stands in for a layer that the engine has saved no f
   expect((await readImage(withoutLayer, "a", [], { compressed: image.Layers })).image).toEqual(image)
 })
 
-it("a zstd file is shipped unpacked to a cluster that no longer takes zstd, although it has that file", async () => {
+it("a zstd file is shipped as it is only to a cluster that takes zstd", async () => {
   // A frame with one raw block (RFC 8878, section 3.1.1).
   const header = Buffer.from("28b52ffd0058000000", "hex")
   header.writeUIntLE((plain.length << 3) | 1, 6, 3)
   const frame = Buffer.concat([header, plain])
-  const { image: earlier } = await readImage(savedWith(frame, frame), "a", [], { compressed: [], keepsZstd: true })
-  expect(earlier.Layers).toMatchObject([{ Chunks: [hashOf(frame)], IsZstd: true }])
+  const { image: packed } = await readImage(savedWith(frame, frame), "a", [], { compressed: [], keepsZstd: true })
+  expect(packed.Layers).toMatchObject([{ Chunks: [hashOf(frame)], IsZstd: true }])
 
-  const { image } = await readImage(savedWith(frame, frame), "a", [], { compressed: earlier.Layers })
+  const { image } = await readImage(savedWith(frame, frame), "a", [], { compressed: [] })
   expect(image.Layers).toMatchObject([{ Chunks: [hashOf(plain)] }])
 })
 
